@@ -48,7 +48,7 @@ $(OUT)/cli/commit.cpp: FORCE
 $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp | $(DEPS)
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 
-# The web pages: bundled with Mithril, compressed, and linked as data.
+# The web pages: bundled with Mithril, compressed, and linked as data. The editor is a bundle of its own.
 UI := $(OUT)/agent/ui
 NODE := /usr/share/nodejs
 $(OUT)/libagent.a: $(UI)/files.o
@@ -56,10 +56,10 @@ $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	@mkdir -p $(@D)
 	@echo "  $(step)$(VARIANT) agent/ui"
 	$(Q)NODE_PATH=/usr/lib/nodejs:$(NODE):$(NODE)/xterm/lib:$(NODE)/xterm/css esbuild \
-	  agent/ui/app.js agent/ui/app.css --bundle --minify --target=es2020 \
+	  agent/ui/app.js agent/ui/app.css agent/ui/editor.js --bundle --minify --target=es2020 \
 	  --log-level=warning --outdir=$(UI)
 	@cp agent/ui/index.html agent/ui/icon.svg $(UI)
-	@for file in index.html app.js app.css icon.svg; do \
+	@for file in index.html app.js app.css editor.js editor.css icon.svg; do \
 	  gzip -9nc $(UI)/$$file >$(UI)/$$file.gz || exit; \
 	done
 	$(Q)$(CROSS)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@

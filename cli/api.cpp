@@ -210,6 +210,7 @@ Api Api::at(std::string address) const {
 net::http::Outgoing Api::request(Method method, std::string_view path, Parameters parameters) const {
   if (!region_.empty()) parameters.emplace_back("region", region_);
   if (!moment_.empty()) parameters.emplace_back("at", moment_);
+  if (stale_ && stale_->on && method == Method::get) parameters.emplace_back("stale", "true");
   const bool named = std::any_of(parameters.begin(), parameters.end(),
                                  [](const auto& parameter) { return parameter.first == "namespace"; });
   if (!namespace_.empty() && !named) parameters.emplace_back("namespace", namespace_);
@@ -221,17 +222,26 @@ net::http::Outgoing Api::request(Method method, std::string_view path, Parameter
   return out;
 }
 
+bool Api::falls_back(int status) const {
+  if (status != 500 || !stale_ || stale_->on) return false;
+  const auto leader = raw(Method::get, "/v1/status/leader?stale=true", "", {});
+  if (!leader.ok() || leader->status != 200 || !leader->body.text().starts_with(R"("")")) return false;
+  stale_->on = true;
+  stale_->warn();
+  return true;
+}
+
 core::Status Api::stream(std::string_view path, Parameters parameters,
                          const std::function<bool(std::string_view)>& on_bytes) const {
   TRY(const auto url, this->url());
-  auto outgoing = request(Method::get, path, std::move(parameters));
+  auto outgoing = request(Method::get, path, parameters);
   outgoing.timeout = core::Duration::zero();
   const auto shown = "Get \"" + address_ + outgoing.target + "\": ";
   bool any = false;
   const auto response = net::http::fetch_stream(
       url, std::move(outgoing), [&](std::string_view bytes) { return any = true, on_bytes(bytes); });
   if (!response.ok()) return Error{any ? Errc::io : Errc::unavailable, shown + response.error().detail};
-  return refusal(*response);
+  return falls_back(response->status) ? stream(path, std::move(parameters), on_bytes) : refusal(*response);
 }
 
 core::Result<std::string> Api::upload(std::string_view path, std::size_t bytes, std::istream& body,
@@ -284,12 +294,13 @@ std::string Api::curl(Method method, std::string_view path, const HeaderLines& h
 core::Result<Reply> Api::send(Method method, std::string_view path, std::string body, Parameters parameters,
                               const HeaderLines& headers) const {
   TRY(const auto url, this->url());
-  auto outgoing = request(method, path, std::move(parameters));
+  auto outgoing = request(method, path, parameters);
   for (const auto& [name, value] : headers) outgoing.headers.set(name, value);
   outgoing.body = std::move(body);
   const auto shown = method_name(method) + " \"" + address_ + outgoing.target + "\": ";
   auto response = net::http::fetch(url, std::move(outgoing));
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};
+  if (method == Method::get && falls_back(response->status)) return get(path, std::move(parameters), headers);
   const bool conflict = response->status == 409 &&
                         response->headers.find("Content-Type").value_or("").starts_with("application/json");
   if (!conflict) TRY(refusal(*response));

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <istream>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -89,6 +90,11 @@ class Api {
   void use_region(std::string region) { region_ = std::move(region); }
   // All further requests are about the state at this index or time.
   void use_moment(std::string moment) { moment_ = std::move(moment); }
+  // If a read fails and the servers have no leader, calls `warn`, and repeats it and all further reads
+  // against the state that the server has.
+  void read_stale_without_leader(std::function<void()> warn) {
+    stale_ = std::make_shared<Stale>(Stale{std::move(warn)});
+  }
   // The same settings with another agent's address. With https, any certificate of the authority that the
   // user has named will do, since agents are reached by address.
   Api at(std::string address) const;
@@ -115,10 +121,18 @@ class Api {
   core::Result<Reply> send(net::http::Method method, std::string_view path, std::string body,
                            Parameters parameters, const HeaderLines& headers = {}) const;
 
+  // Whether a read that has failed with this status is to be repeated, now with `stale`.
+  bool falls_back(int status) const;
+
   core::Status use_tls();
   core::Status use_stored_context(const Context& context);
 
   std::string address_, region_, namespace_, token_, moment_;
+  struct Stale {
+    std::function<void()> warn;
+    bool on = false;
+  };
+  std::shared_ptr<Stale> stale_;  // shared by copies; null: reads need a leader
   std::string context_name_;
   std::vector<std::string> servers_;  // to choose the address from
   std::size_t columns_ = 0;

@@ -64,6 +64,14 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
   if (spec.asks != Asks::agent) return core::ok_status();
+  if (spec.name == "why" || spec.name == "history" || spec.name == "job status" || spec.name == "job logs" ||
+      spec.name == "status")
+    api.read_stale_without_leader([&ui = context.ui, columns = context.columns] {
+      ui.err(
+          fitted("Warning: the servers have no leader, since they lack a quorum. This answer "
+                 "comes from one server's stale state, and may be out of date.",
+                 columns));
+    });
   if (looks_back()) {
     TRY(auto moment, api_moment(text("at"), context.now()));
     api.use_moment(std::move(moment));

@@ -93,6 +93,7 @@ void read_alert(BodyReader& in, Alert& out) {
   in.attribute("namespaces", out.namespaces);
   in.attribute("kinds", out.kinds);
   in.attribute("hold", out.hold);
+  in.attribute("link", out.link);
 }
 
 void read_dns(BodyReader& in, Dns& out) {

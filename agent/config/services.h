@@ -124,6 +124,7 @@ struct Alert {  // not in Nomad
   std::string format, ca_file;
   Texts namespaces, kinds;
   std::optional<core::Duration> hold;
+  std::string link = {};  // the address of the web pages as the readers of messages reach it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Alert::name);
@@ -134,6 +135,7 @@ struct Alert {  // not in Nomad
     visit("Namespaces", &Alert::namespaces);
     visit("Kinds", &Alert::kinds);
     visit("Hold", &Alert::hold);
+    visit("Link", &Alert::link);
   }
   friend bool operator==(const Alert&, const Alert&) = default;
 };

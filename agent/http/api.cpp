@@ -332,10 +332,20 @@ void Call::ok_empty(core::Index index) const {
 void Call::fail(const core::Error& error) const { fail(status_of(error.code), error.detail); }
 void Call::fail(int status, std::string_view words) const { send(Response::text(status, words)); }
 
+core::model::Origin Call::origin() const {
+  return {.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
+          .address = asker_address(request_),
+          .user = user_};
+}
+
+Call Call::signing_in(std::string user) const {
+  auto call = *this;
+  call.user_ = std::move(user);
+  return call;
+}
+
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
-  const core::model::Origin origin{.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
-                                   .address = asker_address(request_)};
-  gateway().command_from(origin, std::move(command), std::move(done));
+  gateway().command_from(origin(), std::move(command), std::move(done));
 }
 
 void Call::write(core::server::Command command,

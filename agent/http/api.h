@@ -197,6 +197,9 @@ class Call {
   bool before_v0_5() const { return old_client() || api_->compat == Compat::v0_4_1; }
   // The same call, but web pages of any origin may read its answer.
   Call for_any_origin() const;
+  // The same call; the log names this user as the author of its writes.
+  Call signing_in(std::string user) const;
+  core::model::Origin origin() const;
 
   // The body as JSON; Errc::invalid "Request body is empty", or where it is malformed.
   core::Result<core::json::Document> body() const;
@@ -259,6 +262,7 @@ class Call {
   std::string id_;
   Responder responder_;
   bool any_origin_ = false;
+  std::string user_;
   std::shared_ptr<Gateway> past_;  // shared by the copies of the call; null: it is about the present
 };
 

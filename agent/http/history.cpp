@@ -62,7 +62,8 @@ core::history::Sight sight_of(const Asker& asker) {
           .variables =
               [asker](const std::string& ns, const std::string& path) {
                 return may_variable(asker, {ns, path}, Right::variables_list);
-              }};
+              },
+          .alerts = may(asker, Right::operator_read, "")};
 }
 
 core::Result<History::View> view_of(const Call& call) {
@@ -159,7 +160,9 @@ core::Status history_changes(const Call& call) {
   TRY(auto view, view_of(call));
   TRY(const auto since, moment_in(call.request(), "since"));
   TRY(const auto count, changes_per_page(call.request()));
-  call.api().history->changes(std::move(view), {call.ns(), call.id()}, since, count, answering(call));
+  const bool everywhere = call.id().empty() && call.request().query.get("namespace").value_or("").empty();
+  call.api().history->changes(std::move(view), {everywhere ? "*" : call.ns(), call.id()}, since, count,
+                              answering(call));
   return core::ok_status();
 }
 

@@ -42,14 +42,15 @@ struct Reached {
 template <class T>
 void look_up(const Call& call, ObjectKind object, const std::string& id,
              std::function<void(core::Result<std::optional<T>>)> then) {
-  call.gateway().query({.request = get_request(object, id), .ns = "*"},
-                       [then = std::move(then)](const core::Result<core::server::QueryAnswer>& answer) {
-                         if (!answer.ok()) return then(answer.error());
-                         if (!answer->json) return then(std::optional<T>());
-                         auto found = core::from_json<T>(*answer->json, {.bytes = answer->json->size()});
-                         if (!found.ok()) return then(found.error());
-                         then(std::optional<T>(std::move(*found)));
-                       });
+  call.gateway().query(
+      {.request = get_request(object, id), .ns = "*", .stale = call.request().query.has("stale")},
+      [then = std::move(then)](const core::Result<core::server::QueryAnswer>& answer) {
+        if (!answer.ok()) return then(answer.error());
+        if (!answer->json) return then(std::optional<T>());
+        auto found = core::from_json<T>(*answer->json, {.bytes = answer->json->size()});
+        if (!found.ok()) return then(found.error());
+        then(std::optional<T>(std::move(*found)));
+      });
 }
 
 net::http::Detour tunnel_to(const std::string& node, const Streams& streams) {

@@ -54,7 +54,8 @@ bool anybodys_name(std::string_view host) {
                       [&](auto domain) { return name.ends_with("." + std::string(domain)); });
 }
 
-std::optional<std::string> foreign_page(const Request& request, std::string_view trusted) {
+std::optional<std::string> foreign_page(const Request& request, std::string_view trusted,
+                                        bool token_is_checked) {
   const auto origin = header(request, "Origin"), site = header(request, "Sec-Fetch-Site"),
              host = header(request, "Host");
   if (!origin.empty() && origin == core::ascii::lower(trusted)) return std::nullopt;
@@ -69,11 +70,15 @@ std::optional<std::string> foreign_page(const Request& request, std::string_view
   // Any page can cause such a request with a link or an image, and old browsers do not say which page it was.
   const bool silent_browser = site.empty() && origin.empty() && request.method == net::http::Method::get &&
                               header(request, "User-Agent").starts_with("mozilla/");
-  if (silent_browser) return "a browser must send this request with the method PUT (cross-origin protection)";
+  // Nor do new ones over plain http. But only a script can add a header, and a script of another origin makes
+  // the browser send an Origin.
+  const bool has_token = !header(request, "X-Nomad-Token").empty();
+  if (silent_browser && !has_token && header(request, "X-Requested-With") != "nomad")
+    return "a browser must send this request with the method PUT (cross-origin protection)";
   // DNS rebinding: the owner of a name can point it to this agent, and then his pages have the same origin as
   // the agent. With https this fails, since the agent has no certificate for the name.
   const bool may_be_led_here =
-      origin.starts_with("http://") ||
+      origin.starts_with("http://") || (silent_browser && !(has_token && token_is_checked)) ||
       (origin.empty() && is_loopback(request.peer.ip) && !came_through_proxy(request));
   if (may_be_led_here && anybodys_name(host))
     return "\"" + host + "\" is not known to be a name of this agent: use the agent's IP address";

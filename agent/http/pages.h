@@ -12,8 +12,10 @@
 namespace agent::http {
 
 // Why the request must not change anything; nullopt if it may. `trusted`: an origin whose pages are allowed
-// to, or empty.
-std::optional<std::string> foreign_page(const net::http::Request& request, std::string_view trusted);
+// to, or empty. `token_is_checked`: a request with a wrong token will be refused, and a stranger has no
+// other.
+std::optional<std::string> foreign_page(const net::http::Request& request, std::string_view trusted,
+                                        bool token_is_checked = false);
 
 // Whether a stranger could own this name and point it to this agent (DNS rebinding). False for addresses,
 // names without a dot, and names in domains that are never sold.

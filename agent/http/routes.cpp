@@ -370,6 +370,7 @@ constexpr Route kRoutes[] = {
     {"/v1/operator/log", kGet, Right::management, operator_log, "from follow type"},
     {"/v1/operator/replay", kGet, Right::management, operator_replay, "verify_after", For::server},
     {"/v1/history", kGet, Right::history, history_reach, "", For::server},
+    {"/v1/history/changes", kGet, Right::history, history_changes, "since per_page", For::server},
     {"/v1/history/changes/:object", kGet, Right::history, history_changes, "since per_page", For::server},
     {"/v1/history/why/:object", kGet, Right::history, history_why, "", For::server},
     {"/v1/history/diff", kGet, Right::history, history_diff, "since", For::server},

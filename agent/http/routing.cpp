@@ -202,7 +202,8 @@ void answer(const Call& call, const Route& route) {
     return call.fail(403, "this request must be sent to the agent directly, not through another agent");
   if (direct && harmful(route.right))
     if (const auto why =
-            foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))
+            foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or(""),
+                         api.enforces_acl() && route.handle != agent_join))
       return call.fail(403, *why);
   if (route.parameters.find("ws_handshake") != std::string_view::npos) {
     const auto handshake = bool_parameter(call.request(), "ws_handshake", false);

@@ -12,7 +12,8 @@
 
 // Compressed files, from agent/ui/files.S.
 extern "C" const char ui_index_html[], ui_index_html_end[], ui_app_js[], ui_app_js_end[], ui_app_css[],
-    ui_app_css_end[], ui_icon_svg[], ui_icon_svg_end[];
+    ui_app_css_end[], ui_editor_js[], ui_editor_js_end[], ui_editor_css[], ui_editor_css_end[], ui_icon_svg[],
+    ui_icon_svg_end[];
 
 namespace agent::http {
 namespace {
@@ -31,15 +32,17 @@ WebFile web_file(std::string_view name, std::string_view type, const char* begin
 
 // The first one is the page itself. It answers every path that is not a file: the page shows what the path
 // names.
-using WebFiles = std::array<WebFile, 4>;
+using WebFiles = std::array<WebFile, 6>;
 WebFiles web_files() {
   return {web_file("index.html", "text/html; charset=utf-8", ui_index_html, ui_index_html_end),
           web_file("app.js", "text/javascript; charset=utf-8", ui_app_js, ui_app_js_end),
           web_file("app.css", "text/css; charset=utf-8", ui_app_css, ui_app_css_end),
+          web_file("editor.js", "text/javascript; charset=utf-8", ui_editor_js, ui_editor_js_end),
+          web_file("editor.css", "text/css; charset=utf-8", ui_editor_css, ui_editor_css_end),
           web_file("icon.svg", "image/svg+xml", ui_icon_svg, ui_icon_svg_end)};
 }
 
-// The pages load nothing from elsewhere, run no script but app.js, and cannot be framed: what users
+// The pages load nothing from elsewhere, run no script but these, and cannot be framed: what users
 // wrote into jobs and logs cannot become code.
 constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "

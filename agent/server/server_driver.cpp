@@ -297,6 +297,8 @@ void ServerDriver::carry_out(core::server::Output& out) {
   for (auto& batch : out.schedule) schedulers_.run(std::move(batch));  // after the answers
   if (out.take_snapshot) take_snapshot();
   if (on_backups_ && (!out.backups.work.empty() || !out.backups.ended.empty())) on_backups_(out.backups);
+  for (auto& post : out.alerts)
+    if (on_alerts_) on_alerts_(std::move(post));
   tell_leadership(out.leadership);
 }
 

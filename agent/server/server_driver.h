@@ -117,6 +117,9 @@ class ServerDriver {
     on_backups_ = std::move(carry_out);
   }
   void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
+  // `post` makes the request of a webhook, and answers with tell_alerts().
+  void on_alerts(std::function<void(core::server::alert::Post)> post) { on_alerts_ = std::move(post); }
+  void tell_alerts(core::server::alert::Input input) { feed(std::move(input)); }
   core::model::BackupStatus backup_status() const { return server_.backup_status(); }
   // Ends this server. The next start rebuilds the damaged state.
   void state_damaged(const core::Error& error);
@@ -210,6 +213,7 @@ class ServerDriver {
   std::function<void()> on_leader_, on_write_, on_events_;
   std::function<void(const core::server::Applied&)> on_applied_;
   std::function<void(core::server::backup::Output&)> on_backups_;
+  std::function<void(core::server::alert::Post)> on_alerts_;
   core::server::EventRing events_;
   RaftTimes raft_times_;
   std::optional<core::Error> log_full_, state_full_;

@@ -13,7 +13,6 @@
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/cluster/problems.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
@@ -111,14 +110,8 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
       CaRotation::Dependencies{*driver_, *forwarder_, *peers_, *wire_, *gossip_, own_keyring_.get(),
                                *wrapping_, *authority_, *backups_},
       config, logger.named("authority"));
-  const auto problems = [this] {
-    auto own = own_certificate_ ? own_certificate_() : core::server::AgentFacts{};
-    own.time = {loop_.wall()};
-    return core::server::cluster_problems(*driver_->view(), autopilot_->report().health, backups_->status(),
-                                          own);
-  };
-  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *forwarder_, *queries_, problems},
-                                     config, core::Rng(net::secure::random_seed()), logger.named("alerts"));
+  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *queries_}, config,
+                                     core::Rng(net::secure::random_seed()));
   follow_revocations();
   return core::ok_status();
 }

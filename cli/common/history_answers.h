@@ -34,4 +34,22 @@ struct HistoryPage {
   }
 };
 
+// "job web", "allocation 5bf0f873".
+inline std::string object_text(const Call& call, const core::history::HistoryEntry& one) {
+  using Of = core::history::Kind;
+  if (one.kind == Of::setting) return one.id;
+  const auto kind = std::string(core::to_word(one.kind)) + " ";
+  if (one.kind == Of::job || one.kind == Of::variable) return kind + one.id;
+  if (one.name.empty()) return kind + call.id(one.id);
+  return kind + (one.kind == Of::token ? call.id(one.id) + " (" + one.name + ")" : one.name);
+}
+
+// "token 3eefe80c (deploy) at 10.0.0.9". Empty for what the cluster did by itself.
+inline std::string asker_text(const Call& call, const core::model::Origin& by) {
+  const auto& name = by.user.empty() ? by.name : by.user;
+  const auto who =
+      by.accessor.empty() ? name : "token " + call.id(by.accessor) + (name.empty() ? "" : " (" + name + ")");
+  return who + (who.empty() || by.address.empty() ? "" : " at ") + by.address;
+}
+
 }  // namespace cli

@@ -16,12 +16,12 @@ core::Result<int> list_alerts(Call& call) {
   TRY(const auto reply, call.get(kFailing, "/v1/alerts"));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto status, call.shown<AlertsStatus>(kFailing, reply.body.root()));
-  std::vector<Row> rules{{"Name", "Format", "Open", "Not Posted", "Error"}},
+  std::vector<Row> rules{{"Name", "Format", "Open", "Not Posted", "Dropped", "Error"}},
       open{{"Alert", "Kind", "Since", "Summary"}},
       silences{{"ID", "Name", "Kind", "Namespace", "Until", "Comment"}};
   for (const auto& rule : status.rules) {
     rules.push_back({rule.name, std::string(core::to_word(rule.format)), std::to_string(rule.open.size()),
-                     std::to_string(rule.queued), rule.error});
+                     std::to_string(rule.queued), std::to_string(rule.dropped), rule.error});
     for (const auto& alert : rule.open)
       open.push_back(
           {rule.name, std::string(core::to_word(alert.kind)), local_time(alert.since.at), alert.summary});

@@ -11,21 +11,8 @@ namespace {
 using core::history::HistoryEntry;
 using ObjectKind = core::history::Kind;
 
-std::string object_of(const Call& call, const HistoryEntry& one) {
-  const auto name = one.kind == ObjectKind::job || one.kind == ObjectKind::variable ? one.id
-                    : one.name.empty()                                              ? call.id(one.id)
-                                                                                    : one.name;
-  return std::string(core::to_word(one.kind)) + " " + name;
-}
-
-// Empty for what the cluster did by itself.
-std::string asker_of(const Call& call, const core::model::Origin& by) {
-  if (by.accessor.empty()) return by.address;
-  return "token " + call.id(by.accessor) + (by.address.empty() ? "" : " at " + by.address);
-}
-
 std::string cause_of(const Call& call, const HistoryEntry& one) {
-  if (!one.by.empty()) return asker_of(call, one.by);
+  if (!one.by.empty()) return asker_text(call, one.by);
   if (one.event == "AllocsUpdatedByClient" && one.kind == ObjectKind::alloc)
     return "node " + call.id(one.node);
   if (one.event == "PlansApplied" && one.kind == ObjectKind::alloc && !one.because.empty() &&
@@ -51,17 +38,22 @@ core::Result<int> show_history_entries(Call& call) {
     TRY(auto since, api_moment(call.text("since"), call.context.now()));
     parameters.emplace_back("since", std::move(since));
   }
-  parameters.emplace_back("per_page", std::to_string(call.number("per-page", 1000)));
+  const bool whole = call.words.empty();
+  parameters.emplace_back("per_page", std::to_string(call.number("per-page", whole ? 100 : 1000)));
   TRY(const auto reply,
-      call.get(kHistoryFailing, "/v1/history/changes/" + path_id(call.word(0)), parameters));
+      call.get(kHistoryFailing, "/v1/history/changes" + (whole ? "" : "/" + path_id(call.word(0))),
+               parameters));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto page, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
   if (page.changes.empty() && call.has("since")) return call.say("Nothing has happened since."), 0;
+  if (page.changes.empty() && whole) return call.say("Nothing has happened yet."), 0;
   if (page.changes.empty()) return nothing_known(call, page);
   std::vector<Row> rows{{"Index", "Time", "Object", "By", "What"}};
   for (const auto& one : page.changes)
     rows.push_back(
-        {to_string(one.index), time_of(call, one), object_of(call, one), cause_of(call, one), one.what});
+        {to_string(one.index), time_of(call, one),
+         object_text(call, one) + (whole && !one.ns.empty() && one.ns != "default" ? " in " + one.ns : ""),
+         cause_of(call, one), one.what});
   call.out(call.table(std::move(rows), {"By"}, ""));
   if (page.older.value > 0) call.err("There is more before: -at " + to_string(page.older));
   return 0;
@@ -104,10 +96,10 @@ core::Result<int> show_why(Call& call) {
   }
   if (chain.changes.empty()) return nothing_known(call, chain);
   for (const auto& link : chain.changes)
-    call.say(std::string(&link == &chain.changes.front() ? "" : "  because ") + object_of(call, link) + " " +
-             link.what + " (" + time_of(call, link) + ", entry " + to_string(link.index) + ")");
+    call.say(std::string(&link == &chain.changes.front() ? "" : "  because ") + object_text(call, link) +
+             " " + link.what + " (" + time_of(call, link) + ", entry " + to_string(link.index) + ")");
   if (const auto& last = chain.changes.back(); !last.by.empty())
-    call.say("  as asked by " + asker_of(call, last.by));
+    call.say("  as asked by " + asker_text(call, last.by));
   return 0;
 }
 
@@ -127,7 +119,7 @@ core::Result<int> show_difference(Call& call) {
                          ? "Nodes"
                          : "Job " + one.job + (one.ns == "default" ? "" : " in namespace " + one.ns);
     if (std::exchange(heading, own) != own) call.out(own);
-    call.say("  " + (one.kind == ObjectKind::job ? "" : object_of(call, one) + " ") + one.what);
+    call.say("  " + (one.kind == ObjectKind::job ? "" : object_text(call, one) + " ") + one.what);
   }
   if (page.truncated)
     call.err("There are more differences than are shown: compare moments that are closer together");
@@ -169,13 +161,15 @@ core::Result<int> run_at(Call& call) {
 
 Commands history_commands() {
   return {{{"history",
-            "Shows what happened to a job, node, allocation, evaluation or variable",
-            {"object"},
+            "Shows what happened in the cluster, or to one object",
+            {"[object]"},
             {option("since", "moment", "Only changes after this moment."),
-             number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
+             number("per-page", "Show the newest n changes; default 1000, without an object 100."), kVerbose,
+             kJson, kTemplate},
             "Lists the changes of an object in chronological order, each with its author or cause. The "
             "object is a job, the name of a node, "
-            "the path of a variable, or at least 8 characters of an id. Deleted objects have a history too."},
+            "the path of a variable, or at least 8 characters of an id. Deleted objects have a history too. "
+            "Without an object, lists the changes of the whole cluster and its past alerts."},
            show_history_entries},
           {{"why",
             "Explains the state of an allocation or a job",

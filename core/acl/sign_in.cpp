@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/utf8.h"
 #include "core/filter/filter.h"
 
 namespace core::acl {
@@ -129,6 +131,14 @@ Bindings bind(const std::vector<model::BindingRule>& rules, const Claims& claims
       out.policies.insert(std::move(*name));
   }
   return out;
+}
+
+std::string user_name(json::Value claims) {
+  for (const auto name : {"email", "preferred_username", "sub"})
+    if (const auto claim = claim_of(claims, name);
+        claim && claim->kind() == json::Kind::string && !claim->string().empty())
+      return utf8::repaired(claim->string().substr(0, limits::kAclTextMax));
+  return "";
 }
 
 std::string token_name(const model::AuthMethod& method, const Claims& claims) {

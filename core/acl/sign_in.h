@@ -27,6 +27,8 @@ struct Claims {
 
 // The claim of exactly this name, or at this path: "/address/country". Null counts as missing.
 std::optional<json::Value> claim_of(json::Value claims, std::string_view name);
+// The name by which the history calls the user: the first of the usual claims that the provider has made.
+std::string user_name(json::Value claims);
 
 // Claims that the token lacks are left out. Errc::denied: a claim is of a type that its mapping cannot use.
 Result<Claims> mapped(const model::AuthConfig& config, json::Value claims);

@@ -212,9 +212,10 @@ inline constexpr size_t kSilenceTextBytesMax = 512;
 inline constexpr size_t kAlertsPerMessageMax = 500, kAlertTextsPerMessageMax = 20;
 /// Messages that wait for delivery | {}; further alerts wait until there is room
 inline constexpr size_t kAlertOutboxMax = 50;
-/// Message to a chat; one cause in it | {}, then further alerts are only counted; {}
-inline constexpr size_t kAlertChatBytesMax = 3800;  // ntfy turns a longer message into an attachment
-inline constexpr size_t kAlertCauseBytesMax = 600;
+/// Message in the format `slack`; `ntfy`; one cause in it | {}; {}, further alerts follow in the next; {}
+inline constexpr size_t kAlertChatBytesMax = 2000, kAlertNtfyBytesMax = 3800, kAlertCauseBytesMax = 600;
+/// Alertmanager | gets each alert again every {}, and ends it {} after the last time
+inline constexpr Duration kAlertmanagerRepeat = 30s, kAlertmanagerMemory = 5min;
 /// Time without a leader before it is an alert | `hold`, but at least {}
 inline constexpr Duration kAlertLeaderlessMin = 10s;  // an election takes less
 /// Time without the problem before an alert resolves | `hold`, but at most {}

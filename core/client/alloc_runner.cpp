@@ -223,17 +223,18 @@ void AllocRunner::on_removed(const AllocRemoved&) {
 }
 
 void AllocRunner::restart(const std::string& task, const std::string& reason, Now now,
-                          std::vector<Action>& then) {
+                          std::vector<Action>& then, const model::Origin& by) {
   for (auto& [name, member] : tasks_)
-    if (task.empty() || task == name) member.runner.restart(reason, now, then);
+    if (task.empty() || task == name) member.runner.restart(reason, now, then, by);
   settle(now, then);
 }
 
-void AllocRunner::begin_anew(const std::string& reason, Now now, std::vector<Action>& then) {
+void AllocRunner::begin_anew(const std::string& reason, Now now, std::vector<Action>& then,
+                             const model::Origin& by) {
   if (ending() || done()) return;
   anew_ = true;
   for (auto& [name, member] : tasks_)
-    if (member.role != Role::poststop) member.runner.begin_anew(reason, now, then);
+    if (member.role != Role::poststop) member.runner.begin_anew(reason, now, then, by);
   settle(now, then);
 }
 

@@ -62,10 +62,12 @@ class AllocRunner {
   }
   // Stop all tasks, then have the directories removed.
   void remove(Now now, std::vector<Action>& then);
-  void restart(const std::string& task, const std::string& reason, Now now, std::vector<Action>& then);
+  void restart(const std::string& task, const std::string& reason, Now now, std::vector<Action>& then,
+               const model::Origin& by = {});
   // Restarts all tasks but the poststop ones in lifecycle order, also those that have ended. Nothing happens
   // to an allocation that ends.
-  void begin_anew(const std::string& reason, Now now, std::vector<Action>& then);
+  void begin_anew(const std::string& reason, Now now, std::vector<Action>& then,
+                  const model::Origin& by = {});
   void signal(const std::string& task, const std::string& signal, Now now, std::vector<Action>& then);
   void on_prepared(const AllocPrepared& in, Now now, std::vector<Action>& then);
   void on_removed(const AllocRemoved& in);

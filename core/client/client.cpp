@@ -455,9 +455,9 @@ void Client::on(const RestartAsked& in, Now now, Output& out) {
   auto* runner = find(in.alloc);
   if (runner == nullptr) return;
   if (in.all)
-    runner->begin_anew(in.reason, now, out.save.then);
+    runner->begin_anew(in.reason, now, out.save.then, in.by);
   else
-    runner->restart(in.task, in.reason, now, out.save.then);
+    runner->restart(in.task, in.reason, now, out.save.then, in.by);
   touch(in.alloc);
 }
 

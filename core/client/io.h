@@ -28,6 +28,7 @@
 #include "core/model/alloc/alloc.h"
 #include "core/model/cluster/predecessors.h"
 #include "core/model/log/event.h"
+#include "core/model/log/origin.h"
 
 namespace core::client {
 
@@ -193,6 +194,7 @@ struct RestartAsked {
   std::string task;
   std::string reason = "User requested restart";
   bool all = false;  // begin again with all tasks, also those that have ended, in lifecycle order
+  model::Origin by = {};
 };
 struct SignalAsked {
   AllocId alloc;

@@ -61,8 +61,14 @@ model::TaskEvent not_restarting(std::string_view reason, WallTime at) {
   return event("Not Restarting", at, {{"restart_reason", std::string(reason)}, {"fails_task", "true"}});
 }
 
-model::TaskEvent restart_signaled(std::string_view reason, WallTime at) {
-  return event("Restart Signaled", at, {{"restart_reason", std::string(reason)}});
+model::TaskEvent restart_signaled(std::string_view reason, WallTime at, const model::Origin& by) {
+  auto out = event("Restart Signaled", at, {{"restart_reason", std::string(reason)}});
+  // All who may read the job see the event. So with ACLs it has neither the token's name nor the address.
+  if (!by.accessor.empty())
+    out.details[model::kAskedByToken] = by.accessor;
+  else if (!by.address.empty())
+    out.details[model::kAskedFrom] = by.address;
+  return out;
 }
 
 model::TaskEvent signaling(std::string_view signal, WallTime at) {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "core/client/records.h"
+#include "core/model/log/origin.h"
 
 namespace core::client::events {
 
@@ -23,7 +24,7 @@ model::TaskEvent started(WallTime at);
 model::TaskEvent terminated(const ExitResult& result, WallTime at);
 model::TaskEvent restarting(std::string_view reason, Duration delay, WallTime at);
 model::TaskEvent not_restarting(std::string_view reason, WallTime at);
-model::TaskEvent restart_signaled(std::string_view reason, WallTime at);
+model::TaskEvent restart_signaled(std::string_view reason, WallTime at, const model::Origin& by = {});
 model::TaskEvent signaling(std::string_view signal, WallTime at);
 model::TaskEvent waiting_for_shutdown_delay(Duration delay, WallTime at);
 model::TaskEvent killing(Duration timeout, WallTime at);

@@ -181,7 +181,8 @@ void TaskRunner::stop(Now now, std::vector<Action>& then, std::optional<model::T
   }
 }
 
-void TaskRunner::restart(const std::string& reason, Now now, std::vector<Action>& then) {
+void TaskRunner::restart(const std::string& reason, Now now, std::vector<Action>& then,
+                         const model::Origin& by) {
   // A task that is being started may have read the old version of what has changed.
   if ((phase_ == Phase::starting || phase_ == Phase::attaching) && !intent_.restart) {
     intent_.restart_reason = reason;
@@ -189,16 +190,17 @@ void TaskRunner::restart(const std::string& reason, Now now, std::vector<Action>
   }
   if (phase_ != Phase::running) return;
   intent_.restart = true;
-  tell(events::restart_signaled(reason, now.wall));
+  tell(events::restart_signaled(reason, now.wall, by));
   begin_stop(now, then);
 }
 
-void TaskRunner::begin_anew(const std::string& reason, Now now, std::vector<Action>& then) {
+void TaskRunner::begin_anew(const std::string& reason, Now now, std::vector<Action>& then,
+                            const model::Origin& by) {
   if (!dead()) {
     intent_.anew = intent_.anew || phase_ == Phase::running;
-    return restart(reason, now, then);
+    return restart(reason, now, then, by);
   }
-  tell(events::restart_signaled(reason, now.wall));
+  tell(events::restart_signaled(reason, now.wall, by));
   intent_ = {};
   move_to(Phase::pending);
   state_.state = model::TaskStatus::pending;

@@ -44,9 +44,10 @@ class TaskRunner {
   void stop(Now now, std::vector<Action>& then, std::optional<model::TaskEvent> why = {});
   // Stop a running task and start it again at once. One that is being started is restarted when it runs; in
   // other phases nothing happens.
-  void restart(const std::string& reason, Now now, std::vector<Action>& then);
+  void restart(const std::string& reason, Now now, std::vector<Action>& then, const model::Origin& by = {});
   // As restart(), but a dead task starts again, too, and ever_started() is false until the next start.
-  void begin_anew(const std::string& reason, Now now, std::vector<Action>& then);
+  void begin_anew(const std::string& reason, Now now, std::vector<Action>& then,
+                  const model::Origin& by = {});
   void signal(const std::string& name, Now now, std::vector<Action>& then);
   // Both add an event for users.
   void note(const std::string& text, Now now);

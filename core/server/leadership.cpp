@@ -273,6 +273,7 @@ void begin_duties(State& s) {
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
   duties.roll_call.rebuild(*s.view, s.now);
+  s.alerts.rebuild();
 }
 
 }  // namespace

@@ -240,6 +240,7 @@ struct OnOutcome {
       s.elected.reset();
       drop_duties(s, out);
     }
+    s.alerts.on_leader(o.leader, to_string(s.raft.status().last.index), s.now);
     out.leadership = o;
   }
   void operator()(const raft::TransferDone& o) const { out.operations.push_back(o); }

@@ -14,6 +14,17 @@ BackupDuty::Moment backup_moment(const State& s) {
   return {*s.view, s.duties && !s.restoring, s.now, s.wall};
 }
 
+AlertDuty::Moment alert_moment(State& s) {
+  return {*s.view, s.duties ? &s.duties->problems : nullptr, s.disk_full.has_value(), s.rng, s.log, s.now,
+          s.wall};
+}
+
+void advance_alerts(State& s, Output& out) {
+  auto actions = s.alerts.advance(alert_moment(s));
+  out.alerts = std::move(actions.posts);
+  if (!actions.store.records.empty() || !actions.store.removed.empty()) propose(s, std::move(actions.store));
+}
+
 }  // namespace
 
 void read_settings(State& s) {
@@ -91,6 +102,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
       if (std::exchange(s.failed_servers, in.servers) != in.servers) update_suspects(s);
     }
     void operator()(backup::Input& in) const { s.backups.step(in, backup_moment(s), out.backups); }
+    void operator()(alert::Input& in) const { s.alerts.step(in, alert_moment(s)); }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
       out.take_snapshot = s.compaction.take_due(s.applied, false);
@@ -103,6 +115,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
   if (!s.restoring) {
     advance_removals(s, out);
     advance_duties(s);
+    advance_alerts(s, out);
     submit_plans(s);
   }
   flush_proposals(s, out);
@@ -115,7 +128,8 @@ Output Server::step(Input input, Instant now, WallTime wall) {
 std::optional<Instant> Server::next_deadline() const {
   const auto waiting = earlier(state_->reads.next_deadline(), state_->proposals_due);
   const auto next = earlier(earlier(state_->raft.next_deadline(), state_->backups.next_deadline()), waiting);
-  return state_->restoring ? next : earlier(next, next_duty(*state_));
+  return state_->restoring ? next
+                           : earlier(next, earlier(next_duty(*state_), state_->alerts.next_deadline()));
 }
 
 raft::StatusReport Server::status() const { return state_->raft.status(); }

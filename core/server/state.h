@@ -23,6 +23,7 @@
 #include "core/leader/roll_call.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
+#include "core/server/alerts/alert_duty.h"
 #include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
@@ -100,6 +101,7 @@ struct State {
   Instant now;
   WallTime wall;
   BackupDuty backups = {};  // not among the duties: any server makes a backup on request
+  AlertDuty alerts = {};    // likewise: any server announces that there is no leader
 };
 
 // server.cpp: reads the scheduler's settings and the feature level from the state.

@@ -14,6 +14,7 @@
 
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
+#include "core/server/alerts/alert_io.h"
 #include "core/server/applied.h"
 #include "core/server/backup/backup_io.h"
 #include "core/server/cluster/failover.h"
@@ -82,7 +83,7 @@ struct ServersFailed {
 };
 using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
                            Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured,
-                           ServersFailed, backup::Input>;
+                           ServersFailed, backup::Input, alert::Input>;
 
 // ---- out ----
 
@@ -102,6 +103,7 @@ struct Output {
   std::vector<raft::Outcome> operations;  // TransferDone, PeerChangeDone: asked for through RaftInput
   std::optional<raft::Configuration> configuration;  // in force from now on
   backup::Output backups;
+  std::vector<alert::Post> alerts;
 };
 
 }  // namespace core::server

@@ -17,13 +17,13 @@ using core::history::key_of;
 
 constexpr std::size_t kPackedUuidBytes = 16;
 constexpr std::size_t kKeyTexts = 4;
-constexpr std::uint64_t kKinds = 6, kTurns = 6;
+constexpr std::uint64_t kKinds = words(core::history::Kind{}).size(), kTurns = 6;
 
 // The first kKeyTexts have the keys.
 template <class H>
 auto texts_of(H& h) {
-  return std::array{&h.id, &h.job,  &h.node,  &h.because,     &h.name,
-                    &h.ns, &h.what, &h.event, &h.by.accessor, &h.by.address};
+  return std::array{&h.id,   &h.job,   &h.node,        &h.because,    &h.name,   &h.ns,
+                    &h.what, &h.event, &h.by.accessor, &h.by.address, &h.by.user};
 }
 
 // Seven bits a byte, the lowest first.
@@ -98,9 +98,9 @@ std::vector<StoredText> read_texts(BlockReader& in, std::string_view key) {
 
 }  // namespace
 
-std::array<std::string_view, 4> keys_of(const HistoryEntry& history_entry) {
+std::array<std::string_view, 5> keys_of(const HistoryEntry& history_entry) {
   return {key_of(history_entry.id), key_of(history_entry.job), key_of(history_entry.node),
-          key_of(history_entry.because)};
+          key_of(history_entry.because), concerns_cluster(history_entry) ? core::history::kClusterKey : ""};
 }
 
 // Index and time are stored as differences. One that is negative wraps around, and only takes more bytes.
@@ -143,14 +143,14 @@ core::Result<std::vector<HistoryEntry>> decode_block(ByteView block, std::string
     const auto version = in.number();
     std::array<const StoredText*, std::tuple_size_v<decltype(members)>> own{};
     for (auto& text : own) text = &texts[in.number_below(texts.size())];
-    if (in.broken ||
-        std::none_of(own.begin(), own.begin() + kKeyTexts, [](const auto* text) { return text->has_key; }))
-      continue;
+    const bool named =
+        std::any_of(own.begin(), own.begin() + kKeyTexts, [](const auto* text) { return text->has_key; });
+    if (in.broken || (!named && key != core::history::kClusterKey)) continue;
     next.kind = static_cast<core::history::Kind>(sort / kTurns);
     next.turn = static_cast<core::history::Turn>(sort % kTurns);
     next.version = version == 0 ? std::nullopt : std::optional(version - 1);
     for (std::size_t i = 0; i < own.size(); ++i) *members[i] = own[i]->text();
-    out.push_back(next);
+    if (named || concerns_cluster(next)) out.push_back(next);
   }
   if (in.broken) return core::Error{core::Errc::corrupt, "a block of the history's index cannot be read"};
   return out;

@@ -13,7 +13,7 @@
 namespace store::history {
 
 // By which a history entry is found; some may be empty.
-std::array<std::string_view, 4> keys_of(const core::history::HistoryEntry& history_entry);
+std::array<std::string_view, 5> keys_of(const core::history::HistoryEntry& history_entry);
 
 core::Bytes encode_block(std::span<const core::history::HistoryEntry> history_entries);
 // Those that have the key, in order. Errc::corrupt.

@@ -108,7 +108,8 @@ void log_in_as(const Call& call, const AuthMethod& method, const core::Result<st
   if (!document.ok()) return call.fail(document.error());
   const auto claims = core::acl::mapped(*method.config, document->root());
   if (!claims.ok()) return call.fail(claims.error());
-  with_all<BindingRule>(call, [call, method, claims = *claims](std::vector<BindingRule> rules) {
+  with_all<BindingRule>(call, [call = call.signing_in(core::acl::user_name(document->root())), method,
+                               claims = *claims](std::vector<BindingRule> rules) {
     std::erase_if(rules, [&](const BindingRule& rule) { return rule.method != method.name; });
     const auto bindings = core::acl::bind(rules, claims);
     with_all<AclRole>(call, [call, method, claims, bindings](const std::vector<AclRole>& roles) {

@@ -6,6 +6,7 @@
 #include "agent/client/drivers/signals.h"
 #include "agent/client/usage/use_history.h"
 #include "agent/http/node/client_snapshot.h"
+#include "agent/http/other_node.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
@@ -289,8 +290,12 @@ void restart(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   }
   if (wish.all && !wish.task.empty()) return call.fail(400, "TaskName and AllTasks exclude each other");
   if (const auto runs = check_runs(own, alloc->id, wish.task); !runs.ok()) return call.fail(runs.error());
-  own.node.ask(core::client::RestartAsked{.alloc = alloc->id, .task = std::move(wish.task), .all = wish.all},
-               [call] { call.ok(std::string(kNoIndex)); });
+  auto by = call.origin();
+  if (const auto first = passed_for(call.request()); first && net::uv::is_ip(*first)) by.address = *first;
+  own.node.ask(
+      core::client::RestartAsked{
+          .alloc = alloc->id, .task = std::move(wish.task), .all = wish.all, .by = std::move(by)},
+      [call] { call.ok(std::string(kNoIndex)); });
 }
 
 void signal(const Call& call, OwnNode& own, const AllocPtr& alloc) {

@@ -8,9 +8,13 @@
 namespace agent::http {
 namespace {
 
-void answer_images(const Call& call, const core::Result<client::images::ImageStore::Listing>& images) {
+void answer_images(const Call& call, core::Result<client::images::ImageStore::Listing> images) {
   if (!images.ok())
     return call.fail(images.error().code == core::Errc::busy ? 409 : 500, images.error().detail);
+  // The name of an image says what a job runs.
+  const auto readable = [&](const std::string& ns) { return may(call.asker(), Right::read_job, ns); };
+  if (!call.asker().free())
+    std::erase_if(*images, [&](const auto& image) { return std::ranges::none_of(image.namespaces, readable); });
   call.ok(images->empty() ? "[]" : core::to_json(*images));
 }
 

@@ -24,11 +24,26 @@ auto answer_empty(const Call& call) {
   return [call](const auto& done) { done.ok() ? call.ok("{}") : call.fail(done.error()); };
 }
 
+// A silence without a namespace is an operator's word about the whole cluster, and all operators see it.
+core::health::AlertsStatus readable_by(const Asker& asker, core::health::AlertsStatus status) {
+  const auto hides = [&](const std::string& ns) {
+    return !ns.empty() && !may(asker, Right::read_job, ns) && !may(asker, Right::list_jobs, ns);
+  };
+  for (auto& rule : status.rules)
+    std::erase_if(rule.open, [&](const core::health::Alert& alert) {
+      return alert.kind == core::health::AlertKind::node ? !may(asker, Right::node_read, "")
+                                                         : hides(alert.ns);
+    });
+  std::erase_if(status.silences, [&](const auto& silence) { return hides(silence.ns); });
+  return status;
+}
+
 }  // namespace
 
 void list_alerts(const Call& call) {
-  call.api().alerts->status([call](const auto& status) {
-    status.ok() ? call.ok(core::to_json(*status)) : call.fail(status.error());
+  const bool stale = call.request().query.get("stale").value_or("false") != "false";
+  call.api().alerts->status(stale, [call](const auto& status) {
+    status.ok() ? call.ok(core::to_json(readable_by(call.asker(), *status))) : call.fail(status.error());
   });
 }
 
@@ -48,7 +63,7 @@ core::Status add_silence(const Call& call) {
 }
 
 void remove_silence(const Call& call) {
-  call.api().alerts->status([call](const core::Result<core::health::AlertsStatus>& status) {
+  call.api().alerts->status(false, [call](const core::Result<core::health::AlertsStatus>& status) {
     if (!status.ok()) return call.fail(status.error());
     if (std::ranges::find(status->silences, call.id(), &core::health::Silence::id) == status->silences.end())
       return call.fail(404, "silence not found");

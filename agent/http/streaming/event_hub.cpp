@@ -204,7 +204,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     for (const auto& event : batch.events()) {
       if (!topics_.want(event, call_.asker())) continue;
       if (!events.empty()) events += ',';
-      events += event.json;
+      events += event.public_json.empty() || call_.asker().free() ? event.json : event.public_json;
     }
     return events.empty() ? events
                           : "{\"Index\":" + to_string(batch.index()) + ",\"Events\":[" + events + "]}\n";

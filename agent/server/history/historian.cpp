@@ -74,6 +74,7 @@ Result<Index> first_after(store::history::Past& past, const std::optional<Moment
 // A job of that name comes first.
 Subject with_node_named(Subject subject, const core::model::StateView& now,
                         const core::history::Sight& sight) {
+  if (subject.id.empty()) return subject;
   const bool sees_job = !sight.jobs_in || sight.jobs_in(subject.ns);
   if (!sight.nodes || (sees_job && now.job({subject.ns, core::JobId{subject.id}}))) return subject;
   core::model::NodePtr newest;
@@ -89,7 +90,12 @@ std::string history_entries_json(const core::history::HistoryEntries& history_en
   return history_entries.empty() ? "[]" : core::to_compact_json(history_entries);
 }
 
-std::string changes_json(const store::history::Past& past, core::history::Page page, const Epochs& epochs) {
+Result<std::string> changes_json(store::history::Past& past, core::history::Page page, const Epochs& epochs,
+                                 const core::model::StateView& now, const Late& late) {
+  if (std::ranges::any_of(page.history_entries, [](const auto& one) { return !one.by.accessor.empty(); })) {
+    TRY(const auto walk, past.history_entries_from({}, late));
+    TRY(core::history::name_askers(page.history_entries, walk, past.last(), now));
+  }
   for (auto& one : page.history_entries) one.index = epochs.index_of(one.index);
   core::json::Writer w(true);
   core::JsonMembers(w)
@@ -179,7 +185,7 @@ class Historian final : public History {
                        TRY(const auto page,
                            core::history::history_entries_of(
                                walk, {with_node_named(subject, *now, view.sight), view.sight, at, count}));
-                       return changes_json(past, page, epochs);
+                       return changes_json(past, page, epochs, *now, late);
                      });
   }
 
@@ -190,7 +196,7 @@ class Historian final : public History {
                        TRY(const auto walk, past.history_entries_from({}, late));
                        TRY(auto chain, core::history::why(walk, {with_node_named(subject, *now, view.sight),
                                                                  view.sight, at}));
-                       return changes_json(past, {std::move(chain), {}}, epochs);
+                       return changes_json(past, {std::move(chain), {}}, epochs, *now, late);
                      });
   }
 

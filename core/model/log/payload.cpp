@@ -14,7 +14,10 @@ constexpr std::string_view kOriginLead = R"({"By":)";
 
 Bytes with_origin(Bytes object, const Origin& origin) {
   if (origin.empty()) return object;
-  object.replace(0, 1, Bytes(kOriginLead) + to_compact_json(origin) + (object == "{}" ? "" : ","));
+  // origin_in() looks for the end of the origin, so no text in it may have a brace.
+  auto by = to_compact_json(origin);
+  for (auto at = by.find('}'); at + 1 < by.size(); at = by.find('}', at)) by.replace(at, 1, "\\u007d");
+  object.replace(0, 1, Bytes(kOriginLead) + by + (object == "{}" ? "" : ","));
   return object;
 }
 

@@ -108,8 +108,18 @@ class Teller {
   void operator()(const model::RecordRemoved& c) { record(*c.record, topic_of(c.record->kind).removed); }
   void operator()(const model::VariableChanged& c) {
     const auto& key = c.variable->key;
-    add("Variable", "VariableUpdated", key.path, key.ns, {},
-        "{\"Metadata\":" + to_json(model::meta_of(*c.variable)) + (c.removed ? ",\"Deleted\":true}" : "}"));
+    auto meta = model::meta_of(*c.variable);
+    const auto tell = [&] {
+      add("Variable", "VariableUpdated", key.path, key.ns, {},
+          "{\"Metadata\":" + to_json(meta) + (c.removed ? ",\"Deleted\":true}" : "}"));
+    };
+    tell();
+    if (!meta.lock) return;
+    meta.lock->id.clear();
+    tell();
+    auto without_id = std::move(out_.back().json);
+    out_.pop_back();
+    out_.back().public_json = std::move(without_id);
   }
   void operator()(const model::RootKeyChanged&) {}
   void operator()(const model::RequestSettled&) {}

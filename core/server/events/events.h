@@ -17,6 +17,7 @@ struct StreamEvent {
   std::vector<std::string> filter_keys;  // other keys by which subscribers may choose it
   Index index;
   std::string json;
+  std::string public_json = {};  // if set, only management tokens get `json`: it has the id of a lock
 };
 
 // The events for one change by a write of `type` (that of a model::Event). Empty if the stream does not
