@@ -52,8 +52,12 @@ std::string unplaced_text(const model::StateView& view, const model::Job& job, c
       if (const auto fault = driver_fault(view, task.driver); out.find(fault) == std::string::npos)
         out += fault;
   const bool bridge = !group.networks.empty() && group.networks.front().mode == model::NetworkMode::bridge;
-  if ((bridge && filtered("missing network")) || filtered("plugins.cni.version"))
-    out += "; bridge networks need an agent that is root, and the Debian package containernetworking-plugins";
+  if (filtered("plugins.cni.version.consul-cni"))
+    out += "; a transparent proxy needs the plugin consul-cni";
+  else if (bridge && filtered("missing network"))
+    out += "; bridge networks need an agent that is root, and the Debian package nftables";
+  else if (filtered("plugins.cni.version"))
+    out += "; CNI plugins are in the Debian package containernetworking-plugins";
   return out;
 }
 

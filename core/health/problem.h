@@ -45,7 +45,6 @@ enum class CauseKind : std::uint8_t {
   run_stuck,
   never_scheduled,
   scaled_to_zero,
-  stop_stuck,
   // of machines
   node_down,
   node_flapping,
@@ -54,6 +53,7 @@ enum class CauseKind : std::uint8_t {
   plugin_unhealthy,
   disk_full,
   clock_wrong,
+  firewall_failed,
   server_down,
   no_failure_tolerance,
   no_leader,
@@ -91,7 +91,7 @@ constexpr std::array<std::string_view, 42> words(CauseKind) {
           "run_stuck",
           "never_scheduled",
           "scaled_to_zero",
-          "stop_stuck",
+
           "node_down",
           "node_flapping",
           "drain_stuck",
@@ -99,6 +99,7 @@ constexpr std::array<std::string_view, 42> words(CauseKind) {
           "plugin_unhealthy",
           "disk_full",
           "clock_wrong",
+          "firewall_failed",
           "server_down",
           "no_failure_tolerance",
           "no_leader",
@@ -140,6 +141,12 @@ struct Problem {
     visit("Since", &Problem::since);
   }
   friend bool operator==(const Problem&, const Problem&) = default;
+};
+
+// A finding that becomes a problem once the leader has seen it for this long.
+struct Suspicion {
+  Problem problem;
+  Duration after{};
 };
 
 // Returns the problem with its id.

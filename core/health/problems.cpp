@@ -4,61 +4,138 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
-#include "core/health/verdict.h"
+#include "core/health/leads.h"
+#include "core/health/machines.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::health {
+namespace {
 
-std::vector<Alert> problems_in(const model::StateView& view) {
-  std::vector<Alert> out;
-  std::map<std::string, model::NodePtr> away;
-  view.each_node([&](const model::NodePtr& node) {
-    if (node->away() && node->eligibility == model::Eligibility::eligible) away[node->name] = node;
-  });
-  if (!away.empty())  // a machine that was installed again has two nodes of one name
-    view.each_node([&](const model::NodePtr& node) {
-      if (!node->away()) away.erase(node->name);
-    });
-  for (const auto& [name, node] : away)
-    out.push_back({.kind = AlertKind::node,
-                   .name = name,
-                   .summary = fmt::format("node {} in {} sends no heartbeats", name, node->datacenter),
-                   .since = {node->status_updated_at}});
-  view.each_record(model::RecordKind::job_health, [&](const model::RecordPtr& record) {
-    const auto* job = model::contents_of<model::JobHealth>(*record);
-    if (job == nullptr || !needs_attention(job->health) || !job->parent_id.empty()) return;
-    out.push_back({.kind = AlertKind::job,
-                   .ns = job->ns,
-                   .name = job->job_id.text,
-                   .summary = fmt::format("job {}{}: {}", job->job_id.text,
-                                          job->ns == "default" ? "" : " in " + job->ns, health_text(*job)),
-                   .since = job->since,
-                   .follows_node = job->node_lost});
-  });
-  return out;
+using model::Health;
+
+// `job`: as commands take it.
+std::string job_remedy(CauseKind cause, const std::string& job) {
+  using enum CauseKind;
+  switch (cause) {
+    case out_of_memory:
+    case child_oom_killed:
+      return "Raise resources.memory, or find the leak: nomad job usage " + job;
+    case throttled:
+      return "Raise resources.cpu, or lift the task's CPU limit: nomad job usage " + job;
+    case process_stopped:
+      return "Continue the process with SIGCONT, or restart it: nomad job restart " + job;
+    case template_stale:
+      return "Restore the data or the access that the task needs. It runs on old data, and cannot start "
+             "again.";
+    case start_failed:
+    case start_stuck:
+      return "Provide what the task needs to start, or correct the job.";
+    case node_lost:
+      return "Bring the node back, or make room for a replacement on another node.";
+    case firewall_failed:
+      return "Repair that node, or drain it.";
+    case unplaced:
+      return "Add or free a node that fits, or let the job ask for less.";
+    case unscheduled:
+      return "Check that a scheduler runs, and evaluate the job: nomad job eval " + job;
+    case dependency:
+      return "Start or repair the job that this one waits for.";
+    case update_failed:
+    case update_outage:
+      return "Correct the job, or revert to a version that worked: nomad job history " + job;
+    case update_paused:
+      return "Resume or fail the deployment: nomad job deployments " + job;
+    case canary_waiting:
+      return "Promote them, or fail the deployment: nomad job promote " + job;
+    case run_stuck:
+      return "Stop that run with `nomad job stop`. max_run_duration ends such runs by itself.";
+    case run_failed:
+      return "Run it again, or stop the failed run. Its output: nomad job logs " + job;
+    case never_scheduled:
+      return "Correct the cron expression of the job's periodic block.";
+    case scaled_to_zero:
+      return "Set the count again. If nothing is meant to run: nomad job stop " + job;
+    default:
+      return "Look for the cause in its output: nomad job logs " + job;
+  }
 }
 
-std::string describe(const Alert& problem, const model::StateView& view, WallTime now) {
-  const auto job = problem.kind == AlertKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
-  if (!job) return problem.text;
+bool is_critical(const model::JobHealth& job) {
+  if (!needs_attention(job.health)) return false;
+  if (job.health == Health::degraded) return 2 * job.ready < job.wanted;
+  return job.health != Health::blocked || job.ready == 0;
+}
+
+}  // namespace
+
+Problem job_problem(const model::JobHealth& health, const Cause& cause) {
+  const auto& name = health.job_id.text;
+  const bool usual = health.ns == "default";
+  const auto state = cause.kind == CauseKind::canary_waiting   ? "needs promotion"
+                     : cause.kind == CauseKind::update_paused  ? "its update is paused"
+                     : cause.kind == CauseKind::scaled_to_zero ? "scaled to 0"
+                                                               : health_text(health);
+  return identified({.kind = ObjectKind::job,
+                     .ns = health.ns,
+                     .name = name,
+                     .severity = is_critical(health) ? Severity::critical : Severity::warning,
+                     .cause = cause.kind,
+                     .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
+                     .detail = health.reason,
+                     .remedy = job_remedy(cause.kind, usual ? name : "-namespace " + health.ns + " " + name),
+                     .since = health.since});
+}
+
+std::string describe(const Problem& problem, const model::StateView& view, WallTime now) {
+  const auto job = problem.kind == ObjectKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
+  if (!job) return problem.detail;
   std::vector<std::string> lines;
-  for (const auto& cause : judge(view, *job, now).causes) {
-    lines.push_back(utf8::repaired(cause_text(cause).substr(0, limits::kAlertCauseBytesMax)));
+  const auto add = [&](const std::string& line) {
+    lines.push_back(utf8::repaired(line.substr(0, limits::kAlertCauseBytesMax)));
+  };
+  const auto verdict = explain(view, *job, now);
+  for (const auto& cause : verdict.causes) {
+    add(cause_text(cause));
     if (cause.template_change)
       lines.back() += fmt::format(", after a change of {}", fmt::join(cause.template_change->sources, ", "));
   }
-  // A crash loop may be between two crashes by now.
-  if (const auto* stored = model::stored_health(view, key(*job)); lines.empty() && stored != nullptr)
-    return stored->reason;
+  if (lines.empty()) add(problem.detail);  // a crash loop may be between two crashes by now
+  for (const auto& lead : verdict.leads)
+    if (lead.kind == LeadKind::dependency) add(lead.text);
   return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
-std::vector<Silence> silences_in(const model::StateView& view) {
-  std::vector<Silence> out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (const auto* silence = model::contents_of<Silence>(*record)) out.push_back(*silence);
+model::Record problem_record(const Problem& problem) {
+  return {.kind = model::RecordKind::problem,
+          .name = problem.id,
+          .doc = {to_json(problem)},
+          .create_index = {},
+          .modify_index = {}};
+}
+
+std::vector<Problem> listed_problems(const model::StateView& view, WallTime now) {
+  std::vector<Problem> out;
+  view.each_record(model::RecordKind::problem, [&](const model::RecordPtr& record) {
+    if (const auto* problem = model::contents_of<Problem>(*record)) out.push_back(*problem);
+  });
+  if (model::cluster_level(view) < kLevel4) {
+    view.each_job([&](const model::JobPtr& job) {
+      if (auto found = job->parent_id.empty() ? judge(view, *job, now).problem : std::nullopt)
+        out.push_back(std::move(*found));
+    });
+    std::map<std::string, std::vector<model::NodePtr>> nodes;
+    view.each_node([&](const model::NodePtr& node) { nodes[node->name].push_back(node); });
+    for (const auto& [name, same] : nodes)
+      for (auto& found : node_problems(view, *present_node(same), {}, now).all)
+        if (found.after == Duration::zero()) out.push_back(std::move(found.problem));
+  }
+  std::ranges::stable_sort(out, [](const Problem& a, const Problem& b) {
+    return std::pair(b.severity, a.since.at) < std::pair(a.severity, b.since.at);
   });
   return out;
 }

@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: MPL-2.0
-// Finds the problems of jobs and nodes in the state.
+// The problems of jobs, and the list as it is stored.
 #pragma once
 
 #include "core/health/alerts.h"
-#include "core/model/view.h"
+#include "core/health/verdict.h"
 
 namespace core::health {
 
-// The runs of a periodic or parameterized job are reported as that job. A node that was drained, or made
-// ineligible, before it went down is not a problem.
-std::vector<Alert> problems_in(const model::StateView& view);
+// The runs of a periodic or parameterized job are reported as that job. `cause`: the verdict's first.
+Problem job_problem(const model::JobHealth& health, const Cause& cause);
 // The causes of a problem, as `nomad why` prints them.
-std::string describe(const Alert& problem, const model::StateView& view, WallTime now);
-std::vector<Silence> silences_in(const model::StateView& view);
+std::string describe(const Problem& problem, const model::StateView& view, WallTime now);
+inline std::string describe(const Alert& alert, const model::StateView& view, WallTime now) {
+  return describe(Problem{.kind = alert.kind == AlertKind::job ? ObjectKind::job : ObjectKind::server,
+                          .ns = alert.ns,
+                          .name = alert.name,
+                          .detail = alert.text},
+                  view, now);
+}
+
+model::Record problem_record(const Problem& problem);
+// The worst first, and among equals the oldest. Before kLevel4 no list is stored: then these are the problems
+// of jobs and nodes, found anew.
+std::vector<Problem> listed_problems(const model::StateView& view, WallTime now);
 
 }  // namespace core::health

@@ -6,11 +6,18 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 #include "core/health/placement.h"
+#include "core/health/problems.h"
+#include "core/health/runs.h"
+#include "core/health/waits.h"
+#include "core/model/alloc/task_clock.h"
+#include "core/model/cluster/predecessors.h"
 #include "core/model/job/after.h"
+#include "core/model/settings/restore_roll.h"
 
 namespace core::health {
 namespace {
@@ -23,11 +30,6 @@ constexpr Duration kEvalTimeout = 1min;
 constexpr Duration kRecheckAwaited = 5s;  // other jobs change without a change of this one
 // A template's change is named as a cause if the problem begins within this time.
 constexpr Duration kChangeWindow = 10min;
-
-struct Finding {
-  Health health;
-  Cause cause;
-};
 
 struct Tally {
   std::int64_t ready = 0, live = 0;
@@ -62,11 +64,17 @@ class Judge {
 
  private:
   void find(Health health, Cause cause) { findings_.push_back({health, std::move(cause)}); }
+  void take(Findings more) {
+    for (auto& one : more.all) findings_.push_back(std::move(one));
+    if (more.changes_at) recheck_at(*more.changes_at);
+  }
   void recheck_at(WallTime at) { out_.changes_at = std::min(out_.changes_at.value_or(at), at); }
   bool was(Health health) const { return stored_ != nullptr && stored_->health == health; }
 
   void conclude() {
-    std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::health);
+    std::ranges::stable_sort(findings_, std::ranges::greater(), [](const Finding& one) {
+      return std::pair(one.health, one.cause.kind != CauseKind::none);
+    });
     if (!findings_.empty()) out_.health = findings_.front().health;
     out_.since = was(out_.health) ? stored_->since : Timestamp{std::min(changed_, now_)};
     for (auto& [health, cause] : findings_) {
@@ -80,13 +88,14 @@ class Judge {
     out_.reason = utf8::repaired(std::string_view(first.text).substr(0, limits::kHealthReasonBytesMax));
     if (first.template_change)
       out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
+    if (first.kind != CauseKind::none && job_.parent_id.empty()) out_.problem = job_problem(out_, first);
   }
 
   // The allocation that saw the change may have failed since, and been replaced.
   void add_template_change(Cause& cause) const {
     auto alloc = view_.alloc(cause.alloc);
     for (int generation = 0; alloc && generation < 8 && !cause.template_change; ++generation) {
-      for (const auto& [name, task] : alloc->task_states.unpack())
+      for (const auto& [name, task] : model::by_leader_clock(alloc->task_states))
         if (task.template_change && out_.since.at - task.template_change->time < kChangeWindow)
           cause.template_change = task.template_change;
       alloc = alloc->reschedule_tracker ? view_.alloc(*alloc->previous_allocation) : nullptr;
@@ -96,25 +105,19 @@ class Judge {
   // ---- periodic and parameterized jobs
 
   void judge_children() {
-    model::JobPtr finished;
-    std::vector<model::JobPtr> live;
-    view_.each_child(key(job_), [&](const model::JobPtr& child) {
-      ++out_.work;
-      if (child->stop) return;
-      if (child->status != model::JobStatus::dead && live.size() < limits::kHealthChildrenMax)
-        live.push_back(child);
-      if (child->status == model::JobStatus::dead &&
-          (!finished || finished->create_index < child->create_index))
-        finished = child;
-    });
-    for (const auto& child : live) adopt(*child);
-    if (finished) return adopt(*finished);
+    const auto runs = runs_of(view_, job_, now_);
+    out_.work += runs.work;
+    for (const auto& child : runs.live) adopt(*child);
+    if (runs.finished) adopt(*runs.finished);
+    for (const auto& child : runs.failed) adopt(*child, Health::degraded);
     // The failed run has been collected as garbage, and none has followed it.
-    if (was(Health::last_run_failed) && findings_.empty())
-      find(Health::last_run_failed, {.text = stored_->reason});
+    if (!runs.finished && was(Health::last_run_failed) && findings_.empty())
+      find(Health::last_run_failed, {.text = stored_->reason, .kind = CauseKind::run_failed});
+    if (runs.changes_at) recheck_at(*runs.changes_at);
+    take(judge_schedule(view_, job_, runs, now_));
   }
 
-  void adopt(const model::Job& child) {
+  void adopt(const model::Job& child, Health at_worst = Health::last_run_failed) {
     auto verdict = judge(view_, child, now_);
     out_.work += verdict.work;
     if (verdict.changes_at) recheck_at(*verdict.changes_at);
@@ -122,7 +125,7 @@ class Judge {
     if (!needs_attention(verdict.health)) return;
     for (auto& cause : verdict.causes) {
       cause.text = child.id.text + ": " + cause.text;
-      find(verdict.health, std::move(cause));
+      find(std::min(verdict.health, at_worst), std::move(cause));
     }
   }
 
@@ -135,7 +138,10 @@ class Judge {
     for (const auto& alloc : current(allocs)) count(alloc, tallies[alloc->task_group]);
     read_evals();
     for (const auto& group : job_.groups) judge_group(group, tallies[group.name]);
-    if (!job_.ends()) return judge_deployment();
+    if (!job_.ends()) {
+      take(judge_emptiness(view_, job_, allocs, now_));
+      return judge_deployment();
+    }
     // A batch job is not deployed, and is not meant to have all its instances at any time.
     for (auto& finding : findings_)
       if (finding.health == Health::deploying) finding.health = Health::healthy;
@@ -157,6 +163,7 @@ class Judge {
         std::ranges::any_of(allocs, [](const AllocPtr& alloc) { return has_ended_badly(*alloc); });
     for (const auto& alloc : allocs) {
       changed_ = std::max(changed_, alloc->modify_time);
+      if (job_.everywhere() && alloc->job_version == job_.version) placed_.insert(alloc->task_group);
       if (any_ended && !alloc->is_canary())
         newest[place(*alloc)] = std::max(newest[place(*alloc)], alloc->create_index);
     }
@@ -182,6 +189,10 @@ class Judge {
   void count(const AllocPtr& alloc, Tally& tally) {
     auto instance = examine(*alloc, now_);
     if (instance.changes_at) recheck_at(*instance.changes_at);
+    take(judge_firewall(view_, *alloc));
+    if (instance.held && instance.condition == Condition::starting) note_hold(*alloc, instance);
+    if (instance.condition == Condition::ready && instance.text.empty() && !job_.ends())
+      take(judge_replacements(view_, *alloc, now_));
     out_.failing_checks += instance.failing_checks;
     ++tally.live;
     if (instance.condition == Condition::ready) ++tally.ready;
@@ -197,6 +208,16 @@ class Judge {
       tally.affected.emplace_back(alloc, std::move(instance));
   }
 
+  // The wait for a predecessor ends by itself, unlike that for a volume on a node that does not answer.
+  void note_hold(const model::Allocation& alloc, Instance& instance) {
+    auto awaited = model::RestoreHold(view_, alloc.node_id).of(alloc);
+    if (!awaited) awaited = model::awaited_predecessor(alloc, view_);
+    recheck_at(now_ + kRecheckAwaited);
+    if (!awaited || !awaited->silent) return;
+    instance.condition = Condition::waiting;
+    instance.cause = CauseKind::start_stuck;
+  }
+
   void note_prefetch(const model::Allocation& alloc) {
     const auto done = model::prefetched_of(alloc.task_states.unpack());
     if (!alloc.terminal() && alloc.job_version != job_.version &&
@@ -207,6 +228,9 @@ class Judge {
   void read_evals() {
     for (const auto& eval : view_.evals_of(key(job_))) {
       ++out_.work;
+      if (eval->status == model::EvalStatus::complete &&
+          (!evaluated_ || evaluated_->create_index < eval->create_index))
+        evaluated_ = eval;
       if (eval->status == model::EvalStatus::blocked &&
           (!blocked_ || blocked_->create_index < eval->create_index))
         blocked_ = eval;
@@ -233,11 +257,17 @@ class Judge {
       const bool surplus = ready == wanted && has_ended_badly(*alloc) && !alloc->is_canary();
       if (surplus || wanted == 0) continue;
       out_.node_lost = out_.node_lost || instance.node_lost;
-      find(health_of(*alloc, instance, lacking, ready > 0), cause_of(*alloc, instance));
+      auto cause = cause_of(*alloc, instance);
+      const auto health = health_of(*alloc, instance, lacking, ready > 0);
+      if (health == Health::last_run_failed && cause.kind == CauseKind::task_failed)
+        cause.kind = CauseKind::run_failed;
+      if (ready == 0 && instance.condition == Condition::starting && !job_.ends())
+        take(judge_outage(view_, *alloc, cause, now_));
+      find(health, std::move(cause));
     }
     if (unplaced != nullptr)
       find(ready > 0 && ready < wanted && !job_.ends() ? Health::degraded : Health::blocked,
-           {.text = unplaced_text(view_, job_, group, *unplaced)});
+           {.text = unplaced_text(view_, job_, group, *unplaced), .kind = CauseKind::unplaced});
     else if (blocked_ && blocked_->waits_for.contains(group.name))
       for (const auto& awaited : blocked_->waits_for.at(group.name)) judge_wait(group, awaited);
     else if (tally.live < wanted || (tally.live == 0 && job_.everywhere()))
@@ -275,7 +305,8 @@ class Judge {
     const bool hopeless = *fault != '\0';
     find(hopeless ? Health::blocked : Health::deploying,
          {.text = fmt::format("group {} waits for {}{}{}", group.name, text,
-                              hopeless ? ", and that job " : "", fault)});
+                              hopeless ? ", and that job " : "", fault),
+          .kind = hopeless ? CauseKind::dependency : CauseKind::none});
     recheck_at(now_ + kRecheckAwaited);
   }
 
@@ -283,19 +314,34 @@ class Judge {
     if (pending_since_ && now_ - *pending_since_ >= kEvalTimeout)
       return find(
           Health::blocked,
-          {.text = "no scheduler has taken the job's evaluation: see nomad operator scheduler get-config"});
+          {.text = "no scheduler has taken the job's evaluation: see nomad operator scheduler get-config",
+           .kind = CauseKind::unscheduled});
     if (pending_since_) recheck_at(*pending_since_ + kEvalTimeout);
     const auto deployment = latest_deployment();
     if (pending_since_ || blocked_ || (deployment && deployment->active()))
       return find(Health::deploying, {});
-    if (job_.ends() || job_.everywhere()) return;
+    if (job_.ends()) return;
+    if (job_.everywhere()) return judge_nowhere(group);
     // A drain or a preemption stops an allocation a moment before its replacement is evaluated.
     if (now_ - changed_ >= kRecheckAwaited)
       return find(lacking,
                   {.text = "group " + group.name +
-                           " lacks instances, and none is being placed: nomad job eval " + job_.id.text});
+                           " lacks instances, and none is being placed: nomad job eval " + job_.id.text,
+                   .kind = CauseKind::unscheduled});
     find(Health::deploying, {});
     recheck_at(changed_ + kRecheckAwaited);
+  }
+
+  // A system job that no node has ever taken. One whose nodes were all drained is no problem.
+  void judge_nowhere(const model::TaskGroup& group) {
+    if (group.count == 0 || placed_.contains(group.name) || !evaluated_) return;
+    if (now_ - changed_ < kRecheckAwaited) return recheck_at(changed_ + kRecheckAwaited);
+    const auto failed = evaluated_->failed_groups.find(group.name);
+    find(Health::blocked,
+         {.text = failed != evaluated_->failed_groups.end()
+                      ? unplaced_text(view_, job_, group, failed->second)
+                      : "group " + group.name + " runs nowhere: no node meets its constraints",
+          .kind = CauseKind::unplaced});
   }
 
   model::DeploymentPtr latest_deployment() const {
@@ -313,14 +359,31 @@ class Judge {
     }
     changed_ = std::max(changed_, latest->modify_time);
     const auto summary = fmt::format("version {}: {}", latest->job_version, latest->status_description);
-    if (latest->active())
+    if (latest->active()) {
+      const bool remarkable = latest->status == model::DeploymentStatus::paused ||
+                              std::ranges::any_of(latest->groups, [](const auto& group) {
+                                return group.second.awaits_promotion();
+                              });
       find(
           Health::deploying,
           {.text = prefetching_ ? fmt::format("fetching the images and artifacts of version {}", job_.version)
-                   : latest->status_description == model::deployment::kRunning ? ""
-                                                                               : summary});
-    else if (latest->status == model::DeploymentStatus::failed && outdated_)
-      find(Health::degraded, {.text = "an older version still runs, instead of " + summary});
+                   : remarkable ? summary
+                                : ""});
+      return take(judge_rollout(view_, *latest, now_));
+    }
+    if (latest->status != model::DeploymentStatus::failed) return;
+    if (outdated_)
+      find(Health::degraded,
+           {.text = "an older version still runs, instead of " + summary, .kind = CauseKind::update_failed});
+    // What is still starting has missed its deadline. Later replacements have their own.
+    for (auto& [health, cause] : findings_) {
+      const auto alloc =
+          health == Health::deploying && !cause.alloc.empty() ? view_.alloc(cause.alloc) : nullptr;
+      if (!alloc || *alloc->deployment_id != latest->id || alloc->is_healthy()) continue;
+      health = out_.ready > 0 ? Health::degraded : Health::down;
+      cause.kind = CauseKind::update_failed;
+      if (cause.text.empty()) cause.text = "it has not become ready in " + summary;
+    }
   }
 
   const model::StateView& view_;
@@ -328,7 +391,8 @@ class Judge {
   WallTime now_;
   const model::JobHealth* stored_;
   WallTime changed_;  // the newest change of anything that was read
-  model::EvalPtr blocked_;
+  model::EvalPtr blocked_, evaluated_;
+  std::set<std::string> placed_;  // groups of a system job that have had allocations in this version
   std::optional<WallTime> pending_since_;
   bool outdated_ = false, prefetching_ = false;
   std::vector<Finding> findings_;
@@ -348,7 +412,9 @@ Cause cause_of(const model::Allocation& alloc, const Instance& instance) {
             .node_name = alloc.node_name,
             .task = instance.task,
             .node = alloc.node_id,
-            .check_fails = instance.failing_checks > 0};
+            .check_fails = instance.failing_checks > 0,
+            .kind = instance.cause,
+            .progress = instance.progress};
   if (!instance.text.empty() && !instance.task.empty())
     out.restarts = static_cast<std::int64_t>(alloc.task_states.unpack()[instance.task].restarts);
   return out;
@@ -356,8 +422,8 @@ Cause cause_of(const model::Allocation& alloc, const Instance& instance) {
 
 std::string cause_text(const Cause& cause) {
   if (cause.alloc.empty()) return cause.text;
-  return fmt::format("allocation {} ({}) on {}: {}", cause.alloc.text.substr(0, 8), cause.alloc_name,
-                     cause.node_name, cause.text);
+  return fmt::format("allocation {} ({}) on {}: {}{}", cause.alloc.text.substr(0, 8), cause.alloc_name,
+                     cause.node_name, cause.text, cause.progress.empty() ? "" : " (" + cause.progress + ")");
 }
 
 }  // namespace core::health

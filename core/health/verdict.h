@@ -17,6 +17,8 @@ struct Cause {
   std::int64_t restarts = 0;
   bool check_fails = false;
   std::optional<model::TemplateChange> template_change = {};  // a change shortly before the problem
+  CauseKind kind = CauseKind::none;                           // none: it is no fault
+  std::string progress = {};                                  // as Instance::progress
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Text", &Cause::text);
@@ -28,17 +30,42 @@ struct Cause {
     visit("Restarts", &Cause::restarts);
     visit("CheckFails", &Cause::check_fails);
     visit("TemplateChange", &Cause::template_change);
+    visit("Kind", &Cause::kind);
+    visit("Progress", &Cause::progress);
+  }
+};
+
+// One step beyond the causes: core/health/leads.h.
+enum class LeadKind : std::uint8_t { dependency, change, last_crash, next_attempt };
+constexpr std::array<std::string_view, 4> words(LeadKind) {
+  return {"dependency", "change", "last_crash", "next_attempt"};
+}
+struct Lead {
+  LeadKind kind = LeadKind::dependency;
+  std::string text;
+  Timestamp time = {};   // by the leader's clock; may be unset
+  std::string job = {};  // whose history says who has done it
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Kind", &Lead::kind);
+    visit("Text", &Lead::text);
+    visit("Time", &Lead::time);
+    visit("JobID", &Lead::job);
   }
 };
 
 struct Verdict : model::JobHealth {
   std::vector<Cause> causes;           // the worst first; a few at most
+  std::optional<Problem> problem;      // also of a job that does its work, such as a canary that waits
+  std::vector<Lead> leads;             // judge() leaves them out
   std::optional<WallTime> changes_at;  // by the mere passing of time
   std::size_t work = 1;                // the number of objects that were read
   template <class Visit>
   static void fields(Visit&& visit) {
     JobHealth::fields(visit);
     visit("Causes", &Verdict::causes);
+    visit("Problem", &Verdict::problem);
+    visit("Leads", &Verdict::leads);
   }
 };
 

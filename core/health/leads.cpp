@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/leads.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/limits.h"
+#include "core/base/text/integer.h"
+#include "core/model/alloc/task_clock.h"
+#include "core/model/alloc/task_end.h"
+#include "core/model/job/after.h"
+#include "core/model/job/derived/children.h"
+#include "core/model/stored_record.h"
+
+namespace core::health {
+namespace {
+
+// A new version is named if the problem begins within this time.
+constexpr Duration kVersionWindow = 15min;
+
+// The texts in which a job may name the services of others.
+std::string references_of(const model::Job& job) {
+  std::string out;
+  for (const auto& group : job.groups) {
+    for (const auto& service : group.services) out += service.connect.raw().text;
+    for (const auto& task : group.tasks) {
+      for (const auto& file : task.templates) out += file.data;
+      for (const auto& [name, value] : task.env) out += " " + value;
+      for (const auto& [name, value] : task.config) out += value.text;
+    }
+  }
+  return out;
+}
+
+// A service of `provider` that the references name, in quotes or in DNS. Empty if there is none.
+std::string referenced_service(const std::string& references, const model::Job& provider) {
+  std::string found;
+  const auto look = [&](const std::vector<model::Service>& services) {
+    for (const auto& service : services)
+      if (references.find('"' + service.name + '"') != std::string::npos ||
+          references.find(service.name + ".service.") != std::string::npos)
+        found = service.name;
+  };
+  for (const auto& group : provider.groups) {
+    look(group.services);
+    for (const auto& task : group.tasks) look(task.services);
+  }
+  return found;
+}
+
+class LeadSearch {
+ public:
+  LeadSearch(const model::StateView& view, const model::Job& job, Verdict& verdict, WallTime now)
+      : view_(view), job_(job), verdict_(verdict), now_(now) {}
+
+  void run() {
+    if (job_.stop) return;
+    if (verdict_.problem || !verdict_.causes.empty()) find_dependencies();
+    find_change();
+    find_last_crash();
+    find_next_attempt();
+  }
+
+ private:
+  void add(LeadKind kind, std::string text, WallTime time = {}, std::string job = {}) {
+    verdict_.leads.push_back({kind, std::move(text), {time}, std::move(job)});
+  }
+
+  bool is_unwell(const model::Job& other) const {
+    const auto* health = model::stored_health(view_, key(other));
+    return other.stop || (health != nullptr && (needs_attention(health->health) || is_empty(other)));
+  }
+  static bool is_empty(const model::Job& job) {
+    return std::ranges::all_of(job.groups, [](const auto& group) { return group.count == 0; });
+  }
+
+  void add_dependency(const model::Job& other, const std::string& relation) {
+    if (!named_.insert(other.id).second || named_.size() > limits::kHealthCausesMax) return;
+    const auto* health = model::stored_health(view_, key(other));
+    const auto fault = other.stop          ? "was stopped"
+                       : is_empty(other)   ? "was scaled to 0"
+                       : health != nullptr ? "is " + health_text(*health) + ": " + health->reason
+                                           : "";
+    const bool by_hand = other.stop || is_empty(other);
+    add(LeadKind::dependency, fmt::format("job {}, {}, {}", other.id.text, relation, fault),
+        by_hand || health == nullptr ? WallTime{} : health->since.at, by_hand ? other.id.text : "");
+  }
+
+  void find_dependencies() {
+    constexpr const char* kAwaited = "which it names in `after`";
+    for (const auto& text : model::awaited_by(job_)) {
+      const auto awaited = model::read_awaited(text);
+      if (!awaited.ok()) continue;
+      const auto other = view_.job({job_.ns, awaited->job});
+      // A job that has done its work may be gone.
+      if (awaited->state == model::AwaitedState::complete && verdict_.health != model::Health::blocked)
+        continue;
+      if (!other)
+        add(LeadKind::dependency,
+            fmt::format("job {}, {}, was stopped and purged, or has never existed", awaited->job.text,
+                        kAwaited),
+            {}, awaited->job.text);
+      else if (is_unwell(*other))
+        add_dependency(*other, kAwaited);
+    }
+    const auto references = references_of(job_);
+    view_.each_job([&](const model::JobPtr& other) {
+      if (other->ns != job_.ns || other->id == job_.id || other->ends() || !is_unwell(*other)) return;
+      if (const auto service = referenced_service(references, *other); !service.empty())
+        add_dependency(*other, "whose service " + service + " it uses");
+    });
+  }
+
+  void find_change() {
+    model::DeploymentPtr failed;
+    for (const auto& one : view_.deployments_of(key(job_)))
+      if (one->status == model::DeploymentStatus::failed && one->job_create_index == job_.create_index &&
+          one->job_version + 1 == job_.version)
+        failed = one;
+    if (failed)
+      add(LeadKind::change,
+          fmt::format("the deployment of version {} ended: {}", failed->job_version,
+                      failed->status_description),
+          failed->modify_time);
+    if (verdict_.problem && job_.version > 0 &&
+        verdict_.problem->since.at - job_.submit_time < kVersionWindow)
+      add(LeadKind::change, fmt::format("version {} was submitted", job_.version), job_.submit_time,
+          job_.id.text);
+  }
+
+  void find_last_crash() {
+    Lead last{LeadKind::last_crash, ""};
+    for (const auto& alloc : view_.allocs_of(key(job_))) {
+      if (alloc->task_states.untroubled() || alloc->create_index < job_.create_index) continue;
+      for (auto& [name, task] : model::by_leader_clock(alloc->task_states)) {
+        while (!task.events.empty() && model::cause_of(task.events.back()) != model::EventCause::crash)
+          task.events.pop_back();
+        if (task.events.empty() || task.events.back().time <= last.time.at) continue;
+        last.time = {task.events.back().time};
+        last.text = fmt::format("task {} of allocation {} on {}: {}", name, alloc->id.text.substr(0, 8),
+                                alloc->node_name, model::end_of(task));
+      }
+    }
+    if (!last.text.empty()) verdict_.leads.push_back(std::move(last));
+  }
+
+  void find_next_attempt() {
+    for (const auto& cause : verdict_.causes)
+      if (const auto alloc = cause.alloc.empty() ? nullptr : view_.alloc(cause.alloc);
+          alloc && add_attempt(*alloc, cause.task))
+        break;
+    if (const auto launch = job_.periodic ? model::next_launch(job_, now_) : std::nullopt)
+      add(LeadKind::next_attempt, "the next run is launched", *launch);
+    if (verdict_.problem && verdict_.problem->cause == CauseKind::unplaced)
+      add(LeadKind::next_attempt, "it is placed as soon as a node fits");
+  }
+
+  bool add_attempt(const model::Allocation& alloc, const std::string& name) {
+    if (alloc.client_status == model::ClientStatus::failed) {
+      if (!alloc.next_allocation->empty()) return false;
+      const auto eval = alloc.followup_eval->empty() ? nullptr : view_.eval(*alloc.followup_eval);
+      const auto evals = view_.evals_of(alloc.job_key());
+      if (eval && !eval->terminal())
+        add(LeadKind::next_attempt, "the allocation is replaced", eval->wait_until.at);
+      else if (std::ranges::all_of(evals, &model::Evaluation::terminal))
+        add(LeadKind::next_attempt,
+            "none is planned for this allocation; to try again: nomad job eval -force-reschedule " +
+                alloc.job_id.text);
+      return true;
+    }
+    const auto task = model::by_leader_clock(alloc.task_states)[name];
+    if (task.state != model::TaskStatus::pending || task.events.empty()) return false;
+    const auto& last = task.events.back();
+    const auto delay = last.details.find("start_delay");
+    if (delay == last.details.end()) return false;
+    const Duration wait(parse_integer<std::int64_t>(delay->second).value_or(0));
+    add(LeadKind::next_attempt, "task " + name + " is restarted",
+        last.time + std::clamp<Duration>(wait, Duration::zero(), 24h * 366));
+    return true;
+  }
+
+  const model::StateView& view_;
+  const model::Job& job_;
+  Verdict& verdict_;
+  WallTime now_;
+  std::set<JobId> named_;
+};
+
+}  // namespace
+
+Verdict explain(const model::StateView& view, const model::Job& job, WallTime now) {
+  auto out = judge(view, job, now);
+  if (const auto record = out.problem ? view.record({model::RecordKind::problem, out.problem->id}) : nullptr)
+    if (const auto* listed = model::contents_of<Problem>(*record)) out.problem->since = listed->since;
+  LeadSearch(view, job, out, now).run();
+  return out;
+}
+
+}  // namespace core::health

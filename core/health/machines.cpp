@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/machines.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/model/alloc/job_health.h"
+#include "core/model/settings/server_conditions.h"
+
+namespace core::health {
+namespace {
+
+// A node flaps if it has gone down this often within this time.
+constexpr std::size_t kFlaps = 3;
+constexpr Duration kFlapWindow = 30min;
+// A driver that no task uses may have been removed on purpose.
+constexpr Duration kLostDriverShown = 1h;
+constexpr Duration kDriverRestart = 10s, kPluginStart = 1min;
+// How long a drain may make no progress: if a job that it moves is unwell, if only batch jobs without a
+// deadline are left, and in any other case.
+constexpr Duration kDrainBlocked = 15s, kDrainEndless = 1min, kDrainIdle = 10min;
+constexpr Duration kNodeLooksApart = 5s;
+
+class NodeExamination {
+ public:
+  NodeExamination(const model::StateView& view, const model::Node& node, const NodePast& past, WallTime now)
+      : view_(view), node_(node), past_(past), now_(now) {}
+
+  NodeProblems run() && {
+    examine_presence();
+    if (node_.away()) return std::move(out_);
+    allocs_ = view_.allocs_on(node_.id);
+    out_.work += allocs_.size();
+    examine_conditions();
+    examine_drivers();
+    examine_plugins();
+    if (node_.drain) examine_drain();
+    return std::move(out_);
+  }
+
+ private:
+  Problem& add(Severity severity, CauseKind cause, const std::string& state, std::string detail,
+               std::string remedy, Duration after = {}) {
+    out_.all.push_back({identified({.kind = ObjectKind::node,
+                                    .name = node_.name,
+                                    .object_id = node_.id.text,
+                                    .severity = severity,
+                                    .cause = cause,
+                                    .summary = "node " + node_.name + state,
+                                    .detail = std::move(detail),
+                                    .remedy = std::move(remedy)}),
+                        after});
+    return out_.all.back().problem;
+  }
+
+  void examine_presence() {
+    if (node_.away() && node_.eligibility == model::Eligibility::eligible)
+      add(Severity::critical, CauseKind::node_down, " in " + node_.datacenter + " sends no heartbeats",
+          "Its machine, its agent or its network is down.",
+          "Start its agent, or take it out: nomad cluster remove " + node_.name)
+          .since = {node_.status_updated_at};
+    if (past_.absences.size() < kFlaps || now_ - past_.absences.front() >= kFlapWindow ||
+        node_.eligibility != model::Eligibility::eligible)
+      return;
+    add(Severity::warning, CauseKind::node_flapping, " keeps going down and coming back",
+        "It has missed its heartbeats several times within half an hour.",
+        "Check its network, its load and its agent's log. Meanwhile: nomad node drain -enable " + short_id());
+    out_.look_again = kNodeLooksApart;
+  }
+
+  // A machine with both roles is listed once, as a server.
+  void examine_conditions() {
+    if (node_.conditions.empty()) return;
+    auto own = node_.conditions;
+    for (const auto& [id, server] : model::server_conditions(view_).servers)
+      for (const auto& condition : server.conditions)
+        std::erase_if(own, [&, &name = server.name](const model::Condition& one) {
+          return one.kind == condition.kind && name == node_.name;
+        });
+    for (auto& problem :
+         condition_problems({.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own))
+      out_.all.push_back({std::move(problem)});
+    out_.look_again = kNodeLooksApart;
+  }
+
+  bool is_used(const std::string& driver) const {
+    return std::ranges::any_of(allocs_, [&](const model::AllocPtr& alloc) {
+      const auto* group = alloc->job && !alloc->terminal() ? alloc->job->group(alloc->task_group) : nullptr;
+      return group != nullptr &&
+             std::ranges::find(group->tasks, driver, &model::Task::driver) != group->tasks.end();
+    });
+  }
+
+  void examine_drivers() {
+    std::string detail;
+    for (const auto& [name, driver] : *node_.drivers) {
+      if (driver.detected && driver.healthy) continue;
+      const auto lost = past_.lost_drivers.find(name);
+      const bool missed = lost != past_.lost_drivers.end() && node_.takes_work() &&
+                          (driver.detected || now_ - lost->second < kLostDriverShown);
+      if (missed || is_used(name))
+        detail += fmt::format("{}driver {}: {}", detail.empty() ? "" : "; ", name, driver.health_description);
+    }
+    if (detail.empty()) return;
+    add(Severity::warning, CauseKind::driver_unhealthy, " has a driver that does not work", std::move(detail),
+        "Start or repair the driver's engine on that machine. Until then none of its tasks can start there.",
+        kDriverRestart);
+    out_.look_again = kNodeLooksApart;
+  }
+
+  void examine_plugins() {
+    for (const auto* plugins : {&*node_.csi_nodes, &*node_.csi_controllers})
+      for (const auto& [id, plugin] : *plugins) {
+        if (plugin.healthy || node_.drain) continue;
+        add(Severity::warning, CauseKind::plugin_unhealthy, " has a storage plugin that does not work",
+            "plugin " + id + ": " + plugin.health_description,
+            "Repair the plugin's job: nomad plugin status " + id, kPluginStart);
+        return;
+      }
+  }
+
+  void examine_drain() {
+    out_.look_again = kNodeLooksApart;
+    auto progress = node_.drain->started_at.at;
+    for (const auto& alloc : allocs_)
+      if (alloc->client_terminal()) progress = std::max(progress, alloc->modify_time);
+    const auto deadline = node_.drain->force_deadline.at;
+    const bool overdue = deadline.set() && now_ - deadline >= kDrainIdle;
+    for (const auto& alloc : allocs_) {
+      if (alloc->client_terminal() || !alloc->job || (alloc->job->everywhere() && !alloc->server_terminal()))
+        continue;
+      const auto* health = model::stored_health(view_, alloc->job_key());
+      const bool finishes = alloc->job->ends() && !alloc->server_terminal();
+      const bool blocked = !alloc->job->ends() && !alloc->server_terminal() && health != nullptr &&
+                           needs_attention(health->health) && health->ready < health->wanted;
+      if (finishes && deadline.set()) continue;
+      if (now_ - progress < (blocked ? kDrainBlocked : finishes ? kDrainEndless : kDrainIdle)) continue;
+      // Who may read nodes need not be allowed to read the job.
+      return add_stuck_drain(fmt::format("allocation {} {}", alloc->id.text.substr(0, 8),
+                                         blocked ? "stays until the replacements of its job are healthy"
+                                         : finishes
+                                             ? "of a batch job still runs, and the drain has no deadline"
+                                         : alloc->server_terminal() ? "was told to stop, and has not ended"
+                                                                    : "has not been moved"));
+    }
+    if (overdue)
+      add_stuck_drain("its deadline has passed, and its volumes or its data have not been released");
+  }
+
+  void add_stuck_drain(std::string detail) {
+    add(Severity::warning, CauseKind::drain_stuck, ": its drain is stuck", std::move(detail),
+        "Make room for the replacements or repair their job, or end the wait: nomad node drain -enable "
+        "-force " +
+            short_id());
+  }
+
+  std::string short_id() const { return node_.id.text.substr(0, 8); }
+
+  const model::StateView& view_;
+  const model::Node& node_;
+  const NodePast& past_;
+  WallTime now_;
+  std::vector<model::AllocPtr> allocs_;
+  NodeProblems out_;
+};
+
+}  // namespace
+
+void NodePast::note(const model::Node& before, const model::Node& after, WallTime now) {
+  if (!before.away() && after.away() && after.eligibility == model::Eligibility::eligible) {
+    absences.push_back(now);
+    if (absences.size() > kFlaps) absences.erase(absences.begin());
+  }
+  const auto works = [](const model::Node& node, const std::string& name) {
+    const auto found = node.drivers->find(name);
+    return found != node.drivers->end() && found->second.detected && found->second.healthy;
+  };
+  std::erase_if(lost_drivers, [&](const auto& one) { return !after.drivers->contains(one.first); });
+  for (const auto& [name, driver] : *after.drivers)
+    if (works(after, name))
+      lost_drivers.erase(name);
+    else if (works(before, name))
+      lost_drivers[name] = now;
+}
+
+void NodePast::recall(const Problem& problem, WallTime now) {
+  if (problem.cause == CauseKind::node_flapping) absences.assign(kFlaps, now + -kFlapWindow / 2);
+}
+
+NodeProblems node_problems(const model::StateView& view, const model::Node& node, const NodePast& past,
+                           WallTime now) {
+  return NodeExamination(view, node, past, now).run();
+}
+
+model::NodePtr present_node(const std::vector<model::NodePtr>& of_one_name) {
+  return *std::ranges::max_element(of_one_name, {}, [](const model::NodePtr& node) {
+    return std::pair(!node->away(), node->create_index);
+  });
+}
+
+std::vector<Problem> condition_problems(const Problem& machine, const model::Conditions& conditions) {
+  std::vector<Problem> out;
+  for (const auto& condition : conditions) {
+    auto problem = machine;
+    const auto set = [&](CauseKind cause, const char* state, const char* remedy) {
+      problem.cause = cause;
+      problem.summary = fmt::format("{} {}: {}", to_word(machine.kind), machine.name, state);
+      problem.remedy = remedy;
+    };
+    using model::ConditionKind;
+    if (condition.kind == ConditionKind::disk_full || condition.kind == ConditionKind::inodes_full)
+      set(CauseKind::disk_full, "its disk is nearly full",
+          "Free space there; `nomad system gc` deletes what finished jobs have left.");
+    else if (condition.kind == ConditionKind::clock_wrong)
+      set(CauseKind::clock_wrong, "its clock is wrong",
+          "Run a time service on all machines: timedatectl set-ntp true");
+    else if (condition.kind == ConditionKind::firewall)
+      set(CauseKind::firewall_failed, "its firewall rules cannot be applied", "Read its agent's log.");
+    else
+      continue;
+    problem.severity = condition.severe ? Severity::critical : Severity::warning;
+    problem.detail = condition.detail;
+    problem.since = condition.since;
+    if (const auto same = std::ranges::find(out, problem.cause, &Problem::cause); same == out.end()) {
+      out.push_back(identified(std::move(problem)));
+    } else {
+      same->severity = std::max(same->severity, problem.severity);
+      same->detail += "; " + problem.detail;
+    }
+  }
+  return out;
+}
+
+}  // namespace core::health
