@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/leader/health_tracker.h"
 
-#include "core/health/verdict.h"
+#include "core/health/waits.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
@@ -27,10 +27,18 @@ const model::JobHealth* health_in(const model::Fact& fact) {
 
 void HealthTracker::rebuild(const model::StateView& view, Instant now) {
   *this = HealthTracker();
+  view.each_node([&](const model::NodePtr& node) {
+    if (health::lacks_firewall(*node)) unwalled_.insert(node->id);
+  });
   view.each_job([&](const model::JobPtr& job) { touch(job->ns, job->id, now); });
   view.each_record(model::RecordKind::job_health, [&](const model::RecordPtr& record) {
     if (const auto* health = model::contents_of<model::JobHealth>(*record))
       touch(health->ns, health->job_id, now);
+  });
+  view.each_record(model::RecordKind::problem, [&](const model::RecordPtr& record) {
+    const auto* problem = model::contents_of<health::Problem>(*record);
+    if (problem != nullptr && problem->kind == health::ObjectKind::job)
+      touch(problem->ns, {problem->name}, now);
   });
 }
 
@@ -53,13 +61,26 @@ void HealthTracker::on_change(const model::Change& change, Instant now) {
   if (const auto* gone = fact.get_if<model::AllocRemoved>()) return touch(gone->job.ns, gone->job.id, now);
   if (const auto* one = fact.get_if<model::DeploymentChanged>())
     return touch(one->deployment->ns, one->deployment->job_id, now);
-  if (const auto* health = health_in(fact)) unconfirmed_.erase({health->ns, health->job_id});
+  if (const auto* one = fact.get_if<model::NodeChanged>()) {
+    const auto& id = one->node->id;
+    if (health::lacks_firewall(*one->node) ? unwalled_.insert(id).second : unwalled_.erase(id) > 0)
+      dirty_nodes_.insert(id);
+  }
+  const auto* health = health_in(fact);
+  if (health == nullptr) return;
+  unconfirmed_.erase({health->ns, health->job_id});
+  // A job reads the stored verdicts of its earlier runs.
+  if (!health->parent_id.empty()) touch(health->ns, {health->parent_id}, now);
 }
 
-model::RecordsChanged HealthTracker::advance(const model::StateView& view, Instant now, WallTime wall) {
+model::RecordsChanged HealthTracker::advance(const model::StateView& view, Instant now, WallTime wall,
+                                             ProblemTracker& problems) {
   model::RecordsChanged out;
+  for (const auto& node : std::exchange(dirty_nodes_, {}))
+    for (const auto& alloc : view.allocs_on(node)) touch(alloc->ns, alloc->job_id, now);
   for (auto* deadlines : {&timed_, &unconfirmed_})
     for (const auto& job : deadlines->take_due(now)) touch(job.ns, job.id, now);
+  if (!due_) problems.note_all_seen(ProblemTracker::Part::jobs);
   if (!due_ || now < *due_) return out;
   if (model::cluster_level(view) < kLevel3) {
     due_ = now + kHealthRetry;
@@ -77,7 +98,8 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
     round_.merge(parents);
   }
   for (const auto until = work_ + kSliceWork; work_ < until && !round_.empty();)
-    work_ += update(round_.extract(round_.begin()).value(), view, now, wall, out);
+    work_ += update(round_.extract(round_.begin()).value(), view, now, wall, problems, out);
+  if (round_.empty()) problems.note_all_seen(ProblemTracker::Part::jobs);
   due_.reset();
   if (!round_.empty())
     due_ = now + kSlicePause;
@@ -88,7 +110,7 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
 }
 
 std::size_t HealthTracker::update(const model::JobKey& key, const model::StateView& view, Instant now,
-                                  WallTime wall, model::RecordsChanged& out) {
+                                  WallTime wall, ProblemTracker& problems, model::RecordsChanged& out) {
   // The stored verdict is about to change, so there is nothing to compare with.
   if (unconfirmed_.find(key)) {
     touch(key.ns, key.id, now);
@@ -98,12 +120,14 @@ std::size_t HealthTracker::update(const model::JobKey& key, const model::StateVi
   const auto job = view.job(key);
   const auto* stored = model::stored_health(view, key);
   if (!job) {
+    problems.report(key, std::nullopt, now, wall);
     if (stored == nullptr) return 1;
     out.removed.push_back(model::health_key(key));
     unconfirmed_.set(key, now + kHealthRetry);
     return 1;
   }
   const auto verdict = health::judge(view, *job, wall);
+  problems.report(key, verdict.problem, now, wall);
   if (verdict.changes_at) timed_.set(key, now + (*verdict.changes_at - wall));
   const model::JobHealth& health = verdict;
   if (stored != nullptr ? *stored != health : !job->ends() || needs_attention(health.health)) {

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "core/base/containers/deadlines.h"
+#include "core/leader/problems/tracker.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
@@ -19,8 +20,9 @@ class HealthTracker {
  public:
   void rebuild(const model::StateView& view, Instant now);
   void on_change(const model::Change& change, Instant now);
-  // The records to write and to remove; mostly none.
-  model::RecordsChanged advance(const model::StateView& view, Instant now, WallTime wall);
+  // The records to write and to remove; mostly none. `problems` is told of each job that is judged.
+  model::RecordsChanged advance(const model::StateView& view, Instant now, WallTime wall,
+                                ProblemTracker& problems);
   std::optional<Instant> next_deadline() const {
     return earlier(due_, earlier(timed_.next(), unconfirmed_.next()));
   }
@@ -28,11 +30,13 @@ class HealthTracker {
  private:
   void touch(const std::string& ns, const JobId& job, Instant now);
   std::size_t update(const model::JobKey& key, const model::StateView& view, Instant now, WallTime wall,
-                     model::RecordsChanged& out);
+                     ProblemTracker& problems, model::RecordsChanged& out);
 
   std::set<model::JobKey> dirty_;
   std::set<model::JobKey> round_;  // taken from dirty_, and judged in slices
   model::JobKey last_touched_;     // in dirty_, or empty
+  std::set<NodeId> unwalled_;      // nodes whose firewall fails
+  std::set<NodeId> dirty_nodes_;   // all of their jobs are to be judged
   std::optional<Instant> due_;
   std::size_t work_ = 0;  // of this round
   Deadlines<model::JobKey> timed_;

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MPL-2.0
+// Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
+#include <algorithm>
+
+#include "core/server/cluster/problems.h"
+#include "core/server/state.h"
+
+namespace core::server {
+namespace {
+
+using ProblemPart = leader::ProblemTracker::Part;
+
+constexpr Duration kServerLooksApart = 1s, kQuietLooksApart = 1min;
+// A dismissed server may stay in the configuration for a moment, if another change is under way.
+constexpr Duration kDismissalLasts = 30s;
+
+ServerFacts facts_of_servers(State& s) {
+  auto& duties = *s.duties;
+  const auto& region = s.config.region;
+  const auto raft = s.raft.status();
+  ServerFacts out{{{.id = s.config.raft.self, .name = s.config.name + "." + region}},
+                  region,
+                  {},
+                  s.backups.status(*s.view)};
+  for (const auto& other : raft.peers) {
+    const auto failed = std::ranges::find(s.failed_servers, other.peer.id, &FailedServer::id);
+    const bool has_failed = failed != s.failed_servers.end();
+    out.servers.push_back({.id = other.peer.id,
+                           .name = has_failed ? failed->name + "." + region : s.levels.name_of(other.peer.id),
+                           .voter = other.peer.voter,
+                           .heard = other.heard_at.has_value(),
+                           .silent = s.now - std::max(other.heard_at.value_or(duties.began), duties.began),
+                           .failed = has_failed});
+  }
+  std::erase_if(duties.dismissed, [&](const auto& one) { return s.now - one.second > kDismissalLasts; });
+  for (const auto& [id, at] : duties.dismissed) out.dismissed.insert(id);
+  return out;
+}
+
+void look_at_servers(State& s) {
+  auto& problems = s.duties->problems;
+  const auto facts = facts_of_servers(s);
+  const bool watchful = facts.servers.size() > 1 || facts.backup.every > Duration::zero();
+  problems.report(ProblemPart::servers, server_problems(*s.view, facts, problems.current(), s.wall),
+                  watchful ? kServerLooksApart : kQuietLooksApart, s.now, s.wall);
+}
+
+void look_at_certificates(State& s) {
+  AgentFacts own;
+  own.name = s.certificate.holder;
+  own.certificate_issued = s.certificate.issued;
+  own.certificate_expires = s.certificate.expires;
+  own.renews = s.certificate.renews;
+  const auto life = own.certificate_expires.at - own.certificate_issued.at;
+  const auto next =
+      life > Duration::zero() ? std::clamp(life / 50, kServerLooksApart, kQuietLooksApart) : kQuietLooksApart;
+  s.duties->problems.report(ProblemPart::certificates, certificate_problems(*s.view, own, s.wall), next,
+                            s.now, s.wall);
+}
+
+void propose_records(State& s, model::RecordsChanged event) {
+  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
+}
+
+}  // namespace
+
+void advance_problems(State& s) {
+  auto& duties = *s.duties;
+  propose_records(s, duties.health.advance(*s.view, s.now, s.wall, duties.problems));
+  if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
+  if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
+  propose_records(s, duties.problems.advance(*s.view, s.now, s.wall));
+}
+
+void on_dismissed(State& s, const ServerDismissed& input) {
+  if (!s.duties) return;
+  s.duties->dismissed[input.id] = s.now;
+  s.duties->problems.look_at(ProblemPart::servers, s.now);
+}
+
+void on_certificate(State& s, CertificateRead input) {
+  if (input == s.certificate) return;
+  s.certificate = std::move(input);
+  if (s.duties) s.duties->problems.look_at(ProblemPart::certificates, s.now);
+}
+
+}  // namespace core::server
