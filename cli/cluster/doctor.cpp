@@ -7,6 +7,7 @@
 #include "agent/run.h"
 #include "cli/call.h"
 #include "cli/cluster/requests.h"
+#include "cli/common/problems.h"
 #include "cli/text/plain_text.h"
 #include "core/server/cluster/diagnosis.h"
 
@@ -49,6 +50,10 @@ class Examination {
       facts_.backup = *backup;
     else
       unknown("backup", "the backups", backup.error());
+    if (auto problems = read_problems(api_); problems.ok())
+      facts_.problems = std::move(*problems);
+    else if (problems.error().code != core::Errc::not_found)
+      unknown("problems", "the list of problems", problems.error());
     facts_.now = call_.context.now();
     for (auto& finding : core::server::examine_cluster(facts_)) findings_.push_back(std::move(finding));
     std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::verdict);
@@ -143,7 +148,8 @@ Commands doctor_commands() {
             {},
             {number("nodes", "The maximum number of clients to check. Default: 100."),
              flag("json", "Print the findings as JSON.")},
-            "Diagnoses the machines and the cluster, and suggests fixes. Checks control groups, missing "
+            "Prints the cluster's problems, as `nomad why` does, and suggests fixes. Also checks control "
+            "groups, missing "
             "packages, the TCP ports between servers, clocks, disks, the "
             "number of servers, releases, open RPC or HTTP, certificates and backups. Without an agent it "
             "checks this machine.\n\nExit code 0: no problems; 1: warnings; 2: failures; 3: wrong usage."},
