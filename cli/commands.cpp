@@ -33,6 +33,7 @@ Commands deployment_commands();
 Commands eval_commands();
 Commands fmt_commands();
 Commands history_commands();
+Commands why_commands();
 Commands job_action_commands();
 Commands job_bisect_commands();
 Commands job_change_commands();
@@ -106,6 +107,7 @@ const Commands& commands() {
                              eval_commands,
                              fmt_commands,
                              history_commands,
+                             why_commands,
                              job_action_commands,
                              job_bisect_commands,
                              job_change_commands,

@@ -267,6 +267,7 @@ constexpr Route kRoutes[] = {
     {"/v1/agent/keyring/remove", kWrite, Right::cluster_key, change_keys, "", For::agent},
     {"/v1/agent/keyring/:operation", kAny, Right::none, not_there, "", For::agent},
 
+    {"/v1/problems", kGet, Right::own, list_problems, "", For::server},
     {"/v1/alerts", kGet, Right::operator_read, list_alerts, "", For::server},
     {"/v1/alerts/test/:rule", kWrite, Right::operator_write, test_alert, "", For::server},
     {"/v1/alerts/silences", kWrite, Right::operator_write, add_silence, "", For::server},

@@ -67,6 +67,9 @@ bool is_parameter(std::string_view name);
 // stays as it is.
 void resolve(const Call& call, core::server::ObjectKind object, std::function<void(const Call&)> then);
 
+// agent/http/operator/problems.cpp
+core::Status list_problems(const Call& call);
+
 // agent/http/jobs/health.cpp
 void job_health(const Call& call);
 core::Status jobs_health(const Call& call);

@@ -129,6 +129,8 @@ class ServerDriver {
     feed(core::server::SchedulersMissing{std::move(types)});
   }
   void servers_failed(core::server::ServersFailed failed) { feed(std::move(failed)); }
+  void server_dismissed(core::ServerId id) { feed(core::server::ServerDismissed{std::move(id)}); }
+  void certificate_read(core::server::CertificateRead own) { feed(std::move(own)); }
   void server_announced(core::server::ServerAnnounced server) { feed(std::move(server)); }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }

@@ -61,6 +61,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.submission_bytes_max = given.job_max_source_size.bytes().value();
   out.token_lifetimes = {config.acl.token_min_expiration_ttl, config.acl.token_max_expiration_ttl};
   out.cluster_created = cluster_created;
+  out.name = config.node_name;
   if (const auto& schedule = config.snapshot_schedule)
     out.backups = {.every = schedule->every, .keep = schedule->keep, .server = config.node_name};
   return out;

@@ -122,6 +122,10 @@ void ServerRole::follow_revocations() {
     tls_->revoked = std::move(revoked);
     listener_->close_unfit();
   }
+  if (own_certificate_) {
+    const auto own = own_certificate_();
+    driver_->certificate_read({own.name, own.certificate_issued, own.certificate_expires, own.renews});
+  }
   const auto again = [this] {
     revocations_.arm(std::max(loop_.now(), revocations_read_ + kRevocationPause));
   };

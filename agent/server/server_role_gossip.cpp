@@ -137,20 +137,22 @@ void ServerRole::look_for_schedulers() {
   driver_->schedulers_missing(std::move(missing));
 }
 
-// Where the leader does not believe gossip (departures.h), it is asked over RPC.
+// The leader is also asked over RPC: it may not believe gossip (departures.h), and gossip does not tell an
+// operator's request from autopilot's.
 void ServerRole::force_leave(const std::string& name, bool prune) {
   const auto* member = gossip_->members().find(name);
   const auto server = member != nullptr && !member->lives() ? server_in(*member) : std::nullopt;
   gossip_->force_leave(name, prune);
-  if (!tls_->settings.required() || !server || driver_->configuration().find(server->id) == nullptr) return;
+  if (!server || server->region != region_) return;
+  const bool needed = tls_->settings.required() && driver_->configuration().find(server->id) != nullptr;
   bool lives = false;  // under another name
   gossip_->members().for_each([&](const core::gossip::Member& other) {
     if (const auto tags = server_in(other)) lives = lives || (tags->id == server->id && other.lives());
   });
   if (lives) return;
   membership_->remove({.which = {.id = server->id, .address = {}}, .passed_on = false},
-                      lifetime_.guard([this, name](const core::Status& removed) {
-                        if (!removed.ok())
+                      lifetime_.guard([this, name, needed](const core::Status& removed) {
+                        if (needed && !removed.ok())
                           LOG(log_, warn, "cannot remove a server that was forced to leave", {"name", name},
                               {"error", removed.error()});
                       }));

@@ -34,6 +34,12 @@ struct HistoryPage {
   }
 };
 
+inline core::Error nothing_known(const Call& call, const HistoryPage& page) {
+  auto text = "The history has no record of " + core::quoted(call.word(0));
+  if (page.begins.value > 0) text += " since it begins, after entry " + to_string(page.begins);
+  return {core::Errc::not_found, text + ". Name a job, a node, or at least 8 characters of an id."};
+}
+
 // "job web", "allocation 5bf0f873".
 inline std::string object_text(const Call& call, const core::history::HistoryEntry& one) {
   using Of = core::history::Kind;

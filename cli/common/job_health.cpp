@@ -66,9 +66,10 @@ std::string who_changed(const Api& api, const std::string& path, core::WallTime 
     if (one->kind != core::history::Kind::variable || one->time.at > before + std::chrono::seconds(2))
       continue;
     const auto& by = one->by;
+    const auto& name = by.user.empty() ? by.name : by.user;
     return ", " + one->what + " at " + local_time(one->time.at) +
            (by.accessor.empty() ? "" : " by token " + by.accessor.substr(0, 8)) +
-           (by.address.empty() ? "" : " from " + by.address);
+           (name.empty() ? "" : " (" + name + ")") + (by.address.empty() ? "" : " from " + by.address);
   }
   return "";
 }

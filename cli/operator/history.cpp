@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The commands about the past: `history`, `why`, `state at` and `state diff`.
+// The commands about the past: `history`, `state at` and `state diff`.
 #include "cli/common/history_answers.h"
-#include "cli/common/job_health.h"
 #include "cli/moment.h"
-#include "core/base/json_members.h"
 
 namespace cli {
 namespace {
@@ -24,12 +22,6 @@ std::string cause_of(const Call& call, const HistoryEntry& one) {
 
 std::string time_of(const Call& call, const HistoryEntry& one) {
   return call.has("verbose") ? core::format_rfc3339(one.time.at) : local_time(one.time.at);
-}
-
-core::Error nothing_known(const Call& call, const HistoryPage& page) {
-  auto text = "The history has no record of " + core::quoted(call.word(0));
-  if (page.begins.value > 0) text += " since it begins, after entry " + to_string(page.begins);
-  return {core::Errc::not_found, text + ". Name a job, a node, or at least 8 characters of an id."};
 }
 
 core::Result<int> show_history_entries(Call& call) {
@@ -56,50 +48,6 @@ core::Result<int> show_history_entries(Call& call) {
          cause_of(call, one), one.what});
   call.out(call.table(std::move(rows), {"By"}, ""));
   if (page.older.value > 0) call.err("There is more before: -at " + to_string(page.older));
-  return 0;
-}
-
-// Of the job that the user has named, or of the one to which the allocation belongs: then with the causes of
-// that allocation alone.
-std::optional<core::health::Verdict> present_state(const Call& call, const HistoryPage& chain) {
-  const auto* head = chain.changes.empty() ? nullptr : &chain.changes.front();
-  const auto typed = call.word(0);
-  if (head == nullptr || head->job == typed)
-    return health_of(call.api, {head != nullptr ? head->ns : call.api.name_space(), {typed}});
-  if (head->kind != ObjectKind::alloc) return std::nullopt;
-  auto verdict = health_of(call.api, {head->ns, {head->job}});
-  if (verdict)
-    std::erase_if(verdict->causes, [&](const auto& cause) { return cause.alloc.text != head->id; });
-  return verdict && !verdict->causes.empty() ? verdict : std::nullopt;
-}
-
-core::Result<int> show_why(Call& call) {
-  TRY(const auto reply, call.get(kHistoryFailing, "/v1/history/why/" + path_id(call.word(0))));
-  TRY(auto chain, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
-  const auto present = present_state(call, chain);
-  if (call.as_data()) {
-    core::json::Writer w;
-    core::JsonMembers(w, reply.body.root().text()).add("Health", present);
-    TRY(const auto both, core::json::parse(w.view(), {.bytes = w.view().size()}));
-    return call.show_data(both.root());
-  }
-  if (present) {
-    auto headline = static_cast<core::model::JobHealth>(*present);
-    headline.reason.clear();
-    call.say("Job " + present->job_id.text + ": " + health_line(headline, call.context.now()));
-    for (const auto& line : cause_lines(call.api, present->ns, present->causes)) call.out("  " + line);
-    // What happened well before the trouble began does not explain it.
-    const bool unrelated = needs_attention(present->health) && !chain.changes.empty() &&
-                           present->since.at - chain.changes.front().time.at > std::chrono::minutes(1);
-    if (chain.changes.empty() || unrelated) return 0;
-    call.out("\nThe last change:");
-  }
-  if (chain.changes.empty()) return nothing_known(call, chain);
-  for (const auto& link : chain.changes)
-    call.say(std::string(&link == &chain.changes.front() ? "" : "  because ") + object_text(call, link) +
-             " " + link.what + " (" + time_of(call, link) + ", entry " + to_string(link.index) + ")");
-  if (const auto& last = chain.changes.back(); !last.by.empty())
-    call.say("  as asked by " + asker_text(call, last.by));
   return 0;
 }
 
@@ -171,15 +119,6 @@ Commands history_commands() {
             "the path of a variable, or at least 8 characters of an id. Deleted objects have a history too. "
             "Without an object, lists the changes of the whole cluster and its past alerts."},
            show_history_entries},
-          {{"why",
-            "Explains the state of an allocation or a job",
-            {"object"},
-            {kVerbose, kJson, kTemplate},
-            "Explains the state of a job or an allocation. For a job, prints the health and its causes: the "
-            "exit code and last lines of a task that fails, "
-            "the output of a failing check, what changed a template, what a task waits for. Then prints the "
-            "chain of causes, from the last decisive change back to a user's request or a node event."},
-           show_why},
           {{"state at",
             "Runs a command against the state as it was",
             {"moment", "[command...]"},

@@ -141,6 +141,7 @@ struct TaskRemark {
   TaskId task;
   std::string type;  // of the event: "Services", or "Driver" for what its driver does
   std::string text;
+  std::optional<model::EventCause> cause = {};  // unset: the type says it
 };
 // The task runs but does not work, for example because its checks fail. It is restarted, which counts as a
 // failure. An empty task name stands for all tasks.

@@ -73,9 +73,9 @@ Verdict RestartTracker::on_exit(const ExitResult& result, Now now, Rng& rng) {
 
 // The task may have been ended because the machine shuts down. The delay leaves time for that.
 Restart RestartTracker::on_interrupted(bool long_ago, Rng& rng) const {
-  if (long_ago) return {Duration::zero(), kInterrupted};
+  if (long_ago) return {Duration::zero(), kInterrupted, model::EventCause::interruption};
   const auto delay = std::max<Duration>(rules_.delay, kInterruptedDelay);
-  return {delay + rng.jitter(delay / 4), kInterrupted};
+  return {delay + rng.jitter(delay / 4), kInterrupted, model::EventCause::interruption};
 }
 
 Verdict RestartTracker::on_start_failed(bool recoverable, Now now, Rng& rng) {

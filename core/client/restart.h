@@ -8,6 +8,7 @@
 
 #include "core/base/rng.h"
 #include "core/client/io.h"
+#include "core/model/alloc/task_state.h"
 #include "core/model/job/task.h"
 
 namespace core::client {
@@ -26,6 +27,7 @@ RestartRules restart_rules(const model::Job& job, const model::TaskGroup& group,
 struct Restart {
   Duration delay{};
   std::string reason;
+  model::EventCause cause = model::EventCause::crash;
 };
 struct GiveUp {  // the task has failed
   std::string reason;

@@ -109,6 +109,11 @@ model::TaskEvent given_up(std::string_view reason, WallTime at) {
   return event("Killing", at, {{"kill_reason", std::string(reason)}, {"fails_task", "true"}});
 }
 
+model::TaskEvent caused(model::TaskEvent event, model::EventCause cause) {
+  event.details[model::kCauseDetail] = to_word(cause);
+  return event;
+}
+
 bool is_ran_out(const model::TaskEvent& event) {
   const auto reason = event.details.find("kill_reason");
   return reason != event.details.end() && reason->second == kRanOut;

@@ -37,6 +37,7 @@ model::TaskEvent not_restored(WallTime at);
 model::TaskEvent ran_out(WallTime at);
 // The task counts as failed.
 model::TaskEvent given_up(std::string_view reason, WallTime at);
+model::TaskEvent caused(model::TaskEvent event, model::EventCause cause);
 bool is_ran_out(const model::TaskEvent& event);
 bool fails_task(const model::TaskEvent& event);
 

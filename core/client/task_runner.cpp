@@ -228,7 +228,9 @@ void TaskRunner::signal(const std::string& name, Now now, std::vector<Action>& t
 void TaskRunner::note(const std::string& text, Now now) { tell(events::setup(text, now.wall)); }
 
 void TaskRunner::on_remark(const TaskRemark& in, Now now) {
-  if (!dead()) tell(events::remark(in.type, in.text, now.wall));
+  if (dead()) return;
+  auto event = events::remark(in.type, in.text, now.wall);
+  tell(in.cause ? events::caused(std::move(event), *in.cause) : std::move(event));
 }
 
 void TaskRunner::fail(model::TaskEvent why, Now now) {
@@ -342,7 +344,7 @@ void TaskRunner::on_exited(const TaskExited& in, Now now) {
   if ((intent_.restart || !intent_.restart_reason.empty()) && !intent_.stop) {
     intent_.restart = false;
     if (std::exchange(intent_.anew, false)) state_.started_at = {};
-    return ended(now, Restart{Duration::zero(), ""});
+    return ended(now, Restart{Duration::zero(), "", model::EventCause::request});
   }
   if (intent_.unhealthy && !intent_.stop)
     return ended(now, tracker_.on_exit({.exit_code = 1, .error = {}}, now, rng_));
@@ -362,7 +364,7 @@ void TaskRunner::ended(Now now, Verdict verdict) {
 
 void TaskRunner::follow(const Verdict& verdict, Now now) {
   if (const auto* restart = std::get_if<Restart>(&verdict)) {
-    tell(events::restarting(restart->reason, restart->delay, now.wall));
+    tell(events::caused(events::restarting(restart->reason, restart->delay, now.wall), restart->cause));
     ++state_.restarts;
     state_.last_restart = {now.wall};
     state_.state = model::TaskStatus::pending;

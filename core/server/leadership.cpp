@@ -268,6 +268,8 @@ void begin_duties(State& s) {
   duties.drainer.rebuild(*s.view);
   duties.deployments.rebuild(*s.view);
   duties.health.rebuild(*s.view, s.now);
+  duties.problems.rebuild(*s.view, s.now, s.wall);
+  duties.began = s.now;
   duties.removals.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
@@ -356,9 +358,7 @@ void advance_duties(State& s) {
   advance_deployments(s);
   launch_periodic(s);
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
-  if (auto verdicts = duties.health.advance(*s.view, s.now, s.wall);
-      !verdicts.records.empty() || !verdicts.removed.empty())
-    propose(s, std::move(verdicts));
+  advance_problems(s);
   release_csi_claims(s);
   if (auto called = duties.roll_call.advance(*s.view, s.now)) propose(s, std::move(*called));
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
@@ -387,6 +387,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
   next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
   next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
+  next = earlier(next, duties.problems.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

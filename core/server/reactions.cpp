@@ -214,6 +214,7 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->deployments.on_change(change);
       s.duties->health.on_change(change, s.now);
       s.alerts.on_change(change);
+      s.duties->problems.on_change(change, s.now, s.wall);
       s.duties->removals.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);

@@ -66,6 +66,7 @@ struct Touch {
   // A node is told of its host volumes with its allocations. How a job was scaled is told with its counts.
   void record(const model::Record& r) const {
     add(Topic::records);
+    if (r.kind == model::RecordKind::problem) add(Topic::health);
     if (const auto* health = model::contents_of<model::JobHealth>(r)) {
       add(Topic::health);
       add(Topic::job_allocs, model::JobKey{health->ns, health->job_id});

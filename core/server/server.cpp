@@ -97,7 +97,12 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(DiskFull& in) const { on_disk_full(s, in, out); }
     void operator()(SchedulersMissing& in) const { on_schedulers_missing(s, std::move(in)); }
     void operator()(WorkersChanged& in) const { s.config.workers = in.workers; }
-    void operator()(ServerAnnounced& in) const { s.levels.add(std::move(in)); }
+    void operator()(ServerAnnounced& in) const {
+      s.levels.add(std::move(in));
+      if (s.duties) s.duties->problems.look_at(leader::ProblemTracker::Part::servers, s.now);
+    }
+    void operator()(ServerDismissed& in) const { on_dismissed(s, in); }
+    void operator()(CertificateRead& in) const { on_certificate(s, std::move(in)); }
     void operator()(ServersFailed& in) const {
       if (std::exchange(s.failed_servers, in.servers) != in.servers) update_suspects(s);
     }

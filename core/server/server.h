@@ -55,6 +55,7 @@ struct Config {
   // Whether the recovered state holds the cluster's first event (ClusterCreated).
   bool cluster_created = false;
   backup::Schedule backups = {};
+  std::string name = {};  // of its agent
 };
 
 class ServerLevels;

@@ -22,6 +22,12 @@ class ServerLevels {
   // The level in force in the state: no server below it is admitted, so none has to be asked.
   void set_in_force(FeatureLevel level) { in_force_ = level; }
 
+  // Empty if the server has not announced it.
+  std::string name_of(const ServerId& server) const {
+    const auto found = announced_.find(server);
+    return found == announced_.end() ? "" : found->second.name;
+  }
+
   // The highest level that all servers have.
   FeatureLevel common() const { return in_force_ >= kLevel3 ? std::max(in_force_, lowest_) : lowest_; }
   // The level that is to come into force, if all servers have a higher one than the state.

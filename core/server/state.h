@@ -68,6 +68,8 @@ struct Duties {
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
   leader::ProblemTracker problems = {};
+  Instant began{};
+  std::map<ServerId, Instant> dismissed = {};  // see ServerDismissed
 };
 
 struct State {
@@ -92,6 +94,7 @@ struct State {
   bool cluster_created = false;
   std::set<std::string> schedulers_missing = {};  // types of jobs
   std::vector<FailedServer> failed_servers = {};
+  CertificateRead certificate = {};
   Compaction compaction;
   ServerLevels levels;
   std::optional<Error> disk_full;  // the answer to writes while the disk is full
@@ -139,6 +142,12 @@ void settle_plans(State& s, Output& out);
 void hand_out_evals(State& s, Output& out);
 // When hand_out_evals() has something to do even if no other input comes.
 std::optional<Instant> next_hand_out(const State& s);
+
+// finding_problems.cpp
+// Judges the jobs, nodes and servers that are due, and stores what has changed.
+void advance_problems(State& s);
+void on_dismissed(State& s, const ServerDismissed& input);
+void on_certificate(State& s, CertificateRead input);
 
 // leadership.cpp
 void take_up_duties(State& s);

@@ -2,6 +2,7 @@
 #include "core/server/stored_records.h"
 
 #include "core/health/alerts.h"
+#include "core/health/problem.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"
@@ -62,6 +63,8 @@ std::any contents_by_kind(const model::Record& record) {
       return contents_as<model::VolumeClaim>(record);
     case job_health:
       return contents_as<model::JobHealth>(record);
+    case problem:
+      return contents_as<health::Problem>(record);
     case acl_secret:
       return record.name.starts_with(model::kOneTimePrefix) ? contents_as<model::AclOneTime>(record)
                                                             : contents_as<model::AclSecret>(record);

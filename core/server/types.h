@@ -81,9 +81,20 @@ struct ServerAnnounced {
 struct ServersFailed {
   std::vector<FailedServer> servers;
 };
+// An operator has removed this server, or it has left: it is not missed.
+struct ServerDismissed {
+  ServerId id;
+};
+// This server's certificate, if it has one.
+struct CertificateRead {
+  std::string holder;
+  Timestamp issued, expires;
+  bool renews = false;
+  friend bool operator==(const CertificateRead&, const CertificateRead&) = default;
+};
 using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
                            Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured,
-                           ServersFailed, backup::Input, alert::Input>;
+                           ServersFailed, ServerDismissed, CertificateRead, backup::Input, alert::Input>;
 
 // ---- out ----
 

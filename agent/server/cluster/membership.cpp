@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/fields.h"
+#include "core/server/cluster/problems.h"
 #include "core/server/rpc/methods.h"
 #include "net/rpc/answer.h"
 
@@ -76,7 +77,12 @@ void Membership::report(AskAutopilot ask, net::uv::Done<AutopilotReport> done) {
 
 void Membership::carry_out(const RemoveServer& which, net::uv::Done<core::Unit> done) {
   const auto peer = find(which.which);
-  if (!peer.ok()) return done(peer.error());
+  const auto& id = peer.ok() ? peer->id : which.which.id;
+  // Autopilot may have removed it already, and then only its problem is left.
+  const bool missed = std::ranges::any_of(core::server::missed_servers(*driver_.view()),
+                                          [&](const auto& server) { return server.id == id; });
+  if (!id.empty()) driver_.server_dismissed(id);
+  if (!peer.ok()) return missed ? done(core::Unit{}) : done(peer.error());
   driver_.change_peers(core::raft::RemovePeer{peer->id}, [done = std::move(done)](core::Status status) {
     if (status.ok())
       done(core::Unit{});

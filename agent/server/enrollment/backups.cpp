@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/enrollment/backups.h"
 
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -15,9 +20,27 @@ namespace agent::server {
 
 namespace backup = core::server::backup;
 
+namespace {
+
+void note_storage(const std::string& data_dir, backup::Done& saved) {
+  constexpr std::uint32_t kNetworkFileSystems[] = {NFS_SUPER_MAGIC,  CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
+                                                   CEPH_SUPER_MAGIC, FUSE_SUPER_MAGIC, V9FS_MAGIC};
+  if (struct statfs system{}; ::statfs(saved.text.c_str(), &system) == 0)
+    saved.remote = std::ranges::count(kNetworkFileSystems, static_cast<std::uint32_t>(system.f_type)) > 0;
+  struct stat file {
+  }, state{};
+  saved.beside_state = ::stat(saved.text.c_str(), &file) == 0 && ::stat(data_dir.c_str(), &state) == 0 &&
+                       file.st_dev == state.st_dev;
+}
+
+}  // namespace
+
 Backups::Backups(Dependencies deps, const config::Config& config, core::metrics::Registry& metrics,
                  core::Logger logger)
-    : deps_(deps), plan_(config::backup_plan(config)), log_(std::move(logger)) {
+    : deps_(deps),
+      plan_(config::backup_plan(config)),
+      data_dir_(config.server.data_dir),
+      log_(std::move(logger)) {
   deps_.driver.on_backups(lifetime_.guard([this](backup::Output& out) { carry_out(out); }));
   if (!plan_) return;
   std::error_code ignored;
@@ -128,12 +151,14 @@ void Backups::start(const backup::DropState&) {
 }
 
 void Backups::start(const backup::Store& work) {
-  on_worker([&env = deps_.env, plan = *plan_,
+  on_worker([&env = deps_.env, plan = *plan_, data_dir = data_dir_,
              name = core::server::backup_name(deps_.driver.cluster_id(), work.at),
              kept = std::exchange(state_, {})]() mutable -> core::Result<backup::Done> {
     const auto state = std::move(kept);
     TRY(auto where, backup_place(env, plan)->put(name, state));
-    return backup::Done{.text = std::move(where), .bytes = state.bytes};
+    backup::Done done{.text = std::move(where), .bytes = state.bytes};
+    if (done.text.starts_with('/')) note_storage(data_dir, done);
+    return done;
   });
 }
 

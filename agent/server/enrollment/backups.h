@@ -55,6 +55,7 @@ class Backups {
 
   Dependencies deps_;
   std::optional<core::server::BackupPlan> plan_;
+  std::string data_dir_;
   core::Logger log_;
   core::metrics::Gauge age_, failing_;
   SavedState state_;  // between SaveState and Store

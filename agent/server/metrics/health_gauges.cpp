@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/health/problem.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/stored_record.h"
 
@@ -11,8 +12,34 @@ namespace agent::server {
 
 namespace model = core::model;
 
+namespace {
+
+void set_problem_gauges(core::metrics::GaugeSet& gauges, const model::StateView& view) {
+  using core::health::Severity;
+  std::map<Severity, std::size_t> counts{{Severity::warning, 0}, {Severity::critical, 0}};
+  std::size_t listed = 0;
+  view.each_record(model::RecordKind::problem, [&](const model::RecordPtr& record) {
+    const auto* problem = model::contents_of<core::health::Problem>(*record);
+    if (problem == nullptr) return;
+    ++counts[problem->severity];
+    if (++listed > core::limits::kJobsWithGaugesMax) return;
+    gauges.set("nomad.nomad.problem",
+               {{"kind", std::string(core::to_word(problem->kind))},
+                {"namespace", problem->ns},
+                {"name", problem->name},
+                {"cause", std::string(core::to_word(problem->cause))},
+                {"severity", std::string(core::to_word(problem->severity))}},
+               1);
+  });
+  for (const auto& [severity, count] : counts)
+    gauges.set("nomad.nomad.problems", {{"severity", std::string(core::to_word(severity))}}, count);
+}
+
+}  // namespace
+
 void set_health_gauges(core::metrics::GaugeSet& gauges, const model::StateView& view,
                        const core::server::ClusterHealth& servers) {
+  set_problem_gauges(gauges, view);
   gauges.set("nomad.nomad.autopilot.healthy", {}, servers.healthy);
   gauges.set("nomad.nomad.autopilot.failure_tolerance", {}, servers.failure_tolerance);
 

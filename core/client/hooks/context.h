@@ -47,8 +47,10 @@ struct Context {
     known = std::max(known, cause);
   }
   // Adds an event to the task's state.
-  void emit(const TaskId& task, std::string type, std::string text) {
-    to_client.push_back(TaskRemark{.task = task, .type = std::move(type), .text = std::move(text)});
+  void emit(const TaskId& task, std::string type, std::string text,
+            std::optional<model::EventCause> cause = {}) {
+    to_client.push_back(
+        TaskRemark{.task = task, .type = std::move(type), .text = std::move(text), .cause = cause});
   }
   // Returns the time of the next retry. If something is about to expire, that is at the latest after half of
   // its remaining time.

@@ -180,7 +180,7 @@ void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
                       changed, [](const auto* file) { return file->change_mode != model::ChangeMode::noop; }))
     context_.to_client.push_back(TemplateChanged{id, source_names(changed_sources)});
   if (task.failure && task.env && files.missing.empty())
-    context_.emit(id, kTemplateEvent, "Template renders again");
+    context_.emit(id, kTemplateEvent, "Template renders again", model::EventCause::none);
   task.missing = std::move(files.missing);
   if (task.missing.empty()) {
     task.first_render |= !task.env && task.phase == Phase::awaiting_files;
@@ -206,11 +206,12 @@ void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
 void Templates::on_failure(const TaskId& id, Task& task, const Error& error) {
   task.failure = error;
   if (task.env || task.phase != Phase::awaiting_files)
-    report(id, task, "Template failed, its file stays as it was: " + error.detail);
+    report(id, task, model::EventCause::template_failure,
+           "Template failed, its file stays as it was: " + error.detail);
 }
 
-void Templates::report(const TaskId& id, Task& task, std::string text) {
-  if (std::exchange(task.reported, text) != text) context_.emit(id, kTemplateEvent, std::move(text));
+void Templates::report(const TaskId& id, Task& task, model::EventCause cause, std::string text) {
+  if (std::exchange(task.reported, text) != text) context_.emit(id, kTemplateEvent, std::move(text), cause);
 }
 
 void Templates::report_missing(const TaskId& id, Task& task) {
@@ -224,7 +225,7 @@ void Templates::report_missing(const TaskId& id, Task& task) {
     names.resize(kMissingShown);
     names.push_back(fmt::format("and {} more", all.size() - kMissingShown));
   }
-  report(id, task, fmt::format("Missing: {}", fmt::join(names, ", ")));
+  report(id, task, model::EventCause::obstacle, fmt::format("Missing: {}", fmt::join(names, ", ")));
 }
 
 // ---- change_mode ---------------------------------------------------------------------------------
@@ -253,7 +254,7 @@ void Templates::react(const TaskId& id, const Reaction& reaction) {
     return context_.to_client.push_back(RestartAsked{
         .alloc = id.alloc, .task = id.task, .reason = "Template with change_mode restart re-rendered"});
   for (const auto& signal : reaction.signals) {
-    context_.emit(id, kTemplateEvent, "Template re-rendered");
+    context_.emit(id, kTemplateEvent, "Template re-rendered", model::EventCause::none);
     context_.to_client.push_back(SignalAsked{.alloc = id.alloc, .task = id.task, .signal = signal});
   }
   for (const auto& script : reaction.scripts) run_script(id, script);

@@ -62,7 +62,7 @@ class Templates {
   void render(const TaskId& id, Task& task);
   void on_rendered(const TaskId& id, Task& task, RenderedFiles files);
   void on_failure(const TaskId& id, Task& task, const Error& error);
-  void report(const TaskId& id, Task& task, std::string text);
+  void report(const TaskId& id, Task& task, model::EventCause cause, std::string text);
   void report_missing(const TaskId& id, Task& task);
   void react(const TaskId& id, const Reaction& reaction);
   void run_script(const TaskId& id, const model::ChangeScript& script);

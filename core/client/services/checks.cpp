@@ -73,6 +73,7 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   if (adopted && reported != state.reported_checks.end()) {
     entry.damper = Damper(reported->pending ? CheckStatus::pending : CheckStatus::failure);
     entry.reported_output = reported->output;
+    entry.has_passed = reported->has_passed;
   } else if (adopted || entry.result.status == CheckStatus::success) {
     entry.damper = Damper(CheckStatus::success);
   }
@@ -160,6 +161,8 @@ void Checks::update_status(const AllocId& alloc, Entry& entry, CheckStatus statu
   // Consul calls a check critical, without an output, until it has run.
   const bool unknown =
       entry.runner == Runner::consul && status == CheckStatus::failure && entry.result.output.empty();
+  if (status == CheckStatus::success && (entry.runner != Runner::consul || !entry.result.output.empty()))
+    entry.has_passed = true;
   if (!unknown && entry.damper.on_result(status, now.at)) {
     findings_.changed.insert(alloc);
     entry.reported_output =
@@ -207,10 +210,12 @@ ChecksReported Checks::report(const AllocId& id) const {
   for (const auto& [check, entry] : alloc->second.checks) {
     const auto reported = entry.damper.reported();
     if (reported != CheckStatus::success)
-      out.checks[entry.result.task].push_back({.service = entry.result.service,
-                                               .check = entry.result.check,
-                                               .pending = reported == CheckStatus::pending,
-                                               .output = entry.reported_output});
+      out.checks[entry.result.task].push_back(
+          {.service = entry.result.service,
+           .check = entry.result.check,
+           .pending = reported == CheckStatus::pending,
+           .output = entry.reported_output,
+           .has_passed = entry.has_passed && reported == CheckStatus::failure});
   }
   return out;
 }

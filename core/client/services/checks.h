@@ -59,6 +59,7 @@ class Checks {
     std::optional<RestartClock> restart = {};
     CheckOutcome for_consul = {};  // the last one
     Duration report_delay = {};
+    bool has_passed = false;
   };
   struct Alloc {
     std::map<std::string, Entry> checks;  // by id

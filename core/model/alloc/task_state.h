@@ -18,6 +18,20 @@ namespace core::model {
 enum class TaskStatus { pending, running, dead };
 constexpr std::array<std::string_view, 3> words(TaskStatus) { return {"pending", "running", "dead"}; }
 
+// What an event means for the health of its task, where its type alone does not say.
+enum class EventCause : std::uint8_t {
+  none,
+  crash,             // the task is restarted, or given up, because it has failed
+  request,           // it is restarted because a user or a template has asked for that
+  interruption,      // it is restarted because its machine has ended it
+  obstacle,          // it cannot start before something else is repaired
+  template_failure,  // a template does not render, and its file stays as it was
+};
+constexpr std::array<std::string_view, 6> words(EventCause) {
+  return {"none", "crash", "request", "interruption", "obstacle", "template_failure"};
+}
+inline constexpr const char* kCauseDetail = "cause";  // its key in TaskEvent::details
+
 // One thing that happened to a task. Details hold numbers as text (exit_code, signal, ...).
 struct TaskEvent {
   std::string type;
@@ -37,13 +51,15 @@ struct TaskEvent {
 struct UnpassedCheck {
   std::string service, check;  // both empty: a service could not be registered
   bool pending = false;
-  std::string output;  // the beginning of its first failure; empty for scripts, which may print secrets
+  std::string output;       // the beginning of its first failure; empty for scripts, which may print secrets
+  bool has_passed = false;  // so this is no slow start
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Service", &UnpassedCheck::service);
     visit("Check", &UnpassedCheck::check);
     visit("Pending", &UnpassedCheck::pending);
     visit("Output", &UnpassedCheck::output);
+    visit("HasPassed", &UnpassedCheck::has_passed, kLevel4);
   }
   friend bool operator==(const UnpassedCheck&, const UnpassedCheck&) = default;
 };
@@ -86,6 +102,8 @@ struct TaskState {
   std::optional<TemplateChange> template_change = {};
   std::optional<Prefetched> prefetched = {};
   Conditions conditions = {};  // from kLevel4 on
+  // Nanoseconds from the node's times above to the leader's clock: task_clock.h. Mostly unset.
+  std::optional<std::int64_t> lag = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("State", &TaskState::state);
@@ -99,14 +117,16 @@ struct TaskState {
     visit("TemplateChange", &TaskState::template_change, kLevel3);
     visit("Prefetched", &TaskState::prefetched, kLevel3);
     visit("Conditions", &TaskState::conditions, kLevel4);
+    visit("Lag", &TaskState::lag, kLevel4);
   }
   bool successful() const { return state == TaskStatus::dead && !failed; }
 };
 using TaskStates = std::map<std::string, TaskState>;  // by the task's name
 
 inline constexpr const char* kTemplateEvent = "Template";
-inline constexpr std::string_view kTemplateFailed = "Template failed";  // the beginning of such an event
 
+// Clients of release 0.3 name no cause. Only here is it then guessed from the event's texts.
+EventCause cause_of(const TaskEvent& event);
 // The event that says why a template of the running task is out of date; null if none is.
 const TaskEvent* template_failure(const TaskState& task);
 // Whether an instance of this service fails a check, or has one that has not run yet.

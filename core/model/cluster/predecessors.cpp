@@ -46,10 +46,11 @@ std::optional<Predecessor> other_writer(const Allocation& alloc, const StateView
     for (const auto& [id, claim] : volume->claims) {
       if (id == alloc.id || !claim.write || claim.state == CsiClaimState::failed) continue;
       auto text = "Waiting for allocation " + id.text + " to release volume " + volume->id;
-      if (!can_report(claim.node, view) && claim.state != CsiClaimState::node_detached)
+      const bool silent = !can_report(claim.node, view) && claim.state != CsiClaimState::node_detached;
+      if (silent)
         text += "; its node does not respond. If that is switched off, run: nomad volume detach " +
                 volume->id + " " + claim.node.text;
-      return Predecessor{id, std::move(text)};
+      return Predecessor{id, std::move(text), silent};
     }
   }
   return std::nullopt;

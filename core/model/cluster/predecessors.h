@@ -16,15 +16,16 @@ namespace core::model {
 class StateView;
 
 struct Predecessor {
-  AllocId alloc;     // empty: it waits for nodes, after a restore (core/model/settings/restore_roll.h)
-  std::string text;  // for users: "Waiting for ..."
+  AllocId alloc;        // empty: it waits for nodes, after a restore (core/model/settings/restore_roll.h)
+  std::string text;     // for users: "Waiting for ..."
+  bool silent = false;  // it waits for a node that does not respond; known to servers only
 
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AllocID", &Predecessor::alloc);
     visit("Text", &Predecessor::text);
   }
-  friend bool operator==(const Predecessor&, const Predecessor&) = default;
+  friend bool operator==(const Predecessor& a, const Predecessor& b) { return same_fields(a, b); }
 };
 
 // Returns an allocation that must end before `alloc` starts; one on another node if there is any, because the

@@ -26,6 +26,8 @@ struct BackupStatus {
   bool has_keys = false;
   Timestamp attempted;
   std::string error;  // of that attempt
+  // Of the newest good backup, if it is a file: it is on the disk of data_dir; it is on network storage.
+  bool beside_state = false, remote = false;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Every", &BackupStatus::every);
@@ -36,6 +38,8 @@ struct BackupStatus {
     visit("HasKeys", &BackupStatus::has_keys);
     visit("Attempted", &BackupStatus::attempted);
     visit("Error", &BackupStatus::error);
+    visit("BesideState", &BackupStatus::beside_state);
+    visit("Remote", &BackupStatus::remote);
   }
 
   // The status after `attempt`. One that saved nothing leaves the newest good backup as it is.

@@ -109,6 +109,7 @@ class LevelWalk {
   void values(const Record& record) {
     if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);
     if (record.kind == RecordKind::job_health) need(kLevel3, "the health of jobs");
+    if (record.kind == RecordKind::problem) need(kLevel4, "the list of problems");
   }
 
   NeededLevel needed_;

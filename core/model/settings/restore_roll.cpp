@@ -88,6 +88,7 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) {
     if (expected.size() > kAwaitedNamed) break;
   }
   for_all_ = awaiting_text(expected);
+  silent_ = for_all_.empty() && !silent.empty();
   for_writers_ = for_all_.empty() ? silent : for_all_;
   if (for_writers_.empty() && roll->gathering && roll->incomplete)
     for_writers_ = "Waiting for nodes that joined after the restored snapshot was saved";
@@ -95,7 +96,7 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) {
 
 std::optional<Predecessor> RestoreHold::of(const Allocation& alloc) const {
   if (for_writers_.empty() || alloc.terminal() || !alloc.job) return std::nullopt;
-  if (!exclusive_csi_volume(alloc).empty()) return Predecessor{{}, for_writers_};
+  if (!exclusive_csi_volume(alloc).empty()) return Predecessor{{}, for_writers_, silent_};
   // The allocations of a system job do not move, and storage plugins are needed to unmount.
   if (for_all_.empty() || alloc.job->everywhere() || alloc.job->create_index > epoch_) return std::nullopt;
   return Predecessor{{}, for_all_};

@@ -50,6 +50,7 @@ class RestoreHold {
   std::optional<Predecessor> of(const Allocation& alloc) const;
 
  private:
+  bool silent_ = false;  // writers wait only for a node that is down
   Index epoch_;
   std::string for_all_, for_writers_;  // what is waited for; empty: nothing
 };

@@ -107,6 +107,8 @@ void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& ou
       run.attempt.where = in.text;
       run.attempt.server = schedule_.server;
       run.attempt.bytes = in.bytes;
+      run.attempt.beside_state = in.beside_state;
+      run.attempt.remote = in.remote;
       run.attempt.has_keys = run.kit != Index{};
       return enter(Stage::pruning, backup::Prune{run.attempt.saved.at, schedule_.keep}, out);
     case Stage::pruning:

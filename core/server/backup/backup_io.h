@@ -67,6 +67,7 @@ struct Done {
   std::string text = {};
   std::uint64_t bytes = 0;
   Index index = {};
+  bool beside_state = false, remote = false;  // as in BackupStatus
 };
 struct Input {
   std::variant<Asked, Done> what;

@@ -63,8 +63,15 @@ void examine_releases(const ClusterFacts& cluster, Findings& out) {
                  "Finish the upgrade, servers first."});
 }
 
+bool is_listed(const ClusterFacts& cluster, health::CauseKind cause, const std::string& machine) {
+  return std::ranges::any_of(cluster.problems, [&](const health::Problem& one) {
+    return one.cause == cause && (one.name == machine || one.name.starts_with(machine + "."));
+  });
+}
+
 void examine_members(const ClusterFacts& cluster, Findings& out) {
-  if (cluster.voters != 0 && cluster.voters % 2 == 0)
+  if (cluster.voters != 0 && cluster.voters % 2 == 0 &&
+      !is_listed(cluster, health::CauseKind::no_failure_tolerance, "servers"))
     out.push_back({"servers", Verdict::warning,
                    fmt::format("{} servers vote, and survive no more failures than {} would", cluster.voters,
                                cluster.voters - 1),
@@ -76,6 +83,29 @@ void examine_members(const ClusterFacts& cluster, Findings& out) {
     out.push_back({"nodes", Verdict::warning,
                    fmt::format("no heartbeats from {}", fmt::join(cluster.down_nodes, ", ")),
                    "Start their agents, or take them out: nomad cluster remove <name>"});
+}
+
+std::string check_of(const health::Problem& problem) {
+  using health::ObjectKind;
+  if (problem.cause == health::CauseKind::disk_full) return "disk";
+  if (problem.cause == health::CauseKind::clock_wrong) return "clocks";
+  return std::string(to_word(problem.kind)) + (problem.kind == ObjectKind::backup ? "" : "s");
+}
+
+// Leaves out the facts that the list has already.
+ClusterFacts without_listed(ClusterFacts cluster) {
+  using health::CauseKind;
+  std::erase_if(cluster.unhealthy_servers,
+                [&](const auto& name) { return is_listed(cluster, CauseKind::server_down, name); });
+  std::erase_if(cluster.down_nodes,
+                [&](const auto& name) { return is_listed(cluster, CauseKind::node_down, name); });
+  for (auto& agent : cluster.agents) {
+    auto& facts = agent.facts;
+    if (is_listed(cluster, CauseKind::disk_full, facts.name)) facts.disk_bytes = 0;
+    if (is_listed(cluster, CauseKind::certificate_expiring, facts.name)) facts.certificate_expires = {};
+    if (is_listed(cluster, CauseKind::clock_wrong, facts.name)) agent.asked = agent.answered = facts.time.at;
+  }
+  return cluster;
 }
 
 }  // namespace
@@ -129,14 +159,24 @@ Findings examine_machine(const AgentFacts& facts) {
   return out;
 }
 
-Findings examine_cluster(const ClusterFacts& cluster) {
+Findings examine_cluster(const ClusterFacts& given) {
+  const auto cluster = without_listed(given);
   Findings out;
+  for (const auto& problem : cluster.problems)
+    out.push_back({check_of(problem),
+                   problem.severity == health::Severity::critical ? Verdict::failure : Verdict::warning,
+                   problem.summary + ": " + problem.detail, problem.remedy});
   for (const auto& agent : cluster.agents)
     for (auto& finding : examine_machine(agent.facts)) out.push_back(std::move(finding));
   examine_clocks(cluster, out);
   examine_releases(cluster, out);
   examine_members(cluster, out);
-  if (cluster.backup) out.push_back(examine_backup(*cluster.backup, cluster.now));
+  if (cluster.backup) {
+    auto found = examine_backup(*cluster.backup, cluster.now);
+    const auto listed = std::ranges::find(out, found.check, &Finding::check);
+    if (listed == out.end() || found.verdict == Verdict::warning || found.verdict > listed->verdict)
+      out.push_back(std::move(found));
+  }
   const auto passes = [&](const char* check, std::string text) {
     if (std::ranges::find(out, check, &Finding::check) == out.end())
       out.push_back({check, Verdict::ok, std::move(text)});

@@ -11,6 +11,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/time.h"
+#include "core/health/problem.h"
 #include "core/server/cluster/backups.h"
 
 namespace core::server {
@@ -75,14 +76,17 @@ struct ClusterFacts {
   std::vector<AskedAgent> agents;
   std::size_t voters = 0;
   std::vector<std::string> unhealthy_servers, down_nodes;
-  std::optional<BackupStatus> backup;  // unset: not known
+  std::optional<BackupStatus> backup;     // unset: not known
+  std::vector<health::Problem> problems;  // the leader's list
   WallTime now;
 };
 
 Finding examine_backup(const BackupStatus& backup, WallTime now);
 // The faults of one machine. Checks that pass give no finding.
 std::vector<Finding> examine_machine(const AgentFacts& facts);
-// The faults of all machines and of the cluster, and one finding for each check that passes everywhere.
-std::vector<Finding> examine_cluster(const ClusterFacts& cluster);
+// The listed problems, what the agents' own facts add to them, and one finding for each check that passes
+// everywhere. The facts cover how the machines are set up, agents of release 0.3, and what has only just
+// begun.
+std::vector<Finding> examine_cluster(const ClusterFacts& given);
 
 }  // namespace core::server

@@ -2,6 +2,7 @@
 #include <map>
 
 #include "core/model/alloc/absence.h"
+#include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/validation/repeated_text.h"
@@ -263,6 +264,13 @@ void keep_to_level_2(model::AllocClientUpdate& update) {
   }
 }
 
+void keep_to_level_3(model::AllocClientUpdate& update) {
+  for (auto& [name, task] : update.task_states) {
+    task.lag.reset();
+    for (auto& check : task.checks) check.has_passed = false;
+  }
+}
+
 void date_task_conditions(model::AllocClientUpdate& update, const model::Allocation& alloc,
                           const Setting& s) {
   for (auto& [name, task] : update.task_states) {
@@ -279,6 +287,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
   model::AllocsUpdatedByClient event{.allocs = {}, .evals = {}};
   std::map<model::JobKey, model::JobPtr> failed, back, awaited;
   const bool mixed = model::cluster_level(s.view) < kLevel3;
+  const bool has_level_4 = model::cluster_level(s.view) >= kLevel4;
   event.allocs.reserve(command.allocs.size());
   for (auto& reported : command.allocs) {
     const auto alloc = s.view.alloc(reported.id);
@@ -287,6 +296,10 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
     model::trim_report(reported, *alloc);
     date_task_conditions(reported, *alloc, s);
+    if (has_level_4)
+      model::measure_lag(reported.task_states, alloc->task_states, s.now);
+    else
+      keep_to_level_3(reported);
     if (mixed) keep_to_level_2(reported);
     const auto& update = event.allocs.emplace_back(std::move(reported));
     if (ends_wait(*alloc, update, s.view))

@@ -95,6 +95,7 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::job_health:
+    case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
       if (key(given) != model::kAclEnforcedRecord) {
@@ -162,6 +163,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::job_health:
+    case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
       return record == model::kAclEnforcedRecord ? check_stores_facts(s) : check_enrollment_record(record, s);

@@ -4,7 +4,8 @@
 
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
-#include "core/health/verdict.h"
+#include "core/health/leads.h"
+#include "core/health/problems.h"
 #include "core/server/queries/view_answers.h"
 
 namespace core::server {
@@ -23,10 +24,18 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth
                                 const Query& query) {
   const auto job = view.job({query.ns, JobId{request.id}});
   if (!job) return QueryAnswer{.json = nullptr, .index = view.index(), .next_token = {}};
-  return answer_at(view, to_json(health::judge(view, *job, request.now)));
+  return answer_at(view, to_json(health::explain(view, *job, request.now)));
 }
 
-// Stored verdicts are at most a few seconds old, and spare judging all allocations of the cluster.
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems& request, const Query&) {
+  json::Writer w;
+  w.begin_array();
+  for (const auto& problem : health::listed_problems(view, request.now)) encode(w, problem);
+  w.end_array();
+  return answer_at(view, w.take());
+}
+
+// Stored verdicts lag by a second, so a list of them would contradict a read of one job.
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobHealth& request,
                                 const Query& query) {
   std::optional<filter::Filter> filter;
@@ -42,10 +51,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobHealt
   json::Writer w;
   w.begin_array();
   for (const auto& job : jobs) {
-    const auto* stored = model::stored_health(view, key(*job));
-    const auto health = stored != nullptr && stored->job_modify_index == job->job_modify_index
-                            ? *stored
-                            : model::JobHealth(health::judge(view, *job, request.now));
+    const model::JobHealth health = health::judge(view, *job, request.now);
     TRY(const bool wanted, filter ? filter->matches(health) : Result<bool>(true));
     if (wanted) encode(w, health);
   }

@@ -102,6 +102,15 @@ struct ListJobHealth {
     visit("Now", &ListJobHealth::now);
   }
 };
+// All problems, of all namespaces.
+struct ListProblems {
+  static constexpr QueryInfo kInfo{"problems", "problem.list", ReadFrom::view, Topic::health};
+  WallTime now = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Now", &ListProblems::now);
+  }
+};
 // The names, by id, of the nodes that have had allocations of the job or of its children.
 struct ListJobNodes {
   static constexpr QueryInfo kInfo{"job-nodes", "job.nodes", ReadFrom::view, Topic::statuses};
@@ -406,7 +415,7 @@ struct QueryKinds
             ListRootKeys, ListPublicKeys, ListCsiVolumes, GetCsiVolume, ListCsiPlugins, GetCsiPlugin,
             GetCsiListing, GetJobSubmission, GetJobScale, ListHostVolumes, GetHostVolume, ListVolumeClaims,
             Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage, GetJobHealth, ListJobHealth,
-            ListJobNodes> {};
+            ListJobNodes, ListProblems> {};
 using QueryRequest = OneOf<QueryKinds>;
 
 // The objects whose ids may be abbreviated in the API's paths.

@@ -18,6 +18,7 @@ Result<QueryAnswer> view_answer(const model::StateView&, const GetJobScale&, con
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobStatuses&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const GetJobHealth&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobHealth&, const Query&);
+Result<QueryAnswer> view_answer(const model::StateView&, const ListProblems&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobNodes&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListScalingPolicies&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobsWithoutVaultIdentity&, const Query&);

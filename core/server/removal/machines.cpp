@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/base/text/url.h"
+#include "core/server/cluster/problems.h"
 
 namespace core::server {
 namespace {
@@ -164,6 +165,10 @@ Result<RemovalPlan> plan_of_removed(const Inventory& inventory, std::string_view
 }  // namespace
 
 Inventory inventory_of(const model::StateView& view, std::vector<ServerHealth> servers) {
+  for (auto& missed : missed_servers(view))
+    if (std::ranges::none_of(
+            servers, [&](const ServerHealth& one) { return one.id == missed.id || one.name == missed.name; }))
+      servers.push_back(std::move(missed));
   Inventory out{members_of(view), {}, std::move(servers), model::removals_of(view)};
   view.each_node([&](const model::NodePtr& node) {
     out.nodes.push_back({node->id, node->name, node->http_addr, node->create_index});

@@ -49,6 +49,7 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
     case RecordKind::autopilot:
     case RecordKind::cluster:
     case RecordKind::job_health:
+    case RecordKind::problem:
     case RecordKind::scheduler_config:
     case RecordKind::scaling_events:  // core/server/queries/job_scale.cpp
       return false;

@@ -136,6 +136,26 @@ constexpr std::pair<const char*, const char*> kUnversionedViews[] = {
          CAST(substr(doc, instr(doc, '"Ready":') + 8) AS INTEGER) AS ready,
          CAST(substr(doc, instr(doc, '"Wanted":') + 9) AS INTEGER) AS wanted
   FROM job LEFT JOIN record ON kind = 'job_health' AND record.name = job.namespace || '/' || job.id)sql"},
+    {"problems", R"sql(CREATE VIEW problems AS
+  SELECT record.name AS id,
+         substr(doc, instr(doc, '"Kind":"') + 8, instr(doc, '","Namespace":') - instr(doc, '"Kind":"') - 8) AS kind,
+         substr(doc, instr(doc, '"Namespace":"') + 13, instr(doc, '","Name":') - instr(doc, '"Namespace":"') - 13) AS namespace,
+         replace(replace(replace(replace(
+           substr(doc, instr(doc, '"Name":"') + 8, instr(doc, '","ObjectID":') - instr(doc, '"Name":"') - 8),
+           '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS name,
+         substr(doc, instr(doc, '"Severity":"') + 12, instr(doc, '","Cause":') - instr(doc, '"Severity":"') - 12) AS severity,
+         substr(doc, instr(doc, '"Cause":"') + 9, instr(doc, '","Summary":') - instr(doc, '"Cause":"') - 9) AS cause,
+         replace(replace(replace(replace(
+           substr(doc, instr(doc, '"Summary":"') + 11, instr(doc, '","Detail":') - instr(doc, '"Summary":"') - 11),
+           '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS summary,
+         replace(replace(replace(replace(
+           substr(doc, instr(doc, '"Detail":"') + 10, instr(doc, '","Remedy":') - instr(doc, '"Detail":"') - 10),
+           '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS detail,
+         replace(replace(replace(replace(
+           substr(doc, instr(doc, '"Remedy":"') + 10, instr(doc, '","Since":') - instr(doc, '"Remedy":"') - 10),
+           '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS remedy,
+         datetime(substr(doc, instr(doc, '"Since":"') + 9, 19)) AS since
+  FROM record WHERE record.kind = 'problem')sql"},
     {"jobs", R"sql(CREATE VIEW jobs AS
   SELECT namespace, id, type, priority, status, stop, version,
          (SELECT count(*) FROM alloc a WHERE a.namespace = job.namespace AND a.job_id = job.id
