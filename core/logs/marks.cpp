@@ -7,6 +7,12 @@
 
 namespace core::logs {
 
+std::uint64_t bytes_between(Position from, Position to, std::uint64_t file_bytes) {
+  if (to <= from) return 0;
+  if (to.file == from.file) return to.offset - from.offset;
+  return (to.file - from.file) * file_bytes - std::min(from.offset, file_bytes) + to.offset;
+}
+
 Bytes encode_mark(const Mark& mark) {
   Writer w;
   w.u64(mark.from.file);

@@ -20,6 +20,9 @@ struct Position {
   std::uint64_t file = 0, offset = 0;
   friend auto operator<=>(const Position&, const Position&) = default;
 };
+// Between two positions, if each full file has `file_bytes`. Files end at a line, so this may be a little too
+// much.
+std::uint64_t bytes_between(Position from, Position to, std::uint64_t file_bytes);
 
 // The bytes from `from` up to the next mark were written at `time`, or a little later.
 struct Mark {

@@ -34,6 +34,10 @@ struct Line {
 inline constexpr const char* kEnded = "ended";         // the allocation is over, and all its lines were sent
 inline constexpr const char* kCaughtUp = "caught up";  // from a node: what follows is new
 inline constexpr const char* kNoAnswer = "no answer";  // of `node`; `text` says why
+inline constexpr const char* kGone =
+    "gone";  // logs are missing for good, of `node` if that is set; `text` says which
+// The text of kCaughtUp from a node that knows no allocation of the job.
+inline constexpr const char* kNoAllocations = "no allocations";
 
 class Merge {
  public:
