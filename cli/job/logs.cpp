@@ -27,11 +27,22 @@ core::Result<Api::Parameters> log_parameters(const Call& call) {
   if (call.has("task")) out.emplace_back("task", call.text("task"));
   if (call.has("n") || (call.has("f") && !call.has("since")))
     out.emplace_back("tail", std::to_string(call.number("n", kFollowedLines)));
-  if (!call.has("since")) return out;
-  if (core::parse_integer<std::uint64_t>(call.text("since")))
-    return call.misused("-since takes a time such as 14:05, or a duration such as 10m");
-  TRY(auto since, api_moment(call.text("since"), call.context.now()));
-  out.emplace_back("since", std::move(since));
+  if (call.has("node")) out.emplace_back("node", call.text("node"));
+  if (call.has("f") && call.has("until")) return call.misused("-f and -until cannot be used together");
+  for (const std::string name : {"since", "until"}) {
+    if (!call.has(name)) continue;
+    if (core::parse_integer<std::uint64_t>(call.text(name)))
+      return call.misused("-" + name + " takes a time such as 14:05, or a duration such as 10m");
+    TRY(auto moment, api_moment(call.text(name), call.context.now()));
+    out.emplace_back(name, std::move(moment));
+  }
+  for (const auto& [name, parameter] : {std::pair{"B", "before"}, {"A", "after"}}) {
+    if (!call.has(name) && !call.has("C")) continue;
+    const auto lines = call.number(name, call.number("C", 0));
+    if (!call.has("grep")) return call.misused("-A, -B and -C need -grep");
+    if (lines < 0) return call.misused("-A, -B and -C must not be negative");
+    out.emplace_back(parameter, std::to_string(lines));
+  }
   return out;
 }
 
@@ -52,7 +63,10 @@ core::Status check_names(const Call& call, const std::string& id) {
 core::Result<int> job_logs(Call& call) {
   constexpr auto kFailing = "Error reading logs";
   TRY(auto parameters, log_parameters(call));
-  TRY(const auto id, call.resolve(kFailing, kJobs));
+  // Nodes may have logs of a job that the servers have forgotten.
+  const auto known = call.resolve(kFailing, kJobs);
+  if (!known.ok() && known.error().code != core::Errc::not_found) return known.error();
+  const auto id = known.ok() ? *known : call.words.front();
   TRY(check_names(call, id));
   bool incomplete = false;
   const auto streamed =
@@ -61,6 +75,9 @@ core::Result<int> job_logs(Call& call) {
           call.err("==> No logs from node " + plain_word(line.node) + ": " + plain_word(line.text));
           incomplete = true;
         }
+        if (line.event == core::logs::kGone)
+          call.err("==> " + (line.node.empty() ? "" : "Node " + plain_word(line.node) + ": ") +
+                   plain_word(line.text));
         if (!line.event.empty() || line.alloc.empty()) return true;
         if (call.has("json"))
           return call.context.ui.raw(plain_json(core::to_compact_json(line), false) + "\n");
@@ -68,6 +85,7 @@ core::Result<int> job_logs(Call& call) {
         return call.context.ui.raw(time + instance_of(line, id) + " | " +
                                    (call.context.columns > 0 ? plain_lines(line.text) : line.text) + "\n");
       });
+  if (!streamed.ok() && !known.ok() && streamed.error().code == core::Errc::not_found) return known.error();
   if (!streamed.ok()) return core::within(kFailing, streamed.error());
   return incomplete ? 2 : 0;
 }
@@ -81,17 +99,23 @@ Commands job_logs_commands() {
             {flag("f", "Follow the output, also of instances that start later."),
              option("since", "moment",
                     "Only lines after a time such as 14:05, or within a duration such as 10m."),
+             option("until", "moment",
+                    "Only lines up to a time such as 14:10, or up to a duration such as 5m ago."),
              option("grep", "pattern", "Only lines that match this regular expression (RE2)."),
+             number("A", "With -grep: also this many lines after each match."),
+             number("B", "With -grep: also this many lines before each match."),
+             number("C", "With -grep: also this many lines before and after each match."),
              number("n",
                     "Only the last n lines of each task's stdout and stderr. Default with -f and without "
                     "-since: 10."),
              option("group", "name", "Only this group."), option("task", "name", "Only this task."),
+             option("node", "node", "Only the node with this name, or with an ID that begins so."),
              flag("stdout", "Only standard output."), flag("stderr", "Only standard error."),
              flag("timestamps", "Begin each line with its time."), flag("json", "Print each line as JSON.")},
             "Prints the logs of a job's tasks on all nodes, merged by time, and marks each line with its "
-            "instance. The output includes ended allocations that are still on their nodes, and the runs of "
-            "a periodic or "
-            "parameterized job.\n\nExit code 2: a node did not respond; standard error names the node."},
+            "instance. The output includes ended and removed allocations, and the runs of a periodic or "
+            "parameterized job. Standard error says which logs are gone.\n\nExit code 2: a node did not "
+            "respond; standard error names the node."},
            job_logs}};
 }
 

@@ -3,6 +3,9 @@
 //
 // A node's lines are awaited until it has caught up, so that older output comes in order. A silent node is
 // reported, and no longer awaited. With `follow` new nodes are looked for, and broken streams opened again.
+//
+// The servers forget where removed allocations have run, so the other nodes are asked once for the logs that
+// they have kept.
 #include "agent/http/logs/log_request.h"
 #include "agent/http/other_node.h"
 #include "agent/http/routes.h"
@@ -35,7 +38,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
       call_.responder().on_gone([weak = weak_from_this()] {
         if (const auto self = weak.lock()) self->close();
       });
-    find_nodes();
+    find_first_nodes();
   }
 
  private:
@@ -47,53 +50,101 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     core::Instant received_at = {};
     core::WallTime newest = {};  // of its lines
     bool paused = false, named = false;
+    bool other = false;  // the servers know no allocation of the job there
     std::uint64_t attempt = 0;
     std::shared_ptr<const void> proof = {};
   };
 
-  void find_nodes() {
-    finding_ = true;
+  using Nodes = std::map<std::string, std::string>;  // names by id
+
+  void list_nodes(bool others, std::function<void(const core::Result<std::optional<Nodes>>&)> then) {
     call_.gateway().query(
-        {.request = cs::ListJobNodes{request_.job.id.text, request_.from_index},
+        {.request = cs::ListJobNodes{request_.job.id.text, request_.from_index, others},
          .ns = request_.job.ns,
-         .stale = started_},
-        lifetime_.guard([this](const core::Result<cs::QueryAnswer>& answer) { on_nodes(answer); }));
+         .stale = ticked_ || call_.request().query.has("stale")},
+        lifetime_.guard([then = std::move(then)](const core::Result<cs::QueryAnswer>& answer) {
+          if (!answer.ok()) return then(answer.error());
+          if (!answer->json) return then(std::optional<Nodes>());
+          then(std::optional(core::from_json<Nodes>(*answer->json, {.bytes = answer->json->size()}).value()));
+        }));
   }
 
-  void on_nodes(const core::Result<cs::QueryAnswer>& answer) {
-    finding_ = false;
+  void find_first_nodes() {
+    list_nodes(false, [this](const core::Result<std::optional<Nodes>>& nodes) {
+      if (!nodes.ok()) {
+        call_.fail(nodes.error());
+        return close();
+      }
+      if (request_.kept == LogRequest::Kept::without || request_.from_index > 0)
+        return open_first(*nodes, {});
+      list_nodes(true, [this, own = *nodes](const core::Result<std::optional<Nodes>>& others) {
+        open_first(own, others.ok() ? others->value_or(Nodes{}) : Nodes{});
+      });
+    });
+  }
+
+  // `nodes` is unset if the servers know nothing of the job. Then the answer begins when a node does.
+  void open_first(const std::optional<Nodes>& nodes, Nodes others) {
+    if (nodes) start();
     find_at_ = loop_.now() + kFindNodesEvery;
-    if (!answer.ok() || !answer->json) {
-      if (started_) return;
-      answer.ok() ? call_.fail(404, "job not found") : call_.fail(answer.error());
-      return close();
-    }
-    if (!std::exchange(started_, true)) {
-      call_.start(log_stream_head());
-      timer_.arm(loop_.now() + kFeedTick);
-    }
-    const auto nodes =
-        core::from_json<std::map<std::string, std::string>>(*answer->json, {.bytes = answer->json->size()});
-    const auto before = feeds_.size();
-    for (const auto& [id, name] : nodes.value()) {
-      if (!known_.insert(id).second) continue;
-      if (feeds_.size() < core::limits::kLogNodesMax)
-        feeds_.push_back({.node = id, .name = name});
+    timer_.arm(loop_.now() + kFeedTick);
+    add_feeds(nodes.value_or(Nodes{}), false);
+    std::erase_if(others, [&](const auto& one) { return known_.contains(one.first); });
+    add_feeds(others, true);
+    open_from(0);
+  }
+
+  void find_nodes() {
+    finding_ = true;
+    list_nodes(false, [this](const core::Result<std::optional<Nodes>>& nodes) {
+      finding_ = false;
+      find_at_ = loop_.now() + kFindNodesEvery;
+      const auto before = feeds_.size();
+      if (nodes.ok() && *nodes) add_feeds(**nodes, false);
+      open_from(before);
+    });
+  }
+
+  void add_feeds(const Nodes& nodes, bool others) {
+    const auto only = call_.request().query.get("node").value_or("");
+    const auto limit =
+        "only " + std::to_string(core::limits::kLogNodesMax) + " nodes are queried for the logs of one job";
+    for (const auto& [id, name] : nodes) {
+      if ((!only.empty() && name != only && !id.starts_with(only)) || (!others && !known_.insert(id).second))
+        continue;
+      if (others && feeds_.size() >= core::limits::kLogNodesMax)
+        return send(
+            {.text = limit + ", so logs of removed allocations may be missing; -node asks a certain node",
+             .event = core::logs::kGone});
+      if (others || known_.size() <= core::limits::kLogNodesMax)
+        feeds_.push_back({.node = id, .name = name, .other = others});
       else
-        send({.text = "only " + std::to_string(core::limits::kLogNodesMax) +
-                      " nodes are queried for the logs of one job",
-              .event = core::logs::kNoAnswer,
-              .node = name});
+        send({.text = limit, .event = core::logs::kNoAnswer, .node = name});
     }
+  }
+
+  void open_from(std::size_t first) {
     // Only the first nodes have older output that is worth waiting for.
-    for (auto i = before; i < feeds_.size(); ++i) merge_.set_awaited(i, !ticked_);
-    for (auto i = before; i < feeds_.size(); ++i) feeds_[i].state = Feed::State::opening;
-    for (auto i = before; i < feeds_.size(); ++i) open(i);
+    for (auto i = first; i < feeds_.size(); ++i) merge_.set_awaited(i, !ticked_);
+    for (auto i = first; i < feeds_.size(); ++i) feeds_[i].state = Feed::State::opening;
+    for (auto i = first; i < feeds_.size(); ++i) open(i);
     flush();
   }
 
+  void start() {
+    if (std::exchange(started_, true)) return;
+    call_.start(log_stream_head());
+    if (!held_.empty()) write(std::exchange(held_, {}));
+  }
+
   std::string target_for(const Feed& feed) const {
-    auto request = with_parameter(call_.request(), "node_id", feed.node);
+    auto request =
+        with_parameter(with_parameter(call_.request(), "node", std::nullopt), "node_id", feed.node);
+    if (feed.other)
+      request = with_parameter(with_parameter(std::move(request), "follow", std::nullopt), "kept", "only");
+    // The logs that a node had kept when the request began have been asked for.
+    if (!feed.other && ticked_ && !feed.newest.set() && request_.from_index == 0)
+      request = with_parameter(std::move(request), "kept", "false");
     if (ticked_)
       request = with_parameter(
           std::move(request), "tail",
@@ -127,6 +178,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         [this, i](const core::Result<Response>& answer) {
           feeds_[i].call = 0;
           if (!answer.ok()) return end(i, answer.error().detail);
+          if (feeds_[i].other && answer->status / 100 == 4) return end(i, "");  // its release keeps no logs
           if (answer->status == 404) return end(i, "the node runs a release without job logs");
           end(i, answer->status != 200
                      ? "status " + std::to_string(answer->status) + ": " + answer->body.text().substr(0, 200)
@@ -144,6 +196,11 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
          rest.remove_prefix(newline + 1), newline = rest.find('\n')) {
       auto line = core::from_json<core::logs::Line>(rest.substr(0, newline));
       if (line.ok() && line->event == core::logs::kCaughtUp) merge_.set_awaited(i, false);
+      if (line.ok() && (!line->alloc.empty() ||
+                        (line->event == core::logs::kCaughtUp && line->text != core::logs::kNoAllocations))) {
+        found_ = true;
+        start();
+      }
       if (!line.ok() || line->alloc.empty()) continue;
       feed.newest = std::max(feed.newest, line->time.at);
       line->node = feed.name;
@@ -168,8 +225,11 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   }
 
   void name(Feed& feed, const std::string& why) {
-    if (!std::exchange(feed.named, true))
-      send({.text = why, .event = core::logs::kNoAnswer, .node = feed.name});
+    if (std::exchange(feed.named, true)) return;
+    found_ = found_ || !feed.other;
+    send({.text = feed.other ? "it cannot be asked for the logs of removed allocations: " + why : why,
+          .event = feed.other ? core::logs::kGone : core::logs::kNoAnswer,
+          .node = feed.name});
   }
 
   void tick() {
@@ -179,14 +239,14 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     for (std::size_t i = 0; i < feeds_.size() && !closed_; ++i) {
       const auto silence = feeds_[i].paused ? core::Duration::zero() : now - feeds_[i].received_at;
       if (feeds_[i].state == Feed::State::closed) {
-        if (request_.follow && silence >= kFeedRetry) open(i);
+        if (request_.follow && !feeds_[i].other && silence >= kFeedRetry) open(i);
       } else if (silence >= kFeedDead) {
         end(i, "the node has sent nothing for " + core::format_duration(kFeedDead));
       } else if (silence >= kFeedLate) {
         merge_.set_awaited(i, false);
       }
     }
-    if (request_.follow && !finding_ && now >= find_at_ && !closed_) {
+    if (request_.follow && started_ && !finding_ && now >= find_at_ && !closed_) {
       if (room_) send({});
       find_nodes();
     }
@@ -196,6 +256,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   void send(const core::logs::Line& line) { write(encode_line(line)); }
 
   void write(std::string bytes) {
+    if (!started_) return void(held_ += bytes);
     if (closed_ || call_.responder().write(std::move(bytes)) || !std::exchange(room_, false)) return;
     call_.responder().on_drained([weak = weak_from_this()] {
       if (const auto self = weak.lock()) {
@@ -220,8 +281,13 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
       if (!out.empty()) write(std::move(out));
     }
     const auto is_closed = [](const Feed& feed) { return feed.state == Feed::State::closed; };
-    if (closed_ || request_.follow || !merge_.empty() || !std::ranges::all_of(feeds_, is_closed)) return;
-    call_.responder().finish();
+    if (closed_ || (request_.follow && started_) || !merge_.empty() ||
+        !std::ranges::all_of(feeds_, is_closed))
+      return;
+    if (!found_ && request_.group.empty() && request_.from_index == 0)
+      send({.text = "no node has logs of this job: it has written none, or they are gone",
+            .event = core::logs::kGone});
+    started_ ? call_.responder().finish() : call_.fail(404, "job not found");
     close();
   }
 
@@ -245,6 +311,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   std::deque<Feed> feeds_;  // by their source in merge_
   core::logs::Merge merge_;
   core::Instant find_at_;
+  std::string held_;    // until the answer begins
+  bool found_ = false;  // a node has, or may have, an allocation of the job
   bool started_ = false, ticked_ = false, finding_ = false, room_ = true, closed_ = false;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;

@@ -3,19 +3,19 @@
 #pragma once
 
 #include "agent/http/api.h"
-#include "core/logs/merge.h"
-#include "core/sched/rules/regex.h"
+#include "core/logs/selection.h"
 
 namespace agent::http {
 
 struct LogRequest {
   core::model::JobKey job;
   bool follow = false, with_stdout = true, with_stderr = true;
-  core::WallTime since;               // not set: from the beginning
-  std::optional<std::uint64_t> tail;  // the number of last lines of each stream of each task
-  std::uint64_t from_index = 0;       // only allocations that were placed since
-  std::string group, task;            // empty: all
-  std::shared_ptr<const core::sched::Regex> grep;
+  core::logs::Selection lines;   // of each stream of each task
+  std::uint64_t from_index = 0;  // only allocations that were placed since
+  std::string group, task;       // empty: all
+  // The logs of allocations that their node has removed. By default they are left out when the last lines are
+  // followed.
+  enum class Kept { without, with, only } kept = Kept::with;
 };
 
 core::Result<LogRequest> log_request(const Call& call);

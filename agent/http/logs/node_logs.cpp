@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/client/job/:job/logs: the lines of all allocations of a job, and of its children, on this node.
+// /v1/client/job/:job/logs: the lines of all allocations of a job, and of its children, on this node, and
+// those that it has kept of removed ones.
 #include <algorithm>
 
-#include "agent/http/logs/line_reader.h"
+#include "agent/client/logs/kept_logs.h"
+#include "agent/client/logs/line_reader.h"
+#include "agent/http/logs/log_request.h"
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streaming/file_stream.h"
+#include "core/base/limits.h"
 
 namespace agent::http {
 namespace {
@@ -24,14 +28,14 @@ class NodeLogs final : public FileSource {
     now_ = own_.loop.now();
     if (in_round_) return;
     for (auto& [id, alloc] : allocs_) alloc.over = true;  // unless it is still on this node
+    if (!std::exchange(prepared_, true) && request_.kept != LogRequest::Kept::without) add_kept();
     for (const auto& [alloc, over] : own_.node.allocs_of(request_.job)) {
-      if (alloc->create_index.value < request_.from_index ||
-          (!request_.group.empty() && alloc->task_group != request_.group))
+      if (request_.kept == LogRequest::Kept::only || !is_wanted(alloc->create_index.value, alloc->task_group))
         continue;
       const auto [known, fresh] = allocs_.try_emplace(alloc->id);
       known->second.over = over;
-      known->second.present = true;
-      if (fresh) add_readers(*alloc, known->second);
+      known->second.present = found_ = true;
+      if (fresh) add_readers(client::logs_of(*alloc), own_.node.directory(alloc->id), known->second);
     }
     std::erase_if(allocs_, [](const auto& one) { return !one.second.present && one.second.reported; });
     for (auto& [id, alloc] : allocs_) alloc.present = false;
@@ -44,7 +48,7 @@ class NodeLogs final : public FileSource {
         merge_.set_awaited(source, true);
         starved_.push_back(source);
       }
-    std::string out;
+    auto out = std::exchange(notices_, {});
     for (std::size_t bytes = 0; bytes < kTurnReadBytes && out.size() < kTurnSentBytes && in_round_;) {
       if (!starved_.empty()) {
         bytes += fill(starved_.back());
@@ -70,29 +74,70 @@ class NodeLogs final : public FileSource {
     bool over = false, reported = false, present = false;
   };
   struct Reader {
-    std::unique_ptr<LineReader> lines;
+    std::unique_ptr<client::LineReader> lines;
     const Alloc* alloc;
     bool at_end = false;
   };
 
-  void add_readers(const core::model::Allocation& alloc, Alloc& known) {
-    known.name = alloc.name;
-    for (const auto& [task, state] : own_.node.task_states(alloc.id))
-      for (const bool is_stderr : {false, true})
-        if ((request_.task.empty() || task == request_.task) &&
-            (is_stderr ? request_.with_stderr : request_.with_stdout))
-          readers_.emplace(++last_source_,
-                           Reader{std::make_unique<LineReader>(own_.node.directory(alloc.id),
-                                                               logs::Line{.alloc = alloc.id.text,
-                                                                          .name = alloc.name,
-                                                                          .task = task,
-                                                                          .is_stderr = is_stderr}),
-                                  &known});
+  bool is_wanted(std::uint64_t create_index, const std::string& group) const {
+    return create_index >= request_.from_index && (request_.group.empty() || group == request_.group);
+  }
+  bool is_wanted(const logs::Stream& stream) const {
+    return (request_.task.empty() || stream.task == request_.task) &&
+           (stream.is_stderr ? request_.with_stderr : request_.with_stdout);
+  }
+
+  void add_readers(const logs::AllocLogs& of, const client::AllocDir& dir, Alloc& known) {
+    known.name = of.name;
+    for (const auto& stream : of.streams)
+      if (is_wanted(stream))
+        readers_.emplace(++last_source_, Reader{std::make_unique<client::LineReader>(
+                                                    dir, logs::Line{.alloc = of.alloc,
+                                                                    .name = of.name,
+                                                                    .task = stream.task,
+                                                                    .is_stderr = stream.is_stderr}),
+                                                &known});
+  }
+
+  void add_kept() {
+    const auto* kept = own_.node.kept_logs();
+    if (kept == nullptr) return;
+    const auto records = kept->after();
+    std::vector<const logs::AllocLogs*> wanted;
+    for (const auto& one : records) {
+      if (one->ns != request_.job.ns ||
+          (one->job != request_.job.id.text && one->parent != request_.job.id.text))
+        continue;
+      found_ = true;
+      // The times of files are a little behind the clock.
+      if (is_wanted(one->create_index, one->group) &&
+          one->written + std::chrono::seconds(1) >= request_.lines.since &&
+          !request_.lines.is_past(one->begun) &&
+          std::ranges::any_of(one->streams, [&](const auto& stream) { return is_wanted(stream); }))
+        wanted.push_back(one.get());
+    }
+    // Servers of release 0.3 pass on only what names an allocation.
+    const auto say = [&](std::string text) {
+      notices_ +=
+          encode_line({.alloc = wanted.front()->alloc, .text = std::move(text), .event = logs::kGone});
+    };
+    if (auto missing = logs::missing_logs(wanted); !missing.empty()) say(std::move(missing));
+    std::erase_if(wanted, [](const auto* one) { return one->gone; });
+    if (const auto most = core::limits::kKeptLogsReadMax; wanted.size() > most) {
+      say("only the last " + std::to_string(most) + " of " + std::to_string(wanted.size()) +
+          " removed allocations are shown; -until shows earlier ones");
+      wanted.erase(wanted.begin(), wanted.end() - static_cast<std::ptrdiff_t>(most));
+    }
+    for (const auto* one : wanted) {
+      auto& known = allocs_[core::AllocId{one->alloc}];
+      known.over = true;
+      add_readers(*one, kept->directory(one->alloc), known);
+    }
   }
 
   std::size_t fill(logs::Merge::Source source) {
     auto& reader = readers_.at(source);
-    auto piece = reader.lines->read(request_, reader.alloc->over || !request_.follow);
+    auto piece = reader.lines->read(request_.lines, reader.alloc->over || !request_.follow);
     if (piece.end || !piece.lines.empty()) starved_.pop_back();
     for (auto& line : piece.lines) merge_.push(source, std::move(line));
     reader.at_end = piece.end;
@@ -107,8 +152,8 @@ class NodeLogs final : public FileSource {
       if (alloc.over && !std::exchange(alloc.reported, true) && request_.follow)
         out += encode_line({.alloc = id.text, .name = alloc.name, .event = logs::kEnded});
     if (std::exchange(caught_up_, true)) return;
-    out += encode_line({.event = logs::kCaughtUp});
-    request_.tail.reset();  // tasks that start from now on are shown whole
+    out += encode_line({.text = found_ ? "" : logs::kNoAllocations, .event = logs::kCaughtUp});
+    request_.lines.tail.reset();  // tasks that start from now on are shown whole
   }
 
   OwnNode& own_;  // only for prepare()
@@ -118,7 +163,8 @@ class NodeLogs final : public FileSource {
   logs::Merge::Source last_source_ = 0;
   logs::Merge merge_;
   std::vector<logs::Merge::Source> starved_;  // awaited, and without a line
-  bool in_round_ = false, caught_up_ = false;
+  std::string notices_;
+  bool prepared_ = false, in_round_ = false, caught_up_ = false, found_ = false;
   core::Instant now_, sent_at_;
 };
 
