@@ -16,6 +16,7 @@
 #include "agent/client/drivers/qemu.h"
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/identities/secrets_dir.h"
+#include "agent/client/logs/forwarding.h"
 #include "agent/client/orphans.h"
 #include "agent/client/prefetcher.h"
 #include "agent/client/services/proxy_setup.h"
@@ -66,6 +67,13 @@ core::client::Config rules_of(const config::Client& client) {
   if (client.gc_inode_usage_threshold > 0) collection.inodes_used_percent = client.gc_inode_usage_threshold;
   if (client.gc_parallel_destroys > 0)
     collection.parallel = static_cast<std::size_t>(client.gc_parallel_destroys);
+  return rules;
+}
+
+core::logs::KeepRules keep_rules(const config::TaskLogs& settings) {
+  core::logs::KeepRules rules;
+  if (!settings.disk_budget.empty()) rules.disk_budget = settings.disk_budget.bytes().value();
+  rules.max_age = settings.max_age.value_or(rules.max_age);
   return rules;
 }
 
@@ -150,7 +158,8 @@ MakeStep ClientRole::artifact_step(const config::Config& config) {
   auto hidden = config.files;
   hidden.insert(hidden.end(),
                 {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
-                 config.tls.key_file, config.consul.key_file, config.vault.key_file, config.log_file});
+                 config.tls.key_file, config.consul.key_file, config.vault.key_file, config.log_file,
+                 config.client.task_logs.syslog.key_file});
   return fetch_artifacts(loop_, {.limits = config.client.artifact,
                                  .hidden = std::move(hidden),
                                  .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()});
@@ -217,6 +226,9 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.networks = role->networks_;
   options.images = &role->containers_->images();
   options.cores = role->cores_;
+  const auto kept_logs = std::make_shared<KeptLogs>(config.client.state_dir + "/logs",
+                                                    keep_rules(config.client.task_logs), known, log);
+  options.kept_logs = kept_logs;
   options.remote_commands = !config.client.disable_remote_exec;
   options.other_agents = std::move(lent.other_agents);
   TRY(role->add_steps(config, rng, logger, options));
@@ -227,7 +239,22 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   if (role->task_counters_) role->count_tasks();  // counting starts here
   role->begin(config, logger);
   role->follow_network(config);
+  role->forward_logs(config, kept_logs, lent.metrics);
   return role;
+}
+
+void ClientRole::forward_logs(const config::Config& config, std::shared_ptr<const KeptLogs> kept,
+                              core::metrics::Registry& metrics) {
+  const auto live = [this] {
+    std::vector<LiveLogs> out;
+    for (const auto& [id, runner] : driver_->runners())
+      out.push_back(
+          {runner.alloc(), driver_->directory(id), runner.done(), runner.removing() && runner.done()});
+    return out;
+  };
+  for (auto& one : LogForwarding::start(loop_, config.client.task_logs,
+                                        {driver_->node().name, std::move(kept), live, metrics}, log_))
+    log_forwarding_.push_back(std::move(one));
 }
 
 core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,

@@ -37,6 +37,8 @@
 
 namespace agent::client {
 
+class LogForwarding;
+
 class ClientRole {
  public:
   struct Lent {
@@ -127,6 +129,8 @@ class ClientRole {
   void hear(const core::client::Input& input);
   void make_gauges(const config::Config& config, core::metrics::Registry& metrics);
   void count_tasks();
+  void forward_logs(const config::Config& config, std::shared_ptr<const KeptLogs> kept,
+                    core::metrics::Registry& metrics);
 
   net::uv::Loop& loop_;
   store::PosixEnv env_;
@@ -159,6 +163,7 @@ class ClientRole {
   std::unique_ptr<TaskCounters> task_counters_;
   std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;
+  std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 
 }  // namespace agent::client

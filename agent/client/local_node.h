@@ -19,6 +19,7 @@
 
 namespace agent::client {
 
+class KeptLogs;
 namespace images {
 class ImageStore;
 }
@@ -54,6 +55,8 @@ class LocalNode {
   virtual core::model::CheckResults checks(const core::AllocId& id) const = 0;
   // Of containers without an engine; may be null.
   virtual images::ImageStore* image_store() { return nullptr; }
+  // Of allocations that were removed; may be null.
+  virtual const KeptLogs* kept_logs() const { return nullptr; }
   // The directory that holds the allocations' directories.
   virtual const std::string& alloc_root() const = 0;
   // See RunningTask::open_inside(). Errc::denied if the operator has disabled remote commands.

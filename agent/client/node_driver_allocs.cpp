@@ -4,6 +4,7 @@
 
 #include "agent/client/alloc_dir/dispatch_payload.h"
 #include "agent/client/alloc_dir/volumes.h"
+#include "agent/client/logs/kept_logs.h"
 #include "agent/client/node_driver.h"
 #include "core/client/disks/local_data.h"
 #include "core/model/job/containers.h"
@@ -137,8 +138,12 @@ void NodeDriver::on(cc::RemoveAlloc& action) {
   const auto answer = lifetime_.guard([this, id = action.alloc](core::Status removed) {
     tell(cc::AllocRemoved{.alloc = id, .status = std::move(removed)});
   });
-  const auto submitted =
-      removals_.submit([directory = this->directory(action.alloc)] { return directory.destroy(); }, answer);
+  const auto remove = [directory = this->directory(action.alloc), alloc = this->alloc(action.alloc),
+                       kept = options_.kept_logs, now = loop_.wall()] {
+    if (kept && alloc) kept->keep(logs_of(*alloc), directory, now);
+    return directory.destroy();
+  };
+  const auto submitted = removals_.submit(remove, answer);
   if (!submitted.ok()) tell(cc::AllocRemoved{.alloc = action.alloc, .status = submitted});
 }
 

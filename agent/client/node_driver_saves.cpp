@@ -4,6 +4,7 @@
 
 #include "agent/client/alloc_dir/alloc_dir.h"
 #include "agent/client/fingerprint/fingerprint.h"
+#include "agent/client/logs/kept_logs.h"
 #include "agent/client/node_driver.h"
 #include "core/client/unsaved.h"
 
@@ -31,6 +32,13 @@ void NodeDriver::carry_out(SaveQueue::Actions actions) {
 // A node offers the space that was free when its agent started. If the disk was nearly full then, the node
 // would get no work for as long as the agent runs.
 void NodeDriver::on(cc::MeasureDisk&) {
+  if (options_.kept_logs && removals_.pending() == 0)
+    (void)removals_.submit(
+        [kept = options_.kept_logs, now = loop_.wall()] {
+          kept->trim(now);
+          return core::ok_status();
+        },
+        {});
   auto measured = measure_disk(options_.alloc_root);
   tell(measured.ok() ? *measured : cc::DiskMeasured{});
   change_node([this](core::model::Node& node) {

@@ -77,6 +77,36 @@ struct ArtifactSettings {
   }
 };
 
+struct LogSyslog {
+  std::string address, facility, ca_file, cert_file, key_file, tls_server_name;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Address", &LogSyslog::address);
+    visit("Facility", &LogSyslog::facility);
+    visit("CAFile", &LogSyslog::ca_file);
+    visit("CertFile", &LogSyslog::cert_file);
+    visit("KeyFile", &LogSyslog::key_file);
+    visit("TLSServerName", &LogSyslog::tls_server_name);
+  }
+};
+
+// Not in Nomad. Unset: the default.
+struct TaskLogs {
+  Size disk_budget;  // for the logs of removed allocations
+  std::optional<core::Duration> max_age;
+  Switch journald;
+  std::string journald_socket;
+  LogSyslog syslog;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("DiskBudget", &TaskLogs::disk_budget);
+    visit("MaxAge", &TaskLogs::max_age);
+    visit("Journald", &TaskLogs::journald);
+    visit("JournaldSocket", &TaskLogs::journald_socket);
+    visit("Syslog", &TaskLogs::syslog);
+  }
+};
+
 // The values of `client.cloud`.
 inline constexpr std::string_view kClouds[] = {"aws", "azure", "digitalocean", "gce"};
 
@@ -111,6 +141,7 @@ struct Client {
   bool disable_remote_exec = false;
   TemplateSettings templates;
   ArtifactSettings artifact;
+  TaskLogs task_logs;
   std::string cloud, cloud_metadata_address;  // not in Nomad, which asks the addresses of all clouds
   ServerJoin join;
   std::optional<DrainOnShutdown> drain_on_shutdown;
@@ -157,6 +188,7 @@ struct Client {
     visit("DisableRemoteExec", &Client::disable_remote_exec);
     visit("TemplateConfig", &Client::templates);
     visit("Artifact", &Client::artifact);
+    visit("TaskLogs", &Client::task_logs);
     visit("Cloud", &Client::cloud);
     visit("CloudMetadataAddress", &Client::cloud_metadata_address);
     visit("ServerJoin", &Client::join);

@@ -97,6 +97,21 @@ void read_artifact_limits(BodyReader& in, ArtifactSettings& out, Texts& notes) {
   read_later(in, "client.artifact", notes);
 }
 
+void read_task_logs(BodyReader& in, TaskLogs& out) {
+  in.attribute("disk_budget", out.disk_budget);
+  in.attribute("max_age", out.max_age);
+  in.attribute("journald", out.journald);
+  in.attribute("journald_socket", out.journald_socket);
+  in.block("syslog", [&](BodyReader& block) {
+    block.attribute("address", out.syslog.address);
+    block.attribute("facility", out.syslog.facility);
+    block.attribute("ca_file", out.syslog.ca_file);
+    block.attribute("cert_file", out.syslog.cert_file);
+    block.attribute("key_file", out.syslog.key_file);
+    block.attribute("tls_server_name", out.syslog.tls_server_name);
+  });
+}
+
 void read_reserved(BodyReader& in, Reserved& out, Texts& notes) {
   in.attribute("cpu", out.cpu);
   in.attribute("memory", out.memory_mb);
@@ -218,6 +233,7 @@ void read_client(BodyReader& in, Client& out, Texts& notes) {
   in.block("template", [&](BodyReader& block) { read_templates(block, out.templates, notes); });
   in.block("server_join", [&](BodyReader& block) { read_join(block, out.join); });
   in.block("artifact", [&](BodyReader& block) { read_artifact_limits(block, out.artifact, notes); });
+  in.block("task_logs", [&](BodyReader& block) { read_task_logs(block, out.task_logs); });
   in.attribute("cloud", out.cloud);
   in.attribute("cloud_metadata_address", out.cloud_metadata_address);
   read_ignored(in, "stats", "client.stats", notes);

@@ -16,6 +16,7 @@
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"
+#include "core/logs/messages.h"
 #include "core/model/job/resources/held.h"
 #include "net/http/client/client.h"
 #include "net/http/client/transfer.h"
@@ -218,6 +219,28 @@ Status check_artifact_limits(const ArtifactSettings& a) {
   return Unit{};
 }
 
+Status check_task_logs(const TaskLogs& logs) {
+  const auto bad = [](const std::string& text) { return broken("client.task_logs." + text); };
+  if (const auto bytes = logs.disk_budget.bytes(); !logs.disk_budget.empty() && !bytes.ok())
+    return core::within("client.task_logs.disk_budget", bytes.error());
+  if (logs.max_age && *logs.max_age <= core::Duration::zero()) return bad("max_age must be positive");
+  if (!logs.journald_socket.empty() && !logs.journald) return bad("journald_socket needs journald = true");
+  const auto& syslog = logs.syslog;
+  const bool sets_tls =
+      !(syslog.ca_file + syslog.cert_file + syslog.key_file + syslog.tls_server_name).empty();
+  if (syslog.address.empty() && syslog.facility.empty() && !sets_tls) return Unit{};
+  const auto address = core::logs::parse_syslog_address(syslog.address);
+  if (!address.ok()) return bad("syslog.address " + address.error().detail);
+  if (sets_tls && !address->tls)
+    return bad("syslog has settings of TLS, so its address must begin with tls://");
+  if (syslog.cert_file.empty() != syslog.key_file.empty())
+    return bad("syslog needs both cert_file and key_file, or neither");
+  if (!syslog.facility.empty() && !core::logs::syslog_facility(syslog.facility))
+    return bad("syslog.facility must be a name such as daemon or local0, not " +
+               core::quoted(syslog.facility));
+  return Unit{};
+}
+
 Status check_cloud(const Client& c) {
   if (!c.cloud.empty() && std::find(std::begin(kClouds), std::end(kClouds), c.cloud) == std::end(kClouds)) {
     std::string known;
@@ -232,6 +255,7 @@ Status check_cloud(const Client& c) {
 
 Status check_client(const Client& c) {
   TRY(check_artifact_limits(c.artifact));
+  TRY(check_task_logs(c.task_logs));
   TRY(check_cloud(c));
   TRY(check_reserved_ports(c));
   TRY(check_cores(c));

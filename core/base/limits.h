@@ -196,6 +196,10 @@ inline constexpr Duration kDanglingGraceMin = 1min;
 
 /// Nodes that are asked for the logs of a job | {}, and the answer says so
 inline constexpr size_t kLogNodesMax = 1000;
+/// Removed allocations whose logs a node keeps | {}; one request reads the newest {}
+inline constexpr size_t kKeptLogsMax = 10'000, kKeptLogsReadMax = 1000;
+/// Lines before or after a match of `grep`
+inline constexpr uint64_t kLogContextLinesMax = 1000;
 /// Line of a log | {}; a longer one is split
 inline constexpr size_t kLogLineBytesMax = 16 * kKiB;
 /// End of a log in which its last lines are searched | {} for each line, at least {}, at most {}

@@ -45,11 +45,13 @@ Result<LogPosition> TaskLog::from_start(std::uint64_t offset) const {
   return LogPosition{all.back().index, all.back().size};
 }
 
-Result<LogPosition> TaskLog::from_end(std::uint64_t offset) const {
+Result<LogPosition> TaskLog::before(LogPosition end, std::uint64_t offset) const {
   TRY(const auto all, files());
   for (auto file = all.rbegin(); file != all.rend(); ++file) {
-    if (offset <= file->size) return LogPosition{file->index, file->size - offset};
-    offset -= file->size;
+    if (file->index > end.index) continue;
+    const auto size = file->index == end.index ? std::min(file->size, end.offset) : file->size;
+    if (offset <= size) return LogPosition{file->index, size - offset};
+    offset -= size;
   }
   return LogPosition{all.front().index, 0};
 }

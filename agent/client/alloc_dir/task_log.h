@@ -31,17 +31,19 @@ class TaskLog {
 
   // `offset` bytes after the start, or before the end. Errc::not_found if the log does not exist (yet).
   core::Result<LogPosition> from_start(std::uint64_t offset) const;
-  core::Result<LogPosition> from_end(std::uint64_t offset) const;
+  core::Result<LogPosition> from_end(std::uint64_t offset) const { return before({UINT64_MAX, 0}, offset); }
+  core::Result<LogPosition> before(LogPosition end, std::uint64_t offset) const;
   // Returns what follows `position` and advances it: at most `size_max` bytes from one file. An empty piece
   // with `end` set means that there is no more output yet.
   core::Result<LogPiece> read(LogPosition& position, std::size_t size_max) const;
 
- private:
   struct File {
     std::uint64_t index = 0;
     std::uint64_t size = 0;
   };
-  core::Result<std::vector<File>> files() const;
+  core::Result<std::vector<File>> files() const;  // the oldest first
+
+ private:
   std::string path_of(std::uint64_t index) const;
 
   const AllocDir& dir_;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "agent/client/logs/kept_logs.h"
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streaming/file_stream.h"
@@ -149,7 +150,7 @@ void stream(const Call& call, OwnNode& own, const AllocPtr& alloc) {
               {.follow = *follow, .plain = false, .head = Response::json({})});
 }
 
-void send_logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
+void send_log(const Call& call, OwnNode& own, const AllocDir& dir, bool has_task, bool may_grow) {
   const auto task = parameter(call, "task"), type = parameter(call, "type");
   if (task.empty()) return call.fail(400, "must provide task name");
   if (type != "stdout" && type != "stderr") return call.fail(400, "must provide log type (stdout/stderr)");
@@ -159,12 +160,32 @@ void send_logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   if (!follow.ok()) return call.fail(follow.error());
   const auto plain = bool_parameter(call.request(), "plain", false);
   if (!plain.ok()) return call.fail(plain.error());
-  if (!own.node.task_states(alloc->id).contains(task))
-    return call.fail(400, "unknown task name \"" + task + "\"");
-  StreamOptions options{.follow = *follow, .plain = *plain, .head = Response::json({})};
+  if (!has_task) return call.fail(400, "unknown task name \"" + task + "\"");
+  StreamOptions options{.follow = *follow && may_grow, .plain = *plain, .head = Response::json({})};
   if (*plain) options.head = untrusted_bytes();
-  stream_file(call, own.loop, own.files, log_source(own.node.directory(alloc->id), task, type, *wanted),
-              std::move(options));
+  stream_file(call, own.loop, own.files, log_source(dir, task, type, *wanted), std::move(options));
+}
+
+void send_logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
+  send_log(call, own, own.node.directory(alloc->id),
+           own.node.task_states(alloc->id).contains(parameter(call, "task")), true);
+}
+
+// The servers may have forgotten the allocation, so its namespace is checked here.
+void send_kept_logs(const Call& call, OwnNode& own, const core::logs::AllocLogs& logs) {
+  if (!may(call.asker(), call.right(), logs.ns))
+    return call.fail(permission_denied(call.asker(), describe_for_object(call.right(), "allocation")));
+  if (logs.gone) return call.fail(404, core::logs::missing_logs({&logs}));
+  const auto task = parameter(call, "task");
+  const auto is_task = [&](const core::logs::Stream& stream) { return stream.task == task; };
+  const auto is_asked = [&](const core::logs::Stream& stream) {
+    return is_task(stream) && stream.type() == parameter(call, "type");
+  };
+  if (std::ranges::any_of(logs.streams, is_task) && std::ranges::none_of(logs.streams, is_asked))
+    return call.send(Response::empty(200));
+  if (!task.empty() && std::ranges::none_of(logs.streams, is_task))
+    return call.fail(404, "the allocation was removed, and has left no logs of a task " + core::quoted(task));
+  send_log(call, own, own.node.kept_logs()->directory(logs.alloc), true, false);
 }
 
 }  // namespace
@@ -174,6 +195,11 @@ void stat_file(const Call& call) { with_alloc(call, stat); }
 void cat_file(const Call& call) { with_alloc(call, cat); }
 void read_file_at(const Call& call) { with_alloc(call, readat); }
 void follow_file(const Call& call) { with_alloc(call, stream); }
-void task_logs(const Call& call) { with_alloc(call, send_logs); }
+void task_logs(const Call& call) {
+  auto* own = call.api().own_node;
+  const auto* kept = own == nullptr ? nullptr : own->node.kept_logs();
+  const auto logs = kept == nullptr ? nullptr : kept->find(call.id());
+  logs ? send_kept_logs(call, *own, *logs) : with_alloc(call, send_logs);
+}
 
 }  // namespace agent::http

@@ -69,6 +69,12 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobNodes
   };
   add(job);
   view.each_child(job, [&](const model::JobPtr& child) { add(key(*child)); });
+  if (request.others) {
+    const auto own = std::exchange(nodes, {});
+    view.each_node([&](const model::NodePtr& node) {
+      if (node->status == model::NodeStatus::ready && !own.contains(node->id)) nodes.insert(node->id);
+    });
+  }
   if (nodes.empty() && !view.job(job))
     return QueryAnswer{.json = nullptr, .index = view.index(), .next_token = {}};
   json::Writer w;

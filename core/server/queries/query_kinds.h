@@ -116,10 +116,12 @@ struct ListJobNodes {
   static constexpr QueryInfo kInfo{"job-nodes", "job.nodes", ReadFrom::view, Topic::statuses};
   std::string id = {};
   std::uint64_t from_index = 0;  // only allocations that were placed since
+  bool others = false;  // instead, the nodes that may have kept logs of it. Release 0.3 ignores this.
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("JobID", &ListJobNodes::id);
     visit("FromIndex", &ListJobNodes::from_index);
+    visit("Others", &ListJobNodes::others);
   }
 };
 struct ListScalingPolicies {
