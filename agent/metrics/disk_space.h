@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MPL-2.0
+// How full the file systems of an agent's directories are.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/watch/machine_watch.h"
+
+namespace agent::metrics {
+
+// Leaves out the directories that cannot be measured. Blocks reserved for root do not count as free.
+std::vector<core::watch::DiskSpace> disk_space(const std::vector<std::string>& directories);
+
+}  // namespace agent::metrics
