@@ -2,6 +2,7 @@
 #include "agent/client/usage/host_use.h"
 
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -47,6 +48,17 @@ bool measure(const std::string& path, DiskUse& disk) {
 }
 
 }  // namespace
+
+core::Result<HostTotals> host_totals(const std::string& proc) {
+  TRY(const auto memory, memory_use(proc));
+  TRY(const auto text, posix::read_file(proc + "/stat"));
+  std::istringstream fields(text.substr(0, text.find('\n')));
+  std::string name;
+  std::uint64_t user = 0, nice = 0, system = 0, idle = 0, iowait = 0, irq = 0, softirq = 0;
+  fields >> name >> user >> nice >> system >> idle >> iowait >> irq >> softirq;
+  const auto tick_ns = 1'000'000'000ULL / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
+  return HostTotals{(user + nice + system + irq + softirq) * tick_ns, memory.used};
+}
 
 // Reads lines like "cpu0 user nice system idle iowait irq softirq steal ...".
 std::vector<CpuUse> HostUse::cpu_use() {

@@ -32,6 +32,13 @@ struct HostUseNow {
   std::uint64_t uptime_s = 0;
 };
 
+struct HostTotals {
+  std::uint64_t cpu_ns = 0;  // of all processors, since the boot
+  std::uint64_t memory_bytes = 0;
+};
+// Much cheaper than HostUse::look(), and never waits for a disk.
+core::Result<HostTotals> host_totals(const std::string& proc = "/proc");
+
 class HostUse {
  public:
   // `proc`: another directory than /proc is used only by tests.

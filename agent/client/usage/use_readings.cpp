@@ -23,7 +23,7 @@ std::vector<Running> running_tasks(const NodeDriver& driver) {
 }  // namespace
 
 void UseReadings::read(const NodeDriver& driver, net::uv::Worker& files) {
-  if (reading_ || (!gauges_ && !history_.due(loop_.now()))) return;
+  if (reading_ || !gauges_) return;
   const auto submitted = files.submit(
       [tasks = running_tasks(driver)]() -> core::Result<std::vector<Used>> {
         std::vector<Used> all;
@@ -33,22 +33,12 @@ void UseReadings::read(const NodeDriver& driver, net::uv::Worker& files) {
       },
       lifetime_.guard([this](const core::Result<std::vector<Used>>& all) {
         reading_ = false;
-        if (!all.ok()) return;
-        remember(*all);
-        set_gauges(*all);
+        if (all.ok()) set_gauges(*all);
       }));
   reading_ = submitted.ok();
 }
 
-void UseReadings::remember(const std::vector<Used>& all) {
-  if (!history_.due(loop_.now())) return;
-  history_.begin(loop_.now());
-  for (const auto& [alloc, task, use] : all)
-    history_.add({alloc->id, task}, use.cpu_user_ns + use.cpu_system_ns, use.rss_bytes);
-}
-
 void UseReadings::set_gauges(const std::vector<Used>& all) {
-  if (!gauges_) return;
   gauges_->begin();
   for (const auto& one : all) gauges_->set(*one.alloc, one.task, one.use, loop_.now());
   gauges_->end();

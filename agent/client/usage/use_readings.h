@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Reads the resource use of all tasks on a worker, for their history and their gauges. For hundreds of tasks,
+// Reads the resource use of all tasks on a worker, for their gauges. For hundreds of tasks,
 // thousands of files in /proc and of control groups are read, which would block the loop.
 #pragma once
 
@@ -7,7 +7,6 @@
 
 #include "agent/client/node_driver.h"
 #include "agent/client/usage/task_gauges.h"
-#include "agent/client/usage/use_history.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/worker.h"
 
@@ -16,11 +15,10 @@ namespace agent::client {
 class UseReadings {
  public:
   explicit UseReadings(net::uv::Loop& loop) : loop_(loop) {}
-  // Without gauges, use is read only as often as the history wants it.
+  // Without gauges nothing is read.
   void publish(TaskGauges gauges) { gauges_.emplace(std::move(gauges)); }
   // Called once per collection interval. Does nothing while the previous read is still running.
   void read(const NodeDriver& driver, net::uv::Worker& files);
-  const UseHistory& history() const { return history_; }
 
  private:
   struct Used {
@@ -28,11 +26,9 @@ class UseReadings {
     std::string task;
     TaskUse use;
   };
-  void remember(const std::vector<Used>& all);
   void set_gauges(const std::vector<Used>& all);
 
   net::uv::Loop& loop_;
-  UseHistory history_;
   std::optional<TaskGauges> gauges_;
   bool reading_ = false;
   net::uv::Lifetime lifetime_;

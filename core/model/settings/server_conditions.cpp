@@ -13,6 +13,11 @@ ServerConditions server_conditions(const StateView& view) {
   return stored.ok() ? std::move(*stored) : ServerConditions{};
 }
 
+bool has_wrong_clock(const StateView& view, const std::string& server) {
+  return find_condition(server_conditions(view).servers[server].conditions, ConditionKind::clock_wrong) !=
+         nullptr;
+}
+
 Record server_conditions_record(const ServerConditions& conditions) {
   return {.kind = kServerConditionsRecord.kind,
           .name = kServerConditionsRecord.name,

@@ -37,6 +37,7 @@ struct ServerConditions {
 
 // Empty if there is no record, or it cannot be read: the leader then writes it again.
 ServerConditions server_conditions(const StateView& view);
+bool has_wrong_clock(const StateView& view, const std::string& server);
 Record server_conditions_record(const ServerConditions& conditions);
 
 }  // namespace core::model

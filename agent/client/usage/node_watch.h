@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: MPL-2.0
+// Reads the tasks and the machine every few seconds, on a thread of its own. The readings go into the usage
+// database, and to the step functions that find the conditions of tasks (core/client/conditions) and of the
+// node (core/watch).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/client/node_driver.h"
+#include "agent/client/usage/usage_log.h"
+#include "agent/config/client.h"
+#include "core/client/conditions/task_watch.h"
+#include "core/watch/machine_watch.h"
+#include "net/uv/timer.h"
+
+namespace agent::client {
+
+// For the node's first registration.
+core::model::Conditions first_conditions(const config::Client& config);
+
+class NodeWatch {
+ public:
+  // `driver` outlives the object, and has not begun yet.
+  NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Client& config, core::Logger logger);
+  ~NodeWatch();
+
+  // From the answer to a registration or a heartbeat.
+  void hear(const core::client::ServersSay& servers);
+  // Fills in the question's `running`. The answer includes the last reading.
+  void ask(core::usage::Question question, net::uv::Done<core::usage::Report> done);
+  // What the allocations that have not ended reserve.
+  core::model::Amount allocated() const;
+
+ private:
+  struct Run;
+  struct Round;
+  void read();
+  void take(const Round& round);
+  void on_exit(const core::client::TaskTransition& exit);
+  std::optional<core::model::TaskState> state_of(const core::client::TaskId& task) const;
+  void publish();
+  void flush();
+
+  net::uv::Loop& loop_;
+  NodeDriver& driver_;
+  std::vector<std::string> directories_;
+  core::WallTime began_;
+  core::Instant flushed_at_;
+  std::optional<core::FeatureLevel> level_;  // of the cluster
+  core::client::TaskWatch tasks_;
+  core::watch::MachineWatch machine_;
+  core::usage::Recorder recorder_;
+  UsageLog log_;
+  net::uv::Worker reader_;
+  net::uv::Timer timer_;
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace agent::client
