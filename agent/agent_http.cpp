@@ -64,7 +64,7 @@ core::Status Agent::start_http() {
   streams_->other_agents = certificates_.other_agents;
   if (client_) {
     own_node_ = std::make_unique<http::OwnNode>(loop_, client_->node(), streams_->worker);
-    own_node_->history = &client_->use_history();
+    own_node_->watch = &client_->watch();
   }
   auto& gateway = server_ ? server_->gateway() : client_->gateway();
   api_ = std::make_unique<http::Api>(http::Api{.gateway = gateway,

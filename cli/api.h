@@ -105,6 +105,7 @@ class Api {
   core::Status trust(const std::string& authorities);
   // Of the stored context that gave the address; empty if none did.
   const std::string& context_name() const { return context_name_; }
+  bool names_namespace() const { return !namespace_.empty(); }
   bool names_region() const { return !region_.empty(); }
   void use_timeout(core::Duration timeout) { timeout_ = timeout; }
   bool has_token() const { return !token_.empty(); }

@@ -73,6 +73,7 @@ Commands stopped_commands();
 Commands template_commands();
 Commands tls_commands();
 Commands ui_commands();
+Commands usage_commands();
 Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
@@ -148,6 +149,7 @@ const Commands& commands() {
                              template_commands,
                              tls_commands,
                              ui_commands,
+                             usage_commands,
                              var_commands,
                              var_lock_commands,
                              volume_commands,

@@ -196,6 +196,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->networks_ = std::make_shared<GroupNetworks>(network_options(config));
   TRY(auto node, role->make_node(config, drivers, db, rng));
   node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
+  node.conditions = first_conditions(config.client);
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());
   if (!lent.own_server_id.empty()) {
@@ -312,6 +313,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   mesh_ = std::make_unique<services::MeshSockets>(
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
+  watch_ = std::make_unique<NodeWatch>(loop_, *driver_, config.client, log_);
   driver_->begin();
   if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);

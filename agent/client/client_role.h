@@ -26,6 +26,7 @@
 #include "agent/client/task_sockets.h"
 #include "agent/client/usage/host_gauges.h"
 #include "agent/client/usage/node_gauges.h"
+#include "agent/client/usage/node_watch.h"
 #include "agent/client/usage/task_counters.h"
 #include "agent/client/usage/use_readings.h"
 #include "agent/config/config.h"
@@ -66,7 +67,7 @@ class ClientRole {
   }
   void on_tunnel(ServerLink::OnTunnel serve) { link_->on_tunnel(std::move(serve)); }
   LocalNode& node() { return *driver_; }
-  const UseHistory& use_history() const { return use_.history(); }
+  NodeWatch& watch() { return *watch_; }
   // Who answers when tasks connect to the socket of the task API.
   void on_task_connection(TaskSockets::OnConnection answer) { sockets_->on_connection(std::move(answer)); }
   std::vector<std::string> servers() const;
@@ -160,6 +161,7 @@ class ClientRole {
   std::unique_ptr<NodeGauges> gauges_;
   std::unique_ptr<HostGauges> host_gauges_;  // null: host metrics are not published
   UseReadings use_{loop_};
+  std::unique_ptr<NodeWatch> watch_;
   std::unique_ptr<TaskCounters> task_counters_;
   std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;

@@ -102,8 +102,10 @@ std::vector<std::string> ClientRole::servers() const {
 
 void ClientRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
-  if (std::holds_alternative<cc::Registered>(input)) {
+  if (const auto* beat = std::get_if<cc::HeartbeatAnswered>(&input)) watch_->hear(beat->servers);
+  if (const auto* registered = std::get_if<cc::Registered>(&input)) {
     answered_ = true;
+    watch_->hear(registered->servers);
     services_->on_servers_ready();
   }
   if (std::holds_alternative<cc::Registered>(input) || std::holds_alternative<cc::HeartbeatAnswered>(input))

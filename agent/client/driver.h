@@ -17,6 +17,7 @@
 
 #include "agent/client/paths/beneath.h"
 #include "core/base/bytes.h"
+#include "core/client/conditions/task_watch.h"
 #include "core/client/env/env.h"
 #include "core/client/io.h"
 #include "core/client/task_address.h"
@@ -110,6 +111,8 @@ struct TaskUse {
   std::uint64_t memory_bytes = 0, memory_max_bytes = 0, kernel_bytes = 0, kernel_max_bytes = 0;
   bool by_cgroup = false;                      // all values above are set; otherwise only rss and cpu times
   std::map<std::int32_t, std::uint64_t> pids;  // process id -> resident bytes
+  std::uint64_t oom_kills = 0;                 // known only from a control group
+  std::optional<core::client::StoppedProcess> stopped = {};
 };
 
 using core::client::TaskAddress;

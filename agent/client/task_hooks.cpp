@@ -138,7 +138,10 @@ void TaskHookDriver::serve(NodeDriver& node) {
   node_ = &node;
   if (rehearsal_) return;
   node.follow_tasks([this](const cc::TaskTransition& transition) { machine_.tell(transition); });
-  if (vault_) vault_health_.emplace(loop_, *vault_, node, log_.named("vault"));
+  if (vault_)
+    vault_health_.emplace(
+        loop_, *vault_, node, log_.named("vault"),
+        [this](std::optional<core::Error> fault) { machine_.tell(hooks::VaultChecked{std::move(fault)}); });
 }
 
 void TaskHookDriver::carry_out(hooks::Output& out) {

@@ -14,7 +14,7 @@
 #include "net/uv/worker.h"
 
 namespace agent::client {
-class UseHistory;
+class NodeWatch;
 }
 
 namespace agent::http {
@@ -29,7 +29,7 @@ struct OwnNode {
   net::uv::Worker& files;  // the thread that reads from disks
   UseRates rates;
   std::map<std::string, std::weak_ptr<const core::acl::Identity>> proofs;  // of the requests being served
-  const client::UseHistory* history = nullptr;                             // null: none is kept
+  client::NodeWatch* watch = nullptr;                                      // null: no usage is kept
   std::shared_ptr<client::HostUse> host =
       std::make_shared<client::HostUse>();  // only used by jobs on `files`
 };

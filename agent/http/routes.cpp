@@ -5,6 +5,7 @@
 
 #include "agent/discovery/rendezvous_messages.h"
 #include "agent/http/history.h"
+#include "agent/http/usage/usage.h"
 
 namespace agent::http {
 namespace {
@@ -104,6 +105,7 @@ constexpr Route kRoutes[] = {
     {"/v1/job/:job/health", kGet, Right::read_job, job_health, "", For::server},
     {"/v1/job/:job/logs", kGet, Right::read_logs, job_logs,
      "follow since until tail grep before after type group task from_index kept node", For::server},
+    {"/v1/job/:job/usage", kGet, Right::read_job, job_usage, "since until all_nodes", For::server},
     {"/v1/job/:job/services", kGet, Right::read_job, job<cs::ListJobServices>, kFiltered},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions, "filter"},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
@@ -222,6 +224,8 @@ constexpr Route kRoutes[] = {
      "node_id follow since until tail grep before after type group task from_index kept", For::node},
     {"/v1/client/fs/logs/:alloc", kGet, Right::read_logs, task_logs, "task type offset origin follow plain",
      For::node},
+    {"/v1/usage", kGet, Right::history, cluster_usage, "since until", For::server},
+    {"/v1/client/usage", kGet, Right::history, node_usage, "node_id since until job points", For::node},
     {"/v1/client/allocation/:alloc", kAny, Right::read_job, not_there, "", For::node},
     {"/v1/client/allocation/:alloc/stats", kGet, Right::read_job, allocation_stats, "task history",
      For::node},

@@ -9,6 +9,7 @@
 #include "core/model/log/payload.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/settings/server_conditions.h"
 #include "core/server/commands/members.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/cluster_identity.h"
@@ -104,6 +105,8 @@ void RpcService::submit_of_node(cs::Command command, Done done) {
   forwarder_.submit(std::move(command), [this, done = std::move(done)](core::Result<cs::Answer>&& answer) {
     if (!answer.ok()) return done(answer.error());
     answer->cluster_id = driver_.cluster_id();
+    answer->level = core::model::cluster_level(*driver_.view());
+    if (!core::model::has_wrong_clock(*driver_.view(), driver_.self().text)) answer->time = loop_.wall();
     done(core::to_compact_json(*answer));
   });
 }

@@ -5,6 +5,7 @@
 
 #include "agent/config/keys.h"
 #include "agent/server/alerts/alerts.h"
+#include "agent/server/cluster/machines.h"
 #include "agent/server/enrollment/backups.h"
 #include "agent/server/enrollment/ca_rotation.h"
 #include "agent/server/history/historian.h"
@@ -229,6 +230,9 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
       Archives::Options{.directory = config.server.data_dir + "/archives", .region = config.region},
       rng.fork(), logger.named("server"));
   membership_ = std::make_unique<Membership>(loop_, *driver_, *peers_, *wire_);
+  machines_ =
+      std::make_unique<Machines>(Machines::Dependencies{loop_, *driver_, *forwarder_, *peers_, *wire_},
+                                 config.node_name, config.server.data_dir);
   lender_ = std::make_unique<Lender>(*driver_);
   log_repair_ = std::make_unique<LogRepair>(loop_, env_, config.server.data_dir, *driver_, *peers_, *wire_,
                                             id_, logger.named("server"));
@@ -250,6 +254,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        forwarder_->serve(dispatcher);
                        formation_->serve(dispatcher);
                        membership_->serve(dispatcher);
+                       machines_->serve(dispatcher);
                        lender_->serve(dispatcher);
                        wrapping_->serve(dispatcher);
                        tunnels_->serve(dispatcher);

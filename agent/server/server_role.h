@@ -57,6 +57,7 @@ class Alerts;
 class Authority;
 class Backups;
 class CaRotation;
+class Machines;
 
 class ServerRole {
  public:
@@ -193,6 +194,7 @@ class ServerRole {
   std::unique_ptr<RpcService> service_;
   std::unique_ptr<Archives> archives_;
   std::unique_ptr<Membership> membership_;
+  std::unique_ptr<Machines> machines_;
   std::unique_ptr<Lender> lender_;
   std::unique_ptr<LogRepair> log_repair_;
   std::unique_ptr<LocalGateway> gateway_;

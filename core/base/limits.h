@@ -134,8 +134,13 @@ inline constexpr Duration kLockBackoffMin = 1s;
 
 /// Arguments, or environment variables, of a task
 inline constexpr std::uint32_t kTaskListItemsMax = 65536;
-/// Resource use of a task that its client keeps | the last {}
-inline constexpr Duration kUseHistoryKept = 1h;
+/// Usage that a node keeps | the last {}; less once its database has {}
+inline constexpr Duration kUsageKept = 336h;
+inline constexpr size_t kUsageBytesMax = 256 * kMiB;
+/// Usage of a job | {} instances listed; above {} nodes, only those known to have run it are asked
+inline constexpr size_t kUsageInstancesMax = 1000, kUsageNodesMax = 500;
+/// Time for nodes to answer about usage | {} for each, {} for all
+inline constexpr Duration kUsageAnswerMax = 5s, kUsageRoundMax = 30s;
 /// Error text that is kept of a failed prefetch
 inline constexpr size_t kPrefetchErrorBytesMax = 400;
 /// Result that a task passes on

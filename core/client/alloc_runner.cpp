@@ -451,7 +451,7 @@ void AllocRunner::take_transitions(std::vector<TaskTransition>& out) {
     const auto before = std::exchange(member.told, now);
     if (before == now || (before == Kind::stopped && now == Kind::exited)) continue;
     if (before == Kind::started && now == Kind::stopped) out.push_back({Kind::exited, task.id(), alloc_});
-    out.push_back({now, task.id(), alloc_, task.state().started_at.at});
+    out.push_back({now, task.id(), alloc_, task.state().started_at.at, task.state().conditions});
   }
 }
 

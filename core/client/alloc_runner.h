@@ -82,6 +82,9 @@ class AllocRunner {
   void on_task(const TaskRemark& in, Now now, std::vector<Action>& then);
   void on_task(const TaskUnhealthy& in, Now now, std::vector<Action>& then);
   void on_task(const TemplateChanged& in, Now now, std::vector<Action>& then);
+  void on_task(const ConditionChanged& in, Now, std::vector<Action>&) {
+    if (const auto it = tasks_.find(in.task.task); it != tasks_.end()) it->second.runner.on_condition(in);
+  }
   void on_checks(bool good, Now now);
   void on_checks(const ChecksReported& in);
   void on_prefetched(const PrefetchEnded& in, Now now);

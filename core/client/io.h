@@ -43,15 +43,22 @@ struct Now {
 
 // ---- in: the servers -----------------------------------------------------------------------------
 
+// What comes with the answer to a registration or a heartbeat. Servers before kLevel4 say neither.
+struct ServersSay {
+  FeatureLevel level = {};                  // of the cluster
+  std::optional<Duration> clock_lead = {};  // of their clock over this machine's
+};
 struct Registered {
   Duration ttl{};
   std::string cluster_id;  // empty if the server does not say
+  ServersSay servers = {};
 };
 struct RegisterFailed {
   Error error;
 };
 struct HeartbeatAnswered {
   Duration ttl{};
+  ServersSay servers = {};
 };
 struct HeartbeatFailed {
   Error error;  // Errc::not_found: the servers do not know this node
@@ -165,6 +172,12 @@ struct TemplateChanged {
   TaskId task;
   std::vector<std::string> sources;
 };
+// A condition of a running task has begun, or has ended if `condition` is empty.
+struct ConditionChanged {
+  TaskId task;
+  model::ConditionKind kind = {};
+  std::optional<model::Condition> condition;
+};
 // Answers Prefetch.
 struct PrefetchEnded {
   AllocId alloc;
@@ -215,7 +228,7 @@ using Input =
                  TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
                  TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
                  DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked,
-                 MountsChanged, MachineRemoved>;
+                 MountsChanged, MachineRemoved, ConditionChanged>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 

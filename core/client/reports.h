@@ -23,6 +23,8 @@ class Reports {
   void put(model::AllocClientUpdate update, Now now);
   // The state that the servers have, as fetched from them.
   void learn(const model::Allocation& alloc);
+  // They may lack a part of what they have accepted: the next update is sent even if it is the same.
+  void doubt(const AllocId& alloc) { unsure_.insert(alloc); }
   // The servers do not know it any more.
   void forget(const AllocId& alloc);
   // The allocation is gone from this node. Its last update is still sent.

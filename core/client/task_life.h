@@ -22,6 +22,7 @@ struct TaskTransition {
   TaskId task;
   model::AllocPtr alloc;
   WallTime started_at = {};
+  model::Conditions conditions = {};  // that an earlier agent has found
 };
 
 // Null if the allocation's job has no such group, or the group no such task.

@@ -90,6 +90,7 @@ TaskRunner::TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record, Now now
 void TaskRunner::move_to(Phase next) {
   ASSERT(allowed(phase_, next));
   phase_ = next;
+  if (!has_process()) state_.conditions.clear();
   deadline_.reset();
   changed_ = true;
 }

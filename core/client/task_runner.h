@@ -52,6 +52,10 @@ class TaskRunner {
   // Both add an event for users.
   void note(const std::string& text, Now now);
   void on_remark(const TaskRemark& in, Now now);
+  // Conditions end with the process.
+  void on_condition(const ConditionChanged& in) {
+    if (has_process()) changed_ |= model::set_condition(state_.conditions, in.kind, in.condition);
+  }
   // Sets a member of the state that is only reported.
   template <class T>
   void report(T model::TaskState::*member, const T& value) {

@@ -35,15 +35,21 @@ std::uint64_t read_number(const std::string& path) {
   return text.ok() ? to_number(*text) : 0;
 }
 
-// Finds the value in lines of the form "key value".
-std::uint64_t read_key(const std::string& path, std::string_view key) {
-  const auto text = posix::read_file(path);
-  if (!text.ok()) return 0;
-  for (const auto line : core::ascii::fields(*text, "\n"))
-    if (line.size() > key.size() && line.starts_with(key) && line[key.size()] == ' ')
-      return to_number(line.substr(key.size() + 1));
-  return 0;
-}
+// A file with lines of the form "key value". It is read once: the kernel takes long to write some of them.
+class Keys {
+ public:
+  explicit Keys(const std::string& path) : text_(posix::read_file(path)) {}
+  std::uint64_t operator[](std::string_view key) const {
+    if (!text_.ok()) return 0;
+    for (const auto line : core::ascii::fields(*text_, "\n"))
+      if (line.size() > key.size() && line.starts_with(key) && line[key.size()] == ' ')
+        return to_number(line.substr(key.size() + 1));
+    return 0;
+  }
+
+ private:
+  core::Result<std::string> text_;
+};
 
 // Converts v1 cpu shares (2 to 262144) to a v2 weight (1 to 10000).
 std::uint64_t weight_of(std::uint64_t shares) {
@@ -280,10 +286,16 @@ bool Cgroup::kill() {
   return true;
 }
 
-bool Cgroup::oom_killed() const {
+std::uint64_t Cgroup::oom_kills() const {
   const auto memory = directory("memory");
-  if (memory.empty()) return false;
-  return read_key(memory + (tree_.v2() ? "/memory.events" : "/memory.oom_control"), "oom_kill") > 0;
+  if (memory.empty()) return 0;
+  return Keys(memory + (tree_.v2() ? "/memory.events" : "/memory.oom_control"))["oom_kill"];
+}
+
+bool Cgroup::frozen() const {
+  if (tree_.v2()) return Keys(directory("") + "/cgroup.events")["frozen"] != 0;
+  const auto state = posix::read_file(directory("freezer") + "/freezer.state");
+  return state.ok() && state->starts_with("FROZEN");
 }
 
 Status Cgroup::remove() {
@@ -296,35 +308,38 @@ CgroupUse Cgroup::use() const {
   CgroupUse use;
   const auto memory = directory("memory");
   if (tree_.v2()) {
-    const auto stat = memory + "/cpu.stat";
-    use.cpu_user_ns = read_key(stat, "user_usec") * 1000;
-    use.cpu_system_ns = read_key(stat, "system_usec") * 1000;
-    use.throttled_periods = read_key(stat, "nr_throttled");
-    use.throttled_ns = read_key(stat, "throttled_usec") * 1000;
+    const Keys stat(memory + "/cpu.stat"), parts(memory + "/memory.stat");
+    use.cpu_user_ns = stat["user_usec"] * 1000;
+    use.cpu_system_ns = stat["system_usec"] * 1000;
+    use.throttled_periods = stat["nr_throttled"];
+    use.throttled_ns = stat["throttled_usec"] * 1000;
     use.memory_bytes = read_number(memory + "/memory.current");
     use.memory_max_bytes = read_number(memory + "/memory.peak");
     use.swap_bytes = read_number(memory + "/memory.swap.current");
-    use.rss_bytes = read_key(memory + "/memory.stat", "anon");
-    use.cache_bytes = read_key(memory + "/memory.stat", "file");
-    use.kernel_bytes = read_key(memory + "/memory.stat", "kernel");
+    use.rss_bytes = parts["anon"];
+    use.cache_bytes = parts["file"];
+    use.kernel_bytes = parts["kernel"];
     return use;
   }
   if (const auto cpu = directory("cpuacct"); !cpu.empty()) {
-    use.cpu_user_ns = read_key(cpu + "/cpuacct.stat", "user") * kTickNs;
-    use.cpu_system_ns = read_key(cpu + "/cpuacct.stat", "system") * kTickNs;
+    const Keys stat(cpu + "/cpuacct.stat");
+    use.cpu_user_ns = stat["user"] * kTickNs;
+    use.cpu_system_ns = stat["system"] * kTickNs;
   }
   if (const auto cpu = directory("cpu"); !cpu.empty()) {
-    use.throttled_periods = read_key(cpu + "/cpu.stat", "nr_throttled");
-    use.throttled_ns = read_key(cpu + "/cpu.stat", "throttled_time");
+    const Keys stat(cpu + "/cpu.stat");
+    use.throttled_periods = stat["nr_throttled"];
+    use.throttled_ns = stat["throttled_time"];
   }
   if (memory.empty()) return use;
+  const Keys parts(memory + "/memory.stat");
   use.memory_bytes = read_number(memory + "/memory.usage_in_bytes");
   use.memory_max_bytes = read_number(memory + "/memory.max_usage_in_bytes");
   use.kernel_bytes = read_number(memory + "/memory.kmem.usage_in_bytes");
   use.kernel_max_bytes = read_number(memory + "/memory.kmem.max_usage_in_bytes");
-  use.rss_bytes = read_key(memory + "/memory.stat", "rss");
-  use.cache_bytes = read_key(memory + "/memory.stat", "cache");
-  use.swap_bytes = read_key(memory + "/memory.stat", "swap");
+  use.rss_bytes = parts["rss"];
+  use.cache_bytes = parts["cache"];
+  use.swap_bytes = parts["swap"];
   return use;
 }
 

@@ -64,7 +64,10 @@ class Cgroup {
   // Kills all processes in the group, including those being forked. They may take a moment to end. Returns
   // false if there were none.
   bool kill();
-  bool oom_killed() const;
+  // How many of its processes the kernel has killed for lack of memory.
+  std::uint64_t oom_kills() const;
+  bool oom_killed() const { return oom_kills() > 0; }
+  bool frozen() const;
   // No error if the group does not exist; Errc::io while it still has processes.
   core::Status remove();
   CgroupUse use() const;

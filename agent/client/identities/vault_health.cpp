@@ -40,8 +40,14 @@ bool set_vault(const std::optional<Health>& health, core::model::Node& node) {
 
 }  // namespace
 
-VaultHealth::VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node, core::Logger logger)
-    : loop_(loop), api_(api), node_(node), log_(std::move(logger)), again_(loop, [this] { ask(); }) {
+VaultHealth::VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node, core::Logger logger,
+                         OnFault on_fault)
+    : loop_(loop),
+      api_(api),
+      node_(node),
+      log_(std::move(logger)),
+      on_fault_(std::move(on_fault)),
+      again_(loop, [this] { ask(); }) {
   again_.arm(loop.now());
 }
 
@@ -54,10 +60,11 @@ void VaultHealth::hear(const core::Result<std::string>& answer) {
   again_.arm(loop_.now() + kHealthEvery);
   const auto health = answer.ok() ? core::from_json<Health>(*answer) : core::Result<Health>(answer.error());
   const bool well = health.ok() && !health->sealed && !health->version.empty();
+  const auto fault = health.ok() ? core::Error{core::Errc::unavailable, "Vault is sealed"} : health.error();
+  if (well || silent_ > 0) on_fault_(well ? std::nullopt : std::optional(fault));
   if (!well && ++silent_ != kSilentMax) return;
   if (!well)
-    LOG(log_, warn, "Vault does not answer: tasks that need it are not placed here",
-        {"error", health.ok() ? core::Error{core::Errc::unavailable, "Vault is sealed"} : health.error()});
+    LOG(log_, warn, "Vault does not answer: tasks that need it are not placed here", {"error", fault});
   else
     silent_ = 0;
   node_.change_node(

@@ -10,8 +10,10 @@ namespace agent::client {
 
 class VaultHealth {
  public:
-  // `api` and `node` must outlive the object.
-  VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node, core::Logger logger);
+  // `api` and `node` must outlive the object. `on_fault` is told after each check that passes, and after each
+  // but the first that fails.
+  using OnFault = std::function<void(std::optional<core::Error>)>;
+  VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node, core::Logger logger, OnFault on_fault);
 
  private:
   void ask();
@@ -21,6 +23,7 @@ class VaultHealth {
   vault::Api& api_;
   NodeDriver& node_;
   core::Logger log_;
+  OnFault on_fault_;
   unsigned silent_ = 0;  // consecutive failed checks
   net::uv::Timer again_;
   net::uv::Lifetime lifetime_;

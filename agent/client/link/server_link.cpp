@@ -14,6 +14,7 @@
 #include "core/server/rpc/cluster_identity.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/tunnel_api.h"
+#include "core/watch/machine_watch.h"
 #include "net/rpc/answer.h"
 
 namespace agent::client {
@@ -299,13 +300,21 @@ void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> d
                 });
 }
 
+cc::ServersSay ServerLink::said_in(const cs::Answer& answer, core::Instant asked) const {
+  if (!answer.time.set()) return {answer.level};
+  return {answer.level, core::watch::clock_lead(answer.time, loop_.wall(), loop_.now() - asked)};
+}
+
 void ServerLink::on(const cc::Register& request) {
-  report_life(cs::RegisterNode{node_, request.was_duplicate}, [this](core::Result<cs::Answer> answer) {
-    if (answer.ok()) duplicate_.reset();
-    if (!answer.ok() && answer.error().code == core::Errc::in_use) duplicate_ = answer.error();
-    if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
-    tell_(cc::Registered{.ttl = answer->heartbeat_ttl, .cluster_id = std::move(answer->cluster_id)});
-  });
+  report_life(cs::RegisterNode{node_, request.was_duplicate},
+              [this, asked = loop_.now()](core::Result<cs::Answer> answer) {
+                if (answer.ok()) duplicate_.reset();
+                if (!answer.ok() && answer.error().code == core::Errc::in_use) duplicate_ = answer.error();
+                if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
+                tell_(cc::Registered{.ttl = answer->heartbeat_ttl,
+                                     .cluster_id = std::move(answer->cluster_id),
+                                     .servers = said_in(*answer, asked)});
+              });
 }
 
 void ServerLink::on(const cc::Heartbeat& request) {
@@ -314,9 +323,9 @@ void ServerLink::on(const cc::Heartbeat& request) {
                                    .status = core::model::NodeStatus::ready,
                                    .settled = request.settled,
                                    .instance = core::model::instance_of(node_)},
-              [this](const core::Result<cs::Answer>& answer) {
+              [this, asked = loop_.now()](const core::Result<cs::Answer>& answer) {
                 if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
-                tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
+                tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl, said_in(*answer, asked)});
               });
 }
 

@@ -111,6 +111,7 @@ class ServerLink {
   template <class Request>
   void report_life(const Request& request, net::uv::Done<core::server::Answer> done);
   void settle(const net::uv::Address& server);
+  core::client::ServersSay said_in(const core::server::Answer& answer, core::Instant asked) const;
   void on(const core::client::Register& request);
   void on(const core::client::Heartbeat& request);
   void on(const core::client::Watch& request);

@@ -4,17 +4,19 @@
 #include <charconv>
 
 #include "agent/client/drivers/signals.h"
-#include "agent/client/usage/use_history.h"
+#include "agent/client/usage/node_watch.h"
 #include "agent/http/node/client_snapshot.h"
 #include "agent/http/other_node.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
+#include "core/base/json_members.h"
 
 namespace agent::http {
 namespace {
 
+using core::JsonMembers;
 using core::model::AllocPtr;
 using core::model::TaskState;
 using core::model::TaskStatus;
@@ -136,35 +138,27 @@ void add(ResourceUsage& sum, const ResourceUsage& one) {
 
 using Uses = std::map<std::string, client::TaskUse>;
 
-void write_use_point(json::Writer& w, const client::UseHistory::Point& point, const OwnNode& own) {
-  w.begin_object();
-  w.key("Timestamp");
-  w.int64(own.loop.wall().ns - (own.loop.now() - point.at).count());
-  w.key("TotalTicks");
-  point.processors ? w.number(*point.processors * mhz_of_core(own.node.node())) : w.null();
-  w.key("RSS");
-  w.uint64(point.rss_bytes);
-  w.end_object();
-}
-
-// `wanted`: only that task, if it is not empty.
-void write_use_history(json::Writer& w, const OwnNode& own, const core::AllocId& alloc,
-                       std::string_view wanted) {
+// `wanted`: only that task, if it is not empty. A point has the time at which its interval ends.
+void write_use_history(json::Writer& w, const core::usage::Report& history, std::string_view wanted) {
   w.key("History");
-  w.begin_object();
-  for (const auto& [task, points] : own.history->of(alloc)) {
-    if (!wanted.empty() && task != wanted) continue;
-    w.key(task);
+  JsonMembers tasks(w);
+  for (const auto& task : history.tasks) {
+    if (!wanted.empty() && task.task != wanted) continue;
+    w.key(task.task);
     w.begin_array();
-    for (const auto& point : points) write_use_point(w, point, own);
+    for (const auto& [time, use] : task.points)
+      JsonMembers(w)
+          .add("Timestamp", std::min(time.at + history.step, history.to.at))
+          .add("TotalTicks", use.cpu)
+          .add("RSS", static_cast<std::uint64_t>(use.memory_mb * core::limits::kMiB));
     w.end_array();
   }
-  w.end_object();
 }
 
-void answer_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, const Uses& uses) {
-  const auto history = bool_parameter(call.request(), "history", false);
-  if (!history.ok()) return call.fail(400, history.error().detail);
+using UseHistory = std::optional<core::usage::Report>;
+
+void answer_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, const Uses& uses,
+                  const UseHistory& history) {
   const auto mhz = mhz_of_core(own.node.node());
   const auto now = own.loop.wall();
   const auto states = own.node.task_states(alloc->id);
@@ -197,13 +191,12 @@ void answer_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, const U
   w.raw(tasks.view());
   w.key("Timestamp");
   w.int64(now.ns);
-  if (*history && own.history != nullptr)
-    write_use_history(w, own, alloc->id, call.request().query.get("task").value_or(""));
+  if (history) write_use_history(w, *history, call.request().query.get("task").value_or(""));
   w.end_object();
   call.ok(w.take());
 }
 
-void stats(const Call& call, OwnNode& own, const AllocPtr& alloc) {
+void read_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, UseHistory history) {
   const auto wanted = call.request().query.get("task").value_or("");
   auto tasks = own.node.use(alloc->id);
   if (!wanted.empty()) std::erase_if(tasks, [&](const auto& task) { return task.first != wanted; });
@@ -214,10 +207,22 @@ void stats(const Call& call, OwnNode& own, const AllocPtr& alloc) {
           if (auto use = read(); use.ok()) uses.emplace(name, std::move(*use));
         return uses;
       },
-      [call, &own, alloc](const core::Result<Uses>& uses) {
-        uses.ok() ? answer_stats(call, own, alloc, *uses) : call.fail(uses.error());
+      [call, &own, alloc, history = std::move(history)](const core::Result<Uses>& uses) {
+        uses.ok() ? answer_stats(call, own, alloc, *uses, history) : call.fail(uses.error());
       });
   if (!submitted.ok()) call.fail(submitted.error());
+}
+
+// The present figures do not depend on the database.
+void stats(const Call& call, OwnNode& own, const AllocPtr& alloc) {
+  const auto history = bool_parameter(call.request(), "history", false);
+  if (!history.ok()) return call.fail(400, history.error().detail);
+  if (!*history || own.watch == nullptr) return read_stats(call, own, alloc, std::nullopt);
+  const auto now = own.loop.wall();
+  own.watch->ask({.range = core::usage::range_of(now + -std::chrono::hours(1), now), .alloc = alloc->id.text},
+                 [call, &own, alloc](core::Result<core::usage::Report> past) {
+                   read_stats(call, own, alloc, past.ok() ? std::move(*past) : core::usage::Report{});
+                 });
 }
 
 // ---- checks --------------------------------------------------------------------------------------

@@ -9,6 +9,7 @@
 #include "core/base/backoff.h"
 #include "core/base/log.h"
 #include "core/client/hooks/io.h"
+#include "core/client/hooks/troubles.h"
 
 namespace core::client::hooks {
 
@@ -41,6 +42,7 @@ struct Context {
   Outbox<Request> outbox = {};
   std::vector<client::Input> to_client = {};
   std::map<TaskId, RenderCause> touched = {};  // tasks that TaskHooks looks at before the step ends
+  Troubles troubles = {};
 
   void touch(const TaskId& task, RenderCause cause = RenderCause::none) {
     auto& known = touched[task];
@@ -63,6 +65,10 @@ struct Context {
 
 using model::kTemplateEvent;
 
+struct FailedQuery {
+  tmpl::Need need;
+  Error error;
+};
 void log_failed_query(const Logger& log, const tmpl::Need& need, const Error& error);
 
 // The inputs for the client that carry out the change_mode of a token.

@@ -131,8 +131,13 @@ struct PrestartCancelled {
 struct ConsulDetected {
   bool present = false;
 };
+// The node's own check of Vault's health has begun to fail, or passes again.
+struct VaultChecked {
+  std::optional<Error> fault;
+};
 using Replied = Reply<Response>;
-using Input = std::variant<Prestart, PrestartCancelled, TaskTransition, ConsulDetected, Replied, Woke>;
+using Input =
+    std::variant<Prestart, PrestartCancelled, TaskTransition, ConsulDetected, VaultChecked, Replied, Woke>;
 
 // ---- out -----------------------------------------------------------------------------------------
 

@@ -40,6 +40,7 @@ Output TaskHooks::step(const Input& input, Now now) {
   turns_.wake();
   Output out;
   while (!context_.touched.empty()) settle(TaskId(context_.touched.begin()->first), out);
+  context_.troubles.take_due(now.at, context_.to_client);
   out.calls = context_.outbox.take();
   out.to_client = std::exchange(context_.to_client, {});
   if (context_.settings.rehearsal) return without_effects(std::move(out));
@@ -74,7 +75,7 @@ std::optional<Instant> TaskHooks::next_deadline() const {
   std::optional<Instant> next;
   for (const auto deadline : {identities_.next_deadline(), vault_.next_deadline(), secrets_.next_deadline(),
                               consul_.next_deadline(), sources_.next_deadline(), templates_.next_deadline(),
-                              turns_.next_deadline()})
+                              turns_.next_deadline(), context_.troubles.due_at()})
     next = earlier(next, deadline);
   return next;
 }
@@ -112,17 +113,20 @@ void TaskHooks::on(const TaskTransition& in) {
   switch (in.kind) {
     case TaskTransition::Kind::started:
       if (const auto* spec = task_of(*in.alloc, in.task.task)) {
+        context_.troubles.started(in.task, in.conditions, context_.now.at);
         identities_.started(in.task, *spec);
         vault_.started(in.task, *spec);
         templates_.started(in, *spec);
       }
       return;
     case TaskTransition::Kind::exited:
+      context_.troubles.exited(in.task);
       identities_.forget(in.task);
       vault_.exited(in.task);
       templates_.exited(in.task);
       return;
     case TaskTransition::Kind::stopped:
+      context_.troubles.exited(in.task);
       starting_.erase(in.task);
       secret_values_.erase(in.task);
       identities_.forget(in.task);
@@ -148,6 +152,7 @@ void TaskHooks::settle(const TaskId& task, Output& out) {
   secrets_.on_token(task);
   sources_.on_login(task);
   templates_.request_render(task, context_.touched.extract(task).mapped());
+  templates_.note_troubles(task);
   const auto starting = starting_.find(task);
   auto result = starting == starting_.end() ? std::nullopt : readiness(task, starting->second);
   if (!result) return;

@@ -109,6 +109,19 @@ bool TemplateSources::denied(const TaskId& task, const tmpl::Need& need) const {
   return item != follower->second.watched.end() && watches_.at(item->second).denied;
 }
 
+std::optional<FailedQuery> TemplateSources::failure(const TaskId& task) const {
+  if (const auto follower = followers_.find(task); follower != followers_.end())
+    for (const auto& [need, item] : follower->second.watched)
+      if (const auto& error = watches_.at(item).failure) return FailedQuery{need, *error};
+  return std::nullopt;
+}
+
+void TemplateSources::set_failure(Watch& watch, std::optional<Error> failure) {
+  if (watch.failure || failure)
+    for (const auto& task : watch.followers) context_.touch(task);
+  watch.failure = std::move(failure);
+}
+
 void TemplateSources::wake() {
   for (const auto& need : waits_.take_due(context_.now.at)) query(need, watches_.at(need).index);
 }
@@ -123,6 +136,7 @@ void TemplateSources::on_reply(const Replied& reply) {
   if (watch.retry.failures() > 0)
     LOG(context_.log, info, "a template's query succeeds again", {"wants", to_text(*need)});
   watch.retry.reset();
+  set_failure(watch, std::nullopt);
   watch.denied = false;
   // If the index decreases, the source has lost its state, so the watch starts again from 0.
   watch.index = data->index < watch.index ? 0 : data->index;
@@ -147,6 +161,7 @@ void TemplateSources::on_failure(const tmpl::Need& need, Watch& watch, const Err
   if (error.code == Errc::busy && blocked) return waits_.until(need, context_.now.at + kPollWhileBusy);
   waits_.until(need, context_.retry_at(watch.retry));
   if (watch.retry.failures() == 1) log_failed_query(context_.log, need, error);
+  if (is_in_consul(need)) set_failure(watch, error);
   const bool denied = is_variable(need) && error.code == Errc::denied;
   if (!std::exchange(watch.denied, denied) && denied) announce(watch);
 }

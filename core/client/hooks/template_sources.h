@@ -26,6 +26,8 @@ class TemplateSources {
   void add_known(const TaskId& task, tmpl::Known& known) const;
   // Whether the servers have refused the task a variable that it needs.
   bool denied(const TaskId& task, const tmpl::Need& need) const;
+  // A query to Consul that fails now. The servers are left out: while they fail, nobody can be told.
+  std::optional<FailedQuery> failure(const TaskId& task) const;
 
   // The data that has changed since the last call, after it had been known.
   std::set<tmpl::Need> take_changed(const TaskId& task);
@@ -42,6 +44,7 @@ class TemplateSources {
     bool denied = false;
     Instant next_query = {};  // an answer before this time delays the next query
     Backoff retry{250ms, 1min};
+    std::optional<Error> failure = {};  // of the last query to Consul
   };
   struct Follower {
     model::AllocPtr alloc;
@@ -54,6 +57,7 @@ class TemplateSources {
   std::optional<tmpl::Need> resolve(const TaskId& task, const model::Allocation& alloc, tmpl::Need need);
   void query(const tmpl::Need& item, std::uint64_t index);
   void on_failure(const tmpl::Need& need, Watch& watch, const Error& error);
+  void set_failure(Watch& watch, std::optional<Error> failure);
   void announce(const Watch& watch);
 
   Context& context_;

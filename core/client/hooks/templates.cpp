@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
 namespace core::client::hooks {
@@ -109,6 +110,7 @@ void Templates::started(const TaskTransition& in, const model::Task& spec) {
       if (file.change_mode == model::ChangeMode::script && file.change_script &&
           file.change_script->run_on_first_render)
         run_script(in.task, *file.change_script);
+  note_troubles(in.task);
   schedule(in.task, task);
 }
 
@@ -226,6 +228,37 @@ void Templates::report_missing(const TaskId& id, Task& task) {
     names.push_back(fmt::format("and {} more", all.size() - kMissingShown));
   }
   report(id, task, model::EventCause::obstacle, fmt::format("Missing: {}", fmt::join(names, ", ")));
+}
+
+// Only the first cause counts: a sealed Vault also makes secrets go missing, and a refusal fails the
+// rendering.
+void Templates::note_troubles(const TaskId& id) {
+  const auto found = tasks_.find(id);
+  if (found == tasks_.end()) return;
+  const auto& task = found->second;
+  std::optional<model::Condition> source, missing, failed;
+  auto query = secrets_.failure(id);
+  if (!query) query = sources_.failure(id);
+  if (query) {
+    const auto name = source_names({query->need}).front();
+    const auto cause = query->need.has_secret ? "" : ": " + query->error.detail;
+    source = {.subject = name,
+              .detail = fmt::format("a template cannot read {} from {}{}", name,
+                                    is_secret(query->need) ? "Vault" : "Consul", cause)};
+  } else if (!task.missing.empty()) {
+    const auto names = source_names(task.missing);
+    missing = {
+        .subject = names.front(),
+        .detail = fmt::format(
+            "a template needs {}, which {}; its file stays as it was", fmt::join(names, ", "),
+            task.failure && task.failure->code == Errc::denied ? "the task may not read" : "does not exist")};
+  } else if (task.failure) {
+    failed = {.detail = "a template fails, and its file stays as it was: " + task.failure->detail};
+  }
+  const auto now = context_.now.at;
+  context_.troubles.note(id, model::ConditionKind::template_source, std::move(source), now);
+  context_.troubles.note(id, model::ConditionKind::template_missing, std::move(missing), now);
+  context_.troubles.note(id, model::ConditionKind::template_failed, std::move(failed), now);
 }
 
 // ---- change_mode ---------------------------------------------------------------------------------

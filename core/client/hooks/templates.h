@@ -33,6 +33,8 @@ class Templates {
   void exited(const TaskId& task);
   void forget(const TaskId& task);
   void request_render(const TaskId& task, RenderCause cause);
+  // Finds out what keeps the files of a running task from being current.
+  void note_troubles(const TaskId& task);
 
   void on_reply(const Replied& reply);
   void wake();

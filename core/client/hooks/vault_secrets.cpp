@@ -85,6 +85,19 @@ bool VaultSecrets::awaited(const TaskId& id) const {
                                              [](const auto& secret) { return !secret.second.value; });
 }
 
+void VaultSecrets::set_fault(std::optional<Error> fault) {
+  if (fault_ || fault)
+    for (const auto& [id, task] : tasks_) context_.touch(id);
+  fault_ = std::move(fault);
+}
+
+std::optional<FailedQuery> VaultSecrets::failure(const TaskId& id) const {
+  if (const auto task = tasks_.find(id); task != tasks_.end())
+    for (const auto& [need, secret] : task->second.secrets)
+      if (const auto& error = secret.failure ? secret.failure : fault_) return FailedQuery{need, *error};
+  return std::nullopt;
+}
+
 void VaultSecrets::call(const Key& key) {
   const auto login = tokens_.login(key.first);
   if (!login) return waits_.clear(key);
@@ -187,6 +200,7 @@ void VaultSecrets::on_renewed(const Key& key, const Renewing& state, const Resul
     return call(key);
   }
   secret.retry.reset();
+  if (std::exchange(secret.failure, std::nullopt)) context_.touch(key.first);
   waits_.until(key, secret.sent + std::max(renewal->lease / 2, kLeaseRenewalMin));
 }
 
@@ -198,6 +212,7 @@ void VaultSecrets::set_value(const Key& key, tmpl::Value value, Duration refresh
     context_.touch(key.first, replaces_lease ? RenderCause::urgent : RenderCause::data);
   secret.value = std::move(value);
   secret.retry.reset();
+  if (std::exchange(secret.failure, std::nullopt)) context_.touch(key.first);
   expiries_.erase(key);
   waits_.until(key, secret.sent + (refresh > Duration::zero() ? refresh : context_.settings.secret_refresh));
 }
@@ -205,6 +220,7 @@ void VaultSecrets::set_value(const Key& key, tmpl::Value value, Duration refresh
 void VaultSecrets::retry(const Key& key, const Error& error) {
   auto& secret = at(key);
   waits_.until(key, context_.retry_at(secret.retry, expiries_.find(key)));
+  if (!std::exchange(secret.failure, error)) context_.touch(key.first);
   if (secret.retry.failures() == 1) log_failed_query(context_.log, key.second, error);
 }
 

@@ -36,6 +36,11 @@ class VaultSecrets {
   void add_known(const TaskId& task, tmpl::Known& known) const;
   // Whether Vault has yet to answer for a secret of the task.
   bool awaited(const TaskId& task) const;
+  // A secret without a lease is read only every few minutes, so the node's check of Vault notices a seal
+  // first.
+  void set_fault(std::optional<Error> fault);
+  // A secret of the task that cannot be read or renewed now.
+  std::optional<FailedQuery> failure(const TaskId& task) const;
 
   void on_reply(const Replied& reply);
   void wake();
@@ -56,6 +61,7 @@ class VaultSecrets {
     std::optional<tmpl::Value> value = {};
     Instant sent = {};
     Backoff retry{250ms, 30s};
+    std::optional<Error> failure = {};  // of the last call
   };
   struct Task {
     std::string token;  // with which the secrets were read
@@ -75,6 +81,7 @@ class VaultSecrets {
 
   Context& context_;
   VaultTokens& tokens_;
+  std::optional<Error> fault_;
   std::map<TaskId, Task> tasks_;
   Waits<Key, Request> waits_;  // a secret that waits for nothing waits for its task's token
   Deadlines<Key> expiries_;    // of the secrets that have a lease

@@ -154,6 +154,7 @@ void VaultTokens::log_in(const TaskId& id, const std::string& jwt) {
 void VaultTokens::schedule_renewal(const TaskId& id, const Token& token) {
   auto& task = tasks_.at(id);
   task.retry.reset();
+  context_.troubles.note(id, model::ConditionKind::vault_token, std::nullopt, context_.now.at);
   if (!token.expires) return waits_.clear(id);
   if (task.access.allow_token_expiration) return waits_.until(id, *token.expires);
   waits_.until(id, context_.now.at + std::max((*token.expires - context_.now.at) / 2, kTokenRenewalMin));
@@ -262,8 +263,10 @@ void VaultTokens::on_delivery_failed(const TaskId& id, const Token& token, const
 
 void VaultTokens::on_renewed(const TaskId& id, Token token, const Result<vault::Grant>& grant) {
   auto& task = tasks_.at(id);
-  if (!grant.ok() && grant.error().code == Errc::unavailable)
+  if (!grant.ok() && grant.error().code == Errc::unavailable) {
+    note_trouble(id, grant.error());
     return waits_.until(id, context_.retry_at(task.retry, token.expires));
+  }
   if (!grant.ok()) {
     LOG(context_.log, warn, "cannot renew a task's Vault token; requesting a new one", {"alloc_id", id.alloc},
         {"task", id.task}, {"error", grant.error()});
@@ -282,7 +285,15 @@ void VaultTokens::on_failure(const TaskId& id, const Error& error) {
   retry(id, Signing{}, error);
 }
 
+void VaultTokens::note_trouble(const TaskId& id, const Error& error) {
+  context_.troubles.note(
+      id, model::ConditionKind::vault_token,
+      model::Condition{.detail = "the task's Vault token cannot be renewed: " + error.detail},
+      context_.now.at);
+}
+
 void VaultTokens::retry(const TaskId& id, State state, const Error& error) {
+  note_trouble(id, error);
   auto& task = tasks_.at(id);
   task.state = std::move(state);
   waits_.until(id, context_.retry_at(task.retry));

@@ -102,6 +102,7 @@ class VaultTokens {
   void on_written(const TaskId& id, Token token);
   void on_delivery_failed(const TaskId& id, const Token& token, const Error& error);
   void on_failure(const TaskId& id, const Error& error);
+  void note_trouble(const TaskId& id, const Error& error);
   void retry(const TaskId& id, State state, const Error& error);
   void revoke(const Task& task, const std::string& token);
   bool expired(const Token& token) const { return token.expires && *token.expires <= context_.now.at; }

@@ -274,6 +274,9 @@ struct Answer : model::ResultIndexes {
   JobId job_id;                              // the child that was dispatched
   std::optional<std::uint64_t> reverted_to;  // the job's version after an automatic revert
   std::vector<std::string> warnings = {};    // settings of the job that this cluster does not allow
+  // To a node's registration or heartbeat: the cluster's level, and the server's clock unless that is wrong.
+  FeatureLevel level = {};
+  WallTime time = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Answer::index);
@@ -288,6 +291,8 @@ struct Answer : model::ResultIndexes {
     visit("JobID", &Answer::job_id);
     visit("RevertedJobVersion", &Answer::reverted_to);
     visit("Warnings", &Answer::warnings);
+    visit("FeatureLevel", &Answer::level);
+    visit("Time", &Answer::time);
   }
 };
 

@@ -3,6 +3,7 @@
 // order of the log, so the state machine checks it. Volumes and variables of a namespace are checked here,
 // because logs of earlier releases delete namespaces that have some, and must be applied as they were.
 #include "core/server/commands/records.h"
+#include "core/model/settings/server_conditions.h"
 
 #include <algorithm>
 
@@ -98,6 +99,10 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
+      if (key(given) == model::kServerConditionsRecord && model::cluster_level(s.view) >= kLevel4) {
+        TRY(const auto conditions, from_json<model::ServerConditions>(given.doc.text));
+        return model::server_conditions_record(conditions);
+      }
       if (key(given) != model::kAclEnforcedRecord) {
         TRY(check_enrollment_record(key(given), s));
         if (key(given) != kBackupRecord && key(given) != kRecoveryRecord) TRY(check_member_record(given));

@@ -105,6 +105,8 @@ template <>
 inline constexpr std::uint16_t kMethodOf<FetchEntries> = 45;
 template <>
 inline constexpr std::uint16_t kMethodOf<FetchSnapshot> = 46;
+// The leader asks a server for its core::watch::ServerFacts.
+inline constexpr std::uint16_t kAskMachine = 48;
 // Variables and the keys that seal them.
 template <>
 inline constexpr std::uint16_t kMethodOf<SetVariable> = 70;
