@@ -3,6 +3,7 @@
 
 #include "core/model/job/service.h"
 #include "tests/sim/client/consul.h"
+#include "tests/sim/client/registry.h"
 #include "tests/sim/client/storage.h"
 #include "tests/sim/client/vault.h"
 
@@ -53,6 +54,7 @@ void draw_hooks(core::model::Task& task, core::Rng& rng) {
     identity.ttl = kIdentityTtl;
     identity.change_mode = draw_mode();
   }
+  if (rng.chance(300)) task.consul = {"{}"};
   if (rng.chance(400)) add_template(task, kKeyFile, R"({{ key "k" }})", "restart", rng);
   if (!rng.chance(500)) return;
   core::model::VaultAccess access;
@@ -83,8 +85,20 @@ void draw_services(core::model::Task& task, core::Rng& rng) {
   check.check_restart = {R"({"Limit":2,"Grace":1000000000})"};
 }
 
+// Some jobs lack the login that others have for the same image.
+void draw_image(core::model::Task& task, core::Rng& rng) {
+  const auto kind = rng.below(10);
+  task.config["image"] = {core::to_json(std::string(kind < 3   ? kFixedImage
+                                                    : kind < 6 ? kMovingImage
+                                                               : kPrivateImage))};
+  task.config["auth"] = {core::to_json(std::string(rng.chance(750) ? kRobot : ""))};
+}
+
 void draw_surroundings(core::model::Allocation& alloc, core::model::TaskGroup& group, core::Rng& rng) {
-  if (rng.chance(400)) group.tasks.front().driver = "docker";
+  if (rng.chance(550)) {
+    group.tasks.front().driver = rng.chance(550) ? "docker" : "oci";
+    draw_image(group.tasks.front(), rng);
+  }
   if (rng.chance(300)) alloc.shared.change([](auto& shared) { shared.networks.front().mode = "bridge"; });
   if (rng.chance(400)) {
     auto& volume = group.volumes["data"];
@@ -148,8 +162,23 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
   return alloc;
 }
 
+core::model::Job draw_next_version(const core::model::Allocation& alloc, core::Rng& rng) {
+  auto job = *alloc.job;
+  auto& task = job.groups.front().tasks.front();
+  draw_image(task, rng);
+  if (rng.chance(400)) task.config["image"] = {core::to_json(std::string(kMistypedImage))};
+  if (!uses_vault(task)) return job;
+  task.secrets.push_back({"login", "vault", kCredentials, {}, {}});
+  task.config["auth"] = {core::to_json(std::string(kSecretLogin))};
+  return job;
+}
+
 bool is_container(const core::model::Allocation& alloc, const std::string& task) {
-  return core::client::task_of(alloc, task)->driver == "docker";
+  return core::client::task_of(alloc, task)->config.contains("image");
+}
+
+std::string option_of(const core::model::Task& task, const char* name) {
+  return task.config.contains(name) ? core::from_json<std::string>(task.config.at(name).text).value() : "";
 }
 
 bool waits_for_ever(const core::model::Allocation& alloc) {

@@ -17,11 +17,16 @@ inline constexpr const char* kKeyFile = "local/key";
 inline constexpr const char* kPasswordFile = "secrets/password";
 inline constexpr const char* kTokenFile = "secrets/vault_token";
 inline constexpr const char* kIdentityFile = "secrets/nomad_token";
+inline constexpr const char* kConsulTokenFile = "secrets/consul_token";
 inline constexpr std::chrono::seconds kIdentityTtl{30};
+// The option "auth" of a task whose login comes from Vault.
+inline constexpr const char* kSecretLogin = "${secret.login.password}";
 
 core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng);
 // A service of processes that needs no neighbour. Every second has stop_on_client_after.
 core::model::Allocation draw_plain_service(std::size_t number, core::WallTime now, core::Rng& rng);
+// The job with another image, which may be mistyped. REQUIRES: its main task is a container.
+core::model::Job draw_next_version(const core::model::Allocation& alloc, core::Rng& rng);
 inline const core::model::TaskGroup& group_of(const core::model::Allocation& alloc) {
   return alloc.job->groups.front();
 }
@@ -30,6 +35,11 @@ inline std::int64_t port_of(const core::model::Allocation& alloc) {
 }
 
 bool is_container(const core::model::Allocation& alloc, const std::string& task);
+// The value of "image" or "auth"; empty if the task has none.
+std::string option_of(const core::model::Task& task, const char* name);
+inline bool has_consul_identities(const core::model::Allocation& alloc) {
+  return alloc.create_index.value % 3 != 0;
+}
 inline bool uses_vault(const core::model::Task& task) { return task.vault.given(); }
 // Its volume is never free, so it never starts.
 bool waits_for_ever(const core::model::Allocation& alloc);

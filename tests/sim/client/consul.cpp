@@ -72,6 +72,25 @@ void Consul::wake_watchers() {
   for (const auto& done : std::exchange(watchers_, {})) done(read_key());
 }
 
+core::Result<std::string> Consul::issue_token(const std::string& holder) {
+  if (away()) return no_consul();
+  const auto secret = "consul-" + std::to_string(tokens_.size());
+  timers_.world().say("Consul issues " + secret + " to " + holder);
+  tokens_[secret] = {holder};
+  return secret;
+}
+
+core::Status Consul::revoke_token(const std::string& secret) {
+  if (away()) return no_consul();
+  tokens_.at(secret).works = false;
+  return core::ok_status();
+}
+
+void Consul::lose_tokens() {
+  timers_.world().say("Consul loses its tokens");
+  for (auto& [secret, token] : tokens_) token.works = false;
+}
+
 void Consul::change_key() {
   ++version_;
   ++index_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // A Consul agent as unkind as the real one. It forgets all services when it restarts, and refuses single
-// services with status 500. It also holds the key that templates read.
+// services with status 500. It may lose its tokens. It also holds the key that templates read.
 #pragma once
 
 #include <map>
@@ -25,7 +25,20 @@ class Consul {
   void send(const core::client::services::CallConsul& request, const Done<std::string>& done);
   void watch_key(std::uint64_t index, const Done<core::client::hooks::SourceData>& done);
 
+  struct Token {
+    std::string holder;
+    bool works = true;
+    bool recorded = false;  // an agent has stored it, and must revoke it
+  };
+  // Returns the token's secret.
+  core::Result<std::string> issue_token(const std::string& holder);
+  core::Status revoke_token(const std::string& secret);
+  // Null if Consul has never issued it.
+  Token* token(const std::string& secret) { return tokens_.contains(secret) ? &tokens_.at(secret) : nullptr; }
+  const std::map<std::string, Token>& tokens() const { return tokens_; }
+
   void change_key();
+  void lose_tokens();
   void restart(core::Duration length);
 
   std::string key() const { return "value-" + std::to_string(version_); }
@@ -46,6 +59,7 @@ class Consul {
   core::client::services::AllInConsul services_;
   core::client::services::ChecksInConsul checks_;
   std::map<std::string, std::vector<core::WallTime>> refusals_;
+  std::map<std::string, Token> tokens_;  // by secret
   std::uint64_t version_ = 0, index_ = 1;
   std::vector<Done<core::client::hooks::SourceData>> watchers_;
 };

@@ -10,15 +10,13 @@ namespace {
 
 namespace life = core::client::container;
 
-core::Error no_engine() { return {core::Errc::unavailable, "the container engine does not answer"}; }
-
 }  // namespace
 
 void Engine::send(const core::client::StartTask& order, const life::Request& request,
                   const Done<Response>& done) {
   const bool slow = timers_.world().now() < slow_until_;
   timers_.in(timers_.rng().jitter(slow ? 3s : 100ms), [=, this] {
-    if (timers_.world().now() < away_until_) return done(no_engine());
+    if (away()) return done(no_engine());
     // The connection breaks before the answer.
     const bool lost = slow && timers_.rng().chance(200);
     carry_out(order, request, lost ? [done](const core::Result<Response>&) { done(no_engine()); } : done);
@@ -32,9 +30,6 @@ void Engine::carry_out(const core::client::StartTask& order, const life::Request
     container != nullptr ? use(*container) : done(core::Error{core::Errc::not_found, "No such container"});
   };
   std::visit(core::Overloaded{
-                 [&](const life::FetchImage&) {
-                   done(Response(life::Image{"sha256:1", "app"}));
-                 },
                  [&](const life::Create&) { done(create(order)); },
                  [&](const life::Start& asked) {
                    with(asked.id, [&](Container& it) {

@@ -13,6 +13,8 @@
 
 namespace sim::client {
 
+inline core::Error no_engine() { return {core::Errc::unavailable, "the container engine does not answer"}; }
+
 class Engine {
  public:
   using Response = core::client::container::Response;
@@ -27,6 +29,7 @@ class Engine {
 
   void restart(core::Duration length, bool keeps_containers);
   void slow_down(core::Duration length);
+  bool away() const { return timers_.world().now() < away_until_; }
   std::size_t size() const { return containers_.size(); }
 
  private:

@@ -81,7 +81,12 @@ core::model::Allocation History::draw() {
 void History::user() {
   if (world_.now() >= calm_at_) return;
   if (rng_.chance(400)) world_.after(rng_.jitter(kUserPause), [this] { machine_.consul.change_key(); });
+  if (!outages_ && rng_.chance(200)) machine_.registry.move_tag();
   const auto& allocs = servers_.allocs();
+  for (const auto& [id, alloc] : allocs)
+    if (is_container(alloc, kMain) && !alloc.terminal() &&
+        alloc.client_status == core::model::ClientStatus::running && rng_.chance(100))
+      servers_.update(id, draw_next_version(alloc, rng_));
   if (!allocs.empty() && rng_.chance(400)) {
     const auto& one =
         std::next(allocs.begin(), static_cast<std::ptrdiff_t>(rng_.below(allocs.size())))->second;
@@ -117,7 +122,7 @@ void History::replace(const core::model::Allocation& old) {
 void History::strike(core::Rng rng) {
   if (outages_) return strike_outage(rng);
   const auto length = rng.jitter(rng.chance(500) ? 500ms : 8s);
-  const auto kind = rng.below(100);
+  const auto kind = rng.below(120);
   if (kind < 35) return kill_agent(length);
   // Longer than the lifetime of some tokens and leases.
   const auto outage = rng.chance(300) ? rng.jitter(40s) : length;
@@ -129,7 +134,9 @@ void History::strike(core::Rng rng) {
   if (kind < 78) return machine_.consul.restart(outage);
   if (kind < 86) return machine_.engine.restart(length, rng.chance(500));
   if (kind < 93) return machine_.engine.slow_down(outage);
-  machine_.storage.hang(outage);
+  if (kind < 100) return machine_.storage.hang(outage);
+  if (kind < 104) return machine_.consul.lose_tokens();
+  machine_.registry.misbehave(static_cast<Registry::Fault>(kind % 4), outage);
 }
 
 void History::kill_agent(core::Duration length) {
@@ -153,7 +160,7 @@ void History::look_around() {
           outages_ ? check_stopped(alloc, host_.get(), machine_) : "",
           processes.runs({id, kMain}) ? check_surroundings(alloc, machine_) : "",
           check_credentials_in_use(alloc, machine_), check_identity_change(alloc, host_.get(), machine_),
-          check_service_health(alloc, host_.get(), machine_)})
+          check_service_health(alloc, host_.get(), machine_), check_prefetch(alloc, servers_)})
       if (!breach.empty()) return world_.fail(breach);
   world_.after(kLookPause, [this] { look_around(); });
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/hooks_host.h"
 
+#include "core/client/env/env.h"
+#include "core/client/hooks/secret_blocks.h"
 #include "core/template/template.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/client/neighbour_checkers.h"
@@ -9,19 +11,63 @@ namespace sim::client {
 
 namespace hooks = core::client::hooks;
 
-HooksHost::HooksHost(Machine& machine, ClientPort client, hooks::ConditionOf condition)
+HooksHost::HooksHost(Machine& machine, ClientPort client, LoginsHost& logins, hooks::ConditionOf condition,
+                     bool rehearsal)
     : machine_(machine),
       client_(std::move(client)),
+      logins_(logins),
+      rehearsal_(rehearsal),
       timers_(machine.world),
       stepper_(
           machine.world, [this](hooks::Output& out) { carry_out(out); },
-          hooks::Settings{.vault = hooks::Settings::Vault{}}, std::move(condition), timers_.rng().fork(),
-          core::Logger{}) {}
+          hooks::Settings{.vault = hooks::Settings::Vault{}, .consul_logins = true, .rehearsal = rehearsal},
+          std::move(condition), timers_.rng().fork(), core::Logger{}) {}
 
 void HooksHost::prestart(const core::client::StartTask& order,
                          std::function<void(const core::Status&)> done) {
   starts_.insert_or_assign(order.task, Start{order, std::move(done)});
-  stepper_.tell(hooks::Prestart{order.task, order.run, order.alloc, hooks::Stage::tokens});
+  go_on(order.task);
+}
+
+void HooksHost::go_on(const TaskId& task) {
+  using core::client::StartStep;
+  auto& start = starts_.at(task);
+  const auto order = start.order;
+  const auto& spec = *core::client::task_of(*order.alloc, task.task);
+  while (start.at != StartStep::driver) {
+    const auto which = std::exchange(start.at, following(start.at));
+    if (const auto stage = hook_stage(which); stage && (which != StartStep::secrets || !spec.secrets.empty()))
+      return stepper_.tell(hooks::Prestart{task, order.run, order.alloc, *stage});
+    if (which == StartStep::proxy && !spec.services.empty())
+      logins_.ask(LoginsHost::For::proxy, task, spec.services.back().name, [](const auto&) {});
+    if (which != StartStep::artifacts) continue;
+    const bool downloads = machine_.world.now() < machine_.disturbed_until && timers_.rng().chance(200);
+    return timers_.in(timers_.rng().jitter(downloads ? 20s : 50ms), [this, order] {
+      if (const auto it = starts_.find(order.task); it != starts_.end() && it->second.order.run == order.run)
+        go_on(order.task);
+    });
+  }
+  const auto ended = starts_.extract(task);
+  machine_.directory(order.task).env = ended.mapped().env;
+  if (auto breach = check_credentials_at_start(order, machine_); !breach.empty())
+    machine_.world.fail(std::move(breach));
+  ended.mapped().done(core::ok_status());
+}
+
+std::shared_ptr<void> HooksHost::rehearse(const hooks::Prestart& order, Done<core::Unit> done) {
+  starts_[order.task].done = std::move(done);
+  stepper_.tell(order);
+  return {
+      nullptr, timers_.guard([this, task = order.task](const void*) {
+        if (starts_.erase(task) > 0)
+          stepper_.tell(core::client::TaskTransition{core::client::TaskTransition::Kind::stopped, task, {}});
+      })};
+}
+
+std::string HooksHost::rehearsed_password(const TaskId& task) const {
+  const auto name = std::string(core::client::kSecretPrefix) + "login.password";
+  return starts_.contains(task) && starts_.at(task).env.contains(name) ? starts_.at(task).env.at(name)
+                                                                       : kSecretLogin;
 }
 
 bool HooksHost::cancel(const TaskId& task) {
@@ -32,24 +78,17 @@ bool HooksHost::cancel(const TaskId& task) {
 void HooksHost::on_done(const hooks::PrestartDone& done) {
   auto& start = starts_.at(done.task);
   const auto* env = std::get_if<hooks::Env>(&done.result);
-  if (env != nullptr && std::exchange(start.stage, hooks::Stage::templates) == hooks::Stage::tokens) {
-    const bool downloads = machine_.world.now() < machine_.disturbed_until && timers_.rng().chance(200);
-    return timers_.in(timers_.rng().jitter(downloads ? 20s : 50ms), [this, order = start.order] {
-      if (const auto it = starts_.find(order.task); it != starts_.end() && it->second.order.run == order.run)
-        stepper_.tell(hooks::Prestart{order.task, order.run, order.alloc, hooks::Stage::templates});
-    });
-  }
-  const auto ended = starts_.extract(done.task);
-  if (env == nullptr) return ended.mapped().done(std::get<hooks::PrestartFailure>(done.result).error);
-  machine_.directory(done.task).env = *env;
-  if (auto breach = check_credentials_at_start(ended.mapped().order, machine_); !breach.empty())
-    machine_.world.fail(std::move(breach));
-  ended.mapped().done(core::ok_status());
+  if (env != nullptr) start.env = *env;
+  if (env != nullptr) return rehearsal_ ? start.done(core::ok_status()) : go_on(done.task);
+  const auto failed = start.done;
+  if (!rehearsal_) starts_.erase(done.task);
+  failed(std::get<hooks::PrestartFailure>(done.result).error);
 }
 
 void HooksHost::carry_out(hooks::Output& out) {
   for (const auto& call : out.calls.started) begin(call.id, call.request);
   cancelled_.insert(out.calls.cancelled.begin(), out.calls.cancelled.end());
+  if (rehearsal_ && !out.to_client.empty()) return machine_.world.fail("a prefetch disturbs the client");
   for (auto& input : out.to_client) client_.tell(std::move(input));
   for (const auto& done : out.done) on_done(done);
 }
@@ -81,7 +120,16 @@ void HooksHost::begin(core::CallId call, const hooks::Request& request) {
             for (const auto& input : asked.inputs) client_.tell(input);
             client_.after_save([reply] { reply(core::ok_status()); });
           },
-          [&](const hooks::QuerySource& asked) { machine_.consul.watch_key(asked.index, reply); },
+          [&](const hooks::LogInToConsul& asked) {
+            logins_.ask(LoginsHost::For::task, asked.task, "", reply);
+          },
+          [&](const hooks::QuerySource& asked) {
+            const auto watch = [=, this] { machine_.consul.watch_key(asked.index, reply); };
+            if (!asked.login) return watch();
+            logins_.with_token(
+                LoginsHost::For::task, *asked.login, "", watch,
+                [reply](const core::Error& error) { reply(core::Result<hooks::SourceData>(error)); });
+          },
           [&](const hooks::RenderTemplates& asked) {
             timers_.in(timers_.rng().jitter(300ms), [=, this] {
               if (!cancelled_.contains(call)) reply(render(asked));
@@ -102,6 +150,7 @@ core::Result<hooks::SignedToken> HooksHost::sign(const hooks::SignIdentity&) {
 core::Status HooksHost::write(const TaskId& task, bool control, const std::string& path,
                               const std::string& text) {
   if (!machine_.directories.contains(task.alloc)) return core::Error{core::Errc::not_found, "no directory"};
+  if (rehearsal_) machine_.world.fail("a prefetch writes " + path + " of the running " + task.alloc.text);
   auto& directory = machine_.directory(task);
   machine_.world.say(task.alloc.text + ": " + path + " = " + text);
   (control ? directory.control : directory.files)[path] = {text, machine_.world.wall()};
@@ -115,6 +164,14 @@ core::Result<hooks::RenderedFiles> HooksHost::render(const hooks::RenderTemplate
     TRY(const auto rendered, parsed.render(request.known, {}));
     out.needs.insert(rendered.needs.begin(), rendered.needs.end());
     out.missing.insert(rendered.missing.begin(), rendered.missing.end());
+    if (wanted.destination.empty()) {  // a `secret` block
+      if (rendered.missing.empty()) {
+        TRY(out.env, hooks::secret_values(rendered.text));
+      }
+      out.written.push_back(false);
+      out.changed.push_back(false);
+      continue;
+    }
     const auto& file = machine_.directory(request.task).files[wanted.destination];
     const bool complete = rendered.missing.empty(), differs = complete && file.text != rendered.text;
     if (differs) TRY(write(request.task, false, wanted.destination, rendered.text));

@@ -3,16 +3,22 @@
 #pragma once
 
 #include "core/client/hooks/task_hooks.h"
-#include "tests/sim/client/machine.h"
+#include "core/client/start/steps.h"
+#include "tests/sim/client/logins_host.h"
 
 namespace sim::client {
 
 class HooksHost {
  public:
-  HooksHost(Machine& machine, ClientPort client, core::client::hooks::ConditionOf condition);
+  HooksHost(Machine& machine, ClientPort client, LoginsHost& logins,
+            core::client::hooks::ConditionOf condition, bool rehearsal);
 
-  // Both stages of a start, with the time for artifacts between them. `done` gets the failure, if any.
+  // The steps of a start before its driver. `done` gets the failure, if any.
   void prestart(const core::client::StartTask& order, std::function<void(const core::Status&)> done);
+  // One step of a prefetch. What it has obtained is valid until the result is destroyed.
+  std::shared_ptr<void> rehearse(const core::client::hooks::Prestart& order, Done<core::Unit> done);
+  // kSecretLogin if it is not known.
+  std::string rehearsed_password(const TaskId& task) const;
   // False if the task is not in its prestart.
   bool cancel(const TaskId& task);
   void tell(core::client::hooks::Input input) { stepper_.tell(std::move(input)); }
@@ -22,8 +28,10 @@ class HooksHost {
   struct Start {
     core::client::StartTask order;
     std::function<void(const core::Status&)> done;
-    core::client::hooks::Stage stage = core::client::hooks::Stage::tokens;
+    core::client::StartStep at = core::client::kFirstStartStep;
+    core::client::hooks::Env env = {};
   };
+  void go_on(const TaskId& task);
   void carry_out(core::client::hooks::Output& out);
   void begin(core::CallId call, const core::client::hooks::Request& request);
   void on_done(const core::client::hooks::PrestartDone& done);
@@ -34,6 +42,8 @@ class HooksHost {
 
   Machine& machine_;
   ClientPort client_;
+  LoginsHost& logins_;
+  bool rehearsal_;
   Timers timers_;
   std::map<TaskId, Start> starts_;
   std::set<core::CallId> cancelled_;

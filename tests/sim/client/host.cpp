@@ -24,15 +24,22 @@ Host::Host(Machine& machine)
       timers_(world_),
       up_since_(world_.now()),
       client_({}, machine.disk, timers_.rng().fork(), {}, {world_.now(), world_.wall()}),
-      hooks_(machine,
-             {[this](const cc::Input& input) { feed(input); },
-              [this](std::function<void()> then) {
-                in_turn(last_save_, [this, then] { in_turn(last_action_, then); });
-              }},
-             [this](const core::AllocId& id, core::WallTime restarted) {
-               return cc::hooks::condition_of(client_.alloc(id), services_.machine().results(id), restarted,
-                                              world_.wall());
-             }),
+      logins_(machine),
+      engine_images_(machine, false),
+      own_images_(machine, true),
+      rehearsed_hooks_(machine, {}, logins_, {}, true),
+      hooks_(
+          machine,
+          {[this](const cc::Input& input) { feed(input); },
+           [this](std::function<void()> then) {
+             in_turn(last_save_, [this, then] { in_turn(last_action_, then); });
+           }},
+          logins_,
+          [this](const core::AllocId& id, core::WallTime restarted) {
+            return cc::hooks::condition_of(client_.alloc(id), services_.machine().results(id), restarted,
+                                           world_.wall());
+          },
+          false),
       services_(
           world_, [this](Services::Output& out) { carry_out(out); }, Services::Settings{{"node"}, true},
           core::Logger{}, world_.now()),
@@ -43,7 +50,8 @@ Host::Host(Machine& machine)
           },
           core::Logger{}),
       setup_(
-          world_, [this](AllocSetup::Output& out) { carry_out(out); }, core::Logger{}) {
+          world_, [this](AllocSetup::Output& out) { carry_out(out); }, core::Logger{}),
+      prefetches_(world_, [this](Prefetches::Output& out) { carry_out(out); }) {
   world_.say("the agent starts");
   Mounts::Begin begin;
   for (const auto& [id, runner] : client_.allocs()) {
@@ -53,11 +61,22 @@ Host::Host(Machine& machine)
   services_.tell(cc::Woke{});
   mounts_.tell(begin);
   feed(cc::Woke{});
+  sweep_consul_tokens();
+}
+
+void Host::sweep_consul_tokens() {
+  logins_.tell(LoginsHost::Access::Sweep{[this](const core::AllocId& id) {
+    const auto* runner = client_.alloc(id);
+    return runner != nullptr && !runner->done();
+  }});
 }
 
 std::string Host::leftover() const {
   if (!client_.allocs().empty()) return client_.allocs().begin()->first.text;
-  if (!hooks_.empty()) return "a token, a lease or a watch";
+  if (!hooks_.empty() || !rehearsed_hooks_.empty()) return "a token, a lease or a watch";
+  if (!logins_.empty()) return "the record of a Consul token";
+  if (!engine_images_.empty() || !own_images_.empty() || !prefetches_.machine().empty())
+    return "a prefetch or the use of an image";
   if (!services_.machine().empty()) return "a service or a check";
   return setup_.machine().empty() && mounts_.machine().size() == 0 ? "" : "the setup of an allocation";
 }
@@ -96,7 +115,10 @@ void Host::step(const cc::Input& input) {
   for (const auto& action : out.save.then)
     if (const auto* order = std::get_if<cc::StartTask>(&action))
       if (auto breach = check_start(*order, world_.wall()); !breach.empty()) world_.fail(std::move(breach));
-  for (const auto& transition : out.transitions) hooks_.tell(transition);
+  for (const auto& transition : out.transitions) {
+    hooks_.tell(transition);
+    if (transition.kind == cc::TaskTransition::Kind::stopped) sweep_consul_tokens();
+  }
   for (const auto& request : out.send) send(request);
   for (const auto& renewed : out.leases) machine_.processes.renew(renewed);
   if (!out.save.empty()) save(std::move(out.save));
@@ -159,6 +181,11 @@ void Host::carry_out(const cc::PrepareAlloc& order) {
   setup_.tell(AllocSetup::Prepare{order, client_.alloc(*order.alloc->previous_allocation) != nullptr});
 }
 
+void Host::carry_out(const cc::ReleaseAlloc& order) {
+  prefetches_.tell(order);
+  setup_.tell(order);
+}
+
 void Host::carry_out(const cc::RemoveAlloc& order) {
   machine_.directories.erase(order.alloc);
   answer(cc::AllocRemoved{order.alloc, core::ok_status()});
@@ -167,6 +194,8 @@ void Host::carry_out(const cc::RemoveAlloc& order) {
 void Host::carry_out(const cc::StartTask& order) {
   hooks_.prestart(order, [this, order](const core::Status& prepared) {
     if (!prepared.ok()) return answer(cc::TaskStartFailed{order.task, order.run, prepared.error()});
+    if (cc::task_of(*order.alloc, order.task.task)->driver == "oci")
+      return add_oci_run(order).tell(OciRun::StartAsked{});
     if (is_container(*order.alloc, order.task.task))
       return add_container(order).tell(Container::StartAsked{});
     start_process(order);
@@ -207,9 +236,12 @@ void Host::carry_out(const cc::GiveUpStart& order) {
   if (hooks_.cancel(order.task))
     return answer(cc::TaskStartFailed{order.task, order.run, {core::Errc::unavailable, "cancelled"}});
   if (containers_.contains(order.task)) containers_.at(order.task)->tell(Container::AbortStart{});
+  if (oci_runs_.contains(order.task)) oci_runs_.at(order.task)->tell(OciRun::AbortStart{});
 }
 
 void Host::carry_out(const cc::AttachTask& order) {
+  if (cc::task_of(*order.alloc, order.task.task)->driver == "oci")
+    return add_oci_run({order.task, order.run, order.alloc}).tell(OciRun::AttachAsked{});
   if (is_container(*order.alloc, order.task.task))
     return add_container({order.task, order.run, order.alloc}).tell(Container::AttachAsked{order.handle});
   auto* const process = machine_.processes.find(order.task, order.run);
@@ -220,6 +252,8 @@ void Host::carry_out(const cc::AttachTask& order) {
 }
 
 void Host::carry_out(const cc::KillTask& order) {
+  if (oci_runs_.contains(order.task))
+    return oci_runs_.at(order.task)->tell(OciRun::KillAsked{2, order.timeout});
   if (!containers_.contains(order.task)) return machine_.processes.kill(order);
   containers_.at(order.task)->tell(Container::KillAsked{2, order.timeout});
 }

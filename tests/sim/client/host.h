@@ -9,8 +9,11 @@
 
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
+#include "core/client/container/oci_run.h"
 #include "core/client/services/services.h"
+#include "core/client/start/prefetches.h"
 #include "tests/sim/client/hooks_host.h"
+#include "tests/sim/client/images_host.h"
 
 namespace sim::client {
 
@@ -29,6 +32,8 @@ class Host {
   using AllocSetup = core::client::AllocSetup;
   using Container = core::client::container::Container;
   using Mounts = core::client::csi::Mounts;
+  using OciRun = core::client::container::OciRun;
+  using Prefetches = core::client::Prefetches;
   using Services = core::client::services::Services;
 
   void feed(const core::client::Input& input);
@@ -41,7 +46,7 @@ class Host {
   void write();
   void launch_allowed();
   void carry_out(const core::client::PrepareAlloc& order);
-  void carry_out(const core::client::ReleaseAlloc& order) { setup_.tell(order); }
+  void carry_out(const core::client::ReleaseAlloc& order);
   void carry_out(const core::client::RemoveAlloc& order);
   void carry_out(const core::client::StartTask& order);
   void carry_out(const core::client::GiveUpStart& order);
@@ -50,7 +55,8 @@ class Host {
   void carry_out(const core::client::Report& report) { send(report); }
   void carry_out(const core::client::MeasureDisk&) { answer(core::client::DiskMeasured{}); }
   void carry_out(const core::client::SignalTask&) {}
-  void carry_out(const core::client::Prefetch&) {}  // its servers never ask for it
+  void carry_out(const core::client::Prefetch& order) { prefetches_.tell(order); }
+  void sweep_consul_tokens();
   void start_process(const core::client::StartTask& order);
   void watch(const TaskId& task, Process& process);
   void answer(core::client::Input input);
@@ -66,6 +72,14 @@ class Host {
   void carry_out(Services::Output& out);
   void observe_services(const core::AllocId& id);
 
+  // host_containers.cpp
+  Stepper<OciRun>& add_oci_run(const core::client::StartTask& order);
+  void carry_out(const core::client::StartTask& order, OciRun::Output& out);
+  void begin(const core::client::StartTask& order, OciRun::Request request, const Done<core::Unit>& done);
+  void supervise(const core::client::StartTask& order, bool attached);
+  void carry_out(Prefetches::Output& out);
+  std::shared_ptr<void> rehearse(const Prefetches::Rehearse& request, const Done<Prefetches::Outcome>& done);
+
   Machine& machine_;
   World& world_;
   Timers timers_;
@@ -77,13 +91,20 @@ class Host {
   bool full_ = false;                                    // the last save has failed
   std::map<TaskId, core::client::StartTask> launching_;  // wait for Client::may_launch()
   std::optional<core::Instant> woken_at_;
-  core::Instant last_save_{}, last_action_{}, last_request_{}, last_reply_{};
-  HooksHost hooks_;
+  core::Instant last_save_{}, last_action_{}, last_request_{}, last_reply_{}, last_bundle_{};
+  // Before the parts that they refer to, so that a killed agent releases nothing.
+  std::map<TaskId, ImagesHost::Use> images_in_use_;
+  std::map<core::CallId, std::shared_ptr<void>> rehearsals_;
+  LoginsHost logins_;
+  ImagesHost engine_images_, own_images_;
+  HooksHost rehearsed_hooks_, hooks_;
   Stepper<Services> services_;
   Stepper<Mounts> mounts_;
   Stepper<AllocSetup> setup_;
   std::map<core::AllocId, Done<core::Unit>> mounting_;
   std::map<TaskId, std::unique_ptr<Stepper<Container>>> containers_;
+  std::map<TaskId, std::unique_ptr<Stepper<OciRun>>> oci_runs_;
+  Stepper<Prefetches> prefetches_;
 };
 
 }  // namespace sim::client

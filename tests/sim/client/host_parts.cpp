@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The outputs of the step functions for containers, the setup of allocations, mounts and services.
+#include "tests/sim/client/allocs.h"
 #include "tests/sim/client/host.h"
 #include "tests/sim/client/neighbour_checkers.h"
 
@@ -13,6 +14,9 @@ Stepper<Host::Container>& Host::add_container(const core::client::StartTask& ord
 
 void Host::carry_out(const core::client::StartTask& order, Container::Output& out) {
   namespace life = core::client::container;
+  if (const auto& held = out.uses_image; held && !images_in_use_.contains(order.task))
+    images_in_use_[order.task] = engine_images_.hold({held->image, held->image_name, held->fetched});
+  if (containers_.at(order.task)->machine().finished()) images_in_use_.erase(order.task);
   for (const auto& call : out.calls.started) {
     const Done<life::Response> reply = containers_.at(order.task)->reply_to<Container::Replied>(call.id);
     if (const auto* exit = std::get_if<life::RecordExit>(&call.request)) {
@@ -22,6 +26,13 @@ void Host::carry_out(const core::client::StartTask& order, Container::Output& ou
       const auto& exits = machine_.directory(order.task).container_exits;
       exits.contains(order.run) ? reply(life::Response(exits.at(order.run)))
                                 : reply(core::invalid("no record"));
+    } else if (std::holds_alternative<life::FetchImage>(call.request)) {
+      const auto& task = *core::client::task_of(*order.alloc, order.task.task);
+      images_in_use_[order.task] = engine_images_.get(
+          task, option_of(task, "auth"), [reply](const core::Result<ImagesHost::Image>& image) {
+            image.ok() ? reply(life::Response(life::Image{image->id, image->name, image->fetched}))
+                       : reply(image.error());
+          });
     } else {
       machine_.engine.send(order, call.request, reply);
     }
@@ -87,7 +98,13 @@ void Host::carry_out(Services::Output& out) {
   for (const auto& call : out.calls.started) {
     const auto reply = services_.reply_to<services::Replied>(call.id);
     std::visit(core::Overloaded{
-                   [&](const services::CallConsul& asked) { machine_.consul.send(asked, reply); },
+                   [&](const services::CallConsul& asked) {
+                     const auto send = [=, this] { machine_.consul.send(asked, reply); };
+                     if (asked.service.empty()) return send();
+                     logins_.with_token(
+                         LoginsHost::For::service, asked.owner, asked.service, send,
+                         [reply](const core::Error& error) { reply(core::Result<std::string>(error)); });
+                   },
                    [&](const services::UpdateCatalog& asked) {
                      timers_.soon([=, this] { reply(machine_.servers.update_catalog(asked.update)); });
                    },

@@ -13,7 +13,8 @@ Machine::Machine(World& in)
       vault(in),
       consul(in),
       engine(in, processes, [this](const auto& order) { launch(order); }),
-      storage(in, servers) {}
+      storage(in, servers),
+      registry(in, vault) {}
 
 void Machine::launch(const core::client::StartTask& order) {
   for (auto breach :

@@ -6,9 +6,11 @@
 #include <set>
 #include <string>
 
+#include "core/client/services/consul_access.h"
 #include "tests/sim/client/consul.h"
 #include "tests/sim/client/engine.h"
 #include "tests/sim/client/processes.h"
+#include "tests/sim/client/registry.h"
 #include "tests/sim/client/servers.h"
 #include "tests/sim/client/storage.h"
 #include "tests/sim/client/vault.h"
@@ -46,6 +48,10 @@ struct Machine {
   Consul consul;
   Engine engine;
   Storage storage;
+  Registry registry;
+  ImageStore engine_images, own_images;
+  std::set<TaskId> bundles;  // the files and networks of containers without an engine
+  core::client::services::ConsulAccess::Records consul_tokens;
   core::client::Restored disk;
   std::map<core::AllocId, AllocDirectory> directories;
   std::set<core::AllocId> networks;

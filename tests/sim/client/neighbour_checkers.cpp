@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/neighbour_checkers.h"
 
+#include "core/model/job/connect/consul_identity.h"
 #include "tests/sim/client/allocs.h"
 
 namespace sim::client {
@@ -38,6 +39,10 @@ std::string check_credentials_at_start(const core::client::StartTask& order, Mac
   const auto now = machine.world.now();
   if (task.identity && !identity_works(directory.env["NOMAD_TOKEN"], machine.world.wall()))
     return starts + "without a valid identity";
+  if (task.consul.given() && has_consul_identities(*order.alloc) &&
+      (machine.consul.token(directory.env["CONSUL_TOKEN"]) == nullptr ||
+       directory.files[kConsulTokenFile].text != directory.env["CONSUL_TOKEN"]))
+    return starts + "without its Consul token";
   if (!uses_vault(task)) return "";
   const auto& text = directory.env["VAULT_TOKEN"];
   const auto* token = machine.vault.token(text);
@@ -104,6 +109,47 @@ std::string check_service_health(const core::model::Allocation& alloc, const Hos
   return "";
 }
 
+std::string check_consul_token(const core::client::services::ConsulAccess::Ask& ask, const std::string& token,
+                               Machine& machine) {
+  using For = core::client::services::ConsulAccess::Ask::For;
+  const auto holder =
+      ask.task.alloc.text + "/" +
+      (ask.kind == For::task ? std::string(core::model::kConsulIdentity)
+                             : std::string(core::model::kServiceIdentityPrefix) + ask.service);
+  const auto* issued = machine.consul.token(token);
+  if (issued == nullptr)
+    return ask.kind == For::proxy || has_consul_identities(machine.servers.allocs().at(ask.task.alloc))
+               ? holder + " gets no Consul token"
+               : "";
+  if (issued->holder != holder) return holder + " gets the Consul token of " + issued->holder;
+  return issued->recorded ? "" : holder + " gets a Consul token that is not recorded";
+}
+
+// A prestart task may create the secret, so its absence is no failure then.
+std::string check_prefetch(const core::model::Allocation& alloc, const Servers& servers) {
+  if (!alloc.desired_transition.prefetch) return "";
+  const auto done = core::model::prefetched_of(alloc.task_states.unpack());
+  if (!done || !done->error.empty()) return "";
+  const bool prepared = std::ranges::any_of(group_of(alloc).tasks, [](const core::model::Task& task) {
+    return task.lifecycle && task.lifecycle->hook == core::model::LifecycleHook::prestart;
+  });
+  for (const auto& job : servers.versions(alloc.job_id)) {
+    const auto& task = job->groups.front().tasks.front();
+    if (job->job_modify_index.value == done->job_modify_index && option_of(task, "image") == kMistypedImage &&
+        !(prepared && option_of(task, "auth") == kSecretLogin))
+      return alloc.id.text + " reports an image as fetched that does not exist";
+  }
+  return "";
+}
+
+std::string check_released(const TaskId& task, const core::client::Input& report, const Machine& machine) {
+  const bool ends = !std::holds_alternative<core::client::TaskStarted>(report) &&
+                    !std::holds_alternative<core::client::TaskAttached>(report);
+  return ends && (machine.bundles.contains(task) || machine.processes.runs(task))
+             ? "the end of " + task.alloc.text + " is reported before its container is gone"
+             : "";
+}
+
 std::string check_restart_cause(const TaskId& task, const Machine& machine) {
   return has_failing_check(machine.servers.allocs().at(task.alloc))
              ? ""
@@ -122,6 +168,11 @@ std::string check_converged(const core::model::Allocation& alloc, Machine& machi
       return name + (runs ? " is not registered" : " is still registered");
   }
   if (!runs) return "";
+  if (const auto versions = machine.servers.versions(alloc.job_id); !versions.empty()) {
+    const auto done = core::model::prefetched_of(alloc.task_states.unpack());
+    if (!done || done->job_modify_index != versions.back()->job_modify_index.value)
+      return alloc.id.text + " has not answered the request to prefetch";
+  }
   if (has_failing_check(alloc)) return alloc.id.text + " still runs with a failing check";
   if (has_file(task, kKeyFile) && machine.directory(id).read[kKeyFile].text != machine.consul.key())
     return alloc.id.text + " has not read the last value of its key";
@@ -136,6 +187,11 @@ std::string check_nothing_left(const Host& host, const Machine& machine) {
   // After a fault a container that has ended may stay, until the driver collects it as a dangling one.
   if (machine.engine.size() > 0 && machine.disturbed_until == core::Instant::min())
     return left("a container");
+  if (!machine.bundles.empty()) return left("the files of a container");
+  for (const auto* images : {&machine.own_images.ids, &machine.engine_images.owed})
+    if (!images->empty()) return left(*images->begin());
+  for (const auto& [secret, token] : machine.consul.tokens())
+    if (token.works && token.recorded) return left("the Consul token of " + token.holder);
   if (!machine.networks.empty()) return left("the network of " + machine.networks.begin()->text);
   if (!machine.directories.empty())
     return left("the directory of " + machine.directories.begin()->first.text);

@@ -20,10 +20,19 @@ std::string check_credentials_in_use(const core::model::Allocation& alloc, Machi
 std::string check_identity_change(const core::model::Allocation& alloc, const Host* host, Machine& machine);
 // An allocation is not healthy with a failing check, or while Consul refuses one of its services.
 std::string check_service_health(const core::model::Allocation& alloc, const Host* host, Machine& machine);
+// A Consul token goes only to its holder, and only once the next agent can revoke it. A proxy always gets
+// one.
+std::string check_consul_token(const core::client::services::ConsulAccess::Ask& ask, const std::string& token,
+                               Machine& machine);
+// A version with a mistyped image is never reported as fetched, wherever its login comes from.
+std::string check_prefetch(const core::model::Allocation& alloc, const Servers& servers);
+// The end of a container without an engine is reported after its process and its files are gone.
+std::string check_released(const TaskId& task, const core::client::Input& report, const Machine& machine);
 // Only a failing check restarts its task.
 std::string check_restart_cause(const TaskId& task, const Machine& machine);
 // After healing: a running task has read the last value of its key, its services are registered and no
-// others, and a task with a failing check has used up its restarts.
+// others, its next version is prefetched or refused, and a task with a failing check has used up its
+// restarts.
 std::string check_converged(const core::model::Allocation& alloc, Machine& machine);
 // Nothing is left once all allocations are gone.
 std::string check_nothing_left(const Host& host, const Machine& machine);

@@ -26,6 +26,20 @@ void Servers::stop(const core::AllocId& id) {
   changed(allocs_.at(id));
 }
 
+void Servers::update(const core::AllocId& id, core::model::Job job) {
+  auto& alloc = allocs_.at(id);
+  job.job_modify_index = index_.next();
+  world_.say(id.text + " is to prefetch version " + to_string(job.job_modify_index));
+  versions_[alloc.job_id].push_back(std::make_shared<const core::model::Job>(std::move(job)));
+  alloc.desired_transition.prefetch = true;
+  changed(alloc);
+}
+
+core::Result<core::model::JobPtr> Servers::newest_job(const core::JobId& id) const {
+  if (away()) return no_server();
+  return versions_.at(id).back();
+}
+
 void Servers::stop_elsewhere(const std::string& name, core::Duration length) {
   elsewhere_.insert(name);
   world_.after(length, [this, name] {

@@ -23,6 +23,13 @@ class Servers {
 
   void place(core::model::Allocation alloc);
   void stop(const core::AllocId& id);
+  // Registers a new version of the allocation's job, and asks the node to prefetch it.
+  void update(const core::AllocId& id, core::model::Job job);
+  core::Result<core::model::JobPtr> newest_job(const core::JobId& id) const;
+  // Those that update() has registered, oldest first.
+  std::vector<core::model::JobPtr> versions(const core::JobId& id) const {
+    return versions_.contains(id) ? versions_.at(id) : std::vector<core::model::JobPtr>();
+  }
   // For this time an allocation with the name is stopping on another node.
   void stop_elsewhere(const std::string& name, core::Duration length);
   bool stops_elsewhere(const std::string& name) const { return elsewhere_.contains(name); }
@@ -58,6 +65,7 @@ class Servers {
   core::Index index_;
   std::map<core::AllocId, core::model::Allocation> allocs_;
   std::set<std::string> elsewhere_, catalog_;
+  std::map<core::JobId, std::vector<core::model::JobPtr>> versions_;
   bool purged_ = false;
   Reply watcher_;
   core::Instant away_until_{}, heard_at_{};
