@@ -3,6 +3,7 @@
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -196,7 +197,15 @@ class Repacker {
     return written(archive_write_header(out_.get(), entry.get()));
   }
 
+  // A small archive may claim any size, and the client's records are on the same disk.
   Status copy_member(const std::string& path, archive_entry& entry) {
+    struct statvfs disk {};
+    if (::fstatvfs(to_, &disk) != 0) return posix::failure("copy the image archive");
+    const auto needed = static_cast<std::uint64_t>(::lseek(to_, 0, SEEK_CUR)) +
+                        2 * static_cast<std::uint64_t>(archive_entry_size(&entry));
+    if (needed > disk.f_bavail * disk.f_frsize)
+      return Error{Errc::no_space,
+                   "the image would take more than half of the free space in the client's state_dir"};
     TRY(begin_member(path, archive_entry_size(&entry)));
     for (;;) {
       const auto n = archive_read_data(in_.get(), buffer_.data(), buffer_.size());
