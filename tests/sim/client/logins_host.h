@@ -28,7 +28,7 @@ class LoginsHost {
   Timers timers_;
   Access::Ticket last_ticket_ = 0;
   std::map<Access::Ticket, std::pair<Access::Ask, Done<std::string>>> waiting_;
-  Stepper<Access> stepper_;
+  Stepper<core::client::services::ConsulAccess> stepper_;
 };
 
 }  // namespace sim::client
