@@ -10,6 +10,7 @@ import changes
 import cluster
 import containers
 import database
+import fetching
 import guards
 import guide
 import identity
@@ -24,7 +25,7 @@ import restoring
 import runner
 import runtimes
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, policies, runtimes, images, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, policies, runtimes, images, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -85,3 +85,12 @@ TEST_CASE("a container ends once, after its release, and no kill is lost", "[oci
     REQUIRE(world.killed == (world.kill_asked && world.supervised));
   }
 }
+
+TEST_CASE("an OOM kill is an error even if the container exits with 0", "[oci]") {
+  OciRun run({}, 1);
+  (void)run.step(OciRun::AttachAsked{}, {});
+  const auto release =
+      run.step(OciRun::SupervisorEvent{client::TaskExited{{}, 1, {.oom_killed = true, .error = ""}}}, {});
+  const auto out = run.step(OciRun::Replied{release.calls.started.at(0).id, ok_status()}, {});
+  CHECK(std::get<client::TaskExited>(out.to_client.at(0)).result.error == "OOM Killed");
+}

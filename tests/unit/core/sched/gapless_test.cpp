@@ -25,7 +25,8 @@ JobBuilder with_artifact(const std::string& file, std::int64_t canaries = 0) {
 struct Deployed : test::SmallCluster {
   explicit Deployed(const JobBuilder& first, const char* node_level = "3") {
     state().apply({{Index{1}, RecordChanged{std::make_shared<const Record>(level_record(kLevel3))}}});
-    for (const std::uint64_t n : {1U, 2U}) add(NodeBuilder(n).attribute(kLevelAttribute, node_level));
+    for (const std::uint64_t n : {1U, 2U})
+      add(NodeBuilder(n).attribute(kLevelAttribute, node_level).driver("docker"));
     job = add(first);
     run(*job);
     settle();
@@ -105,6 +106,22 @@ TEST_CASE("an update stops an allocation only when its node has fetched the new 
   w.fetched(error);
   CHECK(w.old_runs() == !error.empty());
   CHECK(w.live(*w.job).at(0)->node_id == w.old->node_id);
+}
+
+TEST_CASE("an image is fetched first if only a variable in its name has changed", "[sched][prefetch]") {
+  const auto version = [](const char* tag) {
+    return with_artifact("").with([tag](Job& j) {
+      auto& task = j.groups[0].tasks[0];
+      task.artifacts.clear();
+      task.config["image"] = {R"("app:${TAG}")"};
+      task.env["TAG"] = tag;
+      task.driver = "docker";
+    });
+  };
+  const std::string level = GENERATE("3", "4");
+  Deployed w(version("1"), level.c_str());
+  w.run(*w.add(version("typo")));
+  CHECK(w.old_runs() == (level == "4"));
 }
 
 TEST_CASE("a node of the last release is not asked to fetch", "[sched][prefetch]") {
