@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/firewall/neighbours.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/text/ascii.h"
+
+namespace core::client::firewall {
+namespace {
+
+constexpr std::string_view kFirewalldTable = "firewalld";
+
+struct Opening {
+  std::string match, comment;
+};
+
+std::string comment_prefix(const Settings& settings) { return "nomad: bridge " + settings.bridge + ", "; }
+
+std::vector<Opening> openings_for(const Settings& settings, const Passage& passage,
+                                  const ForeignChain& chain) {
+  std::vector<Opening> out;
+  if (!chain.forward) {
+    if (!passage.dns_address.empty() && chain.family != "ip6")
+      for (const std::string protocol : {"udp", "tcp"})
+        out.push_back({"ip daddr " + passage.dns_address + " " + protocol + " dport 53",
+                       "nomad: DNS of tasks, " + protocol});
+    return out;
+  }
+  if (!passage.bridge || (chain.family == "ip6" && settings.subnet.ipv6.empty())) return out;
+  const auto prefix = comment_prefix(settings), to = "oifname \"" + settings.bridge + "\"";
+  out = {{"iifname \"" + settings.bridge + "\"", prefix + "outgoing"},
+         {to + " ct state established,related", prefix + "replies"},
+         {to + " ct status dnat", prefix + "published ports"}};
+  if (settings.direct_routing) out.push_back({to, prefix + "direct routing"});
+  return out;
+}
+
+// The lines of `iptables -S`, and the commands that change them.
+class Listing {
+ public:
+  explicit Listing(std::string_view text) : lines_(ascii::fields(text, "\n")) {}
+
+  bool has(std::string_view line) const { return std::ranges::find(lines_, line) != lines_.end(); }
+  bool has_chain(const std::string& chain) const { return has("-N " + chain); }
+  // Each begins with the chain's name.
+  std::vector<std::string> rules_of(const std::string& chain) const {
+    std::vector<std::string> out;
+    const auto start = "-A " + chain + " ";
+    for (const auto line : lines_)
+      if (line.starts_with(start)) out.emplace_back(line.substr(3));
+    return out;
+  }
+  void command(const std::string& line) { commands_ += line + "\n"; }
+  void insert_once(const std::string& rule) {
+    if (!has("-A " + rule)) command("-I " + rule);
+  }
+  void remove(const std::string& rule) {
+    if (has("-A " + rule)) command("-D " + rule);
+  }
+  void remove_chain(const std::string& chain) {
+    if (has_chain(chain)) command("-F " + chain + "\n-X " + chain);
+  }
+  std::string script(std::string_view table) const {
+    return commands_.empty() ? "" : fmt::format("*{}\n{}COMMIT\n", table, commands_);
+  }
+
+ private:
+  std::vector<std::string_view> lines_;
+  std::string commands_;
+};
+
+std::string jump_target(const std::string& rule) { return rule.substr(rule.rfind(' ') + 1); }
+
+// The rules are spelled as iptables prints them.
+void pass_bridge(const Settings& settings, Listing& filter) {
+  const auto& bridge = settings.bridge;
+  const auto chain = "NOMAD-FWD-" + bridge;
+  std::vector<std::string> rules{
+      fmt::format("{0} -j MARK --set-xmark {1:#x}/{1:#x}", chain, kAdmittedMark), chain + " -j NOMAD-ADMIN",
+      fmt::format("{} -j MARK --set-xmark 0x0/{:#x}", chain, kAdmittedMark),
+      fmt::format("{} -i {} -j ACCEPT", chain, bridge),
+      fmt::format("{} -o {} {}-j ACCEPT", chain, bridge,
+                  settings.direct_routing ? "" : "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT ")};
+  if (!filter.has_chain("NOMAD-ADMIN")) filter.command("-N NOMAD-ADMIN");
+  if (filter.rules_of(chain) != rules) {
+    filter.command((filter.has_chain(chain) ? "-F " : "-N ") + chain);
+    for (const auto& rule : rules) filter.command("-A " + rule);
+  }
+  filter.insert_once("FORWARD -j " + chain);
+}
+
+void remove_old_filters(const Settings& settings, const Passage& passage, Family family, Listing& filter) {
+  // This rule opened every port, and would now count as the operator's permission.
+  filter.remove(fmt::format("NOMAD-ADMIN -d {} -o {} -j ACCEPT", settings.subnet[family], settings.bridge));
+  for (const auto& rule : filter.rules_of("FORWARD"))
+    if (jump_target(rule) == "NOMAD-CONTAINERS") filter.remove(rule);
+  filter.remove_chain("NOMAD-CONTAINERS");
+  for (const auto& endpoint : passage.taken_over) {
+    const auto host = endpoint.address[family] + (family == Family::ipv4 ? "/32" : "/128");
+    filter.remove("CNI-FORWARD -d " + host + " -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT");
+    filter.remove("CNI-FORWARD -s " + host + " -j ACCEPT");
+  }
+}
+
+}  // namespace
+
+// Only a chain's last resort is overridden: what its rules refuse by name stays refused. But firewalld
+// rejects in the chains of its zones, so there our rules come first.
+std::string nft_openings(const Settings& settings, const Passage& passage,
+                         const std::vector<ForeignChain>& chains) {
+  std::string out;
+  for (const auto& chain : chains) {
+    const bool firewalld = chain.table == kFirewalldTable;
+    if (chain.locked || (!chain.drops && !chain.refusal)) continue;
+    const auto wanted = openings_for(settings, passage, chain);
+    const auto where = fmt::format("{} {} {}", chain.family, chain.table, chain.name);
+    const auto command = firewalld       ? "insert rule " + where
+                         : chain.refusal ? fmt::format("insert rule {} position {}", where, *chain.refusal)
+                                         : "add rule " + where;
+    for (const auto& one : wanted)
+      if (std::ranges::find(chain.commented, one.comment, &ForeignChain::Rule::comment) ==
+          chain.commented.end())
+        out += fmt::format("{} {} accept comment \"{}\"\n", command, one.match, one.comment);
+    for (const auto& rule : chain.commented)
+      if (passage.bridge && rule.comment.starts_with(comment_prefix(settings)) &&
+          std::ranges::find(wanted, rule.comment, &Opening::comment) == wanted.end())
+        out += fmt::format("delete rule {} handle {}\n", where, rule.handle);
+  }
+  return out;
+}
+
+bool needs_firewalld_zone(const Passage& passage, const std::vector<ForeignChain>& chains) {
+  return passage.bridge && std::ranges::any_of(chains, [](const ForeignChain& chain) {
+           return chain.table == kFirewalldTable && chain.locked && !chain.names_bridge;
+         });
+}
+
+std::string iptables_filter_changes(const Settings& settings, const Passage& passage, Family family,
+                                    std::string_view listing) {
+  Listing filter(listing);
+  if (passage.bridge && !settings.subnet[family].empty()) {
+    pass_bridge(settings, filter);
+    remove_old_filters(settings, passage, family, filter);
+  }
+  if (!passage.dns_address.empty() && family == Family::ipv4)
+    for (const char* protocol : {"udp", "tcp"})
+      filter.insert_once(
+          fmt::format("INPUT -d {0}/32 -p {1} -m {1} --dport 53 -j ACCEPT", passage.dns_address, protocol));
+  return filter.script("filter");
+}
+
+// The plugins name the endpoint in the comment of each rule that jumps to one of its chains.
+std::string iptables_nat_changes(const Settings& settings, const Passage& passage, Family family,
+                                 std::string_view listing) {
+  if (passage.taken_over.empty()) return "";
+  Listing nat(listing);
+  nat.remove(
+      fmt::format("POSTROUTING -s {} ! -o {} -j MASQUERADE", settings.subnet[family], settings.bridge));
+  std::set<std::string> chains;
+  for (const char* from : {"POSTROUTING", "CNI-HOSTPORT-DNAT"})
+    for (const auto& rule : nat.rules_of(from))
+      for (const auto& endpoint : passage.taken_over)
+        if (rule.find(R"(name: \"nomad\" id: \")" + endpoint.id + R"(\")") != std::string::npos) {
+          nat.remove(rule);
+          chains.insert(jump_target(rule));
+        }
+  for (const auto& chain : chains) nat.remove_chain(chain);
+  return nat.script("nat");
+}
+
+}  // namespace core::client::firewall

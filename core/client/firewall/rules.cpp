@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/firewall/rules.h"
+
+#include <fmt/format.h>
+
+#include <string_view>
+
+namespace core::client::firewall {
+namespace {
+
+using RuleTexts = std::vector<std::string>;
+
+// The bridges of container engines and hypervisors, which have rules of their own for their guests.
+constexpr std::string_view kGuestBridges[] = {"docker*", "br-*",   "podman*", "cni*",
+                                              "virbr*",  "lxcbr*", "lxdbr*",  "incusbr*"};
+
+const char* header_of(Family family) { return family == Family::ipv4 ? "ip" : "ip6"; }
+const char* proto_of(Family family) { return family == Family::ipv4 ? "ipv4" : "ipv6"; }
+
+std::string port_match(const PortMapping& port, Family family) {
+  const auto where = port.ip.empty() ? fmt::format("meta nfproto {} fib daddr type local", proto_of(family))
+                                     : fmt::format("{} daddr {}", header_of(family), port.ip);
+  const auto numbers = port.count > 1 ? fmt::format("{}-{}", port.host, port.host + port.count - 1)
+                                      : std::to_string(port.host);
+  return fmt::format("{} {} dport {}", where, port.protocol, numbers);
+}
+
+// Given a range of ports to translate to, the kernel would choose any of them. So a range that moves is a
+// map.
+std::string translation(const PortMapping& port, Family family, const std::string& address) {
+  const auto to = fmt::format("dnat {} to ", header_of(family));
+  if (port.host == port.inside) return to + address;
+  if (port.count == 1)
+    return to + (family == Family::ipv4 ? address : "[" + address + "]") + ":" + std::to_string(port.inside);
+  std::string pairs;
+  for (std::int64_t i = 0; i < port.count; ++i)
+    pairs += fmt::format("{}{} : {} . {}", i == 0 ? "" : ", ", port.host + i, address, port.inside + i);
+  return fmt::format("dnat {} addr . port to {} dport map {{ {} }}", header_of(family), port.protocol, pairs);
+}
+
+bool applies_to(const PortMapping& port, Family family) {
+  return port.ip.empty() || family_of(port.ip) == family;
+}
+
+RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>& endpoints) {
+  RuleTexts out;
+  for (const auto family : kFamilies) {
+    for (const auto& port : settings.own_ports)
+      if (applies_to(port, family)) out.push_back(port_match(port, family) + " return");
+    for (const auto& endpoint : endpoints)
+      for (const auto& port : endpoint.ports)
+        if (endpoint.on_bridge() && !endpoint.address[family].empty() && applies_to(port, family))
+          out.push_back(port_match(port, family) + " " + translation(port, family, endpoint.address[family]));
+  }
+  return out;
+}
+
+RuleTexts masquerade_rules(const Settings& settings) {
+  RuleTexts out{fmt::format(R"(ip saddr 127.0.0.0/8 oifname "{}" masquerade)", settings.bridge)};
+  for (const auto family : kFamilies) {
+    const auto& subnet = settings.subnet[family];
+    if (subnet.empty()) continue;
+    const auto* header = header_of(family);
+    out.push_back(fmt::format(R"({0} saddr {1} {0} daddr != {1} oifname != "{2}" masquerade)", header, subnet,
+                              settings.bridge));
+    // Otherwise the answer would cross the bridge directly, and come from an address that was not asked.
+    out.push_back(fmt::format("{0} saddr {1} {0} daddr {1} ct status dnat masquerade", header, subnet));
+  }
+  return out;
+}
+
+RuleTexts forward_rules(const Settings& settings, ByFamily<bool> guarded) {
+  RuleTexts out{
+      fmt::format("meta mark & {0:#x} != 0 meta mark set meta mark & {1:#x} accept", kAdmittedMark,
+                  ~kAdmittedMark),
+      "ct state established,related accept", "ct status dnat accept",
+      fmt::format(R"(iifname "{}" accept)", settings.bridge),
+      fmt::format(R"(oifname "{}" {})", settings.bridge, settings.direct_routing ? "accept" : "drop")};
+  for (const auto family : kFamilies)
+    if (guarded[family]) out.push_back(fmt::format("meta nfproto {} jump no_router", proto_of(family)));
+  return out;
+}
+
+RuleTexts no_router_rules(const std::vector<Endpoint>& endpoints) {
+  RuleTexts out{fmt::format("iifgroup {} accept", kInterfaceGroup),
+                fmt::format("oifgroup {} accept", kInterfaceGroup),
+                // With br_netfilter, frames that only cross some bridge come here too.
+                R"(meta iifkind "bridge" fib daddr . iif oif exists accept)"};
+  for (const auto name : kGuestBridges) out.push_back(fmt::format(R"(iifname "{}" accept)", name));
+  for (const auto& endpoint : endpoints)
+    for (const auto family : kFamilies) {
+      const auto& address = endpoint.address[family];
+      if (endpoint.on_bridge() || address.empty()) continue;
+      out.push_back(fmt::format("{} saddr {} fib saddr . iif oif exists accept", header_of(family), address));
+      out.push_back(fmt::format("{} daddr {} accept", header_of(family), address));
+    }
+  out.emplace_back("drop");
+  return out;
+}
+
+}  // namespace
+
+bool overlap(const PortMapping& a, const PortMapping& b) {
+  return a.protocol == b.protocol && (a.ip.empty() || b.ip.empty() || a.ip == b.ip) &&
+         a.host < b.host + b.count && b.host < a.host + a.count;
+}
+
+Table no_table(const Settings& settings) {
+  Table out;
+  for (const auto* name : {&settings.former_table, &settings.table})  // only what exists can be deleted
+    if (!name->empty()) out.script += fmt::format("add table inet {0}\ndelete table inet {0}\n", *name);
+  return out;
+}
+
+Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded) {
+  auto out = no_table(settings);
+  const auto chain = [&](std::string_view name, std::string_view hook, const RuleTexts& rules) {
+    out.script += fmt::format("  chain {} {{\n", name);
+    if (!hook.empty()) out.script += fmt::format("    type {}; policy accept;\n", hook);
+    for (const auto& rule : rules) out.script += "    " + rule + "\n";
+    out.script += "  }\n";
+    out.rules += rules.size();
+  };
+  out.script += fmt::format("table inet {} {{\n", settings.table);
+  chain("published", "", published_rules(settings, endpoints));
+  chain("no_router", "", no_router_rules(endpoints));
+  // Ports on 127.0.0.1 need route_localnet on the bridge, which would open the node's loopback to tasks.
+  chain("loopback", "filter hook prerouting priority -300",
+        {fmt::format(R"(iifname "{}" ip daddr 127.0.0.0/8 drop)", settings.bridge),
+         fmt::format(R"(iifname "{}" ip saddr 127.0.0.0/8 drop)", settings.bridge)});
+  // The priorities put translation before that of iptables, and filtering after NOMAD-ADMIN.
+  chain("prerouting", "nat hook prerouting priority -101",
+        {"ip daddr 127.0.0.0/8 return", "ip6 daddr ::1 return", "jump published"});
+  chain("output", "nat hook output priority -101", {"ip6 daddr ::1 return", "jump published"});
+  chain("postrouting", "nat hook postrouting priority 99", masquerade_rules(settings));
+  chain("forward", "filter hook forward priority 5", forward_rules(settings, guarded));
+  out.script += "}\n";
+  return out;
+}
+
+}  // namespace core::client::firewall

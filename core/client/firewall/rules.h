@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MPL-2.0
+// The rules that a node's networks need, and their text as one nftables table. Names and addresses are
+// written into that text as they are, so the caller has checked them.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/fields.h"
+
+namespace core::client::firewall {
+
+enum class Family : std::uint8_t { ipv4, ipv6 };
+inline constexpr std::array kFamilies{Family::ipv4, Family::ipv6};
+inline Family family_of(const std::string& ip) {
+  return ip.find(':') == std::string::npos ? Family::ipv4 : Family::ipv6;
+}
+
+template <class T>
+struct ByFamily {
+  T ipv4 = {}, ipv6 = {};
+  T& operator[](Family family) { return family == Family::ipv4 ? ipv4 : ipv6; }
+  const T& operator[](Family family) const { return family == Family::ipv4 ? ipv4 : ipv6; }
+  friend bool operator==(const ByFamily&, const ByFamily&) = default;
+};
+
+// The names of the fields are those of CNI's port mappings.
+struct PortMapping {
+  std::int64_t host = 0, inside = 0;
+  std::string protocol;    // "tcp" or "udp"
+  std::string ip;          // address of the host; empty: all
+  std::int64_t count = 1;  // of consecutive ports
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("hostPort", &PortMapping::host);
+    visit("containerPort", &PortMapping::inside);
+    visit("protocol", &PortMapping::protocol);
+    visit("hostIP", &PortMapping::ip);
+    visit("count", &PortMapping::count);
+  }
+  friend bool operator==(const PortMapping&, const PortMapping&) = default;
+};
+// Whether some packet is meant for both.
+bool overlap(const PortMapping& a, const PortMapping& b);
+
+// The network namespace of a group or of a container.
+struct Endpoint {
+  enum class Origin : std::uint8_t {
+    bridge,
+    inherited,  // on the bridge, with rules that the CNI plugins of release 0.3 made
+    plugins     // in a network of the operator, whose plugins publish its ports
+  };
+  std::string id;
+  Origin origin = Origin::bridge;
+  ByFamily<std::string> address = {};
+  std::vector<PortMapping> ports = {};
+  bool on_bridge() const { return origin != Origin::plugins; }
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+};
+
+struct Settings {
+  std::string bridge = "nomad";
+  ByFamily<std::string> subnet = {"172.26.64.0/20", ""};  // empty: the bridge lacks that family
+  bool direct_routing = false;              // other machines may reach every port of an endpoint
+  std::vector<PortMapping> own_ports = {};  // the agent's; never forwarded
+  std::string table = "nomad";
+  std::string former_table = {};  // another name that this agent may have used; that table is removed
+  bool secondary = false;         // another agent of this host has the usual table
+  friend bool operator==(const Settings&, const Settings&) = default;
+};
+
+// The interface group of our devices. The rules of one agent do not stop the traffic of another's bridge.
+inline constexpr std::uint32_t kInterfaceGroup = 4646;
+// Set on a packet that a rule of the operator in the iptables chain NOMAD-ADMIN has accepted.
+inline constexpr std::uint32_t kAdmittedMark = 0x1000;
+
+struct Table {
+  std::string script;     // for `nft -f`; replaces the table in one transaction
+  std::size_t rules = 0;  // in all its chains
+  friend bool operator==(const Table&, const Table&) = default;
+};
+// `endpoints`: newest first, because the first one gets a port that two have. `guarded`: forwarding is on
+// only for the sake of tasks, so the node must not route between its other networks.
+Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded);
+// The script that removes the table.
+Table no_table(const Settings& settings);
+
+}  // namespace core::client::firewall
