@@ -22,11 +22,7 @@ using core::json::Kind;
 constexpr const char* kInterface = "eth0";  // name in the namespace
 
 // Plugins call programs such as iptables.
-std::string search_path() {
-  const char* ours = ::getenv("PATH");
-  return "PATH=" + (ours == nullptr ? std::string() : std::string(ours) + ":") +
-         "/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin";
-}
+std::string search_path() { return "PATH=" + system_path(); }
 
 std::string args_text(const std::map<std::string, std::string>& args) {
   std::string out = "IgnoreUnknown=true";
@@ -40,6 +36,15 @@ bool maps_ports(core::json::Value plugin) {
   if (!capabilities.present || capabilities.value.kind() != Kind::object) return false;
   const auto found = capabilities.value.find("portMappings");
   return found.present && found.value.kind() == Kind::boolean && found.value.boolean();
+}
+
+// The specification has no ranges.
+void write_port_mappings(core::json::Writer& w, const std::vector<PortMapping>& ports) {
+  w.begin_array();
+  for (const auto& port : ports)
+    for (std::int64_t i = 0; i < port.count; ++i)
+      w.raw(core::to_compact_json(PortMapping{port.host + i, port.inside + i, port.protocol, port.ip}));
+  w.end_array();
 }
 
 // The plugin's configuration with the members that the specification adds.
@@ -63,7 +68,7 @@ Result<std::string> told(const CniList& list, const CniPlugin& plugin, const Att
     w.key("runtimeConfig");
     w.begin_object();
     w.key("portMappings");
-    core::encode(w, who.ports);
+    write_port_mappings(w, who.ports);
     w.end_object();
   }
   if (before.given()) {
@@ -96,6 +101,13 @@ std::optional<core::json::Value> list_member(core::json::Value object, std::stri
 }
 
 }  // namespace
+
+bool publishes_ports(const CniList& list) {
+  return std::ranges::any_of(list.plugins, [](const CniPlugin& plugin) {
+    const auto document = core::json::parse(plugin.config.text);
+    return document.ok() && maps_ports(document->root());
+  });
+}
 
 Result<CniAddress> address_of(const core::json::Raw& result) {
   TRY(const auto document, core::json::parse(result.text));
@@ -175,8 +187,7 @@ Result<std::string> Cni::call(const char* command, const CniList& list, const Cn
   return Error{Errc::io, "CNI plugin " + plugin.type + ": " + reason(end.out.empty() ? end.err : end.out)};
 }
 
-Result<core::json::Raw> Cni::add(const CniList& list, const Attachment& who) const {
-  core::json::Raw result;
+Result<core::json::Raw> Cni::add(const CniList& list, const Attachment& who, core::json::Raw result) const {
   for (const auto& plugin : list.plugins) {
     TRY(result.text, call("ADD", list, plugin, who, result));
   }

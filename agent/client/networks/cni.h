@@ -10,21 +10,11 @@
 
 #include "agent/client/networks/cni_list.h"
 #include "core/base/fields.h"
+#include "core/client/firewall/rules.h"
 
 namespace agent::client {
 
-struct PortMapping {
-  std::int64_t host = 0, inside = 0;
-  std::string protocol;
-  std::string ip;  // address of the host; empty: all
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("hostPort", &PortMapping::host);
-    visit("containerPort", &PortMapping::inside);
-    visit("protocol", &PortMapping::protocol);
-    visit("hostIP", &PortMapping::ip);
-  }
-};
+using core::client::firewall::PortMapping;
 
 // Which network namespace is connected, and its parameters.
 struct Attachment {
@@ -49,6 +39,9 @@ struct CniAddress {
 };
 core::Result<CniAddress> address_of(const core::json::Raw& result);
 
+// Whether a plugin of the list publishes ports on the node.
+bool publishes_ports(const CniList& list);
+
 class Cni {
  public:
   // `paths`: directories with plugins, in search order.
@@ -57,8 +50,9 @@ class Cni {
   bool has(const std::string& plugin) const { return !find(plugin).empty(); }
   // For example "1.1.1"; empty if the plugin does not report one.
   std::string version_of(const std::string& plugin) const;
-  // Returns the result of the last plugin.
-  core::Result<core::json::Raw> add(const CniList& list, const Attachment& who) const;
+  // Returns the result of the last plugin. `result`: what the first one is given as that of its predecessor.
+  core::Result<core::json::Raw> add(const CniList& list, const Attachment& who,
+                                    core::json::Raw result = {}) const;
   // No error if parts are removed already. `result`: the result of add(), if it succeeded.
   core::Status remove(const CniList& list, const Attachment& who, const core::json::Raw& result) const;
 

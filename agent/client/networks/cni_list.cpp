@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/cni_list.h"
 
-#include <fmt/format.h>
-
 #include "agent/client/posix.h"
 
 namespace agent::client {
@@ -29,31 +27,6 @@ bool is_list_file(const std::string& name) {
 }
 
 }  // namespace
-
-CniList bridge_list(const BridgeOptions& options, bool own_rules) {
-  const auto quoted = [](const std::string& text) {
-    core::json::Writer w;
-    w.string(text);
-    return w.take();
-  };
-  auto ranges = R"([{"subnet":)" + quoted(options.subnet) + "}]";
-  std::string routes = R"({"dst":"0.0.0.0/0"})";
-  if (!options.subnet_ipv6.empty()) {
-    ranges += R"(,[{"subnet":)" + quoted(options.subnet_ipv6) + "}]";
-    routes += R"(,{"dst":"::/0"})";
-  }
-  const auto bridge = fmt::format(
-      R"({{"type":"bridge","bridge":{},"ipMasq":{},"isGateway":true,"forceAddress":true,"hairpinMode":{},)"
-      R"("ipam":{{"type":"host-local","ranges":[{}],"routes":[{}],"dataDir":{}}}}})",
-      quoted(options.name), own_rules, options.hairpin, ranges, routes, quoted(options.addresses));
-  const auto firewall = R"({"type":"firewall","backend":"iptables","iptablesAdminChainName":)" +
-                        quoted(options.admin_chain) + "}";
-  CniList list{"nomad", "0.4.0", {{"bridge", {bridge}}}};
-  if (own_rules) list.plugins.push_back({"firewall", {firewall}});
-  list.plugins.push_back(
-      {"portmap", {R"({"type":"portmap","capabilities":{"portMappings":true},"snat":true})"}});
-  return list;
-}
 
 Result<CniList> parse_cni_list(std::string_view text) {
   TRY(const auto document, core::json::parse(text));

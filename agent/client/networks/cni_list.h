@@ -19,19 +19,6 @@ struct CniList {
   std::vector<CniPlugin> plugins;
 };
 
-struct BridgeOptions {
-  std::string name = "nomad";
-  std::string subnet = "172.26.64.0/20";
-  std::string subnet_ipv6 = {};  // empty: no IPv6
-  bool hairpin = false;          // a group reaches its own published ports
-  std::string admin_chain = "NOMAD-ADMIN";
-  std::string addresses =
-      "/var/run/cni";  // addresses in use; the directory is cleared at boot, like the networks
-};
-// The list for mode "bridge": one bridge for all groups of a node, with addresses from its subnet and mapped
-// ports. Without `own_rules` the plugins leave masquerading and forwarding to rules for the whole subnet.
-CniList bridge_list(const BridgeOptions& options, bool own_rules = true);
-
 core::Result<CniList> parse_cni_list(std::string_view text);
 std::string to_text(const CniList& list);
 // Finds a list by its name in the *.conflist, *.conf and *.json files of a directory.

@@ -1,92 +1,235 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/firewall.h"
 
+#include <fmt/format.h>
 #include <netdb.h>
 #include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
 
-#include <sys/file.h>
 #include <cerrno>
-#include <string>
+#include <chrono>
+#include <cstddef>
 #include <utility>
-#include <vector>
 
 #include "agent/client/networks/program.h"
-#include "agent/client/posix.h"
+#include "core/base/digests/digest.h"
 #include "net/uv/address.h"
 
 namespace agent::client {
 namespace {
 
-constexpr const char* kContainersChain = "NOMAD-CONTAINERS";
+constexpr core::Duration kFirewallPatience = std::chrono::seconds(20);
+constexpr const char* kUsedFile = "firewall";  // in the state directory
 
-// `rule` begins with its chain. `how`: "-A" or "-I".
-core::Status ensure_rule(const char* program, const char* table, const char* how,
-                         std::vector<std::string> rule) {
-  rule.insert(rule.begin(), {"-t", table, "-C"});
-  if (const auto there = iptables(program, rule); there.ok() && there->code == 0) return core::ok_status();
-  rule[2] = how;
-  TRY(const auto added, iptables(program, rule));
-  if (added.code != 0)
-    return core::Error{core::Errc::io, program + (": " + added.out.substr(0, added.out.find('\n')))};
+// Returns the program's output. `package`: Debian's that has it.
+core::Result<std::string> run_tool(std::vector<std::string> command, const char* package,
+                                   const std::string& input = "") {
+  const auto name = command.front();
+  command.front() = find_system_program(name);
+  if (command.front().empty())
+    return core::Error{core::Errc::unsupported,
+                       "this node lacks " + name + " (Debian package " + package + ")"};
+  TRY(auto end, run_program(command, {"PATH=" + system_path(), "LC_ALL=C"}, input,
+                            {.patience = kFirewallPatience, .errors_apart = true}));
+  if (end.code == 0) return std::move(end.out);
+  const auto& said = end.err.empty() ? end.out : end.err;
+  return core::Error{
+      core::Errc::io,
+      name + ": " + (said.empty() ? fmt::format("exit code {}", end.code) : said.substr(0, said.find('\n')))};
+}
+
+core::Status run_nft(const std::string& script) {
+  TRY(run_tool({"nft", "-f", "-"}, "nftables", script));
   return core::ok_status();
 }
 
-std::vector<std::pair<const char*, std::string>> subnets_of(const BridgeOptions& bridge) {
-  std::vector<std::pair<const char*, std::string>> out{{"iptables", bridge.subnet},
-                                                       {"ip6tables", bridge.subnet_ipv6}};
-  std::erase_if(out, [](const auto& one) { return one.second.empty(); });
-  return out;
+core::Status trust_bridge(const std::string& bridge) {
+  TRY(run_tool({"firewall-cmd", "--zone=trusted", "--change-interface=" + bridge}, "firewalld"));
+  return core::ok_status();
+}
+
+core::Status mend_table(const std::string& program, const char* table,
+                        const std::function<std::string(std::string_view listing)>& changes) {
+  TRY(const auto listing, run_tool({program, "-w", "10", "-t", table, "-S"}, "iptables"));
+  if (const auto script = changes(listing); !script.empty())
+    TRY(run_tool({program + "-restore", "-w", "10", "--noflush"}, "iptables", script));
+  return core::ok_status();
+}
+
+bool is_listened_on(const fw::PortMapping& port, std::int64_t number) {
+  addrinfo hints{}, *found = nullptr;
+  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE;
+  hints.ai_socktype = port.protocol == "udp" ? SOCK_DGRAM : SOCK_STREAM;
+  if (::getaddrinfo(port.ip.empty() ? nullptr : port.ip.c_str(), std::to_string(number).c_str(), &hints,
+                    &found) != 0)
+    return false;
+  bool taken = false;
+  for (const auto* one = found; one != nullptr && !taken; one = one->ai_next) {
+    const posix::Descriptor socket(::socket(one->ai_family, one->ai_socktype | SOCK_CLOEXEC, 0));
+    const int reuse = hints.ai_socktype == SOCK_STREAM ? 1 : 0;
+    ::setsockopt(socket.number(), SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
+    taken = ::bind(socket.number(), one->ai_addr, one->ai_addrlen) != 0 && errno == EADDRINUSE;
+  }
+  ::freeaddrinfo(found);
+  return taken;
 }
 
 }  // namespace
 
-core::Status open_bridge(const BridgeOptions& bridge) {
-  for (const auto& [program, subnet] : subnets_of(bridge)) {
-    (void)iptables(program, {"-N", bridge.admin_chain});
-    TRY(ensure_rule(program, "filter", "-A",
-                    {bridge.admin_chain, "-o", bridge.name, "-d", subnet, "-j", "ACCEPT"}));
+bool has_nft() { return !find_system_program("nft").empty(); }
+
+core::Status check_port_free(const fw::PortMapping& port, const std::vector<fw::PortMapping>& own_ports) {
+  const auto taken = [&](std::int64_t number, const char* how) {
+    const auto place = net::uv::join_host_port(port.ip, static_cast<std::uint16_t>(number));
+    return core::Error{core::Errc::in_use, "port " + place + " is taken on this node" + how};
+  };
+  for (const auto& own : own_ports)
+    if (overlap(own, port)) return taken(own.host, " by the agent");
+  for (auto number = port.host; number < port.host + port.count; ++number)
+    if (is_listened_on(port, number)) return taken(number, port.protocol == "udp" ? " for UDP" : "");
+  return core::ok_status();
+}
+
+// The actions, which block.
+struct Firewall::Kernel {
+  fw::Settings settings;
+  NetfilterReader reader = {};
+
+  using Input = Reconciler::Input;
+  using Done = Reconciler::Done;
+  Input run(const Reconciler::Look&) {
+    return Reconciler::Looked{reader.look(settings, !find_system_program("iptables").empty())};
+  }
+  Input run(const Reconciler::ReplaceTable& table) const { return Done{run_nft(table.script)}; }
+  Input run(const Reconciler::StartForwarding& start) const { return Done{start_forwarding(start.family)}; }
+  Input run(const Reconciler::ForgetFlows& forget) const { return Done{forget_flows(forget.flows)}; }
+  Input run(const Reconciler::OpenChains& chains) const { return Done{run_nft(chains.script)}; }
+  Input run(const Reconciler::TrustBridge&) const { return Done{trust_bridge(settings.bridge)}; }
+  Input run(const Reconciler::MendIptables& mend) const { return Done{mend_iptables(mend.passage)}; }
+  core::Status mend_iptables(const fw::Passage& passage) const;
+};
+
+// The kernel has two implementations, and a packet passes both. `iptables` is one of them.
+core::Status Firewall::Kernel::mend_iptables(const fw::Passage& passage) const {
+  for (const auto family : fw::kFamilies) {
+    const bool v4 = family == fw::Family::ipv4;
+    if (!v4 && (!passage.bridge || settings.subnet.ipv6.empty())) continue;
+    const std::string usual = v4 ? "iptables" : "ip6tables";
+    std::vector<std::string> programs{usual};
+    if (has_legacy_filter(family)) programs.push_back(usual + "-legacy");
+    if (has_legacy_filter(family) && reader.saw_iptables_nft(family)) programs.push_back(usual + "-nft");
+    for (const auto& program : programs) {
+      if (find_system_program(program).empty()) continue;
+      TRY(mend_table(program, "filter", [&](std::string_view listing) {
+        return iptables_filter_changes(settings, passage, family, listing);
+      }));
+      if (program == usual && !passage.taken_over.empty())
+        TRY(mend_table(program, "nat", [&](std::string_view listing) {
+          return iptables_nat_changes(settings, passage, family, listing);
+        }));
+    }
   }
   return core::ok_status();
 }
 
-// The jump is added last, so one check shows whether all rules exist. The operator's rules come first.
-core::Status route_subnet(const BridgeOptions& bridge, const std::string& lock) {
-  for (const auto& [program, subnet] : subnets_of(bridge)) {
-    const std::vector<std::string> jump{
-        "FORWARD", "-m", "comment", "--comment", bridge.name + " " + subnet, "-j", kContainersChain};
-    auto check = jump;
-    check.insert(check.begin(), "-C");
-    if (const auto there = iptables(program, check); there.ok() && there->code == 0) continue;
-    TRY(const auto turn, posix::open_directory(lock));
-    if (::flock(turn.number(), LOCK_EX) != 0) return posix::failure("lock " + lock);
-    TRY(open_bridge(bridge));
-    (void)iptables(program, {"-N", kContainersChain});
-    TRY(ensure_rule(program, "nat", "-A",
-                    {"POSTROUTING", "-s", subnet, "!", "-o", bridge.name, "-j", "MASQUERADE"}));
-    TRY(ensure_rule(program, "filter", "-I", {kContainersChain, "-j", bridge.admin_chain}));
-    TRY(ensure_rule(program, "filter", "-A",
-                    {kContainersChain, "-i", bridge.name, "-s", subnet, "-j", "ACCEPT"}));
-    TRY(ensure_rule(program, "filter", "-I", jump));
-  }
-  return core::ok_status();
+Firewall::Firewall(net::uv::Loop& loop, Options options, core::Logger logger)
+    : loop_(loop),
+      options_(std::move(options)),
+      log_(std::move(logger)),
+      used_(posix::exists(options_.state_dir + "/" + kUsedFile)) {
+  worker_.emplace(loop, net::uv::Worker::Options{.name = "firewall"});
 }
 
-core::Status check_port_free(const PortMapping& port) {
-  addrinfo hints{}, *found = nullptr;
-  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE;
-  hints.ai_socktype = port.protocol == "udp" ? SOCK_DGRAM : SOCK_STREAM;
-  if (::getaddrinfo(port.ip.empty() ? nullptr : port.ip.c_str(), std::to_string(port.host).c_str(), &hints,
-                    &found) != 0)
-    return core::ok_status();
-  const posix::Descriptor socket(::socket(found->ai_family, found->ai_socktype | SOCK_CLOEXEC, 0));
-  const int reuse = hints.ai_socktype == SOCK_STREAM ? 1 : 0;
-  ::setsockopt(socket.number(), SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
-  const bool taken = ::bind(socket.number(), found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRINUSE;
-  ::freeaddrinfo(found);
-  if (!taken) return core::ok_status();
-  return core::Error{core::Errc::in_use,
-                     "port " + net::uv::join_host_port(port.ip, static_cast<std::uint16_t>(port.host)) +
-                         " is taken on this node"};
+Firewall::~Firewall() {
+  worker_.reset();
+  if (const auto script = machine_ ? machine_->machine().parting_script() : std::nullopt)
+    if (const auto written = run_nft(*script); !written.ok())
+      LOG(log_, warn, "cannot remove the firewall rules of ended tasks", {"error", written.error()});
+}
+
+// The first agent of a host gets the usual table. An abstract socket belongs to the network namespace, as the
+// tables do, and ends with its process.
+fw::Settings Firewall::claim_table() {
+  const auto checked = bridge_settings(options_.bridge);  // if they are wrong, nothing joins the bridge
+  auto settings = checked.ok() ? *checked : fw::Settings{};
+  settings.own_ports = options_.own_ports;
+  settings.former_table =
+      fmt::format("nomad-{:08x}", core::checksum(core::ByteView(options_.state_dir)) >> 32);
+  constexpr std::string_view kName = "nomad-firewall";
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  kName.copy(address.sun_path + 1, kName.size());
+  claim_ = posix::Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + kName.size());
+  settings.secondary =
+      ::bind(claim_.number(), reinterpret_cast<const sockaddr*>(&address), size) != 0 && errno == EADDRINUSE;
+  if (settings.secondary) settings.table = std::exchange(settings.former_table, "");
+  return settings;
+}
+
+net::uv::StepDriver<fw::Reconciler>& Firewall::machine() {
+  if (machine_) return *machine_;
+  kernel_ = std::make_shared<Kernel>(Kernel{claim_table()});
+  return machine_.emplace(
+      loop_, [this](Reconciler::Output& out) { carry_out(out); }, kernel_->settings, used_);
+}
+
+void Firewall::adopt(fw::Endpoint endpoint) { machine().tell(Reconciler::Found{std::move(endpoint)}); }
+
+void Firewall::begin(Changed changed) {
+  changed_ = std::move(changed);
+  if (machine_ || (used_ && ::geteuid() == 0)) machine().tell(Reconciler::Wake{});
+}
+
+void Firewall::serve_dns(std::string address) { machine().tell(Reconciler::ServeDns{std::move(address)}); }
+
+void Firewall::attach(const std::optional<fw::Endpoint>& endpoint, net::uv::Done<core::Unit> done) {
+  if (!endpoint) return done(core::ok_status());
+  if (!std::exchange(used_, true)) (void)posix::replace_file(options_.state_dir, kUsedFile, "", false);
+  waiting_[++tickets_] = std::move(done);
+  machine().tell(Reconciler::Attach{tickets_, *endpoint});
+}
+
+void Firewall::detach(const std::string& id) {
+  if (machine_) machine_->tell(Reconciler::Detach{id});
+}
+
+void Firewall::carry_out(Reconciler::Output& out) {
+  if (out.action) act(std::move(*out.action));
+  report(machine_->machine().fault());
+  for (const auto& answer : out.answers) {
+    const auto done = std::move(waiting_.extract(answer.ticket).mapped());
+    done(answer.status.ok() ? answer.status
+                            : core::within("apply the firewall rules", answer.status.error()));
+  }
+}
+
+// There is one action at a time, so the worker's queue is never full.
+void Firewall::act(Reconciler::Action action) {
+  if (std::holds_alternative<Reconciler::ReplaceTable>(action))
+    LOG(log_, debug, "writing the firewall rules");
+  if (std::holds_alternative<Reconciler::OpenChains>(action))
+    LOG(log_, info, "adding rules for tasks to the chains of another firewall");
+  worker_->submit(
+      [kernel = kernel_, action = std::move(action)]() -> core::Result<Reconciler::Input> {
+        return std::visit([&](const auto& one) { return kernel->run(one); }, action);
+      },
+      [this](core::Result<Reconciler::Input> reply) { machine_->tell(std::move(reply).value()); });
+}
+
+void Firewall::report(const std::optional<Reconciler::Fault>& fault) {
+  if (std::exchange(fault_, fault) == fault) return;
+  if (!fault) {
+    LOG(log_, info, "the firewall rules are applied again");
+    if (changed_) changed_(std::nullopt);
+    return;
+  }
+  LOG(log_, error, "cannot apply the firewall rules; will retry", {"error", fault->cause});
+  if (changed_)
+    changed_(core::model::Condition{.kind = core::model::ConditionKind::firewall,
+                                    .severe = fault->hits_tasks,
+                                    .detail = "its firewall rules cannot be applied: " + fault->cause});
 }
 
 }  // namespace agent::client

@@ -7,13 +7,14 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "agent/client/networks/firewall.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/model/job/containers.h"
 #include "core/model/node/host_networks.h"
+#include "net/uv/address.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::client {
 namespace {
@@ -23,7 +24,8 @@ using core::Error;
 using core::Result;
 using core::Status;
 
-constexpr const char* kBridgePlugins[] = {"bridge", "firewall", "host-local", "portmap"};
+// HashiCorp Nomad gives a job with a bridge network a constraint on each of these.
+constexpr const char* kBridgePlugins[] = {"bridge", "firewall", "host-local", "loopback", "portmap"};
 constexpr const char* kRedirectPlugin = "consul-cni";
 constexpr const char* kRecord = "record";
 constexpr int kTries = 3;  // plugins can fail when other programs change the firewall at the same time
@@ -41,11 +43,24 @@ std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool eve
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
         const bool everywhere = every_address && core::model::wanted_host_network(port).empty();
-        for (const char* protocol : {"tcp", "udp"})
-          out.push_back(
-              {port.value, port.to > 0 ? port.to : port.value, protocol, everywhere ? "" : network.ip});
+        for (const auto protocol : {core::model::PortProtocol::tcp, core::model::PortProtocol::udp})
+          if (port.carries(protocol))
+            out.push_back({port.value, port.to > 0 ? port.to : port.value,
+                           std::string(core::to_word(protocol)), everywhere ? "" : network.ip, port.size()});
       }
   return out;
+}
+
+// Its parts become text of the firewall's rules, where a faulty one would fail those of all tasks.
+Status check_mapping(const PortMapping& port) {
+  const auto fits = [&](std::int64_t first) {
+    return first >= 1 && first <= core::model::kPortMax - port.count + 1;
+  };
+  if (port.count >= 1 && fits(port.host) && fits(port.inside) &&
+      (port.protocol == "tcp" || port.protocol == "udp") &&
+      (port.ip.empty() || (net::uv::is_ip(port.ip) && port.ip.find('%') == std::string::npos)))
+    return core::ok_status();
+  return core::invalid("cannot publish port " + std::to_string(port.host) + " on " + core::quoted(port.ip));
 }
 
 // Arguments that the operator's plugins may use: ids of the allocation, and those from the job.
@@ -84,37 +99,75 @@ struct GroupNetworks::Record {
     auto parsed = parse_cni_list(list.empty() ? "null" : list);
     return parsed.ok() ? std::move(*parsed) : CniList{};
   }
+  bool on_bridge() const { return mode == core::model::NetworkMode::bridge; }
+  // Release 0.3 made its bridge with plugins.
+  bool inherited() const {
+    const auto all = plugins().plugins;
+    return on_bridge() && !all.empty() && all.front().type == "bridge";
+  }
+  Result<fw::Endpoint> endpoint() const {
+    using Origin = fw::Endpoint::Origin;
+    fw::Endpoint out{who.id, inherited()   ? Origin::inherited
+                             : on_bridge() ? Origin::bridge
+                                           : Origin::plugins};
+    TRY(const auto address, address_of(result));
+    for (const auto* ip : {&address.ip, &address.ipv6})
+      if (net::uv::is_ip(*ip)) out.address[fw::family_of(*ip)] = *ip;
+    if (!on_bridge()) return out;
+    for (auto port : who.ports) {
+      if (net::uv::is_wildcard(port.ip)) port.ip.clear();
+      if (check_mapping(port).ok()) out.ports.push_back(std::move(port));
+    }
+    return out;
+  }
 };
 
-bool GroupNetworks::any() const { return !posix::list(options_.records).empty(); }
+GroupNetworks::GroupNetworks(NetworkOptions options) : options_(std::move(options)), cni_(options_.plugins) {
+  if (!options_.firewall) return;
+  for (const auto& id : ids())
+    if (auto found = endpoint(id)) {
+      found_bridge_ = found_bridge_ || found->on_bridge();
+      options_.firewall->adopt(std::move(*found));
+    }
+}
+
+std::vector<std::string> GroupNetworks::ids() const { return posix::list(options_.records); }
+
+bool GroupNetworks::any() const { return !ids().empty(); }
+
+std::optional<fw::Endpoint> GroupNetworks::endpoint(const std::string& id) const {
+  const auto record = read({id});
+  if (!record.ok() || !record->result.given() || !is_name_space(record->who.name_space)) return std::nullopt;
+  auto found = record->endpoint();
+  return found.ok() ? std::optional(std::move(*found)) : std::nullopt;
+}
 
 std::vector<std::string> GroupNetworks::modes() const {
   if (::geteuid() != 0) return {};
   std::vector<std::string> out = {"none"};
-  if (std::all_of(std::begin(kBridgePlugins), std::end(kBridgePlugins),
-                  [&](const char* name) { return cni_.has(name); }))
-    out.emplace_back("bridge");
+  // The servers could stop the groups that run on the bridge if the node lost the mode.
+  if (has_nft() || found_bridge_) out.emplace_back("bridge");
   for (const auto& name : cni_list_names(options_.lists)) out.push_back("cni/" + name);
   return out;
 }
 
 std::map<std::string, std::string> GroupNetworks::attributes() const {
   std::map<std::string, std::string> out;
-  std::vector<std::string> names(std::begin(kBridgePlugins), std::end(kBridgePlugins));
-  names.insert(names.end(), {"loopback", kRedirectPlugin});
-  for (const auto& name : names) {
-    if (!cni_.has(name)) continue;
-    // Debian's builds report no version. These plugins implement 0.4.0, the least that Nomad's constraints
-    // ask for.
+  // Debian's builds report no version. 0.4.0 is the least that Nomad's constraints ask for.
+  const auto add = [&](const std::string& name) {
     const auto version = cni_.version_of(name);
     out["plugins.cni.version." + name] = version.empty() ? "0.4.0" : version;
-  }
+  };
+  for (const char* name : kBridgePlugins)
+    if (cni_.has(name) || has_nft()) add(name);
+  if (cni_.has(kRedirectPlugin)) add(kRedirectPlugin);
+  out["network.firewall"] = has_nft() ? "nftables" : "missing";
   return out;
 }
 
 Result<CniList> GroupNetworks::list_for(const Mode& mode) const {
   if (mode == core::model::NetworkMode::none) return CniList{"none", "0.4.0", {}};
-  if (mode == core::model::NetworkMode::bridge) return bridge_list(options_.bridge);
+  if (mode == core::model::NetworkMode::bridge) return CniList{"nomad", "0.4.0", {}};
   if (mode.text().starts_with("cni/")) return find_cni_list(options_.lists, mode.text().substr(4));
   return core::invalid("unknown network mode " + core::quoted(mode));
 }
@@ -204,46 +257,85 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   if (!remapped_root.empty() && has_containers(alloc)) {
     TRY(owner, engine_id_maps(remapped_root));
   }
-  TRY(write(record));
-  TRY(make_name_space(record.who.name_space, has_containers(alloc), owner));
-  if (network.mode == core::model::NetworkMode::none) return record;
-  if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge(options_.bridge));
-  return run_plugins(list, std::move(record));
+  return make(std::move(record), options_.bridge, has_containers(alloc), owner);
 }
 
 Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,
                                                    const std::vector<PortMapping>& ports) const {
-  for (const auto& port : ports) TRY(check_port_free(port));
   auto bridge = options_.bridge;
   bridge.hairpin = true;  // under an engine a container reaches its own published ports
-  auto list = bridge_list(bridge, false);
-  if (ports.empty()) list.plugins.pop_back();
-  Record record{.mode = core::model::NetworkMode::bridge,
-                .list = to_text(list),
-                .who = {id, container_name_space(id), ports, {}},
-                .result = {}};
   TRY(posix::make_directories(directory({id}), 0700));
-  TRY(write(record));
-  TRY(make_name_space(record.who.name_space, true));
-  TRY(route_subnet(bridge, options_.records));
-  TRY(const auto connected, run_plugins(list, std::move(record)));
-  return address_of(connected.result);
+  TRY(const auto made, make({.mode = core::model::NetworkMode::bridge,
+                             .list = {},
+                             .who = {id, container_name_space(id), ports, {}},
+                             .result = {}},
+                            bridge, true, std::nullopt));
+  return address_of(made.result);
 }
 
-Result<GroupNetworks::Record> GroupNetworks::run_plugins(const CniList& list, Record record) const {
+Result<GroupNetworks::Record> GroupNetworks::make(Record record, const BridgeOptions& bridge,
+                                                  bool for_containers,
+                                                  const std::optional<IdMaps>& owner) const {
+  const bool alone = record.mode == core::model::NetworkMode::none;
+  if (!alone && !options_.firewall) return Error{Errc::unsupported, "this node cannot connect networks"};
+  if (record.on_bridge() || publishes_ports(record.plugins()))
+    for (const auto& port : record.who.ports) {
+      TRY(check_mapping(port));
+      TRY(check_port_free(port, options_.own_ports));
+    }
+  TRY(write(record));
+  TRY(make_name_space(record.who.name_space, for_containers, owner));
+  if (alone) return record;
+  if (const auto wired = wire(record, bridge); !wired.ok()) {
+    (void)take_down({record.who.id});
+    return core::within("failed to configure network", wired.error());
+  }
+  return record;
+}
+
+Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge) const {
+  if (record.on_bridge()) {
+    TRY(record.result, join_bridge(bridge, record.who.id, record.who.name_space));
+  }
+  const auto before = forwarding();
+  const auto ran = run_plugins(record);
+  if (!record.on_bridge())
+    for (const auto family : fw::kFamilies)  // plugins switch it on
+      if (!before[family] && forwarding()[family]) TRY(note_forwarding(family));
+  TRY(ran);
+  TRY(write(record));
+  TRY(const auto endpoint, record.endpoint());
+  const bool on_loopback = std::ranges::any_of(
+      endpoint.ports, [](const PortMapping& port) { return port.ip.empty() || port.ip.starts_with("127."); });
+  return on_loopback ? route_loopback(bridge) : core::ok_status();
+}
+
+Status GroupNetworks::run_plugins(Record& record) const {
+  const auto list = record.plugins();
   Error first;
   for (int tries = 0; tries < kTries; ++tries) {
-    auto result = cni_.add(list, record.who);
+    auto result = cni_.add(list, record.who, record.result);
     if (result.ok()) {
       record.result = std::move(*result);
-      TRY(write(record));
-      return record;
+      return core::ok_status();
     }
     if (tries == 0) first = result.error();
     (void)cni_.remove(list, record.who, {});
   }
-  (void)take_down({record.who.id});
-  return core::within("failed to configure network", first);
+  return first;
+}
+
+// The plugins of release 0.3 may be uninstalled by now. Then the firewall has removed their rules.
+Status GroupNetworks::remove_plugins(const Record& record) const {
+  auto list = record.plugins();
+  if (record.on_bridge())
+    std::erase_if(list.plugins, [&](const CniPlugin& one) { return !cni_.has(one.type); });
+  Status removed = core::ok_status();
+  for (int tries = 0; tries < kTries; ++tries) {
+    removed = cni_.remove(list, record.who, record.result);
+    if (removed.ok()) break;
+  }
+  return removed;
 }
 
 // The record is removed last, so that after a crash the rest can still be removed. Fails if a plugin fails: a
@@ -253,19 +345,15 @@ Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   if (!record.ok()) return paths::remove_tree(directory(alloc));
   // After a crash the file may be there without a namespace. Plugins fail on that, but not on a missing one.
   if (!is_name_space(record->who.name_space)) TRY(remove_name_space(record->who.name_space));
-  Status removed = core::ok_status();
-  for (int tries = 0; tries < kTries; ++tries) {
-    removed = cni_.remove(record->plugins(), record->who, record->result);
-    if (removed.ok()) break;
-  }
-  TRY(removed);
+  TRY(remove_plugins(*record));
+  if (record->on_bridge()) TRY(leave_bridge(options_.bridge, record->who.id, record->who.name_space));
   TRY(remove_name_space(record->who.name_space));
   return paths::remove_tree(directory(alloc));
 }
 
 Status GroupNetworks::take_down_but(const std::set<core::AllocId>& allocs) const {
   Status worst = core::ok_status();
-  for (const auto& name : posix::list(options_.records)) {
+  for (const auto& name : ids()) {
     if (allocs.contains({name})) continue;
     if (const auto gone = take_down({name}); !gone.ok()) worst = gone;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The networks of this node's allocations: created before their tasks start, found again after a restart of
-// the agent, and removed after the tasks have ended. Each is recorded on disk before its first plugin runs.
+// the agent, and removed after the tasks have ended. Each is recorded on disk before any part of it is made.
 #pragma once
 
 #include <map>
@@ -10,6 +10,8 @@
 
 #include "agent/client/driver.h"
 #include "agent/client/networks/cni.h"
+#include "agent/client/networks/firewall.h"
+#include "agent/client/networks/remapped_users.h"
 #include "core/client/alloc_setup.h"
 #include "core/client/services/transparent_proxy.h"
 #include "core/model/alloc/alloc.h"
@@ -20,9 +22,11 @@ struct NetworkOptions {
   std::vector<std::string> plugins = {"/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"};
   std::string lists = "/opt/cni/config";  // the operator's lists, for mode "cni/<name>"
   BridgeOptions bridge = {};
-  bool every_address = true;  // map ports on all addresses of the node, not only on the allocated one
-  std::string records;        // directory for records
+  bool every_address = false;  // map ports on all addresses of the node, not only on the allocated one
+  std::string records;         // directory for records
   std::string name_spaces = "/var/run/netns";  // where `ip netns` looks for them
+  std::vector<PortMapping> own_ports = {};     // the agent's
+  Firewall* firewall = nullptr;                // for the loop's thread; null: only the mode "none" works
 };
 
 using core::client::asks_for_network;
@@ -30,7 +34,8 @@ using core::client::services::TrafficRedirect;
 
 class GroupNetworks {
  public:
-  explicit GroupNetworks(NetworkOptions options) : options_(std::move(options)), cni_(options_.plugins) {}
+  // Tells the firewall of the networks that an earlier agent made.
+  explicit GroupNetworks(NetworkOptions options);
 
   // Whether any network exists, including those of an earlier agent.
   bool any() const;
@@ -47,8 +52,12 @@ class GroupNetworks {
   // Puts one container on the bridge. Its id stands for an allocation's in take_down().
   core::Result<CniAddress> set_up_container(const std::string& id,
                                             const std::vector<PortMapping>& ports) const;
+  // What the firewall must be given before the tasks start. Nothing: the network needs no rules.
+  std::optional<fw::Endpoint> endpoint(const std::string& id) const;
+  Firewall* firewall() const { return options_.firewall; }
   std::string container_name_space(const std::string& id) const { return options_.name_spaces + "/" + id; }
   core::Status take_down(const core::AllocId& alloc) const;
+  std::vector<std::string> ids() const;
   // Removes the networks of all allocations that are not in `allocs`.
   core::Status take_down_but(const std::set<core::AllocId>& allocs) const;
 
@@ -63,10 +72,15 @@ class GroupNetworks {
                                const std::string& remapped_root) const;
   core::Status write_files(const core::AllocId& alloc, TaskNetwork& network) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
-  core::Result<Record> run_plugins(const CniList& list, Record record) const;
+  core::Result<Record> make(Record record, const BridgeOptions& bridge, bool for_containers,
+                            const std::optional<IdMaps>& owner) const;
+  core::Status wire(Record& record, const BridgeOptions& bridge) const;
+  core::Status run_plugins(Record& record) const;
+  core::Status remove_plugins(const Record& record) const;
 
   NetworkOptions options_;
   Cni cni_;
+  bool found_bridge_ = false;  // an earlier agent left something on it
 };
 
 }  // namespace agent::client

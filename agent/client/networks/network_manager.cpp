@@ -24,13 +24,20 @@ net::uv::Worker& NetworkManager::worker() {
 void NetworkManager::begin(const std::set<core::AllocId>& going_on) {
   if (!networks_ || !networks_->any()) return;
   may_have_one_ = going_on;
+  for (const auto& id : networks_->ids())
+    if (!going_on.contains({id})) detach({id});
   remove([networks = networks_, going_on] { return networks->take_down_but(going_on); });
 }
 
 void NetworkManager::release(const core::AllocId& alloc) {
   connected_.erase(alloc);
   if (may_have_one_.erase(alloc) == 0) return;
+  detach(alloc);
   remove([networks = networks_, alloc] { return networks->take_down(alloc); });
+}
+
+void NetworkManager::detach(const core::AllocId& alloc) {
+  if (auto* firewall = networks_->firewall()) firewall->detach(alloc.text);
 }
 
 void NetworkManager::remove(std::function<core::Status()> job) {
@@ -71,15 +78,23 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
   auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
   told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
   may_have_one_.insert(alloc->id);
+  const net::uv::Done<core::Unit> finish =
+      lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {
+        if (connected.ok() && may_have_one_.contains(id)) connected_[id] = *made;
+        done(connected);
+      });
+  using Wired = core::Result<std::optional<fw::Endpoint>>;
   const auto submitted = worker().submit(
       [networks = networks_, told, region, made,
-       redirect = core::client::services::traffic_redirect(*alloc, node)]() -> core::Status {
+       redirect = core::client::services::traffic_redirect(*alloc, node)]() -> Wired {
         TRY(*made, networks->set_up(*told, region, *made, redirect));
-        return core::ok_status();
+        return networks->endpoint(told->id.text);
       },
-      lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {
-        if (connected.ok()) connected_[id] = *made;
-        done(connected);
+      lifetime_.guard([this, id = alloc->id, finish](const Wired& wired) {
+        if (!wired.ok()) return finish(core::Status(wired.error()));
+        auto* firewall = networks_->firewall();
+        if (firewall == nullptr || !may_have_one_.contains(id)) return finish(core::ok_status());
+        firewall->attach(*wired, finish);
       }));
   if (!submitted.ok()) fail(submitted.error());
 }

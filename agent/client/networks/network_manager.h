@@ -44,6 +44,7 @@ class NetworkManager {
 
  private:
   net::uv::Worker& worker();
+  void detach(const core::AllocId& alloc);
   void remove(std::function<core::Status()> job);
 
   net::uv::Loop& loop_;

@@ -19,6 +19,7 @@
 #include "agent/client/executor/attended.h"
 #include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
 
 namespace agent::client {
 namespace {
@@ -159,14 +160,17 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   return end;
 }
 
-core::Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args) {
-  args.insert(args.begin(), {program, "-w", "10"});
-  const char* path = ::getenv("PATH");
-  auto end = run_program(
-      args, {std::string("PATH=") + (path == nullptr ? "" : path) + ":/usr/sbin:/sbin:/usr/bin:/bin"});
-  if (end.ok() || end.error().code != core::Errc::not_found) return end;
-  return core::Error{core::Errc::unsupported,
-                     std::string("this node lacks ") + program + " (Debian package iptables)"};
+std::string system_path() {
+  const char* ours = ::getenv("PATH");
+  return (ours == nullptr ? std::string() : std::string(ours) + ":") +
+         "/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin";
+}
+
+std::string find_system_program(const std::string& name) {
+  const auto path = system_path();
+  for (const auto directory : core::ascii::fields(path, ":"))
+    if (auto file = std::string(directory) + "/" + name; ::access(file.c_str(), X_OK) == 0) return file;
+  return "";
 }
 
 }  // namespace agent::client

@@ -26,7 +26,9 @@ core::Result<ProgramEnd> run_program(const std::vector<std::string>& command,
                                      const std::vector<std::string>& environment,
                                      const std::string& input = "", const ProgramRules& rules = {});
 
-// `program`: "iptables" or "ip6tables". Errc::unsupported names the package if it is missing.
-core::Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args);
+// The agent's PATH, and the directories of the system's programs, which it may lack.
+std::string system_path();
+// The program's file in system_path(); empty if there is none.
+std::string find_system_program(const std::string& name);
 
 }  // namespace agent::client

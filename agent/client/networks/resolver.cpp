@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/resolver.h"
 
+#include <arpa/inet.h>
+#include <sys/socket.h>
+
 #include <algorithm>
+#include <cerrno>
 
 #include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
+#include "net/uv/address.h"
 
 namespace agent::client {
 namespace {
@@ -19,12 +25,16 @@ void each_line(std::string_view text, Visit visit) {
   }
 }
 
-bool asks_loopback(std::string_view file) {
-  bool found = false;
-  each_line(file, [&](std::string_view line) {
-    found = found || line.starts_with("nameserver 127.") || line == "nameserver ::1";
-  });
-  return found;
+bool is_loopback_server(const std::string& ip) { return ip.starts_with("127.") || ip == "::1"; }
+
+bool agent_answers_tasks() {
+  const posix::Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(53);
+  ::inet_pton(AF_INET, kTaskDnsAddress, &address.sin_addr);
+  return ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+         errno == EADDRINUSE;
 }
 
 std::string joined(const char* key, const std::vector<std::string>& words) {
@@ -35,12 +45,40 @@ std::string joined(const char* key, const std::vector<std::string>& words) {
 
 }  // namespace
 
+std::vector<std::string> name_servers_in(std::string_view file) {
+  std::vector<std::string> out;
+  each_line(file, [&](std::string_view line) {
+    const auto words = core::ascii::fields(line, " \t\r");
+    if (words.size() >= 2 && words[0] == "nameserver" && words[1] != kTaskDnsAddress &&
+        net::uv::is_ip(std::string(words[1])))
+      out.emplace_back(words[1]);
+  });
+  return out;
+}
+
+bool asks_only_loopback(const std::vector<std::string>& servers) {
+  return !servers.empty() && std::ranges::all_of(servers, is_loopback_server);
+}
+
+std::string resolver_behind_stub() {
+  const auto file = posix::read_file(kBehindStub);
+  return file.ok() ? *file : "";
+}
+
+std::string resolver_for_own_network(const std::string& node_file, const std::string& behind_stub,
+                                     bool agent_forwards) {
+  auto servers = name_servers_in(node_file);
+  if (std::ranges::none_of(servers, is_loopback_server)) return node_file;
+  if (asks_only_loopback(servers)) servers = name_servers_in(behind_stub);
+  std::erase_if(servers, is_loopback_server);
+  if (agent_forwards) servers.insert(servers.begin(), kTaskDnsAddress);
+  return resolver_text(node_file, {std::move(servers), {}, {}});
+}
+
 std::string node_resolver(bool own_network) {
   const auto file = posix::read_file("/etc/resolv.conf");
   if (!file.ok()) return "";
-  if (!own_network || !asks_loopback(*file)) return *file;
-  const auto behind = posix::read_file(kBehindStub);
-  return behind.ok() ? *behind : *file;
+  return own_network ? resolver_for_own_network(*file, resolver_behind_stub(), agent_answers_tasks()) : *file;
 }
 
 std::string resolver_text(const std::string& node_file, const core::model::Dns& asked) {

@@ -9,11 +9,8 @@
 #include <cstring>
 
 #include "agent/addresses/host.h"
-#include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/posix.h"
-#include "core/base/text/ascii.h"
-#include "net/uv/address.h"
 
 namespace agent::client {
 
@@ -30,33 +27,25 @@ core::Status add_task_dns_address() {
     if (::ioctl(socket.number(), static_cast<unsigned long>(call), &request) != 0)
       return posix::failure(std::string("add the address ") + kTaskDnsAddress);
   }
-  // A node without iptables has no firewall that this agent could open.
-  for (const char* protocol : {"udp", "tcp"}) {
-    std::vector<std::string> rule{"-C",      "INPUT", "-d", kTaskDnsAddress, "-p", protocol,
-                                  "--dport", "53",    "-j", "ACCEPT"};
-    if (const auto there = iptables("iptables", rule); !there.ok() || there->code == 0) continue;
-    rule.front() = "-I";
-    (void)iptables("iptables", rule);
-  }
   return core::ok_status();
 }
 
 std::vector<std::string> node_name_servers() {
-  std::vector<std::string> out;
-  const auto file = node_resolver(true);
-  for (const auto line : core::ascii::fields(file, "\n")) {
-    const auto words = core::ascii::fields(line, " \t\r");
-    if (words.size() >= 2 && words[0] == "nameserver" && words[1] != kTaskDnsAddress &&
-        net::uv::is_ip(std::string(words[1])))
-      out.emplace_back(words[1]);
-  }
+  auto out = name_servers_in(node_resolver(false));
+  if (asks_only_loopback(out))
+    for (auto& server : name_servers_in(resolver_behind_stub())) out.push_back(std::move(server));
   return out;
+}
+
+bool tasks_need_forwarder() {
+  const auto servers = name_servers_in(node_resolver(false));
+  return !servers.empty() && asks_only_loopback({servers.front()});
 }
 
 std::vector<std::string> task_name_servers() {
   std::vector<std::string> out{kTaskDnsAddress};
   for (auto& server : node_name_servers())
-    if (out.size() < 3 && !server.starts_with("127.") && server != "::1") out.push_back(std::move(server));
+    if (out.size() < 3 && !asks_only_loopback({server})) out.push_back(std::move(server));
   return out;
 }
 

@@ -7,17 +7,19 @@
 #include <string>
 #include <vector>
 
+#include "agent/client/networks/resolver.h"
 #include "core/base/result.h"
 
 namespace agent::client {
 
-inline constexpr const char* kTaskDnsAddress = "169.254.53.53";
-
-// Adds the address, and opens its port in the host's firewall. Both stay when the agent stops: queries are
-// then refused at once, and tasks go on to their next server. Needs root.
+// The address stays when the agent stops: queries are then refused at once, and tasks go on to their next
+// server. Needs root.
 core::Status add_task_dns_address();
-// The servers of resolv.conf, or those behind its systemd-resolved.
+// The servers of resolv.conf. After systemd-resolved's stub, which alone knows the domains of a VPN, come
+// the servers behind it, in case it does not answer.
 std::vector<std::string> node_name_servers();
+// Whether the node's first resolver is on its loopback, where tasks in a network of their own cannot ask.
+bool tasks_need_forwarder();
 // The name servers for a task's resolv.conf: the agent, then two of the node's servers.
 std::vector<std::string> task_name_servers();
 // Whether the address is the node's loopback, or on `bridge` or a bridge of a container engine. Others could

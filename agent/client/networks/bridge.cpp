@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/networks/bridge.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/if_link.h>
+#include <linux/rtnetlink.h>
+#include <linux/veth.h>
+#include <net/if.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <cstring>
+
+#include "agent/addresses/network.h"
+#include "agent/client/networks/name_space.h"
+#include "agent/client/networks/netlink.h"
+#include "agent/client/posix.h"
+#include "core/base/digests/digest.h"
+
+namespace agent::client {
+namespace {
+
+using addresses::Network;
+using core::Result;
+using core::Status;
+using netlink::bytes_of;
+
+constexpr const char* kInside = "eth0";
+constexpr int kCreate = NLM_F_CREATE | NLM_F_EXCL;
+
+Result<std::vector<Network>> bridge_subnets(const BridgeOptions& bridge) {
+  std::vector<Network> out;
+  for (const bool v4 : {true, false}) {
+    const auto& text = v4 ? bridge.subnet : bridge.subnet_ipv6;
+    if (text.empty()) continue;
+    auto subnet = addresses::parse_network(text);
+    if (!subnet || subnet->ipv4() != v4 || subnet->prefix > subnet->width - 2)
+      return core::invalid(
+          fmt::format("client.bridge_network_subnet{} {} is not an IPv{} subnet with room for tasks",
+                      v4 ? "" : "_ipv6", core::quoted(text), v4 ? 4 : 6));
+    subnet->address = subnet->first();
+    out.push_back(*subnet);
+  }
+  return out;
+}
+
+std::string ip_in(const Network& subnet, addresses::Bits offset) {
+  return addresses::format_address(subnet.first() + offset, subnet.width);
+}
+std::string gateway_in(const Network& subnet) { return ip_in(subnet, 1); }
+
+// Addresses are given in turn, so that one that was just released is not used again at once.
+Result<std::string> lease_address(const BridgeOptions& bridge, const Network& subnet, const std::string& id) {
+  const auto cursor = fmt::format("last_reserved_ip.{}", subnet.ipv4() ? 0 : 1);
+  const auto text = posix::read_file(bridge.addresses + "/" + cursor);
+  const auto last = text.ok() ? addresses::parse_network(*text) : std::nullopt;
+  const auto usable = subnet.last() - subnet.first() - 2;  // without the network, the gateway and broadcast
+  const addresses::Bits start = last && subnet.holds(*last) ? last->address - subnet.first() - 1 : 0;
+  for (addresses::Bits i = 0; i < usable; ++i) {
+    const auto ip = ip_in(subnet, 2 + (start + i) % usable), path = bridge.addresses + "/" + ip;
+    const posix::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    if (file.number() < 0 && errno == EEXIST) continue;
+    if (file.number() < 0) return posix::failure("create " + path);
+    if (const auto written = posix::write_all(file.number(), id + "\r\n" + kInside, path); !written.ok()) {
+      ::unlink(path.c_str());
+      return written.error();
+    }
+    (void)posix::replace_file(bridge.addresses, cursor, ip, false);
+    return ip;
+  }
+  return core::Error{core::Errc::no_space, "all addresses of the bridge's subnet " +
+                                               addresses::format_network(subnet) + " are in use"};
+}
+
+Status release_addresses(const BridgeOptions& bridge, const std::string& id) {
+  for (const auto& name : posix::list(bridge.addresses)) {
+    const auto path = bridge.addresses + "/" + name;
+    const auto holder = posix::read_file(path);
+    if (holder.ok() && holder->starts_with(id + "\r\n") && ::unlink(path.c_str()) != 0 && errno != ENOENT)
+      return posix::failure("remove " + path);
+  }
+  return core::ok_status();
+}
+
+ifinfomsg link_header(bool up) {
+  ifinfomsg header{};
+  header.ifi_flags = header.ifi_change = up ? IFF_UP : 0;
+  return header;
+}
+
+netlink::Request link_request(int type, int flags, const std::string& name, bool up = false) {
+  netlink::Request request(type, flags, bytes_of(link_header(up)));
+  request.put_text(IFLA_IFNAME, name);
+  return request;
+}
+
+struct Link {
+  std::uint32_t index = 0;
+  std::string kind;
+};
+// Also makes the kernel act on a carrier that has just come, which it may otherwise put off for a second.
+Result<Link> find_link(netlink::Socket& socket, const std::string& name) {
+  Link link;
+  auto request = link_request(RTM_GETLINK, 0, name);
+  TRY(socket.ask(
+      request, "find the interface " + name, ENODEV,
+      [&](std::string_view header, const netlink::Attributes& found) {
+        ifinfomsg info{};
+        std::memcpy(&info, header.data(), sizeof info);
+        link = {static_cast<std::uint32_t>(info.ifi_index), found.nested(IFLA_LINKINFO).text(IFLA_INFO_KIND)};
+      }));
+  return link;
+}
+
+// The same address always has the same MAC, so the neighbours' caches stay right.
+std::string mac_for(const std::string& ip) {
+  const auto bytes = netlink::address_bytes(ip);
+  return "\x0e\x46" + bytes.substr(bytes.size() - 4);
+}
+
+Status change_address(netlink::Socket& socket, int type, std::uint32_t link, const std::string& ip,
+                      int prefix) {
+  const auto bytes = netlink::address_bytes(ip);
+  const bool v4 = bytes.size() == 4, adds = type == RTM_NEWADDR;
+  ifaddrmsg header{};
+  header.ifa_family = v4 ? AF_INET : AF_INET6;
+  header.ifa_prefixlen = static_cast<unsigned char>(prefix);
+  header.ifa_flags = v4 ? 0 : IFA_F_NODAD;  // the leases rule out duplicates
+  header.ifa_index = link;
+  netlink::Request request(type, adds ? kCreate : 0, bytes_of(header));
+  request.put(IFA_LOCAL, bytes).put(IFA_ADDRESS, bytes);
+  if (const auto own = addresses::parse_network(fmt::format("{}/{}", ip, prefix)); v4 && adds && own)
+    request.put(IFA_BROADCAST, netlink::address_bytes(addresses::format_address(own->last(), own->width)));
+  return socket.ask(request, (adds ? "add the address " : "remove the address ") + ip,
+                    adds ? EEXIST : EADDRNOTAVAIL);
+}
+
+Status add_default_route(netlink::Socket& socket, std::uint32_t link, const Network& subnet) {
+  rtmsg header{};
+  header.rtm_family = subnet.ipv4() ? AF_INET : AF_INET6;
+  header.rtm_table = RT_TABLE_MAIN;
+  header.rtm_protocol = RTPROT_BOOT;
+  header.rtm_type = RTN_UNICAST;
+  netlink::Request request(RTM_NEWROUTE, kCreate, bytes_of(header));
+  request.put(RTA_GATEWAY, netlink::address_bytes(gateway_in(subnet))).put_u32(RTA_OIF, link);
+  return socket.ask(request, "add the default route");
+}
+
+void set_ipv6_option(const std::string& device, const char* option, const char* value) {
+  (void)posix::write_file("/proc/sys/net/ipv6/conf/" + device + "/" + option, value);  // IPv6 may be off
+}
+
+// Those of an IPv4 subnet that is no longer configured, which may have been changed because it hid another
+// network.
+Status remove_other_addresses(netlink::Socket& host, std::uint32_t link, const Network& subnet) {
+  std::vector<Network> found;
+  ifaddrmsg which{};
+  which.ifa_family = AF_INET;
+  netlink::Request request(RTM_GETADDR, NLM_F_DUMP, bytes_of(which));
+  TRY(host.ask(request, "list the addresses", 0,
+               [&](std::string_view header, const netlink::Attributes& one) {
+                 std::memcpy(&which, header.data(), sizeof which);
+                 if (which.ifa_index != link || which.ifa_scope != RT_SCOPE_UNIVERSE) return;
+                 Network own{0, subnet.width, which.ifa_prefixlen};
+                 for (const char byte : one.bytes(IFA_ADDRESS))
+                   own.address = own.address << 8 | static_cast<unsigned char>(byte);
+                 if (own.first() != subnet.first() || own.prefix != subnet.prefix) found.push_back(own);
+               }));
+  for (const auto& own : found)
+    TRY(change_address(host, RTM_DELADDR, link, addresses::format_address(own.address, own.width),
+                       own.prefix));
+  return core::ok_status();
+}
+
+// The bridge gets a MAC of its own. Otherwise it would take that of a port, and change it as ports go.
+Result<std::uint32_t> make_bridge(netlink::Socket& host, const std::string& name,
+                                  const std::vector<Network>& subnets) {
+  auto create = link_request(RTM_NEWLINK, kCreate, name);
+  create.put(IFLA_ADDRESS, mac_for(gateway_in(subnets.front())));
+  create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "bridge").close();
+  TRY(host.ask(create, "create the bridge " + name, EEXIST));
+  TRY(const auto link, find_link(host, name));
+  if (link.kind != "bridge")
+    return core::invalid("client.bridge_network_name: the interface " + name + " is not a bridge");
+  set_ipv6_option(name, "accept_ra", "0");  // a task must not give the node routes
+  auto raise = link_request(RTM_NEWLINK, 0, name, true);
+  TRY(host.ask(raise.put_u32(IFLA_GROUP, core::client::firewall::kInterfaceGroup), "bring up " + name));
+  for (const auto& subnet : subnets) {
+    if (subnet.ipv4()) {
+      TRY(remove_other_addresses(host, link.index, subnet));
+    } else {
+      set_ipv6_option(name, "accept_dad", "0");
+      set_ipv6_option(name, "disable_ipv6", "0");
+    }
+    TRY(change_address(host, RTM_NEWADDR, link.index, gateway_in(subnet), subnet.prefix));
+  }
+  return link.index;
+}
+
+Status make_pair(netlink::Socket& host, const std::string& outside, std::uint32_t bridge, bool hairpin,
+                 const std::string& name_space, const std::string& mac) {
+  const posix::Descriptor space(::open(name_space.c_str(), O_RDONLY | O_CLOEXEC));
+  if (space.number() < 0) return posix::failure("open " + name_space);
+  auto create = link_request(RTM_NEWLINK, kCreate, outside, true);
+  create.put_u32(IFLA_MASTER, bridge).put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
+  create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "veth").open(IFLA_INFO_DATA);
+  create.open(VETH_INFO_PEER, bytes_of(link_header(false))).put_text(IFLA_IFNAME, kInside);
+  create.put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
+  create.put(IFLA_ADDRESS, mac).put_u32(IFLA_NET_NS_FD, static_cast<std::uint32_t>(space.number()));
+  TRY(host.ask(create.close().close().close(), "create the veth pair " + outside));
+  set_ipv6_option(outside, "disable_ipv6", "1");  // a port of a bridge needs no address
+  if (!hairpin) return core::ok_status();
+  auto turn = link_request(RTM_NEWLINK, 0, outside);
+  turn.open(IFLA_LINKINFO).open(IFLA_INFO_SLAVE_DATA).put(IFLA_BRPORT_MODE, "\x01");
+  return host.ask(turn.close().close(), "set the hairpin mode of " + outside);
+}
+
+}  // namespace
+
+Result<core::client::firewall::Settings> bridge_settings(const BridgeOptions& bridge) {
+  const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.'; };
+  if (bridge.name.size() >= IFNAMSIZ || !std::ranges::all_of(bridge.name, plain))
+    return core::invalid("client.bridge_network_name " + core::quoted(bridge.name) +
+                         " must have at most 15 letters, digits, '-', '_' and '.'");
+  TRY(const auto subnets, bridge_subnets(bridge));
+  core::client::firewall::Settings out{.bridge = bridge.name, .direct_routing = bridge.direct_routing};
+  for (const auto& subnet : subnets)
+    (subnet.ipv4() ? out.subnet.ipv4 : out.subnet.ipv6) = addresses::format_network(subnet);
+  return out;
+}
+
+Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::string& id,
+                                    const std::string& name_space) {
+  TRY(bridge_settings(bridge));
+  TRY(const auto subnets, bridge_subnets(bridge));
+  TRY(auto host, netlink::Socket::open(NETLINK_ROUTE));
+  TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
+  TRY(const auto master, make_bridge(host, bridge.name, subnets));
+  TRY(posix::make_directories(bridge.addresses, 0755));
+  std::vector<std::string> ips;
+  for (const auto& subnet : subnets) {
+    TRY(ips.emplace_back(), lease_address(bridge, subnet, id));
+  }
+  const auto outside = fmt::format("veth{:011x}", core::checksum(core::ByteView(id)) >> 20);
+  TRY(make_pair(host, outside, master, bridge.hairpin, name_space, mac_for(ips.front())));
+  auto raise = link_request(RTM_NEWLINK, 0, kInside, true);
+  TRY(inside.ask(raise, "bring up eth0"));
+  TRY(const auto link, find_link(inside, kInside));
+  std::string listed;
+  for (std::size_t i = 0; i < subnets.size(); ++i) {
+    const auto& subnet = subnets[i];
+    TRY(change_address(inside, RTM_NEWADDR, link.index, ips[i], subnet.prefix));
+    TRY(add_default_route(inside, link.index, subnet));
+    listed +=
+        fmt::format(R"({}{{"version":"{}","interface":2,"address":"{}/{}","gateway":"{}"}})",
+                    i == 0 ? "" : ",", subnet.ipv4() ? 4 : 6, ips[i], subnet.prefix, gateway_in(subnet));
+  }
+  for (const auto& name : {outside, bridge.name}) TRY(find_link(host, name));
+  return core::json::Raw{
+      fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}"}},)"
+                  R"({{"name":"{}","sandbox":{}}}],"ips":[{}]}})",
+                  bridge.name, outside, kInside, core::to_json(name_space), listed)};
+}
+
+// The pair goes before the addresses, because a process that is left can keep the namespace.
+Status leave_bridge(const BridgeOptions& bridge, const std::string& id, const std::string& name_space) {
+  if (is_name_space(name_space)) {
+    TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
+    auto request = link_request(RTM_DELLINK, 0, kInside);
+    TRY(inside.ask(request, "remove the veth pair", ENODEV));
+  }
+  return release_addresses(bridge, id);
+}
+
+Status route_loopback(const BridgeOptions& bridge) {
+  return posix::write_file("/proc/sys/net/ipv4/conf/" + bridge.name + "/route_localnet", "1");
+}
+
+}  // namespace agent::client
