@@ -17,11 +17,15 @@ $(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
 	@$< $(ARCH) $(SYSROOT) $(if $(CROSS),libraries)
 	@touch $@
 
-# Debian has no static archive of wslay.
+# Debian has no static archives of wslay and libmnl.
 $(OUT)/dist/wslay.o: $(SYSROOT)/.done
 	@mkdir -p $(@D)
 	$(Q)$(HERE) $(CROSS)gcc $(CFLAGS) -DHAVE_ARPA_INET_H -DHAVE_NETINET_IN_H -r \
 	  $(SYSROOT)/wslay/lib/*.c -o $@
+$(OUT)/dist/mnl.o: $(SYSROOT)/.done
+	@mkdir -p $(@D)
+	@touch $(SYSROOT)/mnl/src/config.h
+	$(Q)$(HERE) $(CROSS)gcc $(CFLAGS) -I$(SYSROOT)/mnl/include -r $(SYSROOT)/mnl/src/*.c -o $@
 $(OUT)/dist/zones.o: agent/package/dist/zones.sh $(SYSROOT)/.done
 	@mkdir -p $(@D)
 	$(Q)$< $(SYSROOT)/usr/share/zoneinfo | $(CROSS)gcc -x assembler -c - -o $@
@@ -29,10 +33,10 @@ $(OUT)/dist/runtime.o: agent/package/dist/runtime.cc $(FLAG_FILES) | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 
-STATIC_PARTS := $(patsubst %,$(OUT)/dist/%.o,wslay zones runtime)
+STATIC_PARTS := $(patsubst %,$(OUT)/dist/%.o,wslay mnl zones runtime)
 STATIC_LIBS := -static-libstdc++ -static-libgcc \
   $(if $(CROSS),-L$(SYSROOT)/usr/lib/$(TRIPLET)) -Wl,-Bstatic \
-  $(filter-out -lwslay -lfmt -lresolv -lpthread,$(LIBS:-luv=-luv_a)) \
+  $(filter-out -lwslay -lmnl -lfmt -lresolv -lpthread,$(LIBS:-luv=-luv_a)) \
   -Wl,-Bdynamic -lresolv
 $(OUT)/nomad-static: $(PROGRAM_PARTS) $(STATIC_PARTS)
 	$(Q)$(CXX) $(LDFLAGS) -Wl,-z,noexecstack $^ $(STATIC_LIBS) -o $@

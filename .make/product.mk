@@ -20,7 +20,7 @@ CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lfmt \
   -labsl_time_zone
 # As a shared library, libarchive would load libxml2 and ICU into every agent.
 ARCHIVE_LIBS := $(patsubst %,-l:lib%.a,archive lzma zstd lz4 bz2 nettle acl)
-LIBS := -luv -lssl -lwslay -lnghttp2 $(ARCHIVE_LIBS) -lz -lSQLiteCpp -lsqlite3 \
+LIBS := -luv -lssl -lwslay -lnghttp2 -lmnl $(ARCHIVE_LIBS) -lz -lSQLiteCpp -lsqlite3 \
   $(CORE_LIBS) $(LLHTTP_LIB) -lpthread
 
 # $(call libs,parts): one thin archive for each.

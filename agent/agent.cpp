@@ -6,7 +6,7 @@
 
 #include <utility>
 
-#include "agent/client/networks/cni_list.h"
+#include "agent/client/networks/bridge.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
 #include "agent/own_certificate.h"
@@ -116,24 +116,30 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
   return core::ok_status();
 }
 
+// Without the cluster's DNS, tasks still need a forwarder if they cannot reach the node's own resolver.
 core::Status Agent::start_dns() {
-  if (!config_.dns.enabled) return core::ok_status();
+  const bool for_tasks = client_ && config_.dns.tasks.value_or(true) && config_.dns.forward.value_or(true);
+  const bool enabled = config_.dns.enabled;
+  if (!enabled && !(for_tasks && ::geteuid() == 0 && client::tasks_need_forwarder()))
+    return core::ok_status();
   const auto bridge = config_.client.bridge_network_name.empty() ? client::BridgeOptions().name
                                                                  : config_.client.bridge_network_name;
-  auto started = dns::DnsRole::start(loop_, config_.dns, server_ ? server_->gateway() : client_->gateway(),
-                                     core::Rng(net::secure::random_seed()),
-                                     {client::node_name_servers, [bridge](const std::string& ip) {
+  const dns::DnsRole::Machine machine{client::node_name_servers, [bridge](const std::string& ip) {
                                         return client::is_task_address(ip, bridge);
-                                      }});
+                                      }};
+  const core::Rng rng(net::secure::random_seed());
+  auto started = enabled
+                     ? dns::DnsRole::start(loop_, config_.dns,
+                                           server_ ? server_->gateway() : client_->gateway(), rng, machine)
+                     : dns::DnsRole::forward_only(loop_, config_.dns, rng, machine);
   if (!started.ok()) return core::within("failed to start DNS listener", std::move(started).error());
   dns_ = std::move(*started);
-  if (!client_ || !config_.dns.tasks.value_or(true) || !config_.dns.forward.value_or(true))
-    return core::ok_status();
+  if (!for_tasks) return core::ok_status();
   auto served = client::add_task_dns_address();
   if (served.ok()) served = dns_->serve_tasks({client::kTaskDnsAddress, 53});
-  if (served.ok())
-    client_->use_name_servers(client::task_name_servers);
-  else
+  if (served.ok()) client_->serve_dns(client::kTaskDnsAddress);
+  if (served.ok() && enabled) client_->use_name_servers(client::task_name_servers);
+  if (!served.ok())
     LOG(log_, warn, "containers and bridge groups cannot use this agent's DNS server",
         {"error", served.error()});
   return core::ok_status();

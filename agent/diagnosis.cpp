@@ -10,7 +10,8 @@
 #include <utility>
 
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/networks/group_networks.h"
+#include "agent/client/networks/firewall.h"
+#include "agent/client/networks/program.h"
 #include "agent/config/addresses.h"
 #include "agent/run.h"
 #include "agent/server/keys/keyring_file.h"
@@ -24,20 +25,10 @@ namespace {
 
 constexpr core::Duration kPortTimeout = std::chrono::seconds(2);
 
-bool has_program(const std::string& directories, const char* name) {
-  return std::ranges::any_of(core::ascii::fields(directories, ":"), [&](std::string_view directory) {
-    return ::access((std::string(directory) + "/" + name).c_str(), X_OK) == 0;
-  });
-}
-
-std::vector<std::string> missing_packages(std::string plugins) {
-  for (const auto& directory : client::NetworkOptions().plugins) plugins += ":" + directory;
-  const char* given = ::getenv("PATH");
-  const auto path = std::string(given != nullptr ? given : "") + ":/usr/sbin:/sbin";
+std::vector<std::string> missing_packages() {
   std::vector<std::string> out;
-  if (!has_program(plugins, "bridge")) out.emplace_back("containernetworking-plugins");
-  for (const char* name : {"iptables", "git"})
-    if (!has_program(path, name)) out.emplace_back(name);
+  if (!client::has_nft()) out.emplace_back("nftables");
+  if (client::find_system_program("git").empty()) out.emplace_back("git");
   return out;
 }
 
@@ -77,7 +68,7 @@ core::server::AgentFacts facts_of(const config::Config& config) {
   }
   if (out.client) {
     out.cgroups = cgroup_fault();
-    out.packages = missing_packages(config.client.cni_path);
+    out.packages = missing_packages();
   }
   return out;
 }

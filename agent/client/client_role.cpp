@@ -17,6 +17,7 @@
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/logs/forwarding.h"
+#include "agent/client/networks/network_options.h"
 #include "agent/client/orphans.h"
 #include "agent/client/prefetcher.h"
 #include "agent/client/services/proxy_setup.h"
@@ -92,24 +93,11 @@ std::int64_t disk_to_offer(std::int64_t free_mb, const core::client::Restored& r
   return free_mb;
 }
 
-NetworkOptions network_options(const config::Config& config) {
-  const auto& client = config.client;
-  NetworkOptions options;
-  if (!client.cni_path.empty()) options.plugins.insert(options.plugins.begin(), client.cni_path);
-  if (!client.cni_config_dir.empty()) options.lists = client.cni_config_dir;
-  if (!client.bridge_network_name.empty()) options.bridge.name = client.bridge_network_name;
-  if (!client.bridge_network_subnet.empty()) options.bridge.subnet = client.bridge_network_subnet;
-  options.bridge.subnet_ipv6 = client.bridge_network_subnet_ipv6;
-  options.bridge.hairpin = client.bridge_network_hairpin_mode.value_or(false);
-  options.every_address = client.bind_wildcard_default_host_network.value_or(true);
-  options.records = client.state_dir + "/networks";
-  return options;
-}
-
-oci::Hub::Options container_options(const config::Config& config, const config::DockerSettings& settings) {
+oci::Hub::Options container_options(const config::Config& config, const config::DockerSettings& settings,
+                                    const NetworkOptions& networks) {
   const auto& client = config.client;
   return {client.state_dir,
-          network_options(config),
+          networks,
           {.directory = client.state_dir + "/images",
            .settings = settings,
            .layer_bytes_max = limits_for(core::model::Getter::http, client.artifact).unpacked_bytes,
@@ -146,8 +134,8 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
       std::make_unique<Qemu>(loop_, *launcher_, isolation("qemu", settings.qemu), settings.image_paths));
   drivers.push_back(std::make_unique<Mock>(
       loop_, Mock::Options{.enabled = settings.mock_driver || option(config, "driver.mock_driver.enable")}));
-  containers_ =
-      std::make_unique<oci::Hub>(loop_, *launcher_, container_options(config, settings.docker), log_);
+  containers_ = std::make_unique<oci::Hub>(
+      loop_, *launcher_, container_options(config, settings.docker, network_options_), log_);
   for (auto& driver : container_drivers(*containers_, settings, log_)) drivers.push_back(std::move(driver));
   for (auto& driver : drivers)
     if (!settings.drivers.has(driver->name())) driver = std::make_unique<Barred>(loop_, std::move(driver));
@@ -192,8 +180,12 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->launcher_ = std::make_unique<Launcher>(loop, Launcher::Options{}, log);
   if (const auto& host = role->launcher_->host(); ::geteuid() == 0 && !host.mount.empty())
     LOG(log, warn, "secrets of tasks are kept on disk, not in memory", {"why", host.mount});
+  auto& networks = role->network_options_ = network_options(config);
+  networks.firewall = &role->firewall_.emplace(
+      loop, Firewall::Options{networks.bridge, networks.own_ports, config.client.state_dir},
+      log.named("firewall"));
   auto drivers = role->make_drivers(config);
-  role->networks_ = std::make_shared<GroupNetworks>(network_options(config));
+  role->networks_ = std::make_shared<GroupNetworks>(role->network_options_);
   TRY(auto node, role->make_node(config, drivers, db, rng));
   node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
   node.conditions = first_conditions(config.client);
@@ -314,6 +306,11 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
   watch_ = std::make_unique<NodeWatch>(loop_, *driver_, config.client, log_);
+  firewall_->begin([this](const std::optional<core::model::Condition>& fault) {
+    driver_->change_node([&](core::model::Node& node) {
+      return core::model::set_condition(node.conditions, core::model::ConditionKind::firewall, fault);
+    });
+  });
   driver_->begin();
   if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);

@@ -99,6 +99,8 @@ class ClientRole {
   void use_name_servers(NetworkManager::NameServers servers) {
     driver_->use_name_servers(std::move(servers));
   }
+  // Keeps port 53 of the address open for tasks in the firewalls of the host.
+  void serve_dns(std::string address) { firewall_->serve_dns(std::move(address)); }
   // Stops and removes everything that runs here.
   void destroy_all(std::function<void()> done);
   // Updates the addresses that this agent advertises.
@@ -137,6 +139,8 @@ class ClientRole {
   store::PosixEnv env_;
   std::string node_id_;
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: those of this agent's server, if any
+  std::optional<Firewall> firewall_;
+  NetworkOptions network_options_;
   std::shared_ptr<const GroupNetworks> networks_;
   std::unique_ptr<Launcher> launcher_;
   std::unique_ptr<oci::Hub> containers_;

@@ -151,7 +151,7 @@ struct Client {
   Secret rpc_key;  // not in Nomad: the key that servers with a cluster key give to their clients
   std::string cni_path, cni_config_dir, bridge_network_name, bridge_network_subnet, cgroup_parent;
   std::string bridge_network_subnet_ipv6;
-  Switch bridge_network_hairpin_mode;
+  Switch bridge_network_hairpin_mode, bridge_network_direct_routing;
   std::int64_t min_dynamic_port = 0, max_dynamic_port = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -202,6 +202,7 @@ struct Client {
     visit("CgroupParent", &Client::cgroup_parent);
     visit("BridgeNetworkSubnetIPv6", &Client::bridge_network_subnet_ipv6);
     visit("BridgeNetworkHairpinMode", &Client::bridge_network_hairpin_mode);
+    visit("BridgeNetworkDirectRouting", &Client::bridge_network_direct_routing);
     visit("MinDynamicPort", &Client::min_dynamic_port);
     visit("MaxDynamicPort", &Client::max_dynamic_port);
   }

@@ -55,7 +55,7 @@ void client_defaults(Client& client) {
   client.gc_inode_usage_threshold = 70;
   client.gc_max_allocs = 50;
   client.no_host_uuid = true;
-  client.bind_wildcard_default_host_network = true;
+  client.bind_wildcard_default_host_network = false;
   client.join.retry_interval = 30s;
   client.cni_path = "/opt/cni/bin";
   client.cni_config_dir = "/opt/cni/config";

@@ -162,6 +162,7 @@ void read_host(BodyReader& in, Client& out) {
   in.attribute("bridge_network_subnet", out.bridge_network_subnet);
   in.attribute("bridge_network_subnet_ipv6", out.bridge_network_subnet_ipv6);
   in.attribute("bridge_network_hairpin_mode", out.bridge_network_hairpin_mode);
+  in.attribute("bridge_network_direct_routing", out.bridge_network_direct_routing);
   in.attribute("min_dynamic_port", out.min_dynamic_port);
   in.attribute("max_dynamic_port", out.max_dynamic_port);
   in.attribute("cgroup_parent", out.cgroup_parent);

@@ -21,21 +21,25 @@ Bytes refusal(const Question& question, Code code, std::size_t room) {
 
 }  // namespace
 
-DnsRole::DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng,
-                 Machine machine)
+DnsRole::DnsRole(net::uv::Loop& loop, const config::Dns& config, core::Rng rng, Machine machine)
     : loop_(loop),
       config_(config),
       machine_(std::move(machine)),
       zone_(config.domain),
       rng_(rng),
-      directory_(loop, gateway),
       forwarder_(loop) {}
 
 core::Result<std::unique_ptr<DnsRole>> DnsRole::start(net::uv::Loop& loop, const config::Dns& config,
                                                       Gateway& gateway, core::Rng rng, Machine machine) {
-  std::unique_ptr<DnsRole> role(new DnsRole(loop, config, gateway, rng, std::move(machine)));
+  std::unique_ptr<DnsRole> role(new DnsRole(loop, config, rng, std::move(machine)));
+  role->directory_.emplace(loop, gateway);
   TRY(role->listen({config.address, static_cast<std::uint16_t>(config.port)}, false));
   return role;
+}
+
+core::Result<std::unique_ptr<DnsRole>> DnsRole::forward_only(net::uv::Loop& loop, const config::Dns& config,
+                                                             core::Rng rng, Machine machine) {
+  return std::unique_ptr<DnsRole>(new DnsRole(loop, config, rng, std::move(machine)));
 }
 
 core::Status DnsRole::listen(net::uv::Address address, bool only_own) {
@@ -90,7 +94,7 @@ void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
   if (!question.ok() || (asker.must_be_own && !is_own(asker.ip))) return;
   const auto room = asker.over_tcp ? kStreamRoom : question->room;
   if (question->fault != Code::ok) return reply(refusal(*question, question->fault, room));
-  const auto meaning = zone_.meaning(question->name);
+  const auto meaning = directory_ ? zone_.meaning(question->name) : core::dns::Outside{};
   // Strangers get no recursion: an open resolver amplifies attacks.
   if (std::holds_alternative<core::dns::Outside>(meaning) && is_own(asker.ip) && !recursors().empty())
     return forwarder_.ask(
@@ -117,13 +121,13 @@ void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
 // are found as they are written.
 void DnsRole::look_up(const core::dns::Service& service, const std::string& name,
                       net::uv::Done<Directory::Instances> done) {
-  directory_.find(service.ns, name,
-                  lifetime_.guard([this, service, name,
-                                   done = std::move(done)](const core::Result<Directory::Instances>& found) {
-                    if ((!found.ok() || (*found)->empty()) && name != service.written)
-                      return look_up(service, service.written, done);
-                    done(found);
-                  }));
+  directory_->find(service.ns, name,
+                   lifetime_.guard([this, service, name,
+                                    done = std::move(done)](const core::Result<Directory::Instances>& found) {
+                     if ((!found.ok() || (*found)->empty()) && name != service.written)
+                       return look_up(service, service.written, done);
+                     done(found);
+                   }));
 }
 
 }  // namespace agent::dns

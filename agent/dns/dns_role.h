@@ -23,6 +23,9 @@ class DnsRole {
   // Errors as for TcpListener. `gateway` outlives the role.
   static core::Result<std::unique_ptr<DnsRole>> start(net::uv::Loop& loop, const config::Dns& config,
                                                       Gateway& gateway, core::Rng rng, Machine machine = {});
+  // Knows no services, and listens nowhere before serve_tasks().
+  static core::Result<std::unique_ptr<DnsRole>> forward_only(net::uv::Loop& loop, const config::Dns& config,
+                                                             core::Rng rng, Machine machine);
   // Listens there too, and answers only the machine's own addresses.
   core::Status serve_tasks(const net::uv::Address& address) { return listen(address, true); }
 
@@ -39,7 +42,7 @@ class DnsRole {
     bool over_tcp = false, must_be_own = false;
   };
 
-  DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng, Machine machine);
+  DnsRole(net::uv::Loop& loop, const config::Dns& config, core::Rng rng, Machine machine);
   core::Status listen(net::uv::Address address, bool only_own);
   void answer(core::ByteView message, const Asker& asker, Reply reply);
   void look_up(const core::dns::Service& service, const std::string& name,
@@ -52,7 +55,7 @@ class DnsRole {
   Machine machine_;
   core::dns::Zone zone_;
   core::Rng rng_;
-  Directory directory_;
+  std::optional<Directory> directory_;  // unset: it only forwards
   Forwarder forwarder_;
   Forwarder::Servers recursors_;
   std::map<std::string, bool> askers_;  // what is_own() has said lately

@@ -14,6 +14,14 @@ namespace {
 constexpr std::string_view kEnvoyUid = "101";  // in Envoy's official image
 constexpr std::uint16_t kOutboundPort = 15001;
 
+std::int64_t range_size(const model::Resources& shared, const std::string& label) {
+  for (const auto& network : shared.networks)
+    for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+      for (const auto& port : *ports)
+        if (port.label == label) return port.size();
+  return 1;
+}
+
 // Static ports and exposed paths are meant to be reached without the mesh.
 std::vector<std::string> ports_outside_mesh(const model::Service& service, const model::MeshProxy& proxy,
                                             const Source& from) {
@@ -22,8 +30,12 @@ std::vector<std::string> ports_outside_mesh(const model::Service& service, const
     for (const auto& port : network.reserved_ports) labels.push_back(port.label);
   for (const auto& path : exposed(service, proxy)) labels.push_back(path.listener);
   std::set<std::string> out;
-  for (const auto& label : labels)
-    if (const auto port = group_port(from, label); port.ok()) out.insert(std::to_string(port->inside));
+  for (const auto& label : labels) {
+    const auto port = group_port(from, label);
+    if (!port.ok()) continue;
+    const auto more = range_size(*from.alloc.shared, label) - 1;  // iptables writes a range as FIRST:LAST
+    out.insert(std::to_string(port->inside) + (more > 0 ? ":" + std::to_string(port->inside + more) : ""));
+  }
   return {out.begin(), out.end()};
 }
 

@@ -141,7 +141,7 @@ Findings examine_machine(const AgentFacts& facts) {
          "Run the agent as root on a system with cgroup v2, so that tasks are limited and isolated."});
   if (!facts.packages.empty())
     out.push_back({"packages", Verdict::warning,
-                   here + "bridge networks or Git artifacts need programs that are missing",
+                   here + "containers, bridge networks or Git artifacts need programs that are missing",
                    fmt::format("apt install {}", fmt::join(facts.packages, " "))});
   for (const auto& port : facts.closed_ports)
     out.push_back({"ports", Verdict::failure, facts.name + " does not reach " + port,
@@ -185,7 +185,7 @@ Findings examine_cluster(const ClusterFacts& given) {
     passes("servers", fmt::format("{} voting; {} may fail", cluster.voters, (cluster.voters - 1) / 2));
   if (std::ranges::any_of(cluster.agents, [](const AskedAgent& agent) { return agent.facts.client; })) {
     passes("cgroups", "tasks get their limits");
-    passes("packages", "CNI plugins, iptables and git are there");
+    passes("packages", "nftables and git are there");
   }
   if (cluster.voters > 1) passes("ports", "the servers reach each other");
   if (!cluster.agents.empty()) passes("releases", cluster.agents.front().facts.release);

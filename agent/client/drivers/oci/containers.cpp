@@ -94,11 +94,11 @@ core::Result<Prepared> Containers::prepare(Preparation wanted) const {
   if (spec.network.kind == NetworkKind::own) {
     std::vector<PortMapping> ports;
     for (const auto& port : spec.network.ports)
-      for (std::int64_t i = 0; i < port.count; ++i)
-        ports.push_back({port.outside + i, port.inside + i, port.protocol, port.ip});
+      ports.push_back({port.outside, port.inside, port.protocol, port.ip, port.count});
     TRY(const auto address, networks_.set_up_container(id, ports));
     wanted.record.ip = wanted.ip = address.ip;
     wanted.gateway = address.gateway;
+    out.endpoint = networks_.endpoint(id);
     spec.network.name_space = networks_.container_name_space(id);
   }
   TRY(posix::replace_file(directory(id), kContainerRecord, core::to_compact_json(wanted.record), false));

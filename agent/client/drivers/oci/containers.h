@@ -44,7 +44,8 @@ struct Preparation {
 
 struct Prepared {
   ContainerLaunch launch;
-  std::vector<std::string> remarks;  // for the task's events
+  std::vector<std::string> remarks;           // for the task's events
+  std::optional<fw::Endpoint> endpoint = {};  // the firewall must have it before the launch
 };
 
 class Containers {
@@ -55,6 +56,7 @@ class Containers {
 
   // The container's id is the same for all runs of a task.
   static std::string id_of(const core::client::TaskId& task);
+  Firewall* firewall() const { return networks_.firewall(); }
   std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
   // The first arguments of every command of that runtime.
   std::vector<std::string> command(const std::string& runtime) const;

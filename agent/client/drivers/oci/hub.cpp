@@ -55,7 +55,9 @@ net::uv::Worker& Hub::worker(const std::string& id) {
 }
 
 void Hub::release(const std::string& id, std::function<void()> done) {
-  const auto released = [log = log_, id, done = std::move(done)](const core::Status& status) {
+  const auto released = [log = log_, id, firewall = containers_.firewall(),
+                         done = std::move(done)](const core::Status& status) {
+    if (status.ok() && firewall != nullptr) firewall->detach(id);
     if (!status.ok())
       LOG(log, warn, "cannot remove a container; will retry", {"container", id}, {"error", status.error()});
     done();

@@ -142,9 +142,14 @@ void OciTask::prepare(core::CallId call) {
     if (!container.ok()) return machine_.tell_soon(Run::Replied{call, container.error()});
     for (const auto& text : container->remarks) remark(text);
     prepared_ = std::move(container->launch);
-    const auto go = [this, call] { machine_.tell(Run::Replied{call, core::ok_status()}); };
-    step_ = spec_.await_launch(go);
-    if (!step_) go();
+    const auto attached = [this, call](const core::Status& rules) {
+      if (!rules.ok()) return machine_.tell_soon(Run::Replied{call, rules});
+      const auto go = [this, call] { machine_.tell(Run::Replied{call, core::ok_status()}); };
+      step_ = spec_.await_launch(go);
+      if (!step_) go();
+    };
+    if (!container->endpoint) return attached(core::ok_status());
+    hub_.containers().firewall()->attach(container->endpoint, lifetime_.guard(attached));
   };
   if (!wanted.ok()) return prepared(wanted.error());
   const auto submitted = hub_.worker(id_).submit(
