@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The one list of problems: the route, `why`, `doctor`, SQL, metrics and the webhook show the same."""
+import json
+
+import host
+from agent import Agent
+from fleet import Fleet, Receiver, health, job, running, site, submit
+from scenario import Results, Scenario
+
+TOKEN = '7d3c1f0e-5b8a-4c55-9a41-0f6d2e9b7c13'
+BATCH = 'type = "batch"\n'
+ONCE = 'restart { attempts = 0 }\nreschedule {\nattempts = 0\nunlimited = false\n}\n'
+SHORT = 'update {\nmin_healthy_time = "0s"\nhealthy_deadline = "4s"\nprogress_deadline = "5s"\n%s\n}'
+QUICK = 'update { min_healthy_time = "0s" }'
+PRESTART = 'task "await" {\ndriver = "raw_exec"\nlifecycle { hook = "prestart" }\nconfig {\ncommand = "/bin/sleep"\nargs = ["1000"]\n}\n}'
+
+
+def causes(agent: Agent) -> dict[str, str]:
+    return {one['Name']: one['Cause'] for one in agent.get('/v1/problems') or []}
+
+
+def await_causes(results: Results, agent: Agent, wanted: dict[str, str], seconds: int = 60) -> None:
+    try:
+        host.until('the list is complete', lambda: causes(agent) == wanted, seconds)
+    except TimeoutError:
+        results.equal('the list', causes(agent), wanted)
+
+
+def waiting(results: Results) -> None:
+    hooks = Receiver()
+    with Agent(False, more='acl { enabled = true }\ntelemetry { prometheus_metrics = true }\n' + hooks.block(), token=TOKEN) as agent:
+        results.equal('why of a cluster that is well', agent.command('why'), (0, 'No problems.\n'))
+        submit(agent, site('slow', 'sleep 8; echo ok >local/page', top=QUICK))
+        submit(agent, job('prestart', top=SHORT % '', group=PRESTART))
+        submit(agent, job('never', top=BATCH + 'periodic { crons = ["0 3 30 2 *"] }'))
+        submit(agent, job('hangs', top=BATCH + 'periodic {\ncrons = ["*/2 * * * * * *"]\nprohibit_overlap = true\n}'))
+        submit(agent, job('convert', 'test $NOMAD_META_file = good', top=BATCH + 'parameterized { meta_required = ["file"] }', group=ONCE))
+        submit(agent, job('nowhere', top='type = "system"\nconstraint {\nattribute = "${meta.rack}"\nvalue = "r9"\n}'))
+        for name in ('bad', 'good'):
+            agent.ask('/v1/job/convert/dispatch', {'Meta': {'file': name}})
+        for name in ('canary', 'zero', 'parked'):
+            submit(agent, job(name, top=SHORT % 'canary = 1'))
+        host.until('they run', lambda: {health(agent, name) for name in ('canary', 'zero', 'parked')} == {'healthy'})
+        submit(agent, job('canary', 'exec sleep 2000', top=SHORT % 'canary = 1'))
+        submit(agent, job('zero', group='count = 0'))
+        agent.command('job', 'scale', '-detach', 'parked', '0')
+        wanted = {'prestart': 'prestart_stuck', 'never': 'never_scheduled', 'hangs': 'run_stuck', 'convert': 'run_failed',
+                  'nowhere': 'unplaced', 'canary': 'canary_waiting', 'zero': 'scaled_to_zero'}
+        await_causes(results, agent, wanted)
+        host.until('the slow one is up', lambda: health(agent, 'slow') == 'healthy')
+        host.until('all are announced', lambda: set(hooks.alerts()) >= set(wanted))
+        results.equal('the alerts', set(hooks.alerts()), set(wanted))
+
+        listed = agent.get('/v1/problems')
+        rows = agent.command('operator', 'sql', "SELECT name || '=' || cause || '=' || severity || '=' || detail FROM problems")[1]
+        shown = {'why': agent.command('why')[1], 'doctor': agent.command('doctor')[1]}
+        for one in listed:
+            results.check('='.join(one[key] for key in ('Name', 'Cause', 'Severity', 'Detail')) in rows, f'SQL lacks {one}: {rows}')
+            results.check(one['Detail'] in agent.command('why', one['Name'])[1], f'why {one["Name"]} lacks {one["Detail"]}')
+            for asked, text in shown.items():
+                results.check(all(one[key] in text for key in ('Summary', 'Detail', 'Remedy')), f'{asked} lacks {one}: {text}')
+        host.until('the metrics have them', lambda: all(f'cause="{cause}"' in agent.get('/v1/metrics?format=prometheus') for cause in wanted.values()))
+
+        agent.ask('/v1/acl/policy/nodes', {'Name': 'nodes', 'Rules': 'node { policy = "read" }\noperator { policy = "read" }'})
+        agent.token = agent.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['nodes']})[1]['SecretID']
+        results.equal('the list of a token that reads no jobs', agent.get('/v1/problems'), [])
+        agent.token = TOKEN
+
+        agent.command('job', 'promote', '-detach', 'canary')
+        for name in set(wanted) - {'canary'}:
+            agent.ask(f'/v1/job/{name}', method='DELETE')
+        await_causes(results, agent, {})
+
+
+def machines(results: Results) -> None:
+    fleet = Fleet(3, 1, 'autopilot { server_stabilization_time = "2s" }')
+
+    def voters() -> int:
+        return sum(one['Voter'] for one in (fleet.api.get('/v1/operator/raft/configuration') or {}).get('Servers', []))
+    host.until('three vote', lambda: voters() == 3)
+    submit(fleet.api, job('web', top=QUICK))
+    node = host.until('it runs', lambda: running(fleet.api, 'web'))[0]['NodeID']
+    results.check('Server s1.global: healthy' in fleet.api.command('why', 's1')[1], 'why of a server that is well')
+    results.equal('the list of a cluster that is well', causes(fleet.api), {})
+
+    victim = fleet.servers[2]
+    for ending in (victim.start, lambda: fleet.api.command('server', 'force-leave', 's2.global'), lambda: fleet.api.command('cluster', 'remove', 's2')):
+        if victim.process.poll() is not None:
+            victim.start()
+        host.until('three vote', lambda: voters() == 3)
+        victim.stop()
+        host.until('autopilot has dropped it', lambda: voters() == 2)
+        await_causes(results, fleet.api, {'s2.global': 'server_down'})
+        said = fleet.api.command('why', 's2')[1]
+        results.check('No failure tolerance' in said and 'nomad cluster remove s2' in said, f'why of a dead server: {said}')
+        results.equal('doctor', json.loads(fleet.api.command('doctor', '-json')[1])['Verdict'], 'failure')
+        ending()
+        await_causes(results, fleet.api, {}, 20)
+
+    fleet.api.command('node', 'drain', '-enable', '-detach', '-yes', node)
+    host.until('the job has nowhere to go', lambda: causes(fleet.api).get('web') == 'unplaced')
+    fleet.servers[1].stop()
+    host.until('why answers without a leader', lambda: 'the servers have no leader\n' in (said := fleet.api.command('why')[1]) and 'job web' in said)
+
+
+SCENARIOS = [Scenario('waiting', [], waiting, slow=True), Scenario('missed', [], machines, slow=True)]
