@@ -15,6 +15,7 @@ FILES = 'http://127.0.0.1:7001'
 LOOP = 'restart {\nattempts = 1000\ninterval = "1h"\ndelay = "1s"\nmode = "delay"\n}\n'
 ONCE = 'restart { attempts = 0 }\nreschedule {\nattempts = 0\nunlimited = false\n}\n'
 QUICK = 'update { min_healthy_time = "0s" }'
+DEADLINE = 'update {\nmin_healthy_time = "1s"\nhealthy_deadline = "10s"\n}'
 BATCH = 'type = "batch"\n'
 UNLESS_GOOD = 'grep -q good local/setting || { echo login refused >&2; exit 3; }; exec sleep 1000'
 
@@ -88,8 +89,8 @@ def of_changes(agent: Agent) -> list[Breakage]:
     return [
         Breakage('http', site('http', top=QUICK), 'down', 'status 404', ('"page"',), unpublish('http')),
         Breakage('consul-http', site('consul-http', top=QUICK, provider='consul'), 'down', '404', ('"page"',), unpublish('consul-http')),
-        Breakage('tcp', job('tcp', group=db, task=check('nomad', 'type = "tcp"')), 'down', 'refused'),
-        Breakage('script', job('script', group=db, task=check('consul', script)), 'down', '"probe"', ('replica lags',)),
+        Breakage('tcp', job('tcp', top=DEADLINE, group=db, task=check('nomad', 'type = "tcp"')), 'down', 'refused'),
+        Breakage('script', job('script', top=DEADLINE, group=db, task=check('consul', script)), 'down', '"probe"', ('replica lags',)),
         reads('password', '{{ with nomadVar "nomad/jobs/password" }}{{ .word }}{{ end }}', 'variable nomad/jobs/password',
               lambda: agent.ask('/v1/var/nomad/jobs/password', {'Items': {'word': 'hunter2'}}), 'by token '),
         reads('key', '{{ key "shop/mode" }}', 'Consul key shop/mode', lambda: host.http(host.CONSUL + '/kv/shop/mode', b'bad')),

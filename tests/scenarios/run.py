@@ -18,6 +18,7 @@ import images
 import moving
 import outages
 import policies
+import problems
 import reaching
 import recipes
 import removal
@@ -25,7 +26,7 @@ import restoring
 import runner
 import runtimes
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, policies, runtimes, images, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, changes, reaching, containers, policies, runtimes, images, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

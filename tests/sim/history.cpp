@@ -6,6 +6,7 @@
 
 #include "tests/sim/checks/checkers.h"
 #include "tests/sim/checks/move_checkers.h"
+#include "tests/sim/checks/problem_checkers.h"
 
 namespace sim {
 
@@ -87,7 +88,8 @@ void History::wait_for_launches() {
 
 std::string History::unrest(const Node& leader) const {
   const auto& view = *leader.server().view();
-  const auto breach = check_converged(view, leader.wall());
+  auto breach = check_converged(view, leader.wall());
+  if (breach.empty()) breach = check_problems(view, leader.wall());
   return breach.empty() && options_.rebalance > core::Duration::zero() ? check_balanced(view) : breach;
 }
 

@@ -8,6 +8,7 @@
 namespace core::model {
 namespace {
 
+constexpr std::string_view kTemplateFailed = "Template failed";
 // Events of these types tell a pending task why it cannot start.
 constexpr std::string_view kObstacleEvents[] = {kTemplateEvent, "Vault", "Consul", "Identity", "Volumes"};
 
@@ -23,7 +24,7 @@ EventCause cause_of(const TaskEvent& event) {
     return reason->second.find("interrupted") != std::string::npos ? EventCause::interruption
                                                                    : EventCause::crash;
   }
-  if (event.type == kTemplateEvent && event.display_message.starts_with("Template failed"))
+  if (event.type == kTemplateEvent && event.display_message.starts_with(kTemplateFailed))
     return EventCause::template_failure;
   return std::ranges::find(kObstacleEvents, event.type) != std::end(kObstacleEvents) ? EventCause::obstacle
                                                                                      : EventCause::none;

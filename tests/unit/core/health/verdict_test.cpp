@@ -49,7 +49,8 @@ TaskState crashed(int times, const std::string& reason = "Restart within policy"
 
 TaskState failing_check() {
   auto task = runs();
-  task.checks = {{.service = "shop", .check = "alive", .pending = false, .output = "status 503"}};
+  task.checks = {
+      {.service = "shop", .check = "alive", .pending = false, .output = "status 503", .has_passed = true}};
   return task;
 }
 

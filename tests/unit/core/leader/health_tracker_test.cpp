@@ -37,6 +37,7 @@ struct Tracked {
                            .id(test::uuid(n))
                            .client(ClientStatus::running)
                            .with([&](Allocation& alloc) {
+                             alloc.create_time = alloc.modify_time = WallTime{1};
                              alloc.task_states = TaskStates{{"server", task}};
                            })
                            .share()});
@@ -48,7 +49,7 @@ struct Tracked {
     for (auto next = tracker.next_deadline(); next && *next <= end; next = tracker.next_deadline()) {
       now = std::max(now, *next);
       const auto out =
-          tracker.advance(state, now, WallTime{1'700'000'000'000'000'000} + now.time_since_epoch());
+          tracker.advance(state, now, WallTime{1'700'000'000'000'000'000} + now.time_since_epoch(), problems);
       entries += !out.records.empty();
       if (!lose_them)
         for (const auto& record : out.records) store(record);
@@ -59,6 +60,7 @@ struct Tracked {
 
   test::MemoryState state;
   leader::HealthTracker tracker;
+  leader::ProblemTracker problems;
   NodePtr node = test::NodeBuilder(1).share();
   Instant now{1h};
   std::uint64_t index = 1;
