@@ -11,6 +11,7 @@
 
 #include "agent/client/alloc_dir/task_log.h"
 #include "agent/client/executor/log_times.h"
+#include "agent/client/paths/hard_link.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
@@ -24,8 +25,7 @@ std::uint64_t in_blocks(std::uint64_t bytes) { return (bytes + kDiskBlock - 1) /
 
 // The old name goes with its directory. Between mounts, the file is copied.
 core::Status link_or_copy(int file, const std::string& to) {
-  if (::linkat(AT_FDCWD, paths::through(file).c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW) == 0)
-    return core::ok_status();
+  if (paths::hard_link(file, to).ok()) return core::ok_status();
   struct stat info {};
   const posix::Descriptor copy(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (copy.number() < 0 || ::fstat(file, &info) != 0) return posix::failure("create " + to);
