@@ -13,6 +13,7 @@
 #include "core/oci/challenge.h"
 #include "core/oci/runtime_config.h"
 #include "core/oci/seccomp.h"
+#include "core/oci/tar.h"
 #include "tests/fuzz/target.h"
 
 namespace fuzz {
@@ -34,6 +35,11 @@ void image_documents(core::ByteView in) {
       (void)oci::config_json(*encoded, *user);
   }
   oci::parse_challenge(in);
+  oci::TarReader archive([rest = std::string_view(in)]() mutable {
+    return core::Result<std::string_view>(std::exchange(rest, {}));
+  });
+  for (auto entry = archive.next(); entry.ok() && *entry; entry = archive.next())
+    for (const auto& extent : (*entry)->extents) ASSERT(extent.offset + extent.size <= (*entry)->size);
   (void)oci::seccomp_for_runtime(in, {"amd64", {}, true});
 }
 

@@ -16,6 +16,7 @@ DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils',
           'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
+          'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
           'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
 # Unpacked and not installed: Podman would take it, also on a machine that crun refuses.
 CRUN = ROOT / 'build/others/crun/usr/bin/crun'
@@ -34,7 +35,7 @@ def find(name: str) -> str | None:
         return next(iter(glob.glob('/usr/share/containers/seccomp.json')), None)
     folders = [str(prefix(name) / 'bin')] if name in CONDA else []
     if name != 'nomad':  # that on the PATH may be ours
-        folders += [os.environ['PATH'], '/usr/sbin', *glob.glob('/usr/lib/postgresql/*/bin')]
+        folders += [os.environ['PATH'], '/usr/sbin', '/lib/systemd', *glob.glob('/usr/lib/postgresql/*/bin')]
     return shutil.which(name, path=':'.join(folders))
 
 

@@ -111,7 +111,8 @@ class Relay(http.server.BaseHTTPRequestHandler):
         for name, value in {'Content_Length': str(len(body)), **headers}.items():
             self.send_header(name.replace('_', '-'), value)
         self.end_headers()
-        self.wfile.write(body[:sent])
+        if self.command != 'HEAD':
+            self.wfile.write(body[:sent])
         return True
 
     def real(self) -> tuple[int, bytes, dict[str, str]]:
@@ -121,13 +122,15 @@ class Relay(http.server.BaseHTTPRequestHandler):
             got = OPENER.open(asked)
         except urllib.error.HTTPError as refusal:
             got = refusal
-        return got.status, got.read(), {name: got.headers[name] for name in ('Content-Type', 'Content-Range') if name in got.headers}
+        return got.status, got.read(), {name: got.headers[name] for name in ('Content-Type', 'Content-Range', 'Docker-Content-Digest') if name in got.headers}
 
     def do_GET(self) -> None:
         self.server.asked.append((self.path, dict(self.headers)))
         if not self.server.fault(self):
             status, body, headers = self.real()
             self.answer(status, body, None, **headers)
+
+    do_HEAD = do_GET
 
     def log_message(self, *_: Any) -> None:
         pass

@@ -19,14 +19,16 @@ import moving
 import outages
 import policies
 import problems
+import pulls
 import reaching
 import recipes
 import removal
 import restoring
 import runner
 import runtimes
+import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, changes, reaching, containers, policies, runtimes, images, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, changes, reaching, containers, policies, runtimes, images, pulls, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

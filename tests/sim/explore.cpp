@@ -28,6 +28,7 @@
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
 #include "tests/sim/history.h"
+#include "tests/sim/log_forwarding.h"
 #include "tests/sim/pool.h"
 #include "tests/sim/shrinking.h"
 
@@ -114,6 +115,8 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
     const auto outcome = history.run();
     return std::pair(outcome.broken, outcome.history);
   };
+  if (setup.subject == sim::Subject::client)
+    if (auto broken = sim::check_log_forwarding(seed); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;
   return first == with_history(seed, setup, run) ? "" : "two runs of the seed differ";

@@ -73,3 +73,25 @@ TEST_CASE("a request for https goes through a tunnel of the proxy", "[http][prox
   CHECK(seen.starts_with("CONNECT vault.example:8200 HTTP/1.1\r\n"));
   CHECK(seen.find("\r\n\r\nGET /v1/x HTTP/1.1\r\n") != seen.npos);
 }
+
+TEST_CASE("NO_PROXY is read by the rules of Go", "[http][proxy]") {
+  const auto settings = ProxySettings::of(with(
+      {{"HTTP_PROXY", "p"},
+       {"no_proxy", "*"},
+       {"NO_PROXY",
+        "Whole.test, .sub.test,*.star.test,port.test:81,10.1.0.0/17,192.0.2.1,[2001:db8::1]:81,fd00::/8"}}));
+  const auto is_direct = [&](const std::string& host) {
+    return settings.proxy_for(parse_location("http://" + host).value()).empty();
+  };
+  for (const std::string host :
+       {"whole.test", "a.WHOLE.test", "a.sub.test", "a.star.test", "port.test:81", "10.1.127.9",
+        "192.0.2.1:5", "[2001:db8:0::1]:81", "[fd12::1]", "localhost", "127.9.9.9", "[::1]"}) {
+    CAPTURE(host);
+    CHECK(is_direct(host));
+  }
+  for (const std::string host : {"awhole.test", "sub.test", "star.test", "port.test", "10.1.128.9",
+                                 "192.0.2.10", "[2001:db8::1]", "127.example"}) {
+    CAPTURE(host);
+    CHECK_FALSE(is_direct(host));
+  }
+}
