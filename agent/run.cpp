@@ -119,6 +119,7 @@ class Run {
       console_.out("==> Connecting to Atlas: " + config_.atlas.infrastructure);
     start();
     if (!ended_) loop_.run();
+    loop_.drop_deferred();  // they hold ended tasks and sessions, which use the agent's drivers
     repair_.reset();
     agent_.reset();
     signals_.clear();

@@ -106,7 +106,10 @@ oci::Hub::Options container_options(const config::Config& config, const config::
 
 }  // namespace
 
-ClientRole::~ClientRole() = default;
+// The hooks outlive the drivers, whose tasks use them. Their scripts must not.
+ClientRole::~ClientRole() {
+  if (hooks_) hooks_->end_scripts();
+}
 
 std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Config& config) {
   const auto settings = config::driver_settings(config).value();  // the configuration was checked before
@@ -144,10 +147,9 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
 
 MakeStep ClientRole::artifact_step(const config::Config& config) {
   auto hidden = config.files;
-  hidden.insert(hidden.end(),
-                {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
-                 config.tls.key_file, config.consul.key_file, config.vault.key_file, config.log_file,
-                 config.client.task_logs.syslog.key_file});
+  hidden.insert(hidden.end(), {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
+                               config.tls.key_file, config.consul.key_file, config.vault.key_file,
+                               config.log_file, config.client.task_logs.syslog.key_file});
   return fetch_artifacts(loop_, {.limits = config.client.artifact,
                                  .hidden = std::move(hidden),
                                  .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()});

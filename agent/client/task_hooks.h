@@ -38,6 +38,7 @@ class TaskHookDriver {
   StartSteps steps();
   // `node` must outlive the object.
   void serve(NodeDriver& node);
+  void end_scripts() { scripts_.clear(); }
   void on_consul(bool present) { machine_.tell(hooks::ConsulDetected{present}); }
 
  private:

@@ -65,9 +65,17 @@ Loop::Loop() : state_(std::make_unique<State>()) {
   state_->idle->handle.data = state_->idle.get();
 }
 
+// Destroying a deferred function may close handles that it owns, or defer more functions.
+void Loop::drop_deferred() {
+  while (!state_->waiting.empty()) {
+    const auto dropped = std::exchange(state_->waiting, {});
+    for (const auto& entry : dropped)
+      if (entry.owner != nullptr) entry.owner->scheduled_ = false;
+  }
+}
+
 Loop::~Loop() {
-  // Destroying a deferred function may close handles that it owns, or defer more functions.
-  while (!state_->waiting.empty()) std::exchange(state_->waiting, {}).clear();
+  drop_deferred();
   state_->idle.reset();
   state_->lookups.reset();
   // Deleting a handle's block may destroy further handles that its callback owned: these close in the next

@@ -29,6 +29,9 @@ class Loop {
   void stop();
   // Calls `fn` on this loop soon: after the current callback returned, before waiting for events.
   void defer(std::function<void()> fn);
+  // Destroys the deferred functions without calling them. Call it after run(), before destroying objects that
+  // what they own may refer to.
+  void drop_deferred();
 
   core::Instant now() const;  // callable from any thread
   core::WallTime wall() const;
@@ -51,6 +54,7 @@ class Deferred {
   void schedule();
 
  private:
+  friend class Loop;
   friend struct Loop::State;
   Loop::State& loop_;
   std::function<void()> fn_;

@@ -15,6 +15,24 @@ using net::uv::Deferred;
 using net::uv::Timer;
 using support::TestLoop;
 
+TEST_CASE("dropping deferred functions destroys what they own, and calls none", "[uv][loop]") {
+  TestLoop t;
+  auto owned = std::make_shared<int>(0);
+  int calls = 0;
+  net::uv::Deferred again(t.loop, [&] {
+    ++calls;
+    t.stop();
+  });
+  t.loop.defer([owned] { ++*owned; });
+  again.schedule();
+  t.loop.drop_deferred();
+  CHECK(owned.use_count() == 1);
+  again.schedule();
+  t.run();
+  CHECK(*owned == 0);
+  CHECK(calls == 1);
+}
+
 TEST_CASE("deferred functions run in order after the caller returned", "[uv][loop]") {
   TestLoop t;
   std::vector<int> order;
