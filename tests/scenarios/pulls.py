@@ -22,16 +22,16 @@ def archives(results: Results, api: Member) -> None:
         tar -cSf ../gnu.tar --format gnu --xform s/file/gnu/ file
         for form in 0.0 0.1 1.0; do cp file pax$form; tar -cSf ../$form.tar --format pax --sparse-version $form pax$form; done""")
     sparse = [(host.WORK / f'{form}.tar').read_bytes() for form in ('gnu', '0.0', '0.1', '1.0')]
-    lower = layer([entry('home/', mode=0o711), entry('home/app/', mode=0o2750, uid=70, gid=8), entry('old/', mode=0o700), entry('dir/file')])
+    lower = layer([entry('home/', mode=0o711), entry('home/app/', mode=0o2750, uid=70, gid=8), entry('old/', mode=0o700), entry('dir/file', 'lower ')])
     upper = layer([entry('tmp/new'), entry('home/app/new'), entry('old/new'), entry('usr/lib/'), entry('lib', type=tarfile.SYMTYPE, linkname='/usr/lib'),
-                   entry('lib/linked', 'linked '), entry('twice/inner'), entry('twice', 'twice '), entry('x/../cafe\u0301', 'accent ')])
+                   entry('lib/linked', 'linked '), entry('tmp/hard', type=tarfile.LNKTYPE, linkname='dir/file'), entry('twice/inner'), entry('twice', 'twice '), entry('x/../cafe\u0301', 'accent ')])
     cut = layer([entry('.wh.old'), entry('last', 'unpadded')]).rstrip(b'\0')
     packs = iter([gzip.compress, bz2.compress, lzma.compress, bytes, gzip.compress, *[gzip.compress] * 4])
     image = push('forms', [registry.base(), lower, upper, cut, b'', *sparse], pack=lambda data: next(packs)(data))
     batch(api, 'forms', r"""cd /; stat -c "%a %u:%g" tmp home home/app | xargs; ls old 2>/dev/null
-        cat usr/lib/linked twice "$(printf 'cafe\314\201')" last; echo; md5sum gnu pax* | cut -c 1-32 | uniq -c | xargs""", 'network_mode = "none"', image=image)
+        cat tmp/hard usr/lib/linked twice "$(printf 'cafe\314\201')" last; echo; md5sum gnu pax* | cut -c 1-32 | uniq -c | xargs""", 'network_mode = "none"', image=image)
     holes = host.shell(f'md5sum {host.WORK}/holes/file')[:32]
-    results.equal('the files', outcome(api, 'forms'), f'1777 0:0 711 0:0 2750 70:8\nlinked twice accent unpadded\n4 {holes}')
+    results.equal('the files', outcome(api, 'forms'), f'1777 0:0 711 0:0 2750 70:8\nlower linked twice accent unpadded\n4 {holes}')
 
 
 def registries(results: Results, api: Member) -> None:

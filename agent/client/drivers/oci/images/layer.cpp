@@ -110,6 +110,8 @@ class Extraction {
 
   // The directories that have no entry of their own.
   const std::set<std::string>& implied() const { return implied_; }
+  // The targets of hard links that the archive does not have. An empty file stands for each link.
+  const std::map<std::string, std::string>& lower_links() const { return lower_links_; }
 
  private:
   using Times = std::array<timespec, 2>;
@@ -166,6 +168,7 @@ class Extraction {
     struct stat info {};
     implied_.erase(path);
     devices_.erase(path);
+    lower_links_.erase(path);
     if (::lstat(path.c_str(), &info) != 0 || (directory && S_ISDIR(info.st_mode))) return core::ok_status();
     parent_ = {};
     directory_times_.erase(path);
@@ -194,9 +197,10 @@ class Extraction {
     if (entry.type == Type::directory) return made(::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST);
     if (entry.type == Type::symbolic_link) return made(::symlink(entry.link.c_str(), path.c_str()) == 0);
     if (entry.type == Type::fifo) return made(::mkfifo(path.c_str(), 0600) == 0);
-    // A device is left out, and hides what a lower layer has there. So device 0:0 is a whiteout, as it is for
-    // overlayfs.
+    // A device is left out. But device 0:0 is a whiteout, as it is for overlayfs.
     devices_.insert(path);
+    if (entry.type != Type::character_device || entry.device_major != 0 || entry.device_minor != 0)
+      return core::ok_status();
     const auto marker = std::string(path).insert(path.rfind('/') + 1, kWhiteout);
     return made(::mknod(marker.c_str(), S_IFREG, 0) == 0 || errno == EEXIST);
   }
@@ -204,10 +208,13 @@ class Extraction {
   Status link(const TarEntry& entry, const std::string& path) {
     TRY(const auto first, entry_path(entry.link));
     if (devices_.contains(first)) devices_.insert(path);
+    if (const auto lower = lower_links_.find(first); lower != lower_links_.end())
+      lower_links_[path] = lower->second;
     if (devices_.contains(first) || ::link(first.c_str(), path.c_str()) == 0) return core::ok_status();
-    if (errno != ENOENT) return posix::failure("create the hard link " + path);
-    return Error{Errc::denied,
-                 "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
+    if (errno != ENOENT || first.empty() || ::mknod(path.c_str(), S_IFREG, 0) != 0)
+      return posix::failure("create the hard link " + path);
+    lower_links_[path] = first;
+    return core::ok_status();
   }
 
   Status write_content(const TarEntry& entry, const std::string& path) {
@@ -268,12 +275,17 @@ class Extraction {
   core::oci::TarReader tar_{[this] { return input_.next(); }};
   std::pair<std::string, std::string> parent_;  // of the last entry: as it was named, and without links
   std::set<std::string> implied_, devices_;
+  std::map<std::string, std::string> lower_links_;
   std::map<std::string, Times> directory_times_;
 };
 
-// `implied`: a file for kLayerImplied, or -1.
+// The files kLayerImplied and kLayerLinks; -1 if the archive is no layer.
+struct LayerNotes {
+  int implied = -1, links = -1;
+};
+
 Status extract_here(int archive, const std::string& directory, std::uint64_t bytes_max, int parent,
-                    int implied) {
+                    LayerNotes notes) {
   if (::lseek(archive, 0, SEEK_SET) != 0) return posix::failure("read an archive");
   if (::chroot(directory.c_str()) != 0 || ::chdir("/") != 0 || ::unshare(CLONE_NEWNET) != 0)
     return posix::failure("enter " + directory);
@@ -286,16 +298,23 @@ Status extract_here(int archive, const std::string& directory, std::uint64_t byt
   TRY(const auto root, paths::open_root("/"));
   Extraction extraction(root.number(), bytes_max);
   TRY(extraction.run(archive));
-  if (implied >= 0)
+  for (const auto& [path, target] : extraction.lower_links()) {
+    if (notes.links < 0)
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
+    TRY(posix::write_all(notes.links, path + '\0' + target + '\0', "a list of links"));
+  }
+  if (notes.implied >= 0)
     for (const auto& path : extraction.implied())
-      TRY(posix::write_all(implied, path + '\0', "a list of directories"));
+      TRY(posix::write_all(notes.implied, path + '\0', "a list of directories"));
   return core::ok_status();
 }
 
-Status extract_in_child(int archive, const std::string& directory, std::uint64_t bytes_max, int implied) {
+Status extract_in_child(int archive, const std::string& directory, std::uint64_t bytes_max,
+                        LayerNotes notes) {
   TRY(posix::make_directories(directory, 0755));
   return in_child(
-      [&, parent = ::getpid()] { return extract_here(archive, directory, bytes_max, parent, implied); });
+      [&, parent = ::getpid()] { return extract_here(archive, directory, bytes_max, parent, notes); });
 }
 
 // Replaces the archive's markers for what a layer deletes with those of overlayfs.
@@ -338,14 +357,15 @@ struct Conversion {
 }  // namespace
 
 Status unpack_confined(int archive, const std::string& directory, std::uint64_t bytes_max) {
-  return extract_in_child(archive, directory, bytes_max, -1);
+  return extract_in_child(archive, directory, bytes_max, {});
 }
 
 Status unpack_layer(int archive, const std::string& directory, std::uint64_t bytes_max) {
   TRY(posix::make_directories(directory, 0755));
   TRY(const auto root, paths::open_root(directory));
   TRY(const auto implied, paths::create_file(root.number(), kLayerImplied, 0600));
-  TRY(extract_in_child(archive, directory + "/" + kLayerTree, bytes_max, implied.number()));
+  TRY(const auto links, paths::create_file(root.number(), kLayerLinks, 0600));
+  TRY(extract_in_child(archive, directory + "/" + kLayerTree, bytes_max, {implied.number(), links.number()}));
   Conversion conversion;
   TRY(const auto tree, paths::find_directory({directory, kLayerTree}));
   TRY(conversion.walk(tree.number()));

@@ -11,6 +11,8 @@ namespace agent::client::images {
 // In a layer's directory: the paths of the directories that its archive has no entry for, each ended by a
 // zero byte.
 inline constexpr const char* kLayerImplied = "implied";
+// In the same form, its hard links to files that it does not have: the path of each, then its target.
+inline constexpr const char* kLayerLinks = "links";
 
 // Creates `directory` with the archive's files. A child does the work: it has that directory as its root, no
 // network, and only the capabilities to give files their owners and modes. Device files are left out.

@@ -14,6 +14,7 @@
 #include "agent/client/drivers/oci/images/layer.h"
 #include "agent/client/executor/rootfs.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/paths/hard_link.h"
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
 
@@ -53,25 +54,44 @@ class ParentsLayer {
   core::Status add(const std::string& directory) {
     TRY(auto tree, paths::find_directory({directory, kLayerTree}));
     const auto list = posix::read_file(directory + "/" + kLayerImplied);
-    Layer layer{std::move(tree), {}};
+    Layer layer{std::move(tree), {}, {}};
     if (list.ok())
       for (const auto path : core::ascii::fields(*list, kZeroByte)) layer.implied.emplace(path);
+    if (const auto links = posix::read_file(directory + "/" + kLayerLinks); links.ok()) {
+      const auto words = core::ascii::fields(*links, kZeroByte);
+      for (std::size_t i = 0; i + 1 < words.size(); i += 2) layer.links.emplace(words[i], words[i + 1]);
+    }
     layers_.push_back(std::move(layer));
     return core::ok_status();
   }
 
   core::Result<bool> write(const std::string& directory) {
     std::map<std::string, Shown> wanted;
-    for (std::size_t i = 1; i < layers_.size(); ++i)
-      for (const auto& path : layers_[i].implied) {
-        const auto its = shown(path);
-        if (!its || its->top != i || !its->inherits) continue;
-        for (auto above = path; !above.empty() && !wanted.contains(above); above.resize(above.rfind('/')))
-          if (const auto parent = shown(above)) wanted.emplace(above, *parent);
+    std::vector<std::pair<std::size_t, std::string>> links;
+    const auto want = [&](std::string path) {
+      for (; path.starts_with('/') && !wanted.contains(path); path.resize(path.rfind('/')))
+        if (const auto its = shown(path)) wanted.emplace(path, *its);
+    };
+    for (std::size_t i = 0; i < layers_.size(); ++i) {
+      for (const auto& path : layers_[i].implied)
+        if (const auto its = i > 0 ? shown(path) : std::nullopt; its && its->top == i && its->inherits)
+          want(path);
+      for (const auto& [path, target] : layers_[i].links) {
+        if (!is_on_top(i, path)) continue;
+        want(path.substr(0, path.rfind('/')));
+        links.emplace_back(i, path);
       }
-    if (wanted.empty()) return false;
+    }
+    if (wanted.empty() && links.empty()) return false;
     TRY(posix::make_directories(directory + "/" + kLayerTree, 0755));
     TRY(const auto root, paths::find_directory({directory, kLayerTree}));
+    for (const auto& [layer, path] : links) {
+      const auto [above, name] = paths::split_last("." + path);
+      TRY(const auto file, lower_file(layer, layers_[layer].links.at(path)));
+      TRY(const auto parent,
+          paths::make_directory(root.number(), above, {.mode = 0755, .uid = {}, .gid = {}}));
+      TRY(paths::hard_link(file.number(), paths::through(parent.number()) + "/" + name));
+    }
     // From the leaves, so that no later directory changes the times of its parent.
     for (auto one = wanted.rbegin(); one != wanted.rend(); ++one)
       TRY(create(root.number(), one->first, one->second));
@@ -83,6 +103,7 @@ class ParentsLayer {
   struct Layer {
     posix::Descriptor tree;
     std::set<std::string> implied;
+    std::map<std::string, std::string> links;
   };
   // A directory as a container is to see it.
   struct Shown {
@@ -94,6 +115,29 @@ class ParentsLayer {
 
   core::Result<posix::Descriptor> find(std::size_t layer, const std::string& path) const {
     return paths::find(layers_[layer].tree.number(), path.empty() ? "." : path, paths::Links::last);
+  }
+
+  // The file that a hard link in `layer` means.
+  core::Result<posix::Descriptor> lower_file(std::size_t layer, std::string target) const {
+    while (layer-- > 0) {
+      if (const auto link = layers_[layer].links.find(target); link != layers_[layer].links.end()) {
+        target = link->second;
+      } else if (auto file = find(layer, target); file.ok()) {
+        if (struct stat info{}; ::fstat(file->number(), &info) == 0 && S_ISREG(info.st_mode)) return file;
+        break;
+      }
+    }
+    return core::Error{core::Errc::denied, "a layer has a hard link to " + core::quoted(target) +
+                                               ", which is no file of the image"};
+  }
+
+  // Whether a container sees this layer's file.
+  bool is_on_top(std::size_t layer, const std::string& path) {
+    if (!path.starts_with('/')) return false;
+    for (const auto i : merged(path.substr(0, path.rfind('/'))))
+      if (find(i, path).ok() || find(i, std::string(path).insert(path.rfind('/') + 1, kWhiteout)).ok())
+        return i == layer;
+    return false;
   }
 
   // The layers whose directories of this path are merged, from the top. None: the image has no such

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// An archive may have "tmp/file" without "tmp". As in containerd, the directory then keeps the owner, mode
-// and attributes that it has in a lower layer. Images share layers, so these go into one more layer on top.
-// Needs root.
+// What a layer takes from those below it. An archive may have "tmp/file" without "tmp": as in containerd, the
+// directory then keeps the owner, mode and attributes that it has in a lower layer. And a hard link may name
+// a lower layer's file. Images share layers, so these go into one more layer on top. Needs root.
 #pragma once
 
 #include <string>
