@@ -216,14 +216,13 @@ void AlertDuty::lead(Channel& channel, const Moment& at, Actions& out) {
       return (own && !leading.tells_own_failure) || is_silenced(alert, at.wall);
     };
     const auto describe = [&](const health::Problem& problem) {
-      auto alert = alert_of(problem);
-      alert.text = problem.detail;
-      return health::describe(alert, at.view, at.wall);
+      return health::describe(problem, at.view, at.wall);
     };
     if (outlet.alerter->advance(outlet.ledger, {silenced, describe, at.now, at.wall}, at.rng))
       ++outlet.ledger.revision;
     wake_at(outlet.alerter->next_deadline());
   }
+  while (outlet.ticket == 0 && outlet.courier.untangle(outlet.ledger)) ++outlet.ledger.revision;
   store(channel, stored, at, out);
   const bool cannot_store =
       at.disk_full || (leading.unstored_since && at.now - *leading.unstored_since >= kUnstoredPosted);

@@ -6,6 +6,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/id.h"
+#include "core/base/limits.h"
 
 namespace core::server::alert {
 namespace {
@@ -13,7 +14,8 @@ namespace {
 // Slack takes one message a second. The same pause follows a failure.
 constexpr Duration kPostsApart = 1s;
 constexpr Duration kLongestRetryAfter = 15min;
-// With a status from 400 to 499; with any other failure, which takes about five minutes.
+// With a status from 400 to 499, or before a message is halved; with any other failure, which takes about
+// five minutes.
 constexpr unsigned kStrikesIfRefused = 2, kStrikesIfFailed = 10;
 // Enough to find two alerts in a full message. A receiver that takes nothing does not get each alert alone.
 constexpr unsigned kHalvings = 20;
@@ -26,17 +28,22 @@ auto subject_of(const health::Alert& alert) {
   return std::tuple<health::AlertKind, std::string_view, std::string_view>(alert.kind, alert.ns, alert.name);
 }
 
-// Its id follows from that of the whole, so that the next leader gives it the same.
-health::Message half_of(const health::Message& whole, bool second) {
-  auto out = whole;
-  Rng rng(checksum(whole.id + (second ? "2" : "1")));
-  out.id = make_uuid(rng);
-  const auto middle = out.alerts.begin() + std::ssize(out.alerts) / 2;
-  second ? out.alerts.erase(out.alerts.begin(), middle) : out.alerts.erase(middle, out.alerts.end());
-  std::erase_if(out.milder, [&](const health::Alert& before) {
-    return std::ranges::find(out.alerts, before.id, &health::Alert::id) == out.alerts.end();
-  });
-  return out;
+// Replaces a message by one with the alerts before `middle`, and one with the rest. Their ids follow from
+// that of the whole, so that the next leader gives them the same.
+void split_message(std::vector<health::Message>& outbox, std::size_t position, std::ptrdiff_t middle) {
+  const auto at = outbox.begin() + static_cast<std::ptrdiff_t>(position);
+  auto first = *at, second = *at;
+  first.alerts.erase(first.alerts.begin() + middle, first.alerts.end());
+  second.alerts.erase(second.alerts.begin(), second.alerts.begin() + middle);
+  Rng rng(checksum(at->id + first.alerts.back().id));
+  for (auto* part : {&first, &second}) {
+    part->id = make_uuid(rng);
+    std::erase_if(part->milder, [&](const health::Alert& before) {
+      return std::ranges::find(part->alerts, before.id, &health::Alert::id) == part->alerts.end();
+    });
+  }
+  *at = std::move(second);
+  outbox.insert(at, std::move(first));
 }
 
 }  // namespace
@@ -66,7 +73,33 @@ void Courier::hurry() {
   for (auto& [id, attempts] : failed_) attempts.next = {};
 }
 
-bool Courier::is_refused_for_good(Attempts& attempts, const Posted& answer) {
+bool Courier::untangle(health::Ledger& ledger) const {
+  if (failed_.empty() || ledger.outbox.size() >= limits::kAlertOutboxMax) return false;
+  std::set<decltype(subject_of({}))> stuck;
+  for (std::size_t position = 0; position < ledger.outbox.size(); ++position) {
+    const auto& message = ledger.outbox[position];
+    if (const auto failed = failed_.find(message.id); failed != failed_.end()) {
+      if (failed->second.backoff.failures() < kStrikesIfRefused) continue;
+      for (const auto& alert : message.alerts) stuck.insert(subject_of(alert));
+      continue;
+    }
+    const auto is_free = [&](const health::Alert& alert) { return !stuck.contains(subject_of(alert)); };
+    const auto free = std::ranges::count_if(message.alerts, is_free);
+    if (free == 0 || free == std::ssize(message.alerts)) continue;
+    auto& alerts = ledger.outbox[position].alerts;
+    std::stable_partition(alerts.begin(), alerts.end(), is_free);
+    split_message(ledger.outbox, position, free);
+    return true;
+  }
+  return false;
+}
+
+bool Courier::can_halve(const health::Message& message) const {
+  return message.alerts.size() > 1 && halved_ < kHalvings;
+}
+
+bool Courier::is_refused_for_good(const health::Message& message, const Posted& answer) {
+  auto& attempts = failed_[message.id];
   if (blames_content(answer.status)) return true;
   if (!attempts.overtaken || answer.status == kTooManyRequests || (answer.status == 0 && !answer.timed_out)) {
     // The receiver may be down for all.
@@ -75,19 +108,17 @@ bool Courier::is_refused_for_good(Attempts& attempts, const Posted& answer) {
     return false;
   }
   const bool refused = answer.status / 100 == 4 && answer.status != 408;
-  return ++attempts.strikes >= (refused ? kStrikesIfRefused : kStrikesIfFailed);
+  return ++attempts.strikes >= (refused || can_halve(message) ? kStrikesIfRefused : kStrikesIfFailed);
 }
 
 void Courier::give_up(std::size_t position, const std::string& error, health::Ledger& ledger) {
-  const auto at = ledger.outbox.begin() + static_cast<std::ptrdiff_t>(position);
-  const auto whole = std::move(*at);
-  const auto next = ledger.outbox.erase(at);
-  failed_.erase(whole.id);
-  if (whole.alerts.size() > 1 && halved_ < kHalvings) {
+  const auto& message = ledger.outbox[position];
+  failed_.erase(message.id);
+  if (can_halve(message)) {
     ++halved_;
-    ledger.outbox.insert(next, {half_of(whole, false), half_of(whole, true)});
-    return;
+    return split_message(ledger.outbox, position, std::ssize(message.alerts) / 2);
   }
+  ledger.outbox.erase(ledger.outbox.begin() + static_cast<std::ptrdiff_t>(position));
   ++ledger.dropped;
   ledger.refusal = "a message was dropped: " + error;
 }
@@ -105,7 +136,7 @@ bool Courier::on_posted(const std::string& message, const Posted& answer, health
     halved_ = 0;
     for (auto& [id, attempts] : failed_)
       if (!std::exchange(attempts.overtaken, true)) attempts.next = {};
-  } else if (left && is_refused_for_good(failed_[message], answer)) {
+  } else if (left && is_refused_for_good(*found, answer)) {
     give_up(static_cast<std::size_t>(found - ledger.outbox.begin()), answer.error, ledger);
   } else {
     if (std::exchange(left, false)) failed_[message].next = now + failed_[message].backoff.next();

@@ -25,6 +25,9 @@ class Courier {
   // `message` is empty for a repeat, which is in no ledger. Returns whether the ledger has changed.
   bool on_posted(const std::string& message, const Posted& answer, health::AlertFormat format,
                  health::Ledger& ledger, Instant now);
+  // Splits a message of which only some alerts have to wait for one that keeps failing. Returns whether it
+  // has.
+  bool untangle(health::Ledger& ledger) const;
   // The receiver may be another one now: all messages are due.
   void hurry();
   // The receiver has asked for a pause, or has just failed.
@@ -37,7 +40,8 @@ class Courier {
     bool overtaken = false;  // another message was accepted since this one first failed
     unsigned strikes = 0;    // failures since then
   };
-  bool is_refused_for_good(Attempts& attempts, const Posted& answer);
+  bool is_refused_for_good(const health::Message& message, const Posted& answer);
+  bool can_halve(const health::Message& message) const;
   void give_up(std::size_t position, const std::string& error, health::Ledger& ledger);
 
   std::map<std::string, Attempts> failed_;  // by the id of the message
