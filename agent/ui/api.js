@@ -24,7 +24,8 @@ export class Refusal extends Error {
 
 // The answer as fetch gives it; throws a Refusal unless it is a success.
 export async function request(method, path, {body, signal} = {}) {
-  const headers = token.get() ? {'X-Nomad-Token': token.get()} : {};
+  // Over plain HTTP only a header of its own tells the agent that a script asks, not a link on another site.
+  const headers = {'X-Requested-With': 'nomad', ...(token.get() && {'X-Nomad-Token': token.get()})};
   let answer;
   try {
     answer = await fetch(path, {method, headers, signal, body: body && JSON.stringify(body)});

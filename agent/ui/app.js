@@ -7,6 +7,7 @@ import m from 'mithril';
 import {change, signInOnce, token} from './api.js';
 import {deepLinks} from './deep_links.js';
 import {Access} from './pages/access.js';
+import {Alerts} from './pages/alerts.js';
 import {Allocation} from './pages/allocation.js';
 import {Evaluation, Evaluations} from './pages/evaluations.js';
 import {addHistory} from './pages/history.js';
@@ -28,6 +29,7 @@ import {returnFromProvider} from './sign_in.js';
 
 const kRoutes = {
   '/': [Overview, 'Overview'],
+  '/alerts': [Alerts, 'Alerts'],
   '/jobs': [Jobs, 'Jobs'],
   '/jobs/run': [Run, 'Run a job'],
   '/jobs/:id': [Job, 'Job'],
@@ -50,7 +52,7 @@ const kRoutes = {
 };
 addHistory(kRoutes);
 const kSections = [
-  '/', '/jobs', '/clients', '/servers', '/services', '/storage', '/evaluations', '/variables',
+  '/', '/alerts', '/jobs', '/clients', '/servers', '/services', '/storage', '/evaluations', '/variables',
   '/access-control'
 ];
 

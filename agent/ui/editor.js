@@ -5,6 +5,7 @@
  * is at the end of app.js.
  */
 import CodeMirror from 'codemirror/lib/codemirror.js';
+import 'codemirror/addon/display/placeholder.js';
 import 'codemirror/addon/edit/matchbrackets.js';
 import 'codemirror/addon/mode/simple.js';
 import 'codemirror/lib/codemirror.css';

@@ -5,11 +5,9 @@ import m from 'mithril';
 import {allocLink, badge, nodeLink, when} from './parts.js';
 import {count, lasted} from './words.js';
 
-// The gravest first.
 const kBad = ['down', 'crash loop', 'last run failed', 'degraded', 'blocked'];
 
 export const needsAttention = (health) => kBad.includes(health?.Health);
-export const gravity = (health) => kBad.indexOf(health.Health);
 
 // A function from a job to its verdict, if the list has one.
 export function verdicts(list = []) {

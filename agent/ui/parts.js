@@ -4,7 +4,7 @@ import m from 'mithril';
 
 import {token} from './api.js';
 import {leaveForProvider, oidcMethods, signIn} from './sign_in.js';
-import {ago, command, exactly, hostPort, percent, short} from './words.js';
+import {ago, command, dated, hostPort, percent, short} from './words.js';
 
 export const kRoot = '/ui';
 
@@ -36,7 +36,9 @@ export function outside(host, port) {
   return m('a', {href: `http://${place}/`, rel: 'noreferrer noopener', target: '_blank'}, place);
 }
 
-export const when = (time) => m('time', {title: exactly(time)}, ago(time));
+// A moment is shown by its age, and in a time line by its date. Each has the other as its tooltip.
+export const when = (time) => m('time', {title: dated(time)}, ago(time));
+export const onDate = (time) => m('time', {title: ago(time)}, dated(time));
 
 // What has merely started is not yet good, and what has finished has no colour.
 const kColours = {
@@ -44,11 +46,11 @@ const kColours = {
   started: ['running', 'pending', 'starting', 'initializing', 'deploying'],
   bad: [
     'failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader', 'behind', 'crash loop', 'last run failed',
-    'failing', 'failing checks', 'restarting', 'unavailable'
+    'failing', 'failing checks', 'restarting', 'unavailable', 'critical'
   ],
   odd: [
     'degraded', 'draining', 'ineligible', 'disconnected', 'unknown', 'paused', 'left', 'needs promotion',
-    'disk short'
+    'warning'
   ],
 };
 // A state as a word with a colour: the word alone says all.
@@ -64,7 +66,7 @@ const fullness = (name, part) => bar(name, part, {class: part >= 0.9 ? 'full' : 
 // used: what of the whole is really in use, if that is known.
 export const share = (name, part, used) => m('.share', [
   m('span', name), fullness(name, part), m('span', percent(part)),
-  used >= 0 && m('span.none', `${percent(used)} used`)
+  used >= 0 && m('span.none', ` ${percent(used)} used`)
 ]);
 // How much of something is taken, as a pair for facts().
 export const meter =

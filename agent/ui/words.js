@@ -17,7 +17,6 @@ function moment(time) {
   const at = typeof time === 'number' ? new Date(time / 1e6) : new Date(time);
   return !time || Number.isNaN(+at) || at.getFullYear() < 1971 ? null : at;
 }
-export const exactly = (time) => moment(time)?.toISOString() || '';
 const two = (n) => String(n).padStart(2, '0');
 // In the reader's time zone.
 export function clock(time) {
@@ -28,6 +27,9 @@ export function dated(time) {
   const at = moment(time);
   return at ? `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${clock(time)}` : '';
 }
+// Of a duration as the API writes it: "1m2.5s".
+export const secondsIn = (text) => Math.round(
+    sum([...text.matchAll(/([\d.]+)(h|m|s)(?!s)/g)].map(([, n, unit]) => n * {h: 3600, m: 60, s: 1}[unit])));
 // As a job file has it: "1m30s".
 export function duration(nanoseconds) {
   if (nanoseconds % 1e9 && nanoseconds < 1e9) return `${nanoseconds / 1e6}ms`;

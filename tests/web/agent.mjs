@@ -7,6 +7,8 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 
 const kPatience = 60000;
+// Another address than loopback belongs into a network namespace: the agent has no access control.
+const kAddress = process.env.WEB_ADDRESS || '127.0.0.1';
 
 async function freePorts(count) {
   const servers = await Promise.all(Array.from({length: count}, () => new Promise((resolve) => {
@@ -23,9 +25,11 @@ export class Agent {
     const agent = new Agent();
     const [http, rpc, serf] = await freePorts(3);
     agent.folder = mkdtempSync(join(tmpdir(), 'nomad-web-agent-'));
-    agent.url = `http://127.0.0.1:${http}`;
+    agent.url = `http://${kAddress}:${http}`;
     const config = join(agent.folder, 'agent.hcl');
     writeFileSync(config, `bind_addr = "127.0.0.1"
+      addresses { http = "${kAddress}" }
+      advertise { http = "${kAddress}" }
       ports { http = ${http} rpc = ${rpc} serf = ${serf} }
       plugin "raw_exec" { config { enabled = true } }
       // Leaves the host's own Consul and container engines alone.

@@ -17,7 +17,7 @@ export default {
     await agent.run(
         job('looping', group('g', {command: `echo 'no database ${kBold}' >&2; echo calm; exit 7`, more})));
     await tab.open(`${url}/ui/`);
-    await tab.shows('Job looping\tcrash loop\ttask g keeps failing: Exit Code: 7');
+    await tab.shows('Job looping\tcritical\ttask g keeps failing: Exit Code: 7');
     await lookAt(tab, 'overview-broken');
     await tab.press('looping');
     await tab.until(`${heading}.includes("crash loop")`);

@@ -8,37 +8,31 @@ import {group, job} from './jobs.mjs';
 export default {
   async 'the overview shows what is wrong, and why'({tab, url}) {
     await tab.open(`${url}/`);  // leads to /ui/
-    await tab.shows('Job huge\tblocked');
+    await tab.shows('Job huge\tcritical');
     await tab.shows('1 node: too little memory left.');
     await tab.until('/What would help: \\d+ MB of memory more on node/.test(document.body.innerText)');
-    await tab.shows('Job broken\tlast run failed\ttask g failed: Exit Code: 1');
+    await tab.shows('Job broken\tcritical\ttask g failed: Exit Code: 1');
     assert.equal(await tab.value('location.pathname'), '/ui/');
   },
 
-  async 'the overview names nodes that are down, disks that are short and servers that are behind'(
-      {tab, url}) {
-    const [down, reserved, full] = manyNodes(3).map((node) => ({...node, Status: 'ready'}));
-    down.Status = 'down';
-    reserved.Allocated = {...reserved.Allocated, DiskMB: 99000};
-    await tab.pretend('/v1/nodes/use', [down, reserved, full]);
-    await tab.pretend('/v1/client/stats', {AllocDirStats: {UsedPercent: 10, Available: 2 ** 40}});
-    await tab.pretend(`node_id=${full.ID}`, {AllocDirStats: {UsedPercent: 97, Available: 300 * 2 ** 20}});
-    const server = (Name, Healthy, LastIndex) =>
-        ({ID: Name, Name, Healthy, LastIndex, SerfStatus: 'alive', LastContact: '2.51s'});
-    await tab.pretend(
-        '/autopilot/health', {Servers: [server('s1', true, 5000), server('s2', false, 800)]}, 429);
+  async 'the overview shows the servers\' problems, grouped by cause, and judges nothing itself'({tab, url}) {
+    const problem = (Kind, Name, Cause, Severity) =>
+        ({ID: `${Kind}/${Name}/${Cause}`, Kind, Name, Cause, Severity, Detail: `detail of ${Name}`, Remedy: `remedy for ${Cause}`});
+    const nodes = manyNodes(13).map((node) => problem('node', node.Name, 'node_down', 'critical'));
+    await tab.pretend('/v1/problems', [nodes[0], problem('server', 's2', 'server_down', 'critical'), ...nodes.slice(1),
+      problem('backup', 'backup', 'backup_overdue', 'warning')]);
     await tab.open(`${url}/ui/`);
-    await tab.shows('Server s2\tbehind\t4,200 entries behind; last heard 2s ago.');
-    await tab.shows(`Node ${down.Name}\tdown`);
-    await tab.shows(`Node ${reserved.Name}\tdisk short\tAllocations have reserved 97 GB of its 98 GB.`);
-    await tab.shows(`Node ${full.Name}\tdisk short\tIts disk is 97 % full: 300 MB are left.`);
+    await tab.shows('Server s2\tcritical\tdetail of s2');
+    await tab.shows('remedy for node_down');
+    assert.deepEqual(
+        await tab.value('[...document.querySelectorAll(".cause h3")].map(one => one.innerText)'),
+        ['Node down 13 problems', 'Server down', 'Backup overdue']);
   },
 
-  async 'the overview tells of backups that are missing'({tab, url}) {
-    const backup = {Every: 3600e9, Saved: new Date(Date.now() - 4 * 3600e3).toISOString()};
-    await tab.pretend('/v1/cluster/backup', backup);
-    await tab.open(`${url}/ui/`);
-    await tab.shows('Backups\tfailed\tTwo in a row are missing. The newest is from 4 h ago.');
+  async 'broken jobs come first in the list'({tab, url}) {
+    await tab.open(`${url}/ui/jobs`);
+    await tab.pretend('/v1/problems', [{ID: 'job/default/web', Kind: 'job', Namespace: 'default', Name: 'web'}]);
+    await tab.until('document.querySelector("tbody a").innerText === "web"');
   },
 
   async 'the map shows what allocations have reserved of a node, and follows'({tab, url, agent}) {
@@ -59,7 +53,6 @@ export default {
     await tab.size(1280, 800);
     await tab.open(`${url}/ui/`);
     await tab.shows(`${nodes.filter((node) => node.Status === 'down').length} down or disconnected`);
-    await tab.shows('13 nodes\tdown\tNo heartbeats come from c5, c402, c799, and more.');
     const squares =
         '[...document.querySelectorAll(".squares path")].map(one => one.getAttribute("d")).join("")';
     assert.equal(await tab.value(`${squares}.split("M").length - 1`), 5000);

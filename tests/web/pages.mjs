@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 
 import {Agent} from './agent.mjs';
+import alerts from './alerts_test.mjs';
 import allocations from './allocation_test.mjs';
 import {Browser, onPath} from './browser.mjs';
 import cluster from './cluster_test.mjs';
@@ -21,6 +22,7 @@ const tests = {
   ...allocations,
   ...history,
   ...health,
+  ...alerts,
   ...signIn,
   ...everywhere
 };

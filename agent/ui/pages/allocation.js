@@ -3,26 +3,16 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
+import {ports} from '../addresses.js';
 import {Checks} from '../checks.js';
 import {Files} from '../files.js';
 import {allocState, causes, needsAttention, verdict} from '../health.js';
 import {keyOf, Live} from '../live.js';
 import {Logs} from '../logs.js';
-import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, outside, section, title, when} from '../parts.js';
+import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
 import {Shell} from '../shell.js';
 import {Use} from '../use.js';
 import {command, count, short} from '../words.js';
-
-// The addresses of the ports, by name.
-function ports(alloc) {
-  const {Ports: named, Networks: networks} = alloc.AllocatedResources?.Shared || {};
-  const ofTasks = Object.values(alloc.TaskResources || {}).flatMap((task) => task.Networks || []);
-  const older = [...(named ? [] : networks || []), ...ofTasks].flatMap(
-      (network) => [...(network.ReservedPorts || []), ...(network.DynamicPorts || [])].map(
-          (port) => ({...port, HostIP: network.IP})));
-  return [...(named || []), ...older].map(
-      (port) => m('div', [`${port.Label}: `, outside(port.HostIP, port.Value)]));
-}
 
 const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== null &&
     status.Healthy !== undefined && (status.Healthy ? 'it was found healthy' : badge('unhealthy'));

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: MPL-2.0
-// The time line of a job, node, allocation or evaluation: what happened to it, and why it is as it is.
+// The time line of the cluster, or of one object: what happened to it, and why it is as it is.
 import m from 'mithril';
 
 import {address} from '../api.js';
 import {keyOf, Live} from '../live.js';
-import {allocLink, inShell, jobLink, link, nodeLink, once, section, title} from '../parts.js';
+import {allocLink, inShell, jobLink, link, nodeLink, once, onDate, section, title} from '../parts.js';
 import {Table} from '../table.js';
-import {ago, dated, inNamespace, short} from '../words.js';
+import {inNamespace, short} from '../words.js';
 
 import {variablePath} from './variables.js';
 
 const kAtOnce = 500;
+// No event tells of alerts.
+const kClusterEvery = 5000;
 // The events that add to the time line of each kind of object.
 const kTopics = {
   job: ['Job', 'JobHealth', 'Evaluation', 'Deployment', 'Allocation'],
@@ -20,8 +22,6 @@ const kTopics = {
   variable: ['Variable'],
 };
 
-const when = (time) => m('time', {title: ago(time)}, dated(time));
-
 function object({Kind: kind, ID: id, Name: name, Namespace: namespace}) {
   const links = {
     node: () => nodeLink(id, name),
@@ -29,19 +29,35 @@ function object({Kind: kind, ID: id, Name: name, Namespace: namespace}) {
     evaluation: () => link(`/evaluations/${id}`, short(id), {title: id, class: 'id'}),
     variable: () => link(variablePath(id, namespace), id),
     deployment: () => m('span.id', {title: id}, short(id)),
+    alert: () => link('/alerts', name),
+    token: () => name || short(id),
   };
+  if (kind === 'setting') return id;
   return kind in links ? [`${kind} `, links[kind]()] : ['job ', jobLink(id, namespace)];
 }
-const asker =
-    ({By: by = {}}) => [by.AccessorID && `token ${short(by.AccessorID)}`, by.Address].filter(Boolean).join(
-        ' at ');
+function asker({By: {AccessorID: token, Address: from, User: user, Name: name} = {}}) {
+  const who = token ? `token ${short(token)}${user || name ? ` (${user || name})` : ''}` : user;
+  return [who, from].filter(Boolean).join(' at ');
+}
+
+const changes = (list) => m(Table, {
+  name: 'changes',
+  rows: list.map((one, i) => ({...one, key: i})).reverse(),
+  none: 'The history has nothing of it.',
+  key: (one) => one.key,
+  text: (one) => `${one.Kind || 'job'} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
+  columns: [
+    ['When', (one) => onDate(one.Time)], ['Object', object], ['What', (one) => one.What], ['Asked by', asker],
+    ['Entry', (one) => one.Index]
+  ],
+});
 
 const chain = (links) =>
     m('ol', links.map((one, i) => m('li', [
                         i > 0 && 'because ',
                         object(one),
                         ` ${one.What}, `,
-                        when(one.Time),
+                        onDate(one.Time),
                         i === links.length - 1 && asker(one) && `, as asked by ${asker(one)}`,
                       ])));
 
@@ -76,26 +92,27 @@ const TimeLine = {
                    }),
                    ' With the scheduler\'s evaluations'
                  ]),
-               m(Table, {
-                 name: 'changes',
-                 rows: all.Changes.map((one, i) => ({...one, key: i}))
-                           .filter((one) => state.withEvaluations || one.Kind !== 'evaluation')
-                           .reverse(),
-                 none: 'The history has nothing of it.',
-                 key: (one) => one.key,
-                 text: (one) => `${one.Kind} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
-                 columns: [
-                   ['When', (one) => when(one.Time)], ['Object', object], ['What', (one) => one.What],
-                   ['Asked by', asker], ['Entry', (one) => one.Index]
-                 ],
-               })),
+               changes(all.Changes.filter((one) => state.withEvaluations || one.Kind !== 'evaluation'))),
            all.Older > 0 && m('p', link(address`/history/${attrs.id}?at=${all.Older}`, 'Earlier changes')),
            inShell('nomad', 'history', inNamespace(state.namespace), attrs.at && `-at=${attrs.at}`, state.id),
 ]),
 };
 
+const ClusterTimeLine = {
+  oninit: ({state, attrs: {at}}) => void (state.live = new Live(
+      {all: `/v1/history/changes?per_page=${kAtOnce}` + (at ? address`&at=${at}` : '')}, {every: kClusterEvery})),
+  onremove: ({state}) => state.live.stop(),
+  view: ({state, attrs: {at}}) => once(state.live, ({all}) => [
+    title('History of the cluster'),
+    changes(all.Changes),
+    all.Older > 0 && m('p', link(`/history?at=${all.Older}`, 'Earlier changes')),
+    inShell('nomad', 'history', at && `-at=${at}`),
+  ]),
+};
+
 // Adds the page to the routes, and a link to it below the pages of the objects that have a history.
 export function addHistory(routes) {
+  routes['/history'] = [{view: ({attrs}) => [m(ClusterTimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
   routes['/history/:id'] =
       [{view: ({attrs}) => [m(TimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
   const kinds = {

@@ -2,12 +2,14 @@
 import m from 'mithril';
 
 import {Action} from '../action.js';
+import {addresses} from '../addresses.js';
 import {address, change} from '../api.js';
 import {changes} from '../diff.js';
 import {Live} from '../live.js';
 import {badge, bar, facts, inShell, inSpace, jobLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
 import {Unplaced} from '../unplaced.js';
+import {JobUsage} from '../use.js';
 import {command, count, inNamespace} from '../words.js';
 
 import {allocTable, inOrder} from './allocations.js';
@@ -28,7 +30,8 @@ class View {
           job: own(),
           health: own('/health'),
           summary: own('/summary'),
-          allocs: own('/allocations?task_states=false'),
+          allocs: own('/allocations?task_states=false&resources=true'),
+          services: own('/services'),
           evals: own(`/evaluations?filter=${encodeURIComponent('Status == "blocked"')}`),
           deployment: own('/deployment'),
           versions: own('/versions?diffs=true'),
@@ -36,7 +39,7 @@ class View {
           healths: address`/v1/jobs/health?namespace=${namespace}&prefix=${id + '/'}&include_children=true`,
         },
         {
-          topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation', 'Deployment'].map((topic) => topic + key),
+          topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation', 'Deployment', 'Service'].map((topic) => topic + key),
           namespace
         },
     );
@@ -203,8 +206,10 @@ function draw(view, data) {
     placement(evals),
     deployment(view, data),
     !template && groups(view, data),
+    addresses(inOrder(allocs), data.services || []),
     template ? section('Last runs', jobTable(runs, healths, 'Not started yet.')) :
                section('Allocations', allocTable(inOrder(allocs), {of: 'job', health})),
+    section('Usage', m(JobUsage, {id: view.id, namespace: view.namespace})),
     versions(view, job, history),
     inShell(view.shell('job status', view.id)),
   ];

@@ -7,8 +7,12 @@ import {causes, needsAttention, verdict} from '../health.js';
 import {JobLogs} from '../job_logs.js';
 import {facts, inShell, section, when} from '../parts.js';
 
+import {OwnProblems} from './troubles.js';
+
 export function why(view, health) {
-  if (!needsAttention(health)) return health?.Reason && m('p', {role: 'status'}, health.Reason);
+  const about = (one) => one.Kind === 'job' && one.Name === view.id && one.Namespace === view.namespace;
+  if (!needsAttention(health))
+    return [health?.Reason && m('p', {role: 'status'}, health.Reason), m(OwnProblems, {about})];
   return section(
       'What is wrong',
       m('.problem',

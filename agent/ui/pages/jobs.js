@@ -7,6 +7,8 @@ import {badge, inShell, jobLink, link, once, title, when} from '../parts.js';
 import {Table} from '../table.js';
 import {sum} from '../words.js';
 
+import {liveProblems} from './troubles.js';
+
 // Without a verdict: "dead" says neither whether a job ended well nor whether somebody stopped it.
 export function statusOf(job, health) {
   if (health) return health.Health;
@@ -32,6 +34,13 @@ export function allocations(job, health) {
           .join(', ');
 }
 
+// The jobs that have a problem first, in the order of the problems, which is the worst first.
+export function brokenFirst(jobs, problems = []) {
+  const places = new Map(problems.filter((one) => one.Kind === 'job').map((one, i) => [`${one.Name}@${one.Namespace}`, i]));
+  const place = (job) => places.get(`${job.ID}@${job.Namespace}`) ?? places.size;
+  return [...jobs].sort((a, b) => place(a) - place(b));
+}
+
 const kind = (job) => (job.Periodic ? 'periodic ' : job.ParameterizedJob ? 'parameterized ' : '') + job.Type;
 
 export function jobTable(jobs, healths, none) {
@@ -55,16 +64,22 @@ export function jobTable(jobs, healths, none) {
 }
 
 export const Jobs = {
-  oninit: ({state}) =>
-      (state.live = new Live(
-           {jobs: '/v1/jobs?namespace=*', healths: '/v1/jobs/health?namespace=*'},
-           {topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation']})),
-  onremove: ({state}) => state.live.stop(),
-  view: ({state}) => once(
-      state.live,
-      ({jobs, healths}) =>
-          [title('Jobs', link('/jobs/run', 'Run a job', {class: 'button'})),
-           jobTable(jobs.filter((job) => !job.ParentID), healths, 'No job yet.'),
-           inShell('nomad', 'job', 'status'),
-]),
+  oninit({state}) {
+    state.live = new Live(
+        {jobs: '/v1/jobs?namespace=*', healths: '/v1/jobs/health?namespace=*'},
+        {topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation']});
+    state.problems = liveProblems();
+  },
+  onremove({state}) {
+    state.live.stop();
+    state.problems.stop();
+  },
+  view: ({state}) => once(state.live, ({jobs, healths}) => {
+    const ordered = brokenFirst(jobs.filter((job) => !job.ParentID), state.problems.data.problems);
+    return [
+      title('Jobs', link('/jobs/run', 'Run a job', {class: 'button'})),
+      jobTable(ordered, healths, 'No job yet.'),
+      inShell('nomad', 'job', 'status'),
+    ];
+  }),
 };

@@ -6,10 +6,12 @@ import {address, change} from '../api.js';
 import {keyOf, Live} from '../live.js';
 import {badge, bar, events, facts, inShell, meter, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
+import {NodeUsage} from '../use.js';
 
-import {command, count, exactly, mhz, releaseOf, short, size, sum} from '../words.js';
+import {command, count, dated, mhz, releaseOf, short, size, sum} from '../words.js';
 import {allocTable, inOrder} from './allocations.js';
 import {states} from './nodes.js';
+import {OwnProblems} from './troubles.js';
 
 const kEnded = ['complete', 'failed', 'lost'];
 // By the flag of the command: in words, and in nanoseconds.
@@ -68,7 +70,7 @@ function drain(node, allocs) {
   const begun = Date.parse(node.DrainStrategy.StartedAt) * 1e6;
   const gone =
       allocs.filter((alloc) => kEnded.includes(alloc.ClientStatus) && alloc.ModifyTime >= begun).length;
-  const deadline = exactly(node.DrainStrategy.ForceDeadline);
+  const deadline = dated(node.DrainStrategy.ForceDeadline);
   return section(
       'Drain', m('p', {role: 'status'}, [
         bar('Allocations that have left', left ? gone / (gone + left) : 1),
@@ -123,6 +125,7 @@ function draw(live, {node, allocs = []}) {
   const volumes = Object.entries(node.HostVolumes || {});
   return [
     title(node.Name, states(node)),
+    m(OwnProblems, {about: (one) => one.Kind === 'node' && one.Name === node.Name}),
     facts([
       ['Id', m('span.id', node.ID)],
       ['Address', node.HTTPAddr],
@@ -138,6 +141,7 @@ function draw(live, {node, allocs = []}) {
     drain(node, allocs),
     node.NodeResources && use(node, allocs),
     node.Status === 'ready' && m(InUse, {id: node.ID, cpu: node.NodeResources?.Cpu.CpuShares}),
+    node.Status === 'ready' && section('Usage', m(NodeUsage, {id: node.ID})),
     section('Allocations', allocTable(inOrder(allocs), {of: 'node'})),
     section('Drivers', m(Table, {
               name: 'drivers',

@@ -7,12 +7,11 @@ import {verdicts} from '../health.js';
 import {Live, pause} from '../live.js';
 import {NodeMap, realUse, stateOf} from '../map.js';
 import {badge, inShell, jobLink, link, once, section, share, title} from '../parts.js';
-import {Table} from '../table.js';
 import {count, sum} from '../words.js';
 
-import {allocations, statusOf} from './jobs.js';
+import {allocations, brokenFirst, statusOf} from './jobs.js';
 import {liveHealth} from './servers.js';
-import {troubles} from './troubles.js';
+import {liveProblems, troubles} from './troubles.js';
 
 const kBlockedAsked = 200;
 const kJobsShown = 12;
@@ -27,9 +26,8 @@ const kPaths = {
   healths: '/v1/jobs/health?namespace=*',
   nodes: '/v1/nodes/use',
   blocked: `/v1/evaluations?namespace=*&status=blocked&per_page=${kBlockedAsked}`,
-  deployments: address`/v1/deployments?namespace=*&filter=${'Status == "running" or Status == "paused"'}`,
 };
-const kTopics = ['Job', 'JobHealth', 'Evaluation', 'Allocation', 'Deployment', 'Node'];
+const kTopics = ['Job', 'JobHealth', 'Evaluation', 'Allocation', 'Node'];
 
 // Asks the nodes that have most of their disk reserved, one at a time.
 async function watchHosts({live, hosts, stopping: {signal}}) {
@@ -69,31 +67,18 @@ function reserved(nodes, hosts) {
   ]);
 }
 
-function attention({live: {data, errors}, servers, hosts}) {
-  const unseen = Object.entries({...errors, ...servers.errors});
-  const found = troubles(data, servers.data, hosts);
-  return section(
-      'Needs attention',
-      found.length ? m(Table, {
-        name: 'what needs attention',
-        rows: found,
-        most: 8,
-        key: (row) => row.key,
-        columns:
-            [['What', (row) => row.what], ['State', (row) => badge(row.state)], ['Why', (row) => row.why]],
-      }) :
-                     m('p.well', unseen.length ? 'Nothing in what is shown.' : 'Nothing: all is well.'),
-      unseen.map(([name, error]) => m('p.none', `Not shown (${name}): ${error.message}.`)));
-}
+const attention = ({live: {data, errors}, problems}) => section(
+    'Needs attention', troubles(problems, data.blocked),
+    Object.entries(errors).map(([name, error]) => m('p.none', `Not shown (${name}): ${error.message}.`)));
 
-function newest(jobs, health) {
+function newest(jobs, health, problems) {
   const tile = (job) => m('li.card', [
     m('.name', [jobLink(job.ID, job.Namespace), badge(statusOf(job, health(job)))]),
     m('.none', allocations(job, health(job)) || 'no allocations'),
   ]);
-  const shown = [...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime).slice(0, kJobsShown);
+  const shown = brokenFirst([...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime), problems).slice(0, kJobsShown);
   return section(
-      jobs.length > kJobsShown ? 'Jobs submitted last' : 'Jobs',
+      jobs.length > kJobsShown ? 'Broken and newest jobs' : 'Jobs',
       jobs.length ? m('ul.tiles', shown.map(tile)) :
                     m('p', ['No job yet. ', link('/jobs/run', 'Run a job')]));
 }
@@ -114,7 +99,8 @@ function draw(state, {jobs: all, healths, nodes}) {
         nodes && reserved(nodes, state.hosts),
       ]),
     nodes?.length > 0 && section('Nodes by use', m(NodeMap, {nodes, hosts: state.hosts})),
-    newest(jobs, health),
+    newest(jobs, health, state.problems.data.problems),
+    m('p', link('/history', 'History: the changes and alerts of the cluster')),
     inShell('nomad', 'status'),
   ];
 }
@@ -122,13 +108,15 @@ function draw(state, {jobs: all, healths, nodes}) {
 export const Overview = {
   oninit: ({state}) => Object.assign(state, {
     live: new Live(kPaths, {topics: kTopics}),
-    servers: liveHealth({backup: '/v1/cluster/backup'}),
+    servers: liveHealth(),
+    problems: liveProblems(),
     hosts: new Map(),
     stopping: new AbortController(),
   }),
   onremove({state}) {
     state.live.stop();
     state.servers.stop();
+    state.problems.stop();
     state.stopping.abort();
   },
   view: ({state}) => once(state.live, (data) => draw(state, data)),

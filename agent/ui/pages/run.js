@@ -5,6 +5,7 @@ import m from 'mithril';
 
 import {address, change} from '../api.js';
 import {changes} from '../diff.js';
+import {JobEditor} from '../job_editor.js';
 import {facts, inShell, inSpace, jobPath, problem, section, title, TokenForm} from '../parts.js';
 import {reasons} from '../unplaced.js';
 
@@ -113,7 +114,13 @@ function editor(state) {
     attempt(state, plan);
   };
   return m('form', {onsubmit: submit}, [
-    m('label', ['Job file, in HCL or JSON', area('text', {rows: 18, required: true, placeholder: kExample})]),
+    m(JobEditor, {
+      label: 'Job file, in HCL or JSON',
+      text: state.text,
+      placeholder: kExample,
+      faulty: Number(/\.hcl:(\d+)/.exec(state.error?.message)?.[1]) || 0,
+      onchange: (text) => edit(state, {text}),
+    }),
     (state.variables !== '' || /^\s*variable\s/m.test(state.text)) &&
         m('label', ['Values of its variables', area('variables', {rows: 3, placeholder: 'name = "value"'})]),
     m('.buttons',

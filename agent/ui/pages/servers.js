@@ -5,7 +5,7 @@ import {kHealth} from '../api.js';
 import {Live} from '../live.js';
 import {badge, inShell, once, problem, title} from '../parts.js';
 import {Table} from '../table.js';
-import {count, hostPort, releaseOf} from '../words.js';
+import {count, hostPort, releaseOf, secondsIn, span} from '../words.js';
 
 // Nothing tells of changes among servers, and they are rare.
 const kEvery = 10000;
@@ -17,13 +17,12 @@ const kPaths = {
 };
 
 // By itself, because it takes more rights than the list, and a leader.
-export const liveHealth = (more) => new Live({health: kHealth, ...more}, {every: kEvery});
+export const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
 
 // How far a server is from the leader.
-export function lag(server, {Servers: all}) {
+function lag(server, {Servers: all}) {
   const behind = Math.max(0, ...all.map((one) => one.LastIndex - server.LastIndex));
-  return `${count(behind, 'entry', 'entries')} behind; last heard ${
-      server.LastContact.replace(/\.\d+/, '')} ago.`;
+  return `${count(behind, 'entry', 'entries')} behind; last heard ${span(secondsIn(server.LastContact))} ago.`;
 }
 
 function healthOf(place, health) {

@@ -2,17 +2,31 @@
 // The built-in catalogue: its services, and the instances of the one that was opened.
 import m from 'mithril';
 
+import {instanceHealth} from '../addresses.js';
 import {address} from '../api.js';
 import {Live} from '../live.js';
-import {allocLink, inShell, jobLink, nodeLink, once, outside, title} from '../parts.js';
+import {allocLink, badge, inShell, jobLink, nodeLink, once, outside, title} from '../parts.js';
 import {Table} from '../table.js';
 import {inNamespace} from '../words.js';
 
+// No event of a service tells of its checks.
+const kEvery = 5000;
+
+const liveInstances = ({name, namespace}) =>
+    new Live({list: address`/v1/service/${name}?namespace=${namespace}`}, {every: kEvery});
+
+const Health = {
+  oninit: ({state, attrs}) => void (state.live = liveInstances(attrs)),
+  onremove: ({state}) => state.live.stop(),
+  view({state: {live: {data: {list}}}}) {
+    if (!list) return null;
+    const passing = list.filter((one) => !one.Failing).length;
+    return [badge(!passing ? 'failing' : passing < list.length ? 'degraded' : 'passing'), ` ${passing} of ${list.length}`];
+  },
+};
+
 const Instances = {
-  oninit: ({state, attrs: {name, namespace}}) =>
-      (state.live = new Live(
-           {list: `${address`/v1/service/${name}`}?namespace=${encodeURIComponent(namespace)}`},
-           {topics: ['Service'], namespace})),
+  oninit: ({state, attrs}) => void (state.live = liveInstances(attrs)),
   onremove: ({state}) => state.live.stop(),
   view: ({state, attrs: {name, namespace}}) => once(
       state.live,
@@ -23,6 +37,7 @@ const Instances = {
              key: (one) => one.ID,
              columns: [
                ['Address', (one) => outside(one.Address, one.Port)],
+               ['Health', instanceHealth],
                ['Job', (one) => jobLink(one.JobID, one.Namespace)],
                ['Allocation', (one) => allocLink(one.AllocID)],
                ['Node', (one) => nodeLink(one.NodeID)],
@@ -44,7 +59,6 @@ export const Services = {
         const services =
             spaces.flatMap((space) => space.Services.map((one) => ({...one, space: space.Namespace})));
         const id = (one) => `${one.ServiceName}@${one.space}`;
-        // Only one at a time: each listens to the agent, and browsers allow six connections.
         const turn = (one) => () => (state.open = state.open === id(one) ? null : id(one));
         return [
           title('Services'),
@@ -65,6 +79,7 @@ export const Services = {
                      state.open === id(one) && m(Instances, {name: one.ServiceName, namespace: one.space}),
         ]
               ],
+              ['Health', (one) => m(Health, {name: one.ServiceName, namespace: one.space})],
               ['Tags', (one) => (one.Tags || []).join(', ')],
               ['Namespace', (one) => one.space],
             ],

@@ -1,97 +1,90 @@
 // SPDX-License-Identifier: MPL-2.0
-// Everything in a cluster that needs somebody, the gravest first: {key, what, state, why}.
+// The servers' list of problems, grouped by cause. The pages have no rules of their own.
 import m from 'mithril';
 
-import {gravity, needsAttention, readiness} from '../health.js';
-import {jobLink, link, nodeLink, when} from '../parts.js';
+import {Live} from '../live.js';
+import {badge, jobLink, link, nodeLink, section} from '../parts.js';
+import {Table} from '../table.js';
 import {Unplaced} from '../unplaced.js';
-import {count, lasted, percent, size} from '../words.js';
+import {count, lasted} from '../words.js';
 
-import {lag} from './servers.js';
-
+// No event tells that there is no leader.
+const kEvery = 2000;
 // Each takes a plan of its job.
 const kAdvised = 5;
-const kNamed = 3;
-const kDiskShort = 0.9;
-const kBackupGraceMs = 60000;
+const kRowsOfCause = 4;
 
-const ofNode = (node, state, why) =>
-    ({key: state + node.ID, what: ['Node ', nodeLink(node.ID, node.Name)], state, why});
-const ofJob = (one, state, why) => ({
-  key: `${state} ${one.JobID}@${one.Namespace}`,
-  what: ['Job ', jobLink(one.JobID, one.Namespace)],
-  state,
-  why
-});
+export const liveProblems = () => new Live({problems: '/v1/problems?namespace=*'}, {every: kEvery});
 
-const servers = (health) =>
-    (health?.Servers || []).filter((one) => !one.Healthy).map((one) => ({
-                                                                key: one.ID,
-                                                                what: ['Server ', link('/servers', one.Name)],
-                                                                state: one.SerfStatus === 'alive' ?
-                                                                    'behind' :
-                                                                    one.SerfStatus,
-                                                                why: lag(one, health),
-                                                              }));
+// Of a problem or an alert.
+export function subject({Kind: kind, Name: name, Namespace: namespace, ObjectID: id}) {
+  if (kind === 'job') return ['Job ', jobLink(name, namespace), namespace !== 'default' && ` in ${namespace}`];
+  if (kind === 'node') return ['Node ', id ? nodeLink(id, name) : link('/clients', name)];
+  if (kind === 'server') return ['Server ', link('/servers', name)];
+  if (kind === 'webhook') return ['Webhook ', link('/alerts', name)];
+  return kind === 'backup' ? 'Backups' : `Certificate of ${name}`;
+}
 
-// Many are one row, so that they do not hide all else.
-function silent(nodes, state) {
-  const all = nodes.filter((node) => node.Status === state);
-  if (all.length <= kNamed) return all.map((node) => ofNode(node, state, 'Its agent sends no heartbeats.'));
-  const named = all.slice(0, kNamed).map((node) => [nodeLink(node.ID, node.Name), ', ']);
-  return {
-    key: state,
-    what: link('/clients', count(all.length, 'node')),
-    state,
-    why: ['No heartbeats come from ', named, 'and more.']
-  };
+const kTitles = {
+  unplaced: 'Cannot be placed',
+  unscheduled: 'Not scheduled',
+  dependency: 'Waits for another job',
+  child_oom_killed: 'Child process out of memory',
+  clock_wrong: 'Wrong clock',
+};
+const titleOf = (cause) =>
+    kTitles[cause] || (cause || 'other').replaceAll('_', ' ').replace(/^./, (first) => first.toUpperCase());
+
+// The list has the worst first, and so have its groups.
+function byCause(problems) {
+  const groups = new Map();
+  for (const one of problems) groups.has(one.Cause) ? groups.get(one.Cause).push(one) : groups.set(one.Cause, [one]);
+  return [...groups];
 }
 
 // blocked: evaluations, with which a plan can say what would help.
-function unwell(healths, blocked) {
-  const advised = blocked.slice(0, kAdvised);
-  return healths.filter(needsAttention).sort((a, b) => gravity(a) - gravity(b)).map((one) => {
-    const evaluation = one.Reason.includes('cannot be placed') && !one.Reason.includes(';') &&
-        advised.find(
-            ({JobID: job, Namespace: namespace}) => job === one.JobID && namespace === one.Namespace);
-    const more = m('span.none', ` (${readiness(one) && `${readiness(one)}, `}for ${lasted(one.Since)})`);
-    return ofJob(one, one.Health, evaluation ? m(Unplaced, {evaluation}) : [one.Reason, more]);
-  });
+function group([cause, all], blocked) {
+  const evaluationOf = (one) => cause === 'unplaced' && all.indexOf(one) < kAdvised &&
+      blocked.find(({JobID: job, Namespace: namespace}) => job === one.Name && namespace === one.Namespace);
+  const shared = all.every((one) => one.Remedy === all[0].Remedy);
+  const why = (one) => [
+    evaluationOf(one) ? m(Unplaced, {evaluation: evaluationOf(one)}) : one.Detail || one.Summary,
+    !shared && one.Remedy && m('.none', one.Remedy),
+  ];
+  return m('.cause', {key: cause}, [
+    m('h3', [titleOf(cause), all.length > 1 && m('span.none', ` ${count(all.length, 'problem')}`)]),
+    shared && all[0].Remedy && m('p.none', all[0].Remedy),
+    m(Table, {
+      name: titleOf(cause),
+      rows: all,
+      most: kRowsOfCause,
+      key: (one) => one.ID,
+      columns: [
+        ['What', subject], ['Severity', (one) => badge(one.Severity)], ['Why', why],
+        ['For', (one) => one.Since && m('time', lasted(one.Since))]
+      ],
+    }),
+  ]);
 }
 
-// disk: what the node said of it, if it was asked.
-function shortage({Allocated: {DiskMB: taken}, Capacity: {DiskMB: all}}, disk) {
-  if (disk?.UsedPercent >= 100 * kDiskShort)
-    return `Its disk is ${percent(disk.UsedPercent / 100)} full: ${size(disk.Available / 2 ** 20)} are left.`;
-  return taken > kDiskShort * all && `Allocations have reserved ${size(taken)} of its ${size(all)}.`;
-}
-const cramped = (nodes, hosts) => nodes.filter((node) => node.Status === 'ready').flatMap((node) => {
-  const why = shortage(node, hosts.get(node.ID)?.AllocDirStats);
-  return why ? [ofNode(node, 'disk short', why)] : [];
-});
-
-const awaitsPromotion = (group) => group.DesiredCanaries > 0 && !group.Promoted && !group.AutoPromote &&
-    group.HealthyAllocs >= group.DesiredCanaries;
-const canaries = (deployments) =>
-    deployments.filter((one) => Object.values(one.TaskGroups || {}).some(awaitsPromotion))
-        .map(
-            (one) => ofJob(one, 'needs promotion', `The canaries of version ${one.JobVersion} are healthy.`));
-
-function backups(backup) {
-  if (!backup?.Every) return [];
-  const newest =
-      backup.Saved ? ['The newest is from ', when(Date.parse(backup.Saved) * 1e6), '.'] : 'There is none.';
-  const row = (why) => [{key: 'backup', what: 'Backups', state: 'failed', why: [why, newest]}];
-  if (backup.Error) return row(`${backup.Error}. `);
-  const overdue =
-      backup.Saved && Date.now() - Date.parse(backup.Saved) > 2 * backup.Every / 1e6 + kBackupGraceMs;
-  return overdue ? row('Two in a row are missing. ') : [];
+// live: from liveProblems().
+export function troubles({ready, data: {problems}, errors}, blocked = []) {
+  if (!ready) return m('p.none', 'Loading …');
+  if (!problems) return m('p.problem', `The list of problems is not available: ${errors.problems.message}.`);
+  return problems.length ? m('div', byCause(problems).map((one) => group(one, blocked))) :
+                           m('p.well', 'Nothing: all is well.');
 }
 
-export function troubles(
-    {healths = [], nodes = [], blocked = [], deployments = []}, {health, backup}, hosts) {
-  return [
-    servers(health), backups(backup), silent(nodes, 'down'), silent(nodes, 'disconnected'),
-    unwell(healths, blocked), cramped(nodes, hosts), canaries(deployments)
-  ].flat();
-}
+// The problems of one object, for its page. attrs.about: says whether a problem is one of them.
+export const OwnProblems = {
+  oninit: ({state}) => void (state.live = liveProblems()),
+  onremove: ({state}) => state.live.stop(),
+  view({state, attrs: {about}}) {
+    const own = (state.live.data.problems || []).filter(about);
+    const told = (one) => m('.problem', {key: one.ID}, [
+      m('p', [badge(one.Severity), ` ${one.Detail || one.Summary}`, one.Since && ` (for ${lasted(one.Since)})`]),
+      one.Remedy,
+    ]);
+    return own.length ? section('What is wrong', m('div', own.map(told))) : null;
+  },
+};
