@@ -149,5 +149,5 @@ def plain_http(results: Results) -> None:
     results.check(done.returncode == 0 and not done.stdout.startswith('skipped'), done.stdout + done.stderr)
 
 
-SCENARIOS = [Scenario('unkind-receiver', [], unkind, slow=True), Scenario('who', [], who), Scenario('no-quorum', [], no_quorum, slow=True),
+SCENARIOS = [Scenario('unkind-receiver', [], unkind, slow=True), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum, slow=True),
              Scenario('plain-http', ['chromium'], plain_http, slow=True)]
