@@ -10,6 +10,7 @@ import changes
 import cluster
 import containers
 import database
+import delivery
 import fetching
 import guards
 import guide
@@ -28,7 +29,7 @@ import runner
 import runtimes
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, changes, reaching, containers, policies, runtimes, images, pulls, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, delivery, changes, reaching, containers, policies, runtimes, images, pulls, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "tests/sim/alerts.h"
 #include "tests/sim/backups.h"
 #include "tests/sim/faults.h"
 #include "tests/sim/isolation.h"
@@ -54,6 +55,7 @@ class History {
   Lockers lockers_;
   Watchers watchers_;
   Backups backups_;
+  AlertReceiver alerts_;
   std::optional<Isolation> isolation_;
 };
 

@@ -152,9 +152,9 @@ TEST_CASE("history: a token sees of the past what it may see today, and nobody s
       await([&] { return agent.put("/v1/var/db", R"({"Items":{"password":"hunter2"}})").status == 200; }));
   submit(agent, "public", 10);
   const auto then = submit(agent, "hidden", 10, "apps");
-  const auto by = R"("By":{"AccessorID":")" + boss + R"(","Address":"127.0.0.1"})";
+  const auto by = R"("By":{"AccessorID":")" + boss + R"(","Address":"127.0.0.1")";
   CHECK_THAT(agent.get("/v1/operator/log?type=JobRegistered").body, Contains(by));
-  CHECK_THAT(agent.get("/v1/history/changes/public").body, Contains(by));
+  CHECK_THAT(agent.get("/v1/history/changes/public").body, Contains(by + R"(,"Name":"Bootstrap Token"})"));
   for (const auto* path : {"/v1/var/db", "/v1/acl/token/self", "/v1/operator/keyring/keys"})
     CHECK(agent.get(path + ("?at=" + then)).status == 400);
   const auto secrets = agent.put("/v1/operator/sql?at=" + then,

@@ -96,6 +96,7 @@ core::Status Node::start() {
   storing_ = std::make_unique<core::server::Storing>(machine_->view()->index());
   forwarding_ = std::make_unique<core::server::Forwarding>(rng_.fork());
   reading_ = std::make_unique<core::server::Reading>(rng_.fork());
+  if (!alert_rules.empty()) feed(core::server::alert::Input{core::server::alert::Configured{alert_rules}});
   wake();
   return core::ok_status();
 }
@@ -248,6 +249,7 @@ void Node::carry_out(core::server::Output& out) {
       if (auto asked = changes_.extract(change->ticket)) asked.mapped()(change->status);
   if (out.take_snapshot) later(options_.timings.apply, [this] { take_snapshot(); });
   if (on_backups) on_backups(*this, out.backups);
+  for (const auto& post : out.alerts) on_alert(*this, post);
   wake_queries(out.woken);
   look_at_leadership(out.leadership);
 }

@@ -114,6 +114,9 @@ class Node {
   core::server::backup::Schedule backup_schedule;
   std::function<void(Node&, core::server::backup::Output&)> on_backups;
   void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
+  // Each start takes the rules. `on_alert` must not call into this server.
+  std::vector<core::server::alert::Rule> alert_rules;
+  std::function<void(Node&, const core::server::alert::Post&)> on_alert;
   // An input that the agent makes of what it knows itself, for example from gossip.
   void inform(core::server::Input input) { feed(std::move(input)); }
   // What a query found in the database: the newest entry that it includes, and the answer's index.

@@ -113,3 +113,23 @@ TEST_CASE("a foreign page changes nothing, but may not be kept from reading", "[
   CHECK(rig.node.wishes.empty());
   CHECK(ask(Method::get, "/v1/jobs") == 404);
 }
+
+TEST_CASE("over plain http the agent's own pages may read, but no link and no rebound name",
+          "[http][pages]") {
+  const auto reads = [](const char* host, const char* header, const char* value, bool token_is_checked) {
+    net::http::Request request;
+    request.peer.ip = "10.0.0.7";
+    request.method = Method::get;
+    request.headers.add("Host", host);
+    request.headers.add("User-Agent", "Mozilla/5.0");
+    request.headers.add(header, value);
+    return !foreign_page(request, "", token_is_checked);
+  };
+  CHECK(reads("10.0.0.5:4646", "X-Nomad-Token", "secret", true));
+  CHECK(reads("10.0.0.5:4646", "X-Requested-With", "nomad", false));
+  CHECK(reads("nomad.example.com", "X-Nomad-Token", "secret", true));
+  CHECK_FALSE(reads("10.0.0.5:4646", "Authorization", "Basic cached", true));
+  CHECK_FALSE(reads("10.0.0.5:4646", "X-Requested-With", "com.example.webview", true));
+  CHECK_FALSE(reads("evil.example.com", "X-Requested-With", "nomad", true));
+  CHECK_FALSE(reads("evil.example.com", "X-Nomad-Token", "guessed", false));
+}

@@ -6,6 +6,7 @@
 
 #include "core/history/difference.h"
 #include "core/history/why.h"
+#include "core/model/access/acl.h"
 #include "core/model/log/payload.h"
 #include "store/history/block.h"
 #include "store/state/results.h"
@@ -102,6 +103,8 @@ TEST_CASE("an origin is read back, and events decode as without one", "[history]
   CHECK(origin_in(encode_payload(event)).empty());
   CHECK(with_origin("{}", {"", "10.0.0.1"}) == R"({"By":{"Address":"10.0.0.1"}})");
   CHECK(origin_in(R"({"By":)").empty());
+  const Origin hiding{"", "10.0.0.1", R"(}x"}")"};
+  CHECK(origin_in(with_origin("{}", hiding)) == hiding);
 }
 
 TEST_CASE("a lost allocation is traced to its node's heartbeat, as far as the asker may see", "[history]") {
@@ -213,4 +216,49 @@ TEST_CASE("a difference names settings, but no value that may be a password", "[
                    Detail::full)
             .empty());
   CHECK(difference(story.view(), story.view(), {}, Detail::full).empty());
+}
+
+TEST_CASE("a token is named as it was when it was used, also after it is deleted", "[history]") {
+  Story story;
+  AclToken token;
+  token.accessor_id = test::uuid(5);
+  token.name = "deploy";
+  story.done(RecordsChanged{{}, {to_record(token)}, {}});
+  story.place();
+  HistoryEntries used(1);
+  used[0].index = story.feed.last();
+  used[0].by.accessor = token.accessor_id;
+  const auto name = [&] {
+    auto named = used;
+    REQUIRE(name_askers(named, story.walk(), story.feed.last(), story.view()).ok());
+    return named[0].by.name;
+  };
+  CHECK(name() == "deploy");
+  token.name = "somebody else";
+  story.done(RecordsChanged{{}, {to_record(token)}, {}});
+  CHECK(name() == "deploy");
+  story.done(RecordsChanged{{}, {}, {{RecordKind::acl_token, token.accessor_id}}});
+  CHECK(name() == "deploy");
+}
+
+TEST_CASE("the cluster's history has restarts and alerts, as far as the asker may see", "[history]") {
+  Story story;
+  story.place();
+  const auto before = story.feed.last();
+  auto report = story.reporting(0, ClientStatus::running);
+  report.allocs[0].task_states["t"].events = {{"Restart Signaled", {1}, "", {{kAskedByToken, test::uuid(5)}}},
+                                              {"Restart Signaled", {2}, "", {{kAskedByToken, "forged"}}}};
+  story.done(report);
+  for (const std::string open : {R"([{"ID":"a","Namespace":"bank","Summary":"job x"}])", "[]"})
+    story.done(
+        RecordsChanged{{}, {{RecordKind::cluster, "alert/ops", {R"({"Open":)" + open + "}"}, {}, {}}}, {}});
+  const auto seen_by = [&](const Sight& sight) {
+    auto all =
+        history_entries_of(story.walk(), {{"*", ""}, sight, story.feed.last(), 100}).value().history_entries;
+    std::erase_if(all, [&](const HistoryEntry& one) { return one.index <= before; });
+    return lines_of(all);
+  };
+  CHECK(seen_by({}) ==
+        Lines{"allocation restart of task t requested", "alert firing: job x", "alert resolved: job x"});
+  CHECK(seen_by({.jobs_in = [](std::string_view ns) { return ns == "default"; }}).size() == 1);
 }
