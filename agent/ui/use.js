@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
-// The resource usage of an allocation's tasks in the last hour: the figures that its node kept, and between
-// them those that were read while the page was open.
+// Charts of resource usage. Use: an allocation's tasks in the last hour, with the figures that its node kept
+// and those that were read while the page was open. JobUsage and NodeUsage: up to two weeks, from the nodes.
 import m from 'mithril';
 
 import {address} from './api.js';
 import {chart} from './chart.js';
 import {Live} from './live.js';
 import {inShell} from './parts.js';
-import {mhz, short, size} from './words.js';
+import {count, mhz, percent, short, size} from './words.js';
 
 // No event tells of use.
 const kEvery = 3000;
@@ -58,3 +58,99 @@ export const Use = {
     ];
   },
 };
+
+const kRanges = {
+  '1h': 'hour',
+  '6h': '6 hours',
+  '24h': '24 hours',
+  '7d': '7 days',
+  '14d': '14 days'
+};
+// A server asks the nodes for each reading.
+const kPastEvery = 60e3;
+
+// `figure`: the value of a point's Use.
+function pastChart(report, name, points, figure, reserved, say, limit) {
+  const times = {from: Date.parse(report.From), to: Date.parse(report.To), step: report.Step / 1e6, limit};
+  return chart(name, points.map((one) => [Date.parse(one.Time), figure(one.Use)]), reserved, say, times);
+}
+
+// A component with a choice of the range. `path` and `draw` get its attributes and the range.
+const past = (path, draw) => ({
+  oninit: ({state}) => (state.since = '24h'),
+  onremove: ({state}) => state.live.stop(),
+  view({state, attrs}) {
+    const wanted = path(attrs, state.since);
+    if (wanted !== state.live?.paths.usage) {
+      state.live?.stop();
+      state.live = new Live({usage: wanted}, {every: kPastEvery});
+    }
+    const {data: {usage}, errors} = state.live;
+    const choice = {'aria-label': 'Time shown', onchange: ({target}) => (state.since = target.value)};
+    const option = ([value, name]) => m('option', {value, selected: value === state.since}, `Last ${name}`);
+    return [
+      m('p', m('select', choice, Object.entries(kRanges).map(option))),
+      errors.usage ? m('p.none', `Not known: ${errors.usage.message}.`) :
+                     usage && draw(usage, attrs, state.since),
+    ];
+  },
+});
+
+function taskCharts(report, {TaskGroup, Task, Points, Use: all, Current: {Reserved}, Advice}) {
+  const name = `${TaskGroup}.${Task}`, points = Points || [];
+  const draw = (what, ...more) => pastChart(report, `${what} of ${name}`, points, ...more);
+  const settings = Advice && [
+    Advice.CPU > 0 && `cpu = ${Advice.CPU}`,
+    Advice.MemoryMB > 0 && `memory = ${Advice.MemoryMB}`,
+  ].filter(Boolean).join(', ');
+  return [
+    points.length > 0 &&
+        m('.charts',
+          [
+            draw('CPU', (use) => use.CPU, Reserved.CPU, mhz),
+            draw('Peak memory', (use) => use.MemoryPeakMB, Reserved.MemoryMB, size),
+            all.ThrottledSeconds > 0 &&
+                draw('Throttling', (use) => use.ThrottledSeconds / (use.Seconds || 1), 1, percent, ''),
+            all.OOMKills > 0 && draw('OOM kills', (use) => use.OOMKills, 0, String, ''),
+          ]),
+    Advice && m('p', [`Suggested for ${name}: `, m('code', settings), ` (${Advice.Reasons.join('; ')}).`]),
+  ];
+}
+
+function gaps({NoAnswer, NotAsked}) {
+  const named = (NoAnswer || []).filter((node) => node.Name);
+  const others = (NoAnswer || []).length - named.slice(0, 5).length;
+  return [
+    named.slice(0, 5).map((node) => m('p.none', `No usage from node ${node.Name}: ${node.Reason}.`)),
+    others > 0 && m('p.none', `No usage from ${count(others, named.length ? 'other node' : 'node')}.`),
+    NotAsked > 0 &&
+        m('p.none', `Not asked: ${count(NotAsked, 'node')} without a known allocation of the job.`),
+  ];
+}
+
+export const JobUsage = past(
+    ({id, namespace}, since) =>
+        address`/v1/job/${id}/usage?namespace=${namespace || 'default'}&since=${since}`,
+    (report, {id, namespace = 'default'}, since) =>
+        [m('p.none', report.Tasks?.length ? 'For one instance.' : 'Nothing was measured in this time.'),
+         (report.Tasks || []).map((task) => taskCharts(report, task)),
+         gaps(report),
+         inShell(
+             'nomad', 'job', 'usage', ...namespace === 'default' ? [] : ['-namespace', namespace], '-since',
+             since, id),
+]);
+
+function nodeCharts(report) {
+  const [node] = report.Nodes || [];
+  if (!node?.Points?.length) return m('p.none', 'Nothing was measured in this time.');
+  const draw = (name, figure, capacity, say) =>
+      pastChart(report, name, node.Points, figure, capacity, say, 'for tasks');
+  return m('.charts', [
+    draw('CPU of the machine', (use) => use.CPU, node.Capacity.CPU, mhz),
+    draw('Peak memory of the machine', (use) => use.MemoryPeakMB, node.Capacity.MemoryMB, size),
+  ]);
+}
+
+export const NodeUsage = past(
+    ({id}, since) => address`/v1/client/usage?node_id=${id}&since=${since}`,
+    (report, _, since) => [nodeCharts(report), inShell('nomad', 'top', '-since', since)]);
