@@ -27,9 +27,10 @@ import removal
 import restoring
 import runner
 import runtimes
+import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, problems, alerts, delivery, changes, reaching, containers, policies, runtimes, images, pulls, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, policies, runtimes, images, pulls, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
