@@ -10,6 +10,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/fields.h"
+#include "core/oci/healthcheck.h"
 
 namespace core::oci {
 
@@ -71,6 +72,8 @@ struct ImageConfig {
   std::string user, working_dir, stop_signal;
   Texts env, entrypoint, cmd;
   std::map<std::string, json::Raw> volumes;
+  Healthcheck healthcheck = {};
+  Texts shell = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("User", &ImageConfig::user);
@@ -80,6 +83,8 @@ struct ImageConfig {
     visit("Entrypoint", &ImageConfig::entrypoint);
     visit("Cmd", &ImageConfig::cmd);
     visit("Volumes", &ImageConfig::volumes);
+    visit("Healthcheck", &ImageConfig::healthcheck);
+    visit("Shell", &ImageConfig::shell);
   }
 };
 

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/oci/healthcheck.h"
 
 namespace core::client::container {
 
@@ -35,11 +36,15 @@ struct ContainerConfig {
   bool terminal = false;
   std::string stop_signal;
   std::map<std::string, std::string> labels;
+  oci::Healthcheck healthcheck = {};
+  std::vector<std::string> shell = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Tty", &ContainerConfig::terminal);
     visit("StopSignal", &ContainerConfig::stop_signal);
     visit("Labels", &ContainerConfig::labels);
+    visit("Healthcheck", &ContainerConfig::healthcheck);
+    visit("Shell", &ContainerConfig::shell);
   }
 };
 

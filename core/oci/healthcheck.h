@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MPL-2.0
+// The HEALTHCHECK of an image, as its configuration and an engine's description of a container have it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/fields.h"
+
+namespace core::oci {
+
+struct Healthcheck {
+  std::vector<std::string> test;  // "CMD" and a command, "CMD-SHELL" and a script, or "NONE"
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Test", &Healthcheck::test);
+  }
+};
+
+// `shell`: the image's SHELL, if it has one.
+inline Result<std::vector<std::string>> command_of(const Healthcheck& check, std::vector<std::string> shell) {
+  const auto& test = check.test;
+  if (test.size() < 2 || (test[0] != "CMD" && test[0] != "CMD-SHELL"))
+    return Error{Errc::not_found,
+                 "the check has from_image, but the image has no HEALTHCHECK, or the task disables it"};
+  if (test[0] == "CMD")
+    shell.clear();
+  else if (shell.empty())
+    shell = {"/bin/sh", "-c"};
+  shell.insert(shell.end(), test.begin() + 1, test.end());
+  return shell;
+}
+
+}  // namespace core::oci
