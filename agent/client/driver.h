@@ -127,6 +127,7 @@ struct InsideCommand {
   std::vector<std::string> words;
   std::map<std::string, std::string> env;
   core::Duration timeout{};
+  bool from_image = false;  // the image's HEALTHCHECK instead of `words`; only for containers
 };
 struct CommandEnd {
   std::int64_t exit_code = 0;  // or 128 plus the signal that ended it

@@ -27,13 +27,13 @@ CheckOutcome seen_of(int status, const core::Result<net::http::Response>& answer
           std::string(answer->body.text().substr(0, core::limits::kCheckOutputBytesMax))};
 }
 
-CheckOutcome seen_of(CommandEnd end, core::Duration timeout) {
+CheckOutcome seen_of(CommandEnd end, core::Duration timeout, bool one_warns) {
   if (end.timed_out)
     return {CheckStatus::failure, 0,
             "nomad: timed out after " + core::format_duration(timeout) + ": " + end.output};
-  const auto status = end.exit_code == 0   ? CheckStatus::success
-                      : end.exit_code == 1 ? CheckStatus::warning
-                                           : CheckStatus::failure;
+  const auto status = end.exit_code == 0                ? CheckStatus::success
+                      : end.exit_code == 1 && one_warns ? CheckStatus::warning
+                                                        : CheckStatus::failure;
   return {status, 0, std::move(end.output)};
 }
 
@@ -170,11 +170,12 @@ void Probe::connect(const Check& check) {
 }
 
 void Probe::run(const Check& check, const RunInside& run_inside) {
-  InsideCommand command{.words = {check.as.command}, .env = {}, .timeout = check.as.timeout};
+  InsideCommand command{
+      .words = {check.as.command}, .env = {}, .timeout = check.as.timeout, .from_image = check.as.from_image};
   command.words.insert(command.words.end(), check.as.args.begin(), check.as.args.end());
-  auto begun = run_inside(std::move(command), [this, timeout = check.as.timeout](CommandEnd end) {
-    done_(seen_of(std::move(end), timeout));
-  });
+  auto begun =
+      run_inside(std::move(command), [this, timeout = check.as.timeout, own = !check.as.from_image](
+                                         CommandEnd end) { done_(seen_of(std::move(end), timeout, own)); });
   if (begun.ok())
     command_ = std::move(*begun);
   else

@@ -221,7 +221,9 @@ core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideC
   if (!running() || !record_) return core::Error{core::Errc::not_found, "the task is not running"};
   InsideCommand exec{hub_.containers().command(record_->runtime), {}};
   exec.words.push_back(hub_.containers().bundle(id_));
-  exec.words.insert(exec.words.end(), command.words.begin(), command.words.end());
+  const auto& config = record_->image.config;
+  TRY(const auto words, command.from_image ? command_of(config.healthcheck, config.shell) : command.words);
+  exec.words.insert(exec.words.end(), words.begin(), words.end());
   return InsideSession::start(hub_.loop(), {kOnNode, "", std::nullopt}, exec, terminal, std::move(outlets));
 }
 
