@@ -12,6 +12,7 @@ const kTail = 20, kLinesKept = 500;
 
 function take(state, line) {
   if (line.Event === 'no answer') state.silent.set(line.Node, line.Text);
+  if (line.Event === 'gone') state.lines.push(`(${line.Text})`);
   if (line.Event || !line.AllocID) return;
   state.silent.delete(line.Node);
   state.lines.push(`${clock(line.Time)} ${short(line.AllocID)} ${line.Task} | ${line.Text}`);
