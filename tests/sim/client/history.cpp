@@ -4,6 +4,7 @@
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/client/checkers.h"
 #include "tests/sim/client/neighbour_checkers.h"
+#include "tests/sim/watches/watches.h"
 
 namespace sim::client {
 namespace {
@@ -43,6 +44,9 @@ Outcome History::run() {
   world_.run_until(calm_at_ + kCalm);
   await_settled();
   clear_out();
+  for (const auto watch : {watches::watch_tasks, watches::watch_servers})
+    if (auto breach = watch(rng_.fork()); !breach.empty() && world_.broken().empty())
+      world_.fail(std::move(breach));
   return {.broken = world_.broken(),
           .history = world_.history(),
           .allocs = servers_.allocs().size(),
