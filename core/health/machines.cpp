@@ -69,15 +69,16 @@ class NodeExamination {
     out_.look_again = kNodeLooksApart;
   }
 
-  // A machine with both roles is listed once, as a server.
+  // A machine with both roles is listed once, as a server. While a server's clock is wrong, it may be the
+  // leader's, against which all nodes seem wrong.
   void examine_conditions() {
     if (node_.conditions.empty()) return;
     auto own = node_.conditions;
-    for (const auto& [id, server] : model::server_conditions(view_).servers)
-      for (const auto& condition : server.conditions)
-        std::erase_if(own, [&, &name = server.name](const model::Condition& one) {
-          return one.kind == condition.kind && name == node_.name;
-        });
+    for (const auto& entry : model::server_conditions(view_).servers)
+      std::erase_if(own, [&](const model::Condition& one) {
+        return model::find_condition(entry.second.conditions, one.kind) != nullptr &&
+               (entry.second.name == node_.name || one.kind == model::ConditionKind::clock_wrong);
+      });
     for (auto& problem :
          condition_problems({.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own))
       out_.all.push_back({std::move(problem)});

@@ -2,7 +2,6 @@
 // The problems of jobs, and the list as it is stored.
 #pragma once
 
-#include "core/health/alerts.h"
 #include "core/health/verdict.h"
 
 namespace core::health {
@@ -11,13 +10,6 @@ namespace core::health {
 Problem job_problem(const model::JobHealth& health, const Cause& cause);
 // The causes of a problem, as `nomad why` prints them.
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now);
-inline std::string describe(const Alert& alert, const model::StateView& view, WallTime now) {
-  return describe(Problem{.kind = alert.kind == AlertKind::job ? ObjectKind::job : ObjectKind::server,
-                          .ns = alert.ns,
-                          .name = alert.name,
-                          .detail = alert.text},
-                  view, now);
-}
 
 model::Record problem_record(const Problem& problem);
 // The worst first, and among equals the oldest. Before kLevel4 no list is stored: then these are the problems
