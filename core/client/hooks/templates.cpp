@@ -209,7 +209,7 @@ void Templates::on_failure(const TaskId& id, Task& task, const Error& error) {
   task.failure = error;
   if (task.env || task.phase != Phase::awaiting_files)
     report(id, task, model::EventCause::template_failure,
-           "Template failed, its file stays as it was: " + error.detail);
+           "Template failed, and its file stays as it was: " + error.detail);
 }
 
 void Templates::report(const TaskId& id, Task& task, model::EventCause cause, std::string text) {

@@ -8,7 +8,6 @@
 namespace core::model {
 namespace {
 
-constexpr std::string_view kTemplateFailed = "Template failed";
 // Events of these types tell a pending task why it cannot start.
 constexpr std::string_view kObstacleEvents[] = {kTemplateEvent, "Vault", "Consul", "Identity", "Volumes"};
 
@@ -24,7 +23,8 @@ EventCause cause_of(const TaskEvent& event) {
     return reason->second.find("interrupted") != std::string::npos ? EventCause::interruption
                                                                    : EventCause::crash;
   }
-  if (event.type == kTemplateEvent && event.display_message.starts_with(kTemplateFailed))
+  if (event.type == kTemplateEvent &&
+      event.display_message.starts_with("Template failed, its file stays as it was"))
     return EventCause::template_failure;
   return std::ranges::find(kObstacleEvents, event.type) != std::end(kObstacleEvents) ? EventCause::obstacle
                                                                                      : EventCause::none;
