@@ -35,7 +35,10 @@ core::Result<Api::Parameters> usage_parameters(const Call& call) {
 }
 
 core::Result<Reply> ask_for_usage(const Call& call, const std::string& path, Api::Parameters parameters) {
-  return call.get("Error reading usage", path, std::move(parameters));
+  auto reply = call.get("Error reading usage", path, std::move(parameters));
+  if (reply.ok() || reply.error().code != core::Errc::not_found) return reply;
+  return core::Error{core::Errc::not_found,
+                     "Error reading usage: the agent does not know this request; it needs release 0.4"};
 }
 
 std::string whole(double figure) { return fmt::format("{:.0f}", figure); }
@@ -116,7 +119,7 @@ core::Result<int> job_usage(Call& call) {
   if (!id.ok() && id.error().code != core::Errc::not_found) return id.error();
   const auto reply = ask_for_usage(call, "/v1/job/" + path_id(id.ok() ? *id : call.word(0)) + "/usage",
                                    std::move(parameters));
-  if (!reply.ok()) return id.ok() ? reply.error() : id.error();
+  if (!reply.ok()) return id.ok() || reply.error().code != core::Errc::not_found ? reply.error() : id.error();
   TRY(const auto report, call.shown<Report>("Error reading usage", reply->body.root()));
   if (call.as_data()) {
     TRY(call.show_data(reply->body.root()));
