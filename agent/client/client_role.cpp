@@ -25,7 +25,9 @@
 #include "agent/client/strays.h"
 #include "agent/discovery/consul_options.h"
 #include "core/base/text/integer.h"
+#include "core/client/lease/reboot.h"
 #include "core/model/node/advertised.h"
+#include "core/model/node/instance.h"
 #include "net/secure/keys.h"
 #include "store/when_free.h"
 
@@ -189,6 +191,11 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   auto drivers = role->make_drivers(config);
   role->networks_ = std::make_shared<GroupNetworks>(role->network_options_);
   TRY(auto node, role->make_node(config, drivers, db, rng));
+  role->state_dir_ = config.client.state_dir;
+  role->instance_ = core::model::instance_of(node);
+  if (const auto last = posix::read_file(role->state_dir_ + "/" + kInstanceFile);
+      last.ok() && *last != role->instance_)
+    restored = core::client::after_reboot(std::move(restored));
   node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
   node.conditions = first_conditions(config.client);
   TRY(auto meta, load_meta(db, config.client.meta));

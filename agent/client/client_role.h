@@ -137,7 +137,9 @@ class ClientRole {
 
   net::uv::Loop& loop_;
   store::PosixEnv env_;
-  std::string node_id_;
+  // Holds the instance (core/model/node/instance.h) as which the node has last registered.
+  static constexpr const char* kInstanceFile = "instance";
+  std::string node_id_, state_dir_, instance_;
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: those of this agent's server, if any
   std::optional<Firewall> firewall_;
   NetworkOptions network_options_;

@@ -104,7 +104,10 @@ void ClientRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
   if (const auto* beat = std::get_if<cc::HeartbeatAnswered>(&input)) watch_->hear(beat->servers);
   if (const auto* registered = std::get_if<cc::Registered>(&input)) {
-    answered_ = true;
+    if (!std::exchange(answered_, true))
+      if (const auto kept = store::replace_file(env_, state_dir_ + "/" + kInstanceFile, instance_);
+          !kept.ok())
+        LOG(log_, warn, "cannot store the node's instance", {"error", kept.error()});
     watch_->hear(registered->servers);
     services_->on_servers_ready();
   }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/client/disks/local_data.h"
+#include "core/client/lease/reboot.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/support/client_disk.h"
 
@@ -24,7 +25,8 @@ Agent::Agent(Machine& machine)
     : machine_(machine),
       world_(machine.fleet.world),
       process_(world_),
-      client_({}, machine.disk, process_.rng().fork(), {}, {world_.now(), world_.wall()}),
+      client_({}, machine.rebooted ? cc::after_reboot(machine.disk) : machine.disk, process_.rng().fork(), {},
+              {world_.now(), world_.wall()}),
       link_(machine, process_, [this](const cc::Input& input) { feed(input); }),
       mounts_(
           world_, [this](Mounts::Output& out) { process_.when_awake([this, out] { carry_out(out); }); },
@@ -50,8 +52,10 @@ Agent::Agent(Machine& machine)
 
 void Agent::feed(const cc::Input& input) {
   if (machine_.origin && std::holds_alternative<cc::Registered>(input)) return end_clone();
-  if (std::holds_alternative<cc::Registered>(input))
+  if (std::holds_alternative<cc::Registered>(input)) {
     removed_ = false;  // a restore has taken the removal back
+    machine_.rebooted = false;
+  }
   if (std::holds_alternative<cc::MachineRemoved>(input) && !std::exchange(removed_, true)) {
     world_.say(machine_.name + " learns that it is removed");
     await_end_of_tasks(0);

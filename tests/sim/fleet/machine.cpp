@@ -45,6 +45,7 @@ std::unique_ptr<Machine> Machine::clone() const {
   copy->node.http_addr = "192.0.2.100:4646";
   copy->certificate = certificate;
   copy->disk = disk;
+  copy->rebooted = true;
   copy->directories = directories;
   copy->mount_records = mount_records;
   for (const auto& [id, order] : launched) copy->lost_runs.emplace(id, order.run);
@@ -77,6 +78,7 @@ void Machine::switch_off() {
   }
   mounts.clear();
   ++boots;
+  rebooted = true;
 }
 
 Node* Machine::server() const {
