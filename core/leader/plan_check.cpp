@@ -81,6 +81,15 @@ std::set<NodeId> cut(model::Plan& plan, const std::set<NodeId>& refused) {
   return fuller;
 }
 
+// The scheduler saw the node down. It has come back since, and may have started the task again.
+bool is_found_again(const model::PlanStop& stop, const model::StateView& view) {
+  if (stop.client_status != model::ClientStatus::lost) return false;
+  const auto node = view.node(stop.node_id);
+  const auto alloc = view.alloc(stop.id);
+  return node && !node->away() && alloc && !alloc->client_terminal() &&
+         alloc->client_status != model::ClientStatus::unknown;
+}
+
 // A copy. The metrics are most of a plan, and no check needs them; they are only taken out meanwhile.
 std::shared_ptr<const model::Plan> without_metrics(model::Plan& plan) {
   auto placements = std::exchange(plan.placements, {});
@@ -313,6 +322,13 @@ std::set<NodeId> PlanCheck::refuse(const std::set<NodeId>& among, const model::P
 PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& view) {
   Verdict verdict;
   const auto asked = plan.placements.size();
+  std::set<NodeId> back;  // the replacements of their allocations are refused below
+  std::erase_if(plan.stops, [&](const auto& stop) {
+    if (!is_found_again(stop, view)) return false;
+    back.insert(stop.node_id);
+    return true;
+  });
+  for (const auto& node : back) verdict.refused.emplace_back(node, "node is back");
   std::set<NodeId> doubtful;
   for (const auto& placement : plan.placements) doubtful.insert(placement.node_id);
   // Where a replacement is refused, the allocation that it was to replace goes on running. Other placements

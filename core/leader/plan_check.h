@@ -21,7 +21,7 @@ class PlanCheck {
  public:
   using Ticket = std::uint64_t;  // 0: nothing was accepted, there is nothing to settle
   struct Verdict {
-    model::Plan accepted;  // the part that fits; stops always do
+    model::Plan accepted;  // the part that fits
     bool whole = true;
     Ticket ticket = 0;
     std::vector<std::pair<NodeId, std::string>> refused;  // node and why, ordered by node

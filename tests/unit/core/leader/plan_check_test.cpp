@@ -98,6 +98,20 @@ TEST_CASE("what a plan stops makes room for its replacement only", "[leader][pla
   CHECK(PlanCheck().check(plan(job, {after(job, node, 1)}, {of(job, node, 1)}), state).whole);
 }
 
+TEST_CASE("an allocation is not given up once its node is back", "[leader][plan]") {
+  const auto job = half_job();
+  const auto status = GENERATE(NodeStatus::down, NodeStatus::ready);
+  const auto node = NodeBuilder(1).status(status).share(), other = NodeBuilder(2).share();
+  MemoryState state;
+  state.put(node).put(other).put(job).put(of(job, node, 1));
+  auto wanted = plan(job, {after(job, other, 1)}, {of(job, node, 1)});
+  wanted.stops[0].client_status = ClientStatus::lost;
+  wanted.placements[0].previous_allocation = of(job, node, 1)->id;
+  const auto verdict = PlanCheck().check(wanted, state);
+  CHECK(verdict.whole == (status == NodeStatus::down));
+  CHECK(verdict.accepted.empty() == (status == NodeStatus::ready));
+}
+
 TEST_CASE("a stop that only makes room goes with its replacement or not at all", "[leader][plan]") {
   const auto job = half_job();
   const auto node = NodeBuilder(1).share(), down = NodeBuilder(2).status(NodeStatus::down).share();
@@ -111,6 +125,7 @@ TEST_CASE("a stop that only makes room goes with its replacement or not at all",
     CHECK(verdict.accepted.stops[0].id == of(job, node, 2)->id);
   }
   SECTION("but what is lost is lost") {
+    state.put(NodeBuilder(1).status(NodeStatus::down).share());
     wanted.stops[0].client_status = ClientStatus::lost;
     CHECK(PlanCheck().check(wanted, state).accepted.stops.size() == 2);
   }
