@@ -242,7 +242,7 @@ def without_engine(results: Results, crun: bool = False) -> None:
     stop(api, 'torn')
     left = [*glob.glob(f'{host.WORK}/builtin/client/containers/*'), *glob.glob('/run/nomad-oci/*/[!f]*/*'), *glob.glob('/run/netns/*')]
     results.equal('what ended containers have left, besides compiled filters', left, [])
-    results.equal('rules for their ports', re.findall('CNI-DN-.*', host.shell('iptables -t nat -S')), [])
+    host.until('no rules for their ports are left', lambda: 'dnat ip to' not in host.shell('nft list ruleset'))
 
 
 def allowed_more(results: Results) -> None:

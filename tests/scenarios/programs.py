@@ -17,7 +17,7 @@ DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chro
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
           'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
-          'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
+          'nft': 'nftables', 'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
 # Unpacked and not installed: Podman would take it, also on a machine that crun refuses.
 CRUN = ROOT / 'build/others/crun/usr/bin/crun'
 

@@ -24,6 +24,7 @@
 #include "core/base/text/integer.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
+#include "tests/sim/firewall.h"
 #include "tests/sim/fleet/run.h"
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
@@ -117,6 +118,8 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
   };
   if (setup.subject == sim::Subject::client)
     if (auto broken = sim::check_log_forwarding(seed); !broken.empty()) return broken;
+  if (setup.subject == sim::Subject::client)
+    if (auto broken = sim::check_firewall(seed); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;
   return first == with_history(seed, setup, run) ? "" : "two runs of the seed differ";

@@ -193,6 +193,7 @@ std::span<const TopicText> topics() {
         {"NOMAD_IPv4_<label>", "The same, if it is an IPv4 address."},
         {"NOMAD_IPv6_<label>", "The same, if it is an IPv6 address."},
         {"NOMAD_HOST_PORT_<label>", "The port on the node."},
+        {"NOMAD_PORTS_COUNT_<label>", "The `count` of a range, whose first port the other variables name."},
         {"NOMAD_HOST_IP_<label>", "The same as `NOMAD_IP_<label>`, for ports of the group."},
         {"NOMAD_HOST_ADDR_<label>", "The same as `NOMAD_ADDR_<label>`, for ports of the group."},
         {"NOMAD_ALLOC_PORT_<label>", "The port inside the group's network."},

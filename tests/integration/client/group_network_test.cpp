@@ -70,10 +70,7 @@ TEST_CASE("a group has a network of its own, which outlives the agent and not th
           "[integration][network][tasks]") {
   Network network(1);
   if (skipped(network.missing())) return;
-  if (skipped(run({"test", "-x", "/usr/lib/cni/bridge"}).code == 0
-                  ? ""
-                  : "CNI plugins (containernetworking-plugins)"))
-    return;
+  if (skipped(run({"test", "-x", "/usr/sbin/nft"}).code == 0 ? "" : "nft (nftables)")) return;
   Directory data;
   Agent agent({.arguments = {},
                .config = config(network.address(0)),
@@ -100,7 +97,9 @@ TEST_CASE("a group has a network of its own, which outlives the agent and not th
   REQUIRE(ready(agent));
   REQUIRE(agent.remove("/v1/job/web").status == 200);
   CHECK(await([&] { return run({"test", "-e", "/var/run/netns/" + alloc}).code != 0; }));
-  std::string rules;
-  network.on_host(0, [&] { rules = run({"iptables-save"}).out; });
-  CHECK(rules.find(alloc) == std::string::npos);
+  CHECK(await([&] {
+    std::string rules;
+    network.on_host(0, [&] { rules = run({"nft", "list", "table", "inet", "nomad"}).out; });
+    return !rules.empty() && rules.find("dport 8099") == std::string::npos;
+  }));
 }

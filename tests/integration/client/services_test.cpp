@@ -153,10 +153,7 @@ TEST_CASE("a service of Consul's mesh has a proxy with a way to Consul, and find
           "[integration][services][consul][network]") {
   Network network(1);
   if (skipped(network.missing())) return;
-  if (skipped(run({"test", "-x", "/usr/lib/cni/bridge"}).code == 0
-                  ? ""
-                  : "CNI plugins (containernetworking-plugins)"))
-    return;
+  if (skipped(run({"test", "-x", "/usr/sbin/nft"}).code == 0 ? "" : "nft (nftables)")) return;
   Directory data;
   const auto script = data.file("consul", "#!/bin/sh\necho \"made for $5\"\n");
   run({"chmod", "+x", script});

@@ -388,10 +388,7 @@ TEST_CASE("containers of a group that has its own network share it, and are reac
   ON_BOTH_BACK_ENDS(on);
   Network network(1);
   if (skipped(network.missing())) return;
-  if (skipped(run({"test", "-x", "/usr/lib/cni/bridge"}).code == 0
-                  ? ""
-                  : "CNI plugins (containernetworking-plugins)"))
-    return;
+  if (skipped(run({"test", "-x", "/usr/sbin/nft"}).code == 0 ? "" : "nft (nftables)")) return;
   Directory data;
   const auto address = network.address(0);
   Agent agent(

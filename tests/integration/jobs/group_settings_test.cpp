@@ -63,9 +63,7 @@ TEST_CASE("isolated tasks and containers get the hostname and dns of their group
   ON_BOTH_BACK_ENDS(on);
   const Network network(1);
   if (skipped(network.missing())) return;
-  if (skipped(std::filesystem::exists("/usr/lib/cni/bridge") ? ""
-                                                             : "CNI plugins (containernetworking-plugins)"))
-    return;
+  if (skipped(std::filesystem::exists("/usr/sbin/nft") ? "" : "nft (nftables)")) return;
   std::unique_ptr<OtherProcess> mirror;
   network.on_host(0, [&] { mirror = on.mirror_here(); });
   const HostedNode node(network, "", on.config());

@@ -121,10 +121,7 @@ TEST_CASE("without Consul, templates find services that name no provider, at the
           "[integration][services][template][network]") {
   Network network(1);
   if (skipped(network.missing())) return;
-  if (skipped(run({"test", "-x", "/usr/lib/cni/bridge"}).code == 0
-                  ? ""
-                  : "CNI plugins (containernetworking-plugins)"))
-    return;
+  if (skipped(run({"test", "-x", "/usr/sbin/nft"}).code == 0 ? "" : "nft (nftables)")) return;
   Directory data;
   Agent agent(
       {.arguments = {},

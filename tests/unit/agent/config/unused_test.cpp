@@ -226,6 +226,7 @@ const std::set<std::string> kActs{
     "client.bridge_network_subnet",
     "client.bridge_network_subnet_ipv6",
     "client.bridge_network_hairpin_mode",
+    "client.bridge_network_direct_routing",
     "client.min_dynamic_port",
     "client.max_dynamic_port",
     "client.bind_wildcard_default_host_network",
