@@ -211,6 +211,9 @@ void Firewall::act(Reconciler::Action action) {
     LOG(log_, debug, "writing the firewall rules");
   if (std::holds_alternative<Reconciler::OpenChains>(action))
     LOG(log_, info, "adding rules for tasks to the chains of another firewall");
+  if (std::holds_alternative<Reconciler::StartForwarding>(action))
+    LOG(log_, info,
+        "switching on forwarding for tasks only; the node does not route between its other networks");
   worker_->submit(
       [kernel = kernel_, action = std::move(action)]() -> core::Result<Reconciler::Input> {
         return std::visit([&](const auto& one) { return kernel->run(one); }, action);

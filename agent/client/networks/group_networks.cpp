@@ -281,6 +281,9 @@ Result<GroupNetworks::Record> GroupNetworks::make(Record record, const BridgeOpt
   if (record.on_bridge() || publishes_ports(record.plugins()))
     for (const auto& port : record.who.ports) {
       TRY(check_mapping(port));
+      if (record.on_bridge() && fw::family_of(port.ip) == fw::Family::ipv6 && bridge.subnet_ipv6.empty())
+        return core::invalid("cannot publish a port on " + port.ip +
+                             ": the node's bridge has no IPv6; set client.bridge_network_subnet_ipv6");
       TRY(check_port_free(port, options_.own_ports));
     }
   TRY(write(record));
