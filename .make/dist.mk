@@ -17,19 +17,16 @@ $(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
 	@$< $(ARCH) $(SYSROOT) $(if $(CROSS),libraries)
 	@touch $@
 
-# Debian has no static archives of wslay and libmnl.
+# Debian has no static archive of wslay.
 $(OUT)/dist/wslay.o: $(SYSROOT)/.done
 	@mkdir -p $(@D)
 	$(Q)$(HERE) $(CROSS)gcc $(CFLAGS) -DHAVE_ARPA_INET_H -DHAVE_NETINET_IN_H -r \
 	  $(SYSROOT)/wslay/lib/*.c -o $@
-$(OUT)/dist/mnl.o: $(SYSROOT)/.done
-	@mkdir -p $(@D)
-	@touch $(SYSROOT)/mnl/src/config.h
-	$(Q)$(HERE) $(CROSS)gcc $(CFLAGS) -I$(SYSROOT)/mnl/include -r $(SYSROOT)/mnl/src/*.c -o $@
 $(OUT)/dist/zones.o: agent/package/dist/zones.sh $(SYSROOT)/.done
 	@mkdir -p $(@D)
 	$(Q)$< $(SYSROOT)/usr/share/zoneinfo | $(CROSS)gcc -x assembler -c - -o $@
-$(OUT)/dist/runtime.o: agent/package/dist/runtime.cc $(FLAG_FILES) | $(DEPS)
+$(OUT)/dist/runtime.o $(OUT)/dist/mnl.o: $(OUT)/dist/%.o: \
+  agent/package/dist/%.cc $(FLAG_FILES) | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 

@@ -47,7 +47,11 @@ void read_port(const Label& label, BodyReader& in, Labels& labels, model::Networ
   in.attribute("to", port.to);
   in.attribute("host_network", port.host_network);
   in.attribute("protocol", port.protocol);
-  in.attribute("count", port.count);
+  const auto counted_at = in.range_of("count");
+  std::optional<std::int64_t> count;
+  in.attribute("count", count);
+  port.count = count.value_or(0);
+  if (count == 0) in.error(counted_at, "Invalid port count", "A range has at least one port.");
   read_later(in, "Port");
   if (labels.add(in, label.range, port.label))
     (port.value > 0 ? out.reserved_ports : out.dynamic_ports).push_back(std::move(port));

@@ -19,7 +19,7 @@ licenses() {
   echo "states them. Its source and \`make dist\` let you link it with other versions of the libraries."
   for package in libuv1-dev libssl-dev libnghttp2-dev zlib1g-dev libsqlitecpp-dev libsqlite3-dev libsodium-dev libre2-dev \
     libyaml-dev libcrypt-dev libabsl-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev \
-    libwslay-dev libmnl-dev libfmt-dev libspdlog-dev rapidjson-dev node-llhttp node-mithril node-xterm \
+    libwslay-dev libfmt-dev libspdlog-dev rapidjson-dev node-llhttp node-mithril node-xterm \
     libjs-codemirror libstdc++6; do
     printf '\n======== %s\n\n' "$package"
     cat "/usr/share/doc/$package/copyright"

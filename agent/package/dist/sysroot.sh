@@ -1,16 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# sysroot.sh ARCH FOLDER [PACKAGE...]: unpacks into FOLDER what `make dist` needs of Debian: tzdata, the sources in
-# wslay/ and mnl/, glibc and the authorities for the image in image/, and these packages ("libraries": the headers and archives
+# sysroot.sh ARCH FOLDER [PACKAGE...]: unpacks into FOLDER what `make dist` needs of Debian: tzdata, wslay's source in
+# wslay/, glibc and the authorities for the image in image/, and these packages ("libraries": the headers and archives
 # for cross-compiling; "kernel": the current one). It uses this machine's Debian mirrors with lists of its own, and installs nothing.
 set -eu
 arch=$1
 rm -rf "$2"
-mkdir -p "$2/apt/lists/partial" "$2/apt/cache/archives/partial" "$2/wslay" "$2/mnl" "$2/image"
+mkdir -p "$2/apt/lists/partial" "$2/apt/cache/archives/partial" "$2/wslay" "$2/image"
 folder=$(realpath "$2")
 shift 2
 libraries="libuv1-dev libssl-dev libnghttp2-dev zlib1g-dev libsqlitecpp-dev libsqlite3-dev libsodium-dev libre2-dev
-  libyaml-dev libcrypt-dev libabsl-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev"
+  libyaml-dev libcrypt-dev libabsl-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev libmnl-dev"
 
 cd "$folder/apt"
 # shellcheck disable=SC2016 # apt's own variables
@@ -38,7 +38,6 @@ for package in tzdata "$@"; do
     *) unpack "$folder" "$package" ;;
   esac
 done
-own apt-get source --tar-only wslay libmnl
-tar -xf libmnl_*.orig.tar.bz2 -C "$folder/mnl" --strip-components 1
+own apt-get source --tar-only wslay
 tar -xf wslay_*.orig.tar.* -C "$folder/wslay" --strip-components 1
 rm -rf "$folder/apt"
