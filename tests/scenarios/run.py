@@ -8,6 +8,7 @@ import breakages
 import certificates
 import changes
 import cluster
+import container_scripts
 import containers
 import database
 import delivery
@@ -31,7 +32,7 @@ import runtimes
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, firewall, policies, runtimes, images, pulls, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, firewall, policies, runtimes, images, pulls, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
