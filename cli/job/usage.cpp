@@ -15,7 +15,6 @@ namespace cli {
 namespace {
 
 using core::usage::Report;
-using core::usage::TaskUsage;
 using core::usage::Use;
 
 constexpr std::size_t kUsageRowsShown = 12;
@@ -69,7 +68,7 @@ std::string advice_text(const core::usage::Advice& advice) {
 }
 
 // Joins neighbouring points, so that the table fits on a screen.
-std::vector<Row> rows_by_time(const TaskUsage& task, core::Duration step) {
+std::vector<Row> rows_by_time(const core::usage::TaskUsage& task, core::Duration step) {
   std::vector<Row> rows{with_cells({"From"}, kUseHeadings)};
   const auto first = task.points.front().time.at;
   const auto steps = (task.points.back().time.at - first) / step;
@@ -81,7 +80,7 @@ std::vector<Row> rows_by_time(const TaskUsage& task, core::Duration step) {
   return rows;
 }
 
-void show_task_usage(const Call& call, const TaskUsage& task, core::Duration step) {
+void show_task_usage(const Call& call, const core::usage::TaskUsage& task, core::Duration step) {
   call.out(fmt::format("Task {}.{}: {} running; each reserves {} MHz and {} MiB", task.group, task.task,
                        task.running, task.fit.reserved.cpu, task.fit.reserved.memory_mb));
   if (!task.points.empty() && step > core::Duration::zero()) call.out(call.table(rows_by_time(task, step)));
@@ -145,11 +144,11 @@ std::vector<Row> top_node_rows(const Report& report) {
   return rows;
 }
 
-std::string job_name_of(const TaskUsage& task, const Call& call) {
+std::string job_name_of(const core::usage::TaskUsage& task, const Call& call) {
   return call.api.name_space() == "*" && task.ns != "default" ? task.ns + "/" + task.job : task.job;
 }
 
-std::vector<Row> top_task_rows(const std::vector<TaskUsage>& tasks, const Call& call) {
+std::vector<Row> top_task_rows(const std::vector<core::usage::TaskUsage>& tasks, const Call& call) {
   std::vector<Row> rows{
       {"Job", "Task", "Running", "CPU MHz", "Used", "Memory MiB", "Peak", "Throttled", "OOM Kills"}};
   for (const auto& task : tasks) {
@@ -166,10 +165,10 @@ std::vector<Row> top_task_rows(const std::vector<TaskUsage>& tasks, const Call& 
 void show_top(const Call& call, Report report) {
   auto& tasks = report.tasks;
   // A task that is killed as soon as it starts is seldom seen running.
-  std::erase_if(tasks, [&](const TaskUsage& task) {
+  std::erase_if(tasks, [&](const core::usage::TaskUsage& task) {
     return task.running == 0 && task.fit.use.oom_kills == 0 && !call.has("all");
   });
-  std::ranges::stable_sort(tasks, std::ranges::greater(), [](const TaskUsage& task) {
+  std::ranges::stable_sort(tasks, std::ranges::greater(), [](const core::usage::TaskUsage& task) {
     return task.fit.use.memory_mb * static_cast<double>(task.running);
   });
   call.say("Usage since " + local_time(report.from.at));
