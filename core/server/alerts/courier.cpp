@@ -13,6 +13,7 @@ namespace {
 
 // Slack takes one message a second. The same pause follows a failure.
 constexpr Duration kPostsApart = 1s;
+constexpr Duration kLongestRetryAfter = 15min;
 // With a status from 400 to 499, or before a message is halved; with any other failure, which takes about
 // five minutes.
 constexpr unsigned kStrikesIfRefused = 2, kStrikesIfFailed = 10;
@@ -125,8 +126,7 @@ void Courier::give_up(std::size_t position, const std::string& error, health::Le
 bool Courier::on_posted(const std::string& message, const Posted& answer, health::AlertFormat format,
                         health::Ledger& ledger, Instant now) {
   const bool paced = !is_accepted(answer) || format == health::AlertFormat::slack;
-  quiet_until_ =
-      now + std::clamp(answer.retry_after, paced ? kPostsApart : Duration{}, limits::kWebhookPauseMax);
+  quiet_until_ = now + std::clamp(answer.retry_after, paced ? kPostsApart : Duration{}, kLongestRetryAfter);
   const auto error_before = ledger.error;
   const auto found = std::ranges::find(ledger.outbox, message, &health::Message::id);
   bool left = found != ledger.outbox.end();
