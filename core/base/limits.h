@@ -229,8 +229,8 @@ inline constexpr Duration kAlertmanagerRepeat = 30s, kAlertmanagerMemory = 5min;
 inline constexpr Duration kAlertLeaderlessMin = 10s;  // an election takes less
 /// Time without the problem before an alert resolves | `hold`, but at most {}
 inline constexpr Duration kAlertRecoveryMax = 30s;
-/// Time for a webhook to answer; pause that it may ask for | {}; {}
-inline constexpr Duration kWebhookTimeMax = 10s, kWebhookPauseMax = 15min;
+/// Time for a webhook to answer
+inline constexpr Duration kWebhookTimeMax = 10s;
 /// Causes in the health of a job; its reason | {}; {}; the rest is left out
 inline constexpr size_t kHealthCausesMax = 5, kHealthReasonBytesMax = 500;
 /// Unfinished children that count for the health of a job | the oldest {}
