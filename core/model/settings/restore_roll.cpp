@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/settings/restore_roll.h"
 
+#include <algorithm>
 #include <set>
 #include <vector>
 
@@ -56,6 +57,8 @@ RestoreRoll RestoreRoll::between(const StateView& replaced, const StateView& res
     out.awaited.insert(open->awaited.begin(), open->awaited.end());
     out.incomplete |= open->incomplete && open->gathering;
   }
+  for (const auto& [id, name] : out.awaited)
+    if (const auto node = restored.node(id); node && node->away()) out.down_in_snapshot.push_back(id);
   return out;
 }
 
@@ -77,8 +80,9 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) {
   for (const auto& [id, name] : roll->awaited) {
     if (id == node) continue;
     const auto other = view.node(id);
-    const bool down =
-        other ? other->away() && (!roll->gathering || other->modify_index > epoch_) : !roll->gathering;
+    const bool seen_down =
+        other && other->modify_index > epoch_ && !std::ranges::binary_search(roll->down_in_snapshot, id);
+    const bool down = (!other || other->away()) && (!roll->gathering || seen_down);
     if (!down) expected.push_back(name);
     if (down && silent.empty())
       silent = awaiting_text({name}) +

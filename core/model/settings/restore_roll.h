@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/model/cluster/predecessors.h"
 #include "core/model/record.h"
@@ -24,11 +25,13 @@ struct RestoreRoll {
   bool gathering = true;
   // The replaced state did not know the cluster's nodes, so some may have joined that nobody knows of.
   bool incomplete = false;
+  std::vector<NodeId> down_in_snapshot;  // of the awaited ones; sorted
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Awaited", &RestoreRoll::awaited);
     visit("Gathering", &RestoreRoll::gathering);
     visit("Incomplete", &RestoreRoll::incomplete);
+    visit("DownInSnapshot", &RestoreRoll::down_in_snapshot);
   }
 
   // The roll call that begins when `restored` takes the place of `replaced`.

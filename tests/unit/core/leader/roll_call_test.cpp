@@ -71,6 +71,12 @@ TEST_CASE("after a restore a start waits for the other nodes", "[leader][restore
     s.store();
     CHECK_FALSE(s.holds(false));
   }
+  SECTION("nor does it when something else about the node changes") {
+    s.roll.down_in_snapshot = {s.two->id};
+    s.store();
+    s.mark_down(RollScene::kEpoch.next());
+    CHECK(s.holds(false));
+  }
   SECTION("writers also wait for nodes that nobody knows of") {
     s.roll.awaited.erase(s.two->id);
     s.roll.incomplete = GENERATE(false, true);
