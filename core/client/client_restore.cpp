@@ -137,9 +137,16 @@ bool Client::confirm(AllocRunner& runner, Now now, Output& out) {
 // The ended allocations on this node that may have newer data than `alloc`, oldest first.
 std::vector<AllocId> Client::survivors_for(const model::Allocation& alloc) const {
   std::vector<AllocId> out;
-  if (epoch_ == Index{} || !has_sticky_disk(alloc)) return out;
+  if (!has_sticky_disk(alloc)) return out;
   const bool restored = alloc.create_index < epoch_;
   const auto* previous = this->alloc(*alloc.previous_allocation);
+  // A predecessor that was stopped before it began may not have taken the data from its own.
+  for (const auto* at = previous;
+       !restored && at != nullptr && at->inherits() && out.size() < allocs_.size();) {
+    at = this->alloc(*at->alloc()->previous_allocation);
+    if (at != nullptr && at->done() && !at->removing()) out.insert(out.begin(), at->alloc()->id);
+  }
+  if (epoch_ == Index{}) return out;
   const auto previous_end = previous != nullptr ? last_end(*previous) : WallTime{};
   // Its predecessors have data only if they ran again, after the restore of an even older snapshot.
   for (; restored && previous != nullptr && previous->done() && has_sticky_disk(*previous->alloc()) &&
