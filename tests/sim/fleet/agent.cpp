@@ -70,6 +70,8 @@ void Agent::feed(const cc::Input& input) {
 // A clone that takes the node of a silent machine cannot be told from that machine after a reboot.
 void Agent::end_clone() {
   machine_.fleet.require(check_clone_admitted(machine_));
+  for (const auto& original : machine_.fleet.machines)  // the node's time to live is now the clone's
+    if (original->node.id == machine_.node.id) original->last_beat = {};
   pause();
 }
 
