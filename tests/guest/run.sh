@@ -33,7 +33,7 @@ cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
 needed=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
-needed="$needed crun golang-github-containers-common containernetworking-plugins iptables nftables apparmor busybox-static"
+needed="$needed crun golang-github-containers-common nftables apparmor busybox-static"
 made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
 if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
   tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||

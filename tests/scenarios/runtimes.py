@@ -60,11 +60,11 @@ def ends(results: Results, api: Member) -> None:
 
 
 def cached_filter(results: Results, api: Member) -> None:
-    submit(api, container('cached', 'trap exit TERM; unshare -U true 2>/dev/null; echo $?; sleep 1000 & wait'))
+    submit(api, container('cached', 'trap exit TERM; unshare -U true 2>/dev/null; echo code $?; sleep 1000 & wait'))
     cached = api.wait('cached', 'running')[0]
     configs = [pathlib.Path(path).read_text() for path in glob.glob('/run/nomad-oci/*/bundles/*/config.json')]
     results.equal('containers with a compiled filter', ['seccomp_bpf_data' in text for text in configs], [True])
-    results.equal('the exit code of unshare', host.until('it has printed', lambda: api.logs(cached, 't')), '1\n')
+    results.equal('the exit code of unshare', host.until('it has printed', lambda: api.logs(cached, 't')), 'code 1\n')
     results.equal('that of unshare in a command', api.command('alloc', 'exec', '-i=false', cached['ID'], 'unshare', '-U', 'true')[0], 1)
     stop(api, 'cached')
 
@@ -75,7 +75,7 @@ def around(results: Results, crun: bool) -> None:
     elif installed := shutil.which('crun'):
         host.shell(f'mount --bind /dev/null {installed}')
     push()
-    api = node('builtin')
+    api = node('builtin', 'volumes { enabled = true }')
     files(results, api)
     ends(results, api)
     if crun:
