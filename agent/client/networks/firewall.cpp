@@ -10,10 +10,12 @@
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include "agent/client/networks/program.h"
 #include "core/base/digests/digest.h"
+#include "core/base/text/ascii.h"
 #include "net/uv/address.h"
 
 namespace agent::client {
@@ -57,7 +59,7 @@ core::Status mend_table(const std::string& program, const char* table,
   return core::ok_status();
 }
 
-bool is_listened_on(const fw::PortMapping& port, std::int64_t number) {
+bool is_bound(const fw::PortMapping& port, std::int64_t number) {
   addrinfo hints{}, *found = nullptr;
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE;
   hints.ai_socktype = port.protocol == "udp" ? SOCK_DGRAM : SOCK_STREAM;
@@ -75,6 +77,21 @@ bool is_listened_on(const fw::PortMapping& port, std::int64_t number) {
   return taken;
 }
 
+// The numbers on which some socket waits for peers, at any address. Nothing: they cannot be read.
+std::optional<std::set<std::string>> listening_ports(const std::string& protocol) {
+  const std::string_view waiting = protocol == "tcp" ? "0A" : "07";
+  std::set<std::string> out;  // four hexadecimal digits each
+  for (const std::string version : {"", "6"}) {
+    const auto sockets = posix::read_file("/proc/net/" + protocol + version);
+    if (!sockets.ok() && version.empty()) return std::nullopt;
+    if (!sockets.ok()) continue;
+    for (const auto line : core::ascii::fields(*sockets, "\n"))
+      if (const auto columns = core::ascii::fields(line); columns.size() > 3 && columns[3] == waiting)
+        out.emplace(columns[1].substr(columns[1].find(':') + 1));
+  }
+  return out;
+}
+
 }  // namespace
 
 bool has_nft() { return !find_system_program("nft").empty(); }
@@ -86,8 +103,15 @@ core::Status check_port_free(const fw::PortMapping& port, const std::vector<fw::
   };
   for (const auto& own : own_ports)
     if (overlap(own, port)) return taken(own.host, " by the agent");
+  std::vector<std::int64_t> bound;
   for (auto number = port.host; number < port.host + port.count; ++number)
-    if (is_listened_on(port, number)) return taken(number, port.protocol == "udp" ? " for UDP" : "");
+    if (is_bound(port, number)) bound.push_back(number);
+  if (bound.empty()) return core::ok_status();
+  // An outgoing connection that happens to have the number loses nothing.
+  const auto listening = listening_ports(port.protocol);
+  for (const auto number : bound)
+    if (!listening || listening->contains(fmt::format("{:04X}", number)))
+      return taken(number, port.protocol == "udp" ? " for UDP" : "");
   return core::ok_status();
 }
 
