@@ -50,7 +50,8 @@ void say_process(RequestObject& out, const Spec& spec, const DockerTarget& targe
   const auto& process = spec.process;
   out.say("Image", target.image).say("Cmd", process.command);
   if (process.entrypoint && process.entrypoint->empty())
-    out.under("Entrypoint").raw("[]");  // null would mean the image's
+    // Null would mean the image's, and so does [] for Podman 4. [""] also drops the image's command.
+    out.under("Entrypoint").raw(target.podman && !process.command.empty() ? R"([""])" : "[]");
   else
     out.say("Entrypoint", process.entrypoint);
   out.say("Env", process.env).say("User", process.user).say("WorkingDir", process.work_dir);

@@ -78,16 +78,13 @@ def in_containers(drivers: list[str], cases: list[Case]) -> dict[str, tuple[str,
             for driver in drivers for i, case in enumerate(cases)}
 
 
-def stop_signals(results: Results, api: Member, drivers: list[str]) -> None:
-    for number, signal in ((37, 'SIGRTMIN+3'), (30, 'PWR')):
-        image = registry.push(f'stops-{number}', [registry.base()], StopSignal=signal)
-        for name in (f'{driver}-stop-{number}' for driver in drivers):
-            submit(api, container(name, f'trap "echo stopped; exit" {number}; echo up; sleep 1000 & wait', 'network_mode = "none"', image,
-                                  name.split('-')[0]))
-            started = api.wait(name, 'running')[0]
-            host.until('it has printed', lambda: 'up' in api.logs(started, 't'))
-            stop(api, name)
-            results.equal(f'the output of {name}', api.logs(started, 't'), 'up\nstopped\n')
+def stop_signal(results: Results, api: Member, driver: str, number: int, image: str) -> None:
+    name = f'{driver}-stop-{number}'
+    submit(api, container(name, f'trap "echo stopped; exit" {number}; echo up; sleep 1000 & wait', 'network_mode = "none"', image, driver))
+    started = api.wait(name, 'running')[0]
+    host.until('it has printed', lambda: 'up' in api.logs(started, 't'))
+    stop(api, name)
+    results.equal(f'the output of {name}', api.logs(started, 't'), 'up\nstopped\n')
 
 
 def container_guards(results: Results, drivers: list[str]) -> None:
@@ -101,7 +98,10 @@ def container_guards(results: Results, drivers: list[str]) -> None:
     podman = f'endpoint = "{PODMAN}"\n'
     api = node('limits', docker + plugin('podman', podman + 'pids_limit = 40\nallowed_devices = []\nallow_caps = ["kill"]'))
     judge(results, api, in_containers(drivers, GUARDS))
-    stop_signals(results, api, drivers)
+    for number, signal in ((37, 'SIGRTMIN+3'), (30, 'PWR')):
+        image = registry.push(f'stops-{number}', [registry.base()], StopSignal=signal)
+        for driver in drivers:
+            stop_signal(results, api, driver, number, image)
     api.stop()
     api = node('ids', docker + plugin('podman', podman + 'denied_host_uids = "0-999"\ndenied_host_gids = "0,6"'))
     judge(results, api, in_containers(drivers, IDS))

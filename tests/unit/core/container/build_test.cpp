@@ -116,6 +116,7 @@ TEST_CASE("an empty entrypoint differs from none", "[container]") {
   const ContainerCase one;
   CHECK_THAT(one.request(R"("entrypoint":[])"), Contains(R"("Entrypoint":[])"));
   CHECK_THAT(one.request(R"("entrypoint":[""])"), Contains(R"("Entrypoint":[""])"));
+  CHECK_THAT(one.request(R"("entrypoint":[],"command":"a")", true), Contains(R"("Entrypoint":[""])"));
   for (const char* none : {"", R"("entrypoint":"")", R"("entrypoint":null)"})
     CHECK_THAT(one.request(none), !Contains("Entrypoint"));
 }
