@@ -319,7 +319,8 @@ void ContainerTask::begin(CallId call, const life::DrainLogs&) {
 
 void ContainerTask::send_signal(const std::string& id, const std::string& name) {
   hub_.engine.ask(
-      {.method = Method::post, .target = "/containers/" + id + "/kill?signal=" + name},
+      {.method = Method::post,
+       .target = "/containers/" + id + "/kill?signal=" + net::http::percent_encode(name)},
       [log = hub_.log, id](const Result<core::Bytes>& answer) {
         if (!answer.ok() && is_worth_logging(answer.error()))
           LOG(log, warn, "cannot signal a container", {"container", id}, {"error", answer.error()});
