@@ -197,7 +197,7 @@ core::Result<int> top(Call& call) {
 }  // namespace
 
 Commands usage_commands() {
-  return {
+  Commands all{
       {{"job usage",
         "Shows the CPU and memory that a job has used",
         {"job"},
@@ -220,6 +220,8 @@ Commands usage_commands() {
         "code "
         "2: a node did not answer; standard error names the node."},
        top}};
+  all.front().spec.flags_may_follow = true;
+  return all;
 }
 
 }  // namespace cli
