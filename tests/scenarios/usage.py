@@ -61,6 +61,8 @@ def hidden_faults(results: Results) -> None:
     results.equal('what is missing', await_conditions(api, 'secret', 'template_missing')['template_missing']['Subject'],
                   'variable nomad/jobs/secret')
     results.equal('the conditions of a sound task', conditions(api, 'well'), {})
+    for name, cause in [('hungry', 'OOM'), ('stuck', 'SIGSTOP'), ('secret', 'nomad/jobs/secret')]:
+        host.until(f'why names the fault of {name}', lambda name=name, cause=cause: cause in api.command('why', name)[1])
     results.equal('the stored OOM kills', used(api, 'hungry')['Use']['OOMKills'], 1)
     said = api.command('top')[1]
     results.check('memory = 64 (1 OOM kill)' in said, f'top suggests no more memory: {said}')
@@ -113,8 +115,8 @@ def restart(member: Member, clock: str = '+0') -> None:
 def machine_conditions(api: Agent) -> dict[str, list[str]]:
     found = {node['Name']: node['Conditions'] for node in api.get('/v1/nodes') or [] if 'Conditions' in node}
     code, said = api.command('operator', 'sql', '-json', "SELECT doc FROM record WHERE name = 'server_conditions'")
-    for row in json.loads(said) if code == 0 else []:
-        found |= {one['Name']: one['Conditions'] for one in (json.loads(row['doc'])['Servers'] or {}).values()}
+    for [doc] in (json.loads(said)['Rows'] or []) if code == 0 else []:
+        found |= {one['Name']: one['Conditions'] for one in (json.loads(doc)['Servers'] or {}).values()}
     return {name: [one['Kind'] for one in some] for name, some in found.items()}
 
 
