@@ -54,6 +54,11 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
       flags.list(flag.name, values_[flag.name]);
   }
   auto parsed = flags.parse(arguments);
+  if (spec.flags_may_follow && parsed.ok() && parsed->size() > 1) {
+    const auto word = parsed->front();
+    parsed = flags.parse({parsed->begin() + 1, parsed->end()});
+    if (parsed.ok()) parsed->insert(parsed->begin(), word);
+  }
   if (!parsed.ok())
     return Error{Errc::invalid, parsed.error().detail + suggestion(parsed.error().detail, flags_) + "\n" +
                                     help::pointer(spelling)};

@@ -58,6 +58,7 @@ struct Spec {
   std::vector<std::string_view> old = {};   // names in v0.1.2: in a pipe they print v0.1.2's columns
   std::vector<std::string_view> also = {};  // other names of the command
   Asks asks = Asks::agent;
+  bool flags_may_follow = false;  // its one word; Nomad's own commands do not allow that
 };
 
 class Call;

@@ -52,8 +52,9 @@ VaultHealth::VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node,
 }
 
 void VaultHealth::ask() {
-  api_.send({.path = "sys/health?standbyok=true&perfstandbyok=true", .in_root_namespace = true},
-            lifetime_.guard([this](const core::Result<std::string>& answer) { hear(answer); }));
+  api_.send(
+      {.path = "sys/health?standbyok=true&perfstandbyok=true&sealedcode=200", .in_root_namespace = true},
+      lifetime_.guard([this](const core::Result<std::string>& answer) { hear(answer); }));
 }
 
 void VaultHealth::hear(const core::Result<std::string>& answer) {

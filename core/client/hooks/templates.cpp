@@ -240,11 +240,12 @@ void Templates::note_troubles(const TaskId& id) {
   auto query = secrets_.failure(id);
   if (!query) query = sources_.failure(id);
   if (query) {
-    const auto name = source_names({query->need}).front();
-    const auto cause = query->need.has_secret ? "" : ": " + query->error.detail;
-    source = {.subject = name,
-              .detail = fmt::format("a template cannot read {} from {}{}", name,
-                                    is_secret(query->need) ? "Vault" : "Consul", cause)};
+    const auto& need = query->need;
+    const auto name =
+        is_secret(need) && !need.has_secret ? "Vault secret " + need.path : source_names({need}).front();
+    source = {
+        .subject = name,
+        .detail = "a template cannot read " + name + (need.has_secret ? "" : ": " + query->error.detail)};
   } else if (!task.missing.empty()) {
     const auto names = source_names(task.missing);
     missing = {
