@@ -10,7 +10,7 @@ import host
 import programs
 import registry
 from containers import NEEDS, batch, node, outcome
-from fleet import Member
+from fleet import Member, job, submit
 from images import expect, noise
 from registry import Proxy, Relay, entry, layer, push
 from scenario import Results, Scenario
@@ -77,6 +77,15 @@ def client_certificate(results: Results, api: Member) -> None:
     expect(results, api, {'mutual': (f'{place}/mutual:1', '', '^fine$')})
 
 
+def linked_host_files(results: Results, api: Member) -> None:
+    host.shell("""mkdir -p /run/etc/upper /run/etc/work /run/manager /var/lib/authorities
+        mount -t overlay -o lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work overlay /etc
+        echo search linked.test >/run/manager/resolv.conf; ln -sfn /var/run/manager/resolv.conf /etc/resolv.conf
+        echo authority >/var/lib/authorities/own.pem; echo other >/var/lib/authorities/other; ln -s /var/lib/authorities/own.pem /etc/ssl/certs""")
+    submit(api, job('isolated', 'cat /etc/resolv.conf /etc/ssl/certs/own.pem; ls /var/lib/authorities', top='type = "batch"', driver='exec'))
+    results.equal('what an exec task finds', outcome(api, 'isolated'), 'search linked.test\nauthority\nown.pem')
+
+
 def pulls(results: Results) -> None:
     registry.start()
     without_layers = Proxy(lambda asked: len(asked.real()[1]) > 100_000 and asked.answer(404))
@@ -86,6 +95,7 @@ def pulls(results: Results) -> None:
     registries(results, api)
     unchanged_tag(results, api)
     client_certificate(results, api)
+    linked_host_files(results, api)
 
 
 SCENARIOS = [Scenario('pulls', [*NEEDS, 'openssl'], pulls)]
