@@ -42,7 +42,7 @@ def noise(seed: int, size: int = 300_000) -> bytes:
 def layered() -> list[bytes]:
     return [registry.base(), layer(entry(name, 'x') for name in ('a/kept', 'a/gone', 'a/tree/gone', 'b/old')),
             layer([entry('a/.wh.gone'), entry('a/.wh.tree'), entry('b/new'), entry('b/.wh..wh..opq'),
-                   entry('c/owned', 'owned', uid=70, gid=8, mode=0o4750), entry('c/linked', type=tarfile.LNKTYPE, linkname='c/owned')])]
+                   entry('c/owned', 'owned', uid=70, gid=8, mode=0o4750), entry('c/linked', type=tarfile.LNKTYPE, linkname='c/owned', uid=70, gid=8, mode=0o4750)])]
 
 
 def forms(results: Results, api: Member, mirror: Proxy) -> None:
