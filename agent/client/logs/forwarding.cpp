@@ -37,13 +37,14 @@ LogForwarding::LogForwarding(net::uv::Loop& loop, const Node& node, std::string 
                              LogTails::Format format, Connect connect, core::Logger logger)
     : loop_(loop),
       name_(std::move(receiver)),
+      kept_(node.kept),
       live_(node.live),
       connect_(std::move(connect)),
       log_(std::move(logger)),
       sent_(node.metrics.counter("nomad.client.task_logs.sent_lines", {{"receiver", name_}})),
       dropped_(node.metrics.counter("nomad.client.task_logs.dropped_bytes", {{"receiver", name_}})),
       failing_(node.metrics.gauge("nomad.client.task_logs.receiver_failing", {{"receiver", name_}})),
-      tails_(std::make_shared<LogTails>(node.kept, name_, std::move(format))),
+      tails_(std::make_shared<LogTails>(node.kept->view(), name_, std::move(format))),
       worker_(loop, {.name = "log-forwarding"}),
       forwarder_(loop, [this](Forwarder::Output& out) { carry_out(out); }) {
   forwarder_.tell_soon(Forwarder::Wake{});
@@ -65,8 +66,8 @@ void LogForwarding::carry_out(Forwarder::Output& out) {
   if (out.read == Forwarder::Reading::none) return;
   // Only one read is under way, so the queue has room.
   (void)worker_.submit(
-      [tails = tails_, live = live_(), reading = out.read,
-       now = loop_.wall()]() -> core::Result<Forwarder::Read> { return tails->read(live, reading, now); },
+      [tails = tails_, kept = kept_->view(), live = live_(), reading = out.read, now = loop_.wall()]()
+          -> core::Result<Forwarder::Read> { return tails->read(kept, live, reading, now); },
       [this](core::Result<Forwarder::Read> read) {
         dropped_.add(static_cast<double>(read->dropped_bytes));
         forwarder_.tell(std::move(*read));

@@ -32,6 +32,7 @@ class LogForwarding {
 
   net::uv::Loop& loop_;
   std::string name_;
+  std::shared_ptr<const KeptLogs> kept_;
   std::function<std::vector<LiveLogs>()> live_;
   Connect connect_;
   core::Logger log_;

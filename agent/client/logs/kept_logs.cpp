@@ -77,8 +77,8 @@ core::logs::AllocLogs logs_of(const core::model::Allocation& alloc) {
   return out;
 }
 
-KeptLogs::KeptLogs(std::string directory, core::logs::KeepRules rules, const std::set<core::AllocId>& on_node,
-                   core::Logger logger)
+LogArchive::LogArchive(std::string directory, core::logs::KeepRules rules,
+                       const std::set<core::AllocId>& on_node, core::Logger logger)
     : path_(std::move(directory)), rules_(rules), log_(std::move(logger)) {
   for (const auto& name : posix::list(path_ + "/records")) {
     const auto text = posix::read_file(path_ + "/records/" + name);
@@ -96,24 +96,22 @@ KeptLogs::KeptLogs(std::string directory, core::logs::KeepRules rules, const std
         delete_files(name);
 }
 
-KeptLogs::Record KeptLogs::find(const std::string& alloc) const {
-  const std::scoped_lock lock(mutex_);
+LogArchive::Record LogArchive::find(const std::string& alloc) const {
   const auto found = by_alloc_.find(alloc);
   return found == by_alloc_.end() ? nullptr : found->second;
 }
 
-std::vector<KeptLogs::Record> KeptLogs::after(core::WallTime removed) const {
-  const std::scoped_lock lock(mutex_);
+std::vector<LogArchive::Record> LogArchive::after(core::WallTime removed) const {
   std::vector<Record> out;
   for (auto one = by_time_.upper_bound(removed); one != by_time_.end(); ++one) out.push_back(one->second);
   return out;
 }
 
-AllocDir KeptLogs::directory(const std::string& alloc) const {
+AllocDir LogArchive::directory(const std::string& alloc) const {
   return {path_ + "/files", path_ + "/times", core::AllocId{alloc}};
 }
 
-std::uint64_t KeptLogs::budget() const {
+std::uint64_t LogArchive::budget() const {
   std::uint64_t kept = 0;
   for (const auto& record : after()) kept += record->bytes;
   struct statvfs disk {};
@@ -121,7 +119,7 @@ std::uint64_t KeptLogs::budget() const {
   return core::logs::usable_budget(rules_, kept, std::uint64_t{disk.f_bavail} * disk.f_frsize);
 }
 
-core::Status KeptLogs::take_files(core::logs::AllocLogs& logs, const AllocDir& from) const {
+core::Status LogArchive::take_files(core::logs::AllocLogs& logs, const AllocDir& from) const {
   const auto all = survey_logs(logs, from);
   if (all.empty()) return core::ok_status();
   TRY(posix::make_directories(path_, 0700));
@@ -152,7 +150,7 @@ core::Status KeptLogs::take_files(core::logs::AllocLogs& logs, const AllocDir& f
   return core::ok_status();
 }
 
-void KeptLogs::keep(core::logs::AllocLogs logs, const AllocDir& from, core::WallTime now) {
+void LogArchive::keep(core::logs::AllocLogs logs, const AllocDir& from, core::WallTime now) {
   if (find(logs.alloc)) return;
   const auto taken = take_files(logs, from);
   if (logs.streams.empty()) return;
@@ -171,21 +169,20 @@ void KeptLogs::keep(core::logs::AllocLogs logs, const AllocDir& from, core::Wall
 }
 
 // On a full disk the record is only in memory, and its files are deleted at the next start.
-void KeptLogs::store(core::logs::AllocLogs logs) {
+void LogArchive::store(core::logs::AllocLogs logs) {
   if (posix::make_directories(path_ + "/records", 0700).ok())
     (void)posix::replace_file(path_ + "/records", logs.alloc, core::to_compact_json(logs), false);
   const auto record = std::make_shared<const core::logs::AllocLogs>(std::move(logs));
-  const std::scoped_lock lock(mutex_);
   by_alloc_[record->alloc] = by_time_[record->removed] = record;
 }
 
-void KeptLogs::delete_files(const std::string& alloc) const {
+void LogArchive::delete_files(const std::string& alloc) const {
   for (const char* part : {"/files/", "/times/"})
     if (const auto removed = paths::remove_tree(path_ + part + alloc); !removed.ok())
       LOG(log_, warn, "cannot delete kept logs", {"error", removed.error()});
 }
 
-void KeptLogs::trim(core::WallTime now) {
+void LogArchive::trim(core::WallTime now) {
   const auto records = after();
   std::vector<const core::logs::AllocLogs*> kept;
   kept.reserve(records.size());
@@ -200,7 +197,6 @@ void KeptLogs::trim(core::WallTime now) {
   }
   for (const auto& alloc : deletions.records) {
     ::unlink((path_ + "/records/" + alloc).c_str());
-    const std::scoped_lock lock(mutex_);
     by_time_.erase(by_alloc_.at(alloc)->removed);
     by_alloc_.erase(alloc);
   }

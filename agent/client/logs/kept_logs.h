@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// The logs of allocations that this node has removed; docs/formats/kept-logs.md. Any thread may read; keep()
-// and trim() block, and are for one worker.
+// The logs of allocations that this node has removed; docs/formats/kept-logs.md.
 #pragma once
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 
 #include "agent/client/alloc_dir/alloc_dir.h"
@@ -17,14 +15,15 @@ namespace agent::client {
 
 core::logs::AllocLogs logs_of(const core::model::Allocation& alloc);
 
-class KeptLogs {
+// The constructor, keep() and trim() block. A copy has the records as they were.
+class LogArchive {
  public:
   using Record = std::shared_ptr<const core::logs::AllocLogs>;
 
   // Reads the records. Files without one are deleted, unless their allocation is among `on_node`: its removal
   // will be repeated.
-  KeptLogs(std::string directory, core::logs::KeepRules rules, const std::set<core::AllocId>& on_node,
-           core::Logger logger);
+  LogArchive(std::string directory, core::logs::KeepRules rules, const std::set<core::AllocId>& on_node,
+             core::Logger logger);
 
   // Takes the logs out of the directory of an allocation whose tasks are dead. What cannot be taken is gone.
   void keep(core::logs::AllocLogs logs, const AllocDir& from, core::WallTime now);
@@ -46,9 +45,30 @@ class KeptLogs {
   std::string path_;
   core::logs::KeepRules rules_;
   core::Logger log_;
-  mutable std::mutex mutex_;
   std::map<core::WallTime, Record> by_time_;
   std::map<std::string, Record> by_alloc_;
+};
+
+// One worker changes the archive. The loop and other threads read copies of it.
+class KeptLogs {
+ public:
+  using View = std::shared_ptr<const LogArchive>;
+  explicit KeptLogs(LogArchive archive)
+      : view_(std::make_shared<const LogArchive>(archive)), archive_(std::move(archive)) {}
+
+  // On the loop.
+  const View& view() const { return view_; }
+  void show(View view) { view_ = std::move(view); }
+
+  // On the worker. The result is for show().
+  View change(const std::function<void(LogArchive&)>& how) {
+    how(archive_);
+    return std::make_shared<const LogArchive>(archive_);
+  }
+
+ private:
+  View view_;
+  LogArchive archive_;
 };
 
 }  // namespace agent::client

@@ -25,7 +25,7 @@ std::string tail_key(const std::string& alloc, const core::logs::Stream& stream)
 
 }  // namespace
 
-LogTails::LogTails(std::shared_ptr<const KeptLogs> kept, const std::string& receiver, Format format)
+LogTails::LogTails(KeptLogs::View kept, const std::string& receiver, Format format)
     : kept_(std::move(kept)), file_("sent-to-" + receiver), format_(std::move(format)) {
   load();
 }
@@ -59,7 +59,7 @@ void LogTails::save() {
     saved_ = std::move(text);
 }
 
-LogTails::Tail& LogTails::open(const KeptLogs::Record& of, const core::logs::Stream& stream,
+LogTails::Tail& LogTails::open(const LogArchive::Record& of, const core::logs::Stream& stream,
                                const AllocDir& dir) {
   auto& tail = tails_[tail_key(of->alloc, stream)];
   tail.of = of;
@@ -145,9 +145,10 @@ std::size_t LogTails::read_from(Tail& tail, core::WallTime now, core::logs::Forw
 }
 
 // The streams take turns, so that a task with much output does not hold up the others.
-core::logs::Forwarder::Read LogTails::read(const std::vector<LiveLogs>& live,
+core::logs::Forwarder::Read LogTails::read(KeptLogs::View kept, const std::vector<LiveLogs>& live,
                                            core::logs::Forwarder::Reading reading, core::WallTime now) {
   core::logs::Forwarder::Read out;
+  kept_ = std::move(kept);
   look_for_streams(live);
   if (reading == core::logs::Forwarder::Reading::losses) {
     for (auto& [key, tail] : tails_) count_losses(tail, out);

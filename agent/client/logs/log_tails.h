@@ -20,14 +20,14 @@ class LogTails {
  public:
   using Format = std::function<std::string(const core::logs::AllocLogs&, const core::logs::Line&)>;
   // `receiver` names the file of positions.
-  LogTails(std::shared_ptr<const KeptLogs> kept, const std::string& receiver, Format format);
+  LogTails(KeptLogs::View kept, const std::string& receiver, Format format);
 
-  core::logs::Forwarder::Read read(const std::vector<LiveLogs>& live, core::logs::Forwarder::Reading reading,
-                                   core::WallTime now);
+  core::logs::Forwarder::Read read(KeptLogs::View kept, const std::vector<LiveLogs>& live,
+                                   core::logs::Forwarder::Reading reading, core::WallTime now);
 
  private:
   struct Tail {
-    KeptLogs::Record of = {};
+    LogArchive::Record of = {};
     core::logs::Stream stream = {};
     std::unique_ptr<LineReader> reader = {};  // null if its files are gone
     core::logs::Position position = {};
@@ -38,12 +38,12 @@ class LogTails {
 
   void load();
   void save();
-  Tail& open(const KeptLogs::Record& of, const core::logs::Stream& stream, const AllocDir& dir);
+  Tail& open(const LogArchive::Record& of, const core::logs::Stream& stream, const AllocDir& dir);
   void look_for_streams(const std::vector<LiveLogs>& live);
   void count_losses(Tail& tail, core::logs::Forwarder::Read& out) const;
   std::size_t read_from(Tail& tail, core::WallTime now, core::logs::Forwarder::Read& out) const;
 
-  std::shared_ptr<const KeptLogs> kept_;
+  KeptLogs::View kept_;
   std::string file_;
   Format format_;
   std::map<std::string, Tail> tails_;  // by "<alloc>/<task>.<type>"

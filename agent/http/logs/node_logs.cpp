@@ -100,8 +100,8 @@ class NodeLogs final : public FileSource {
   }
 
   void add_kept() {
-    const auto* kept = own_.node.kept_logs();
-    if (kept == nullptr) return;
+    if (own_.node.kept_logs() == nullptr) return;
+    const auto kept = own_.node.kept_logs()->view();
     const auto records = kept->after();
     std::vector<const logs::AllocLogs*> wanted;
     for (const auto& one : records) {
