@@ -228,8 +228,8 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.networks = role->networks_;
   options.images = &role->containers_->images();
   options.cores = role->cores_;
-  const auto kept_logs = std::make_shared<KeptLogs>(config.client.state_dir + "/logs",
-                                                    keep_rules(config.client.task_logs), known, log);
+  const auto kept_logs = std::make_shared<KeptLogs>(
+      LogArchive(config.client.state_dir + "/logs", keep_rules(config.client.task_logs), known, log));
   options.kept_logs = kept_logs;
   options.remote_commands = !config.client.disable_remote_exec;
   options.other_agents = std::move(lent.other_agents);

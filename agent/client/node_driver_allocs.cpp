@@ -135,13 +135,19 @@ void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<c
 }
 
 void NodeDriver::on(cc::RemoveAlloc& action) {
-  const auto answer = lifetime_.guard([this, id = action.alloc](core::Status removed) {
-    tell(cc::AllocRemoved{.alloc = id, .status = std::move(removed)});
+  struct Removal {
+    KeptLogs::View logs;
+    core::Status status;
+  };
+  const auto answer = lifetime_.guard([this, id = action.alloc](core::Result<Removal> removal) {
+    if (removal->logs) options_.kept_logs->show(removal->logs);
+    tell(cc::AllocRemoved{.alloc = id, .status = std::move(removal->status)});
   });
   const auto remove = [directory = this->directory(action.alloc), alloc = this->alloc(action.alloc),
-                       kept = options_.kept_logs, now = loop_.wall()] {
-    if (kept && alloc) kept->keep(logs_of(*alloc), directory, now);
-    return directory.destroy();
+                       kept = options_.kept_logs, now = loop_.wall()]() -> core::Result<Removal> {
+    const auto keep = [&](LogArchive& archive) { archive.keep(logs_of(*alloc), directory, now); };
+    auto logs = kept && alloc ? kept->change(keep) : nullptr;
+    return Removal{std::move(logs), directory.destroy()};
   };
   const auto submitted = removals_.submit(remove, answer);
   if (!submitted.ok()) tell(cc::AllocRemoved{.alloc = action.alloc, .status = submitted});

@@ -34,11 +34,10 @@ void NodeDriver::carry_out(SaveQueue::Actions actions) {
 void NodeDriver::on(cc::MeasureDisk&) {
   if (options_.kept_logs && removals_.pending() == 0)
     (void)removals_.submit(
-        [kept = options_.kept_logs, now = loop_.wall()] {
-          kept->trim(now);
-          return core::ok_status();
+        [kept = options_.kept_logs, now = loop_.wall()]() -> core::Result<KeptLogs::View> {
+          return kept->change([&](LogArchive& archive) { archive.trim(now); });
         },
-        {});
+        [kept = options_.kept_logs](core::Result<KeptLogs::View> view) { kept->show(std::move(*view)); });
   auto measured = measure_disk(options_.alloc_root);
   tell(measured.ok() ? *measured : cc::DiskMeasured{});
   change_node([this](core::model::Node& node) {

@@ -185,7 +185,7 @@ void send_kept_logs(const Call& call, OwnNode& own, const core::logs::AllocLogs&
     return call.send(Response::empty(200));
   if (!task.empty() && std::ranges::none_of(logs.streams, is_task))
     return call.fail(404, "the allocation was removed, and has left no logs of a task " + core::quoted(task));
-  send_log(call, own, own.node.kept_logs()->directory(logs.alloc), true, false);
+  send_log(call, own, own.node.kept_logs()->view()->directory(logs.alloc), true, false);
 }
 
 }  // namespace
@@ -198,7 +198,7 @@ void follow_file(const Call& call) { with_alloc(call, stream); }
 void task_logs(const Call& call) {
   auto* own = call.api().own_node;
   const auto* kept = own == nullptr ? nullptr : own->node.kept_logs();
-  const auto logs = kept == nullptr ? nullptr : kept->find(call.id());
+  const auto logs = kept == nullptr ? nullptr : kept->view()->find(call.id());
   logs ? send_kept_logs(call, *own, *logs) : with_alloc(call, send_logs);
 }
 
