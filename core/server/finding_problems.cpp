@@ -34,6 +34,9 @@ ServerFacts facts_of_servers(State& s) {
   }
   std::erase_if(duties.dismissed, [&](const auto& one) { return s.now - one.second > kDismissalLasts; });
   for (const auto& [id, at] : duties.dismissed) out.dismissed.insert(id);
+  // If it joins and dies again, it is missed again.
+  std::erase_if(duties.dismissed,
+                [&](const auto& one) { return raft.configuration.find(one.first) == nullptr; });
   return out;
 }
 
