@@ -107,11 +107,9 @@ std::string author_text(const Call& call, const std::string& ns, const std::stri
   HistoryPage page;
   if (!reply.ok() || !decode_shown(reply->body.root(), page).ok()) return "";
   for (auto one = page.changes.rbegin(); one != page.changes.rend(); ++one) {
-    if (one->kind != core::history::Kind::job || one->id != job ||
-        (one->turn != core::history::Turn::begun && one->turn != core::history::Turn::ended))
-      continue;
-    return " (" + one->what + "; " + moment_text(call, one->time.at) +
-           (one->by.empty() ? "" : ", by " + asker_text(call, one->by)) + ")";
+    if (one->kind == core::history::Kind::job && one->id == job && !one->by.empty())
+      return " (" + one->what + "; " + moment_text(call, one->time.at) + ", by " + asker_text(call, one->by) +
+             ")";
   }
   return "";
 }

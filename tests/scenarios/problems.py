@@ -72,6 +72,32 @@ def waiting(results: Results) -> None:
         await_causes(results, agent, {})
 
 
+def hidden(results: Results) -> None:
+    hooks = Receiver()
+    reads = 'template {\ndestination = "local/a"\ndata = "{{ with nomadVar \\"nomad/jobs/reader\\" }}{{ .a }}{{ end }}"\n}'
+    backups = 'snapshot_schedule { every = "1h" }\n'
+    with Agent(False, more=backups + hooks.block()) as agent:
+        agent.ask('/v1/var/nomad/jobs/reader', {'Items': {'a': 'b'}})
+        submit(agent, job('ledger', top=QUICK))
+        submit(agent, job('reader', top=QUICK + '\nafter = ["ledger:healthy"]', task=reads))
+        submit(agent, job('frozen', 'kill -STOP $$; sleep 1000', top=QUICK))
+        submit(agent, job('endless', top=BATCH))
+        host.until('the reader runs', lambda: health(agent, 'reader') == 'healthy')
+        agent.ask('/v1/job/ledger', method='DELETE')
+        agent.ask('/v1/var/nomad/jobs/reader', method='DELETE')
+        agent.ask('/v1/cluster/backup', {})
+        wanted = {'reader': 'template_stale', 'frozen': 'process_stopped', 'backup': 'backup_on_one_disk'}
+        await_causes(results, agent, wanted)
+        host.until('all are announced', lambda: set(hooks.alerts()) == set(wanted))
+        said = agent.command('why', 'reader')[1]
+        results.check(all(part in said for part in ('nomad/jobs/reader', 'job ledger', 'was stopped (stopped', ', by ')), f'why: {said}')
+
+        node = agent.get('/v1/nodes')[0]
+        agent.command('node', 'drain', '-enable', '-no-deadline', '-detach', '-yes', node['ID'])
+        host.until('the drain is stuck', lambda: causes(agent).get(node['Name']) == 'drain_stuck', 120)
+        results.check('has no deadline' in agent.command('why', node['Name'])[1], 'why of the node')
+
+
 def machines(results: Results) -> None:
     fleet = Fleet(3, 1, 'autopilot { server_stabilization_time = "2s" }')
 
@@ -103,4 +129,4 @@ def machines(results: Results) -> None:
     host.until('why answers without a leader', lambda: 'the servers have no leader\n' in (said := fleet.api.command('why')[1]) and 'job web' in said)
 
 
-SCENARIOS = [Scenario('waiting', [], waiting, slow=True), Scenario('missed', [], machines, slow=True)]
+SCENARIOS = [Scenario('waiting', [], waiting, slow=True), Scenario('hidden', [], hidden, slow=True), Scenario('missed', [], machines, slow=True)]
