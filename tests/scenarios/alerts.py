@@ -31,7 +31,7 @@ def calm(results: Results) -> None:
     # The stored verdict follows the allocations by a second, so at first it may still be the one from before the drain.
     host.until('the replacements are healthy', lambda: [(one.get('DeploymentStatus') or {}).get('Healthy') for one in api.allocations('shop')
                                                         if one['DesiredStatus'] == 'run'] == [True] * 3)
-    host.until('the verdict is stored', lambda: api.get('/v1/jobs/health')[0]['Health'] == 'healthy')
+    host.until('the verdict is stored', lambda: 'healthy' in api.command('operator', 'sql', 'SELECT health FROM job_health')[1])
 
     def last_entry() -> int:
         return int(api.get('/v1/agent/self')['stats']['raft']['last_log_index'])
