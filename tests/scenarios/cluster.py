@@ -198,7 +198,7 @@ def renewal(results: Results) -> None:
     results.check('"Ready":true' in two.ok('curl -s --cacert /etc/nomad.d/tls/ca.pem https://localhost:4646/v1/cluster'), 'the old certificate is shown')
 
     host.until('old backups are deleted', lambda: len(os.listdir(BACKUPS / 'all')) == 2)
-    results.equal('the verdict on backups', findings(one)['backup'], 'ok')
+    results.equal('the verdict on backups on the disk of data_dir', findings(one)['backup'], 'warning')
     one.ok(f'mount -t tmpfs -o ro tmpfs {BACKUPS}/all')
     host.until('doctor tells of the failure', lambda: findings(one)['backup'] == 'failure')
     results.equal('the exit code of doctor', one.run('nomad doctor')[0], 2)
