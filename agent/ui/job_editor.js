@@ -7,7 +7,7 @@ import {kRoot} from './parts.js';
 let loading;
 const add = (tag, attributes) => new Promise(
     (onload, onerror) => document.head.append(Object.assign(document.createElement(tag), attributes, {onload, onerror})));
-const load = () => (loading ||= Promise.all(
+const load = () => (loading = loading || Promise.all(
     [add('link', {rel: 'stylesheet', href: `${kRoot}/editor.css`}), add('script', {src: `${kRoot}/editor.js`})]));
 
 function begin(state, place) {
