@@ -75,11 +75,36 @@ def unkind(results: Results) -> None:
         submit(agent, job('pair', top='update { max_parallel = 0 }', group='count = 2', memory=5000))
         host.until('the job that lacks an instance is announced', lambda: chat.has('job pair'))
         submit(agent, job('pair', top='update { max_parallel = 0 }', group='count = 2', memory=NOWHERE))
+        for one in running(agent, 'pair'):
+            agent.ask(f'/v1/allocation/{one["ID"]}/stop', {})
         host.until('it is announced again', lambda: chat.has('Worse: job pair'))
         agent.ask('/v1/job/pair', method='DELETE')
         host.until('its end is announced', lambda: chat.has('Resolved: job pair'))
         said = agent.command('history')[1]
         results.check(all(f'{what}: job pair' in said for what in ('firing', 'worse', 'resolved')), f'the history lacks an alert: {said}')
+
+
+def repeats(results: Results) -> None:
+    url = 'http://127.0.0.1:9093/api/v2/alerts'
+
+    def start_manager() -> subprocess.Popen[bytes]:
+        return host.start('alertmanager', programs.path('prometheus-alertmanager'), '--cluster.listen-address=', f'--storage.path={host.WORK}/am',
+                          '--config.file', host.write('am.yml', 'route: {receiver: none}\nreceivers: [{name: none}]\n'))
+
+    def managed() -> list[Any]:
+        status, alerts = host.http(url)
+        return alerts if status == 200 else []
+    manager = start_manager()
+    with Agent(False, more=f'ui {{\nlabel {{ text = "staging" }}\n}}\nalert "am" {{\nwebhook = "{url}"\nformat = "alertmanager"\nhold = "0s"\n}}') as agent:
+        submit(agent, job('huge', memory=NOWHERE))
+        first = host.until('Alertmanager has the alert', managed)[0]
+        results.equal('its cluster and link', (first['labels']['cluster'], first['generatorURL']), ('staging', f'http://{host.ADDRESS}:4646/ui/jobs/huge@default'))
+        manager.kill()
+        manager.wait()
+        start_manager()
+        again = host.until('Alertmanager has it again after a restart', managed)[0]
+        results.equal('its labels', again['labels'], first['labels'])
+        results.check('memory' in again['annotations']['description'], f'a repeat lacks the cause: {again}')
 
 
 def sign_in(agent: Agent, email: str) -> Any:
@@ -150,4 +175,4 @@ def plain_http(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('unkind-receiver', [], unkind, slow=True), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum, slow=True),
-             Scenario('plain-http', ['chromium'], plain_http, slow=True)]
+             Scenario('repeats', ['prometheus-alertmanager'], repeats, slow=True), Scenario('plain-http', ['chromium'], plain_http, slow=True)]

@@ -22,6 +22,7 @@ export default {
       await tab.press('Silence');
       await tab.shows('huge\tjob\tdefault\tin ');
       await lookAt(tab, 'alerts');
+      await tab.size(1280, 800);
       await tab.confirm('End');
       await agent.until('/v1/alerts', (status) => !status.Silences);
       await tab.confirm('Test');

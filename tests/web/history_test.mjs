@@ -28,7 +28,7 @@ export default {
 
     const {JobModifyIndex: stopped} = await agent.ask('DELETE', `/v1/job/${id}`);
     await tab.shows('because job <b>told stopped, as version 1');
-    await tab.shows('as asked by 127.0.0.1');
+    await tab.shows(`as asked by ${new URL(url).hostname}`);
 
     await tab.open(`${url}/ui/history/${alloc.ID}?at=${stopped - 1}`);
     await tab.shows('Why it was so');
