@@ -150,8 +150,7 @@ class TableReading {
     const TableName own{NFPROTO_INET, settings_.table};
     const auto found = flags_.find(own);
     if (found == flags_.end()) return core::ok_status();
-    auto& table = out_.sight.table.emplace();
-    table.digest = own_digest_ + found->second;
+    auto& table = out_.sight.table.emplace(fw::Sight::OwnTable{0, own_digest_ + found->second});
     return dump_rules(socket_, own, "", [&](const Attributes& rule) {
       ++table.rules;
       mix(table.digest, rule.bytes(NFTA_RULE_CHAIN));
