@@ -55,7 +55,6 @@ void client_defaults(Client& client) {
   client.gc_inode_usage_threshold = 70;
   client.gc_max_allocs = 50;
   client.no_host_uuid = true;
-  client.bind_wildcard_default_host_network = false;
   client.join.retry_interval = 30s;
   client.cni_path = "/opt/cni/bin";
   client.cni_config_dir = "/opt/cni/config";
@@ -140,6 +139,9 @@ Config dev_preset() {
 }
 
 void complete(Config& c) {
+  // An operator who names an interface expects the ports of tasks only there.
+  if (auto& wildcard = c.client.bind_wildcard_default_host_network; !wildcard.has_value())
+    wildcard = c.client.network_interface.empty();
   const auto under_data = [&](std::string& path, std::string_view name) {
     if (path.empty() && !c.data_dir.empty()) path = c.data_dir + "/" + std::string(name);
   };
