@@ -193,7 +193,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   TRY(auto node, role->make_node(config, drivers, db, rng));
   role->state_dir_ = config.client.state_dir;
   role->instance_ = core::model::instance_of(node);
-  if (const auto last = posix::read_file(role->state_dir_ + "/" + kInstanceFile);
+  if (const auto last = role->read_state_file(role->state_dir_ + "/" + kInstanceFile);
       last.ok() && *last != role->instance_)
     restored = core::client::after_reboot(std::move(restored));
   node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);

@@ -120,6 +120,7 @@ class ClientRole {
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
   MakeStep artifact_step(const config::Config& config);
   void follow_consul_tokens();
+  core::Result<core::Bytes> read_state_file(const std::string& path);
   void remember_servers(const std::string& path);
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                        core::Rng rng);

@@ -39,14 +39,15 @@ std::vector<std::string> configured_servers(const config::Config& config) {
 
 }  // namespace
 
+core::Result<core::Bytes> ClientRole::read_state_file(const std::string& path) {
+  TRY(const auto file, env_.open(path, store::Open::read));
+  TRY(const auto size, file->size());
+  return file->read_exactly(0, size);
+}
+
 void ClientRole::remember_servers(const std::string& path) {
-  const auto read = [&]() -> core::Result<core::Bytes> {
-    TRY(const auto file, env_.open(path, store::Open::read));
-    TRY(const auto size, file->size());
-    return file->read_exactly(0, size);
-  };
   std::vector<std::string> known;
-  if (const auto text = read(); text.ok())
+  if (const auto text = read_state_file(path); text.ok())
     for (const auto address : core::ascii::fields(*text)) known.emplace_back(address);
   link_->remember(known, [this, path, known](const std::vector<std::string>& servers) mutable {
     if (std::exchange(known, servers) == servers) return;
