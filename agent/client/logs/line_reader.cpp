@@ -20,6 +20,10 @@ const char* type_of(const core::logs::Line& line) { return line.is_stderr ? "std
 LineReader::LineReader(AllocDir dir, core::logs::Line pattern)
     : dir_(std::move(dir)), pattern_(std::move(pattern)), log_(dir_, pattern_.task, type_of(pattern_)) {}
 
+std::string LineReader::path_of(std::uint64_t file) const {
+  return "alloc/logs/" + pattern_.task + "." + type_of(pattern_) + "." + std::to_string(file);
+}
+
 void LineReader::load_marks() {
   const auto file =
       posix::read_file(dir_.dirs_of(pattern_.task).control + "/" + log_times_name(type_of(pattern_)));
@@ -32,8 +36,7 @@ void LineReader::load_marks() {
 core::WallTime LineReader::time_at(core::logs::Position position) {
   if (const auto* mark = core::logs::mark_at(marks_, position)) return mark->time;
   if (!file_time_ || file_time_->first != position.file) {
-    const auto info = dir_.stat("alloc/logs/" + pattern_.task + "." + type_of(pattern_) + "." +
-                                std::to_string(position.file));
+    const auto info = dir_.stat(path_of(position.file));
     file_time_.emplace(position.file, info.ok() ? info->modified : core::WallTime{});
   }
   return marks_.empty() ? file_time_->second : std::min(file_time_->second, marks_.front().time);
@@ -104,7 +107,13 @@ void LineReader::add_line(const core::logs::Selection& wanted, Piece& out) {
 LineReader::Piece LineReader::read(const core::logs::Selection& wanted, bool last) {
   Piece out{.lines = {}, .bytes = 0, .end = true, .failed = true};
   if (!position_ && !seek(wanted)) return out;
+  const auto from = position();
+  const auto file = position_->index;
   const auto piece = log_.read(*position_, kLogPieceBytes);
+  if (position_->index > file && (position_->index > file + 1 || !dir_.stat(path_of(file)).ok())) {
+    out.skipped.emplace(from, core::logs::Position{position_->index, 0});
+    line_.clear();
+  }
   std::string_view rest = piece.ok() ? std::string_view(piece->bytes) : "";
   out.bytes = rest.size();
   out.failed = !piece.ok();

@@ -19,6 +19,8 @@ class LineReader {
     std::size_t bytes = 0;                // the bytes that were read for these lines
     bool end = false;
     bool failed = false;  // there is no log, or it cannot be read
+    // From where to where output was deleted before it could be read.
+    std::optional<std::pair<core::logs::Position, core::logs::Position>> skipped = {};
   };
   // `last`: nothing more will be read after the end, so a line without a newline is complete.
   Piece read(const core::logs::Selection& wanted, bool last);
@@ -32,6 +34,7 @@ class LineReader {
  private:
   void seek_tail(const core::logs::Selection& wanted);
   bool seek(const core::logs::Selection& wanted);
+  std::string path_of(std::uint64_t file) const;
   void load_marks();
   core::WallTime time_at(core::logs::Position position);
   void add_line(const core::logs::Selection& wanted, Piece& out);

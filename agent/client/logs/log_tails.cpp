@@ -107,7 +107,12 @@ void LogTails::count_losses(Tail& tail, core::logs::Forwarder::Read& out) const 
   } else if (!std::exchange(tail.settled, tail.kept) && tail.reader->skip_deleted()) {
     tail.position = tail.reader->position();
   }
-  const auto bytes = core::logs::bytes_between(from, tail.position, tail.stream.file_bytes);
+  count_loss(tail, from, tail.position, out);
+}
+
+void LogTails::count_loss(Tail& tail, core::logs::Position from, core::logs::Position to,
+                          core::logs::Forwarder::Read& out) {
+  const auto bytes = core::logs::bytes_between(from, to, tail.stream.file_bytes);
   tail.untold_bytes += bytes;
   out.dropped_bytes += bytes;
 }
@@ -130,14 +135,11 @@ std::size_t LogTails::read_from(Tail& tail, core::WallTime now, core::logs::Forw
     if (tail.finished || tail.paused) return size;
     const auto piece = tail.reader->read({}, tail.over);
     for (const auto& line : piece.lines) add(line);
+    if (piece.skipped) count_loss(tail, piece.skipped->first, piece.skipped->second, out);
     tail.position = tail.reader->position();
     tail.finished = piece.end && tail.over;
-    if (const core::logs::Position end{tail.stream.end_file, tail.stream.end_offset};
-        tail.finished && tail.kept) {
-      tail.untold_bytes =
-          core::logs::bytes_between(tail.position, end, tail.stream.file_bytes);  // no file of it was kept
-      out.dropped_bytes += tail.untold_bytes;
-    }
+    if (tail.finished && tail.kept)  // its last file may not have been kept
+      count_loss(tail, tail.position, {tail.stream.end_file, tail.stream.end_offset}, out);
     bytes += piece.bytes;
     out.more = out.more || !piece.end;
     if (piece.end || std::max(bytes, size) >= kForwardedTurnBytes) return size;

@@ -40,6 +40,8 @@ class LogTails {
   void save();
   Tail& open(const LogArchive::Record& of, const core::logs::Stream& stream, const AllocDir& dir);
   void look_for_streams(const std::vector<LiveLogs>& live);
+  static void count_loss(Tail& tail, core::logs::Position from, core::logs::Position to,
+                         core::logs::Forwarder::Read& out);
   void count_losses(Tail& tail, core::logs::Forwarder::Read& out) const;
   std::size_t read_from(Tail& tail, core::WallTime now, core::logs::Forwarder::Read& out) const;
 
