@@ -11,8 +11,10 @@ from typing import Any
 
 import host
 import programs
+import registry
 from agent import Agent
-from fleet import Fleet, job, running, submit
+from containers import NEEDS, NODE, container
+from fleet import Fleet, Member, job, running, submit
 from scenario import Results, Scenario
 
 BOSS = '11111111-2222-3333-4444-555555555555'
@@ -150,6 +152,23 @@ def who(results: Results) -> None:
     results.check('merger' in json.dumps(api.get('/v1/alerts')), 'a management token misses an alert')
 
 
+def image_rights(results: Results) -> None:
+    registry.start()
+    api = Member('builtin', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), BOSS)
+    host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': BOSS})[0] == 200)
+    api.ask('/v1/namespace/bank', {'Name': 'bank'})
+    for name, space in (('shop', 'default'), ('merger', 'bank')):
+        submit(api, container(name, 'true', 'network_mode = "none"', image=registry.push(name, [registry.base()]), top=f'type = "batch"\nnamespace = "{space}"'))
+    host.until('both have run', lambda: [one['ClientStatus'] for one in api.get('/v1/allocations?namespace=*')] == ['complete'] * 2)
+    watcher = new_token(api, 'watcher', 'node { policy = "write" }\nnamespace "default" { policy = "read" }')
+
+    def names(images: Any) -> list[str]:
+        return [one['Name'].rsplit('/', 1)[1].split(':')[0] for one in images]
+    results.equal('what a management token sees', names(api.get('/v1/client/images')), ['merger', 'shop'])
+    results.equal('what another token sees', names(ask_as(watcher, api, '/v1/client/images')[1]), ['shop'])
+    results.check('merger' not in names(ask_as(watcher, api, '/v1/client/images/prune', {})[1]), 'pruning reveals an image')
+
+
 def no_quorum(results: Results) -> None:
     fleet = Fleet(3, 1, token=BOSS)
     submit(fleet.api, job('web', 'echo still here; exec sleep 1000'))
@@ -175,4 +194,5 @@ def plain_http(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('unkind-receiver', [], unkind, slow=True), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum, slow=True),
+             Scenario('image-rights', NEEDS, image_rights),
              Scenario('repeats', ['prometheus-alertmanager'], repeats, slow=True), Scenario('plain-http', ['chromium'], plain_http, slow=True)]
