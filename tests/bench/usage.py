@@ -42,13 +42,15 @@ def fill(path: pathlib.Path) -> None:
 
 
 def milliseconds(api: Member, *words: str) -> str:
-    times = []
+    def spent() -> float:
+        return cpu_seconds(api) + os.times().children_user + os.times().children_system
+    times, before = [], spent()
     for _ in range(11):
         begin = time.monotonic()
         code, said = api.command(*words)
         times.append(1000 * (time.monotonic() - begin))
         assert code == 0 and str(COUNT) in said, said
-    return f'median {statistics.median(times):.0f} ms, slowest {max(times):.0f} ms'
+    return f'median {statistics.median(times):.0f} ms, slowest {max(times):.0f} ms; CPU of agent and command {1000 * (spent() - before) / len(times):.0f} ms'
 
 
 def measure() -> None:
@@ -65,7 +67,7 @@ def measure() -> None:
     api.start()
     host.until('the node answers', lambda: (used(api, 'web') or {}).get('Running') == COUNT)
     print(f'database of 14 days: {sum(file.stat().st_size for file in host.WORK.glob("builtin/client/usage.db*")) / 1e6:.1f} MB')
-    for words in ('job usage web -since 24h', 'job usage web -since 14d', 'top'):
+    for words in ('job usage -since 24h web', 'job usage -since 14d web', 'top'):
         print(f'nomad {words}: {milliseconds(api, *words.split())}')
     stop(api, 'web')
 

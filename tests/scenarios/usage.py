@@ -33,6 +33,12 @@ def used(api: Agent, name: str) -> Any:
     return tasks[0] if tasks else None
 
 
+def stop_jobs(api: Member, *names: str) -> None:
+    """Otherwise their control groups would outlive the scenario."""
+    for name in names:
+        containers.stop(api, name)
+
+
 def stop_process(mark: str) -> int:
     pid = max(host.until(f'the process {mark} runs', lambda: named(mark)))
     os.kill(pid, signal.SIGSTOP)
@@ -66,6 +72,7 @@ def hidden_faults(results: Results) -> None:
     results.equal('the stored OOM kills', used(api, 'hungry')['Use']['OOMKills'], 1)
     said = api.command('top')[1]
     results.check('memory = 64 (1 OOM kill)' in said, f'top suggests no more memory: {said}')
+    stop_jobs(api, 'secret', 'hungry', 'stuck', 'well')
 
 
 def faults_end(results: Results) -> None:
@@ -83,6 +90,7 @@ def faults_end(results: Results) -> None:
     results.equal('the condition after a restart of the agent', conditions(api, 'hungry'), kills)
     api.command('alloc', 'restart', running(api, 'hungry')[0]['ID'])
     await_conditions(api, 'hungry')
+    stop_jobs(api, 'hungry', 'stuck')
 
 
 def container_faults(results: Results, engine: str) -> None:
@@ -101,8 +109,7 @@ def container_faults(results: Results, engine: str) -> None:
     await_conditions(api, 'slow', 'cpu_throttled', seconds=150)
     use = used(api, 'slow')['Use']
     results.check(use['ThrottledSeconds'] > use['Seconds'] / 4 and 100 < use['CPU'] < 300, f'the usage of a throttled task is {use}')
-    for name in ('slow', 'hungry', 'stuck'):
-        containers.stop(api, name)
+    stop_jobs(api, 'slow', 'hungry', 'stuck')
 
 
 def restart(member: Member, clock: str = '+0') -> None:
@@ -158,8 +165,9 @@ def past_usage(results: Results) -> None:
     results.equal('the status for a job of another namespace', api.ask('/v1/job/hidden/usage?namespace=other')[0], 403)
     api.token = TOKEN
 
-    api.ask('/v1/job/web?purge=true', method='DELETE')
-    host.until('the allocations are collected', lambda: api.ask('/v1/system/gc', {}) and not api.get('/v1/allocations')
+    for path in ('web?purge=true', 'hidden?purge=true&namespace=other'):
+        api.ask(f'/v1/job/{path}', method='DELETE')
+    host.until('the allocations are collected', lambda: api.ask('/v1/system/gc', {}) and not api.get('/v1/allocations?namespace=*')
                and used(api, 'web')['Running'] == 0)
     results.equal('the instances of a purged job', len(used(api, 'web')['Instances']), 2)
     first.stop()
