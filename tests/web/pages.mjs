@@ -14,6 +14,7 @@ import jobs from './job_test.mjs';
 import {group, job, kWeb} from './jobs.mjs';
 import overview from './overview_test.mjs';
 import signIn from './sign_in_test.mjs';
+import usage from './usage_test.mjs';
 
 const tests = {
   ...overview,
@@ -23,6 +24,7 @@ const tests = {
   ...history,
   ...health,
   ...alerts,
+  ...usage,
   ...signIn,
   ...everywhere
 };
