@@ -16,6 +16,7 @@ import fetching
 import firewall
 import guards
 import guide
+import habits
 import identity
 import images
 import moving
@@ -32,7 +33,7 @@ import runtimes
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, firewall, policies, runtimes, images, pulls, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, habits, firewall, policies, runtimes, images, pulls, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

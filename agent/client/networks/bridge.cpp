@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/if_ether.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
@@ -101,6 +102,13 @@ struct Link {
   std::uint32_t index = 0;
   std::string kind;
 };
+
+std::uint32_t number_in(std::string_view attribute) {
+  std::uint32_t number = 0;
+  if (attribute.size() == sizeof number) std::memcpy(&number, attribute.data(), sizeof number);
+  return number;
+}
+
 // Also makes the kernel act on a carrier that has just come, which it may otherwise put off for a second.
 Result<Link> find_link(netlink::Socket& socket, const std::string& name) {
   Link link;
@@ -138,7 +146,32 @@ Status change_address(netlink::Socket& socket, int type, std::uint32_t link, con
                     adds ? EEXIST : EADDRNOTAVAIL);
 }
 
-Status add_default_route(netlink::Socket& socket, std::uint32_t link, const Network& subnet) {
+// The MTU of the node's way to other networks; 0 if there is none. The kernel is asked for its route to an
+// address that is reserved for documentation, so routing rules count too. No packet is sent.
+std::uint32_t uplink_mtu(netlink::Socket& host, const Network& subnet) {
+  rtmsg header{};
+  header.rtm_family = subnet.ipv4() ? AF_INET : AF_INET6;
+  header.rtm_dst_len = static_cast<unsigned char>(subnet.width);
+  netlink::Request route(RTM_GETROUTE, 0, bytes_of(header));
+  route.put(RTA_DST, netlink::address_bytes(subnet.ipv4() ? "192.0.2.1" : "2001:db8::1"));
+  std::uint32_t mtu = 0;
+  ifinfomsg device{};
+  host.call(route, [&](std::string_view, const netlink::Attributes& found) {
+    device.ifi_index = static_cast<int>(number_in(found.bytes(RTA_OIF)));
+    mtu = number_in(found.nested(RTA_METRICS).bytes(RTAX_MTU));
+  });
+  if (mtu != 0 || device.ifi_index == 0) return mtu;
+  netlink::Request link(RTM_GETLINK, 0, bytes_of(device));
+  host.call(link, [&](std::string_view, const netlink::Attributes& found) {
+    mtu = number_in(found.bytes(IFLA_MTU));
+  });
+  return mtu;
+}
+
+// With the uplink's MTU, a task asks its peers for segments that fit. Tunnels and the networks of some clouds
+// drop larger ones without a notice. Only the route has it, so all ports of the bridge keep the same MTU.
+Status add_default_route(netlink::Socket& socket, std::uint32_t link, const Network& subnet,
+                         std::uint32_t mtu) {
   rtmsg header{};
   header.rtm_family = subnet.ipv4() ? AF_INET : AF_INET6;
   header.rtm_table = RT_TABLE_MAIN;
@@ -146,6 +179,7 @@ Status add_default_route(netlink::Socket& socket, std::uint32_t link, const Netw
   header.rtm_type = RTN_UNICAST;
   netlink::Request request(RTM_NEWROUTE, kCreate, bytes_of(header));
   request.put(RTA_GATEWAY, netlink::address_bytes(gateway_in(subnet))).put_u32(RTA_OIF, link);
+  if (mtu != 0 && mtu < ETH_DATA_LEN) request.open(RTA_METRICS).put_u32(RTAX_MTU, mtu).close();
   return socket.ask(request, "add the default route");
 }
 
@@ -253,7 +287,7 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
   for (std::size_t i = 0; i < subnets.size(); ++i) {
     const auto& subnet = subnets[i];
     TRY(change_address(inside, RTM_NEWADDR, link.index, ips[i], subnet.prefix));
-    TRY(add_default_route(inside, link.index, subnet));
+    TRY(add_default_route(inside, link.index, subnet, uplink_mtu(host, subnet)));
     listed +=
         fmt::format(R"({}{{"version":"{}","interface":2,"address":"{}/{}","gateway":"{}"}})",
                     i == 0 ? "" : ",", subnet.ipv4() ? 4 : 6, ips[i], subnet.prefix, gateway_in(subnet));

@@ -90,7 +90,9 @@ std::string resolver_text(const std::string& node_file, const core::model::Dns& 
         ((line.starts_with("search") || line.starts_with("domain")) && !asked.searches.empty());
     if (!replaced) out += std::string(line) + "\n";
   });
-  if (!asked.searches.empty()) out += joined("search", asked.searches);
+  auto searches = asked.searches;
+  std::erase(searches, ".");  // it means no domain, and with it some versions of musl resolve no name
+  if (!searches.empty()) out += joined("search", searches);
   for (const auto& server : asked.servers) out += "nameserver " + server + "\n";
   if (!asked.options.empty()) out += joined("options", asked.options);
   return out;

@@ -108,6 +108,7 @@ core::Result<Registry::Answer> Registry::follow_redirects(const Url& first, cons
     request.headers.for_each([&](std::string_view name, std::string_view value) {
       if (name != "Authorization" || where.same_origin(first)) outgoing.headers.set(name, value);
     });
+    outgoing.headers.set("Accept-Encoding", "identity");  // without it, a server may choose any
     outgoing.body = request.body;
     if (const auto known = authorizations_.find(origin_of(where));
         known != authorizations_.end() && !known->second.empty() && request.authorized)

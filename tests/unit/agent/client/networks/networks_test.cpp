@@ -47,6 +47,8 @@ TEST_CASE("what a group says of DNS stands in for the node's", "[networks]") {
         "# made by hand\nsearch a.example\noptions ndots:2\nnameserver 10.9.9.9\n");
   CHECK(resolver_text(node, {.servers = {}, .searches = {"b", "c"}, .options = {"rotate"}}) ==
         "# made by hand\nnameserver 10.0.0.1\nsearch b c\noptions rotate\n");
+  CHECK(resolver_text(node, {.servers = {}, .searches = {"."}, .options = {}}) ==
+        "# made by hand\nnameserver 10.0.0.1\noptions ndots:2\n");
   CHECK(hosts_text("10.1.1.1", "web").ends_with("\n10.1.1.1 web\n"));
 }
 
