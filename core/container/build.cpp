@@ -102,10 +102,13 @@ std::vector<Port> ports_in(const Networks& networks, const std::string* label) {
 
 Status admit(Options& options, const Placement& placement, const Policy& policy) {
   const bool lifts_pids = options.spec.limits.pids < 0;
+  const auto asked_score = options.spec.limits.oom_score_adj;
   complete_process(options, placement);
   TRY(enforce(policy, options.spec));
   if (const auto pids = options.spec.limits.pids; lifts_pids && pids > 0)
     options.remarks.push_back("pids_limit cannot lift the node's limit of " + std::to_string(pids));
+  if (options.spec.limits.oom_score_adj != asked_score)
+    options.remarks.emplace_back("A negative oom_score_adj needs allow_privileged on the node: using 0");
   TRY(complete_limits(options, placement));
   return complete_network(options, placement);
 }

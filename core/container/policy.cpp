@@ -98,7 +98,13 @@ Status guard_ids(const Policy& policy, Spec& spec) {
   if (!has_group || ids.size() < names.size())
     return denied("a container needs user = \"UID:GID\", and only numbers in group_add," + settings);
   TRY(policy.denied_ids.check(ids[0], {ids.begin() + 1, ids.end()}));
+  // Docker also looks a number up among the names of the image's groups.
+  if (!policy.denied_ids.gids.empty() && !spec.process.groups.empty())
+    return denied("a container cannot use group_add on a node with denied_host_gids");
   auto& rights = spec.rights;
+  // Podman's other modes let the job choose the host's ids behind those of the container.
+  if (!rights.userns_mode.empty() && rights.userns_mode != "host" && rights.userns_mode != "private")
+    return denied("a container cannot have userns_mode = " + core::quoted(rights.userns_mode) + settings);
   for (const char* name : {"SETUID", "SETGID", "ALL"})
     if (rights.privileged || contains(rights.cap_add, name))
       return denied("a container cannot be privileged, or add the capabilities setuid and setgid," +
@@ -122,6 +128,8 @@ Status enforce(const Policy& policy, Spec& spec) {
   TRY(guard_volumes(policy, spec));
   TRY(guard_capabilities(policy, spec.rights));
   TRY(guard_ids(policy, spec));
+  // Otherwise the kernel would kill the agent and other tasks for the memory that this one takes.
+  if (!policy.allow_privileged) spec.limits.oom_score_adj = std::max<std::int64_t>(spec.limits.oom_score_adj, 0);
   engine.selinux_label = policy.selinux_label;
   if (!engine.logging.given()) engine.logging = policy.logging;
   return ok_status();

@@ -57,6 +57,16 @@ bool exempts(const std::string& entry, const uv::HostPort& server) {
                                       : ("." + host).ends_with("." + named->host);
 }
 
+// The scheme may be missing, and the password may have the characters that end the host of a URL.
+core::Result<Url> parse_proxy(std::string text) {
+  if (text.find("://") == std::string::npos) text.insert(0, "http://");
+  const auto begin = text.find("://") + 3, at = text.rfind('@');
+  for (auto i = at == std::string::npos ? begin : at; i-- > begin;)
+    if (const char c = text[i]; c == '/' || c == '?' || c == '#')
+      text.replace(i, 1, c == '/' ? "%2F" : c == '?' ? "%3F" : "%23");
+  return parse_location(text);
+}
+
 Detour tunnel(uv::Loop& loop, uv::HostPort proxy, Outgoing connect) {
   return [&loop, proxy = std::move(proxy), connect = std::move(connect)](uv::Done<uv::Stream> done) {
     const auto attempt = std::make_shared<std::optional<Switching>>();
@@ -93,7 +103,7 @@ core::Result<uv::HostPort> route_by_proxy(uv::Loop& loop, const Url& url, Outgoi
                                           const Environment& environment) {
   const auto text = ProxySettings::of(environment).proxy_for(url);
   if (text.empty()) return url.server;
-  const auto proxy = parse_location(text.find("://") == std::string::npos ? "http://" + text : text);
+  const auto proxy = parse_proxy(text);
   if (!proxy.ok() || proxy->https)
     return core::invalid("the proxy in the environment must be http://[user:password@]host[:port]");
   const auto origin = uv::join_host_port(url.server.host, url.server.port);

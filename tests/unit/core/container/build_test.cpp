@@ -84,6 +84,15 @@ TEST_CASE("no value of pids_limit lifts the node's limit", "[container][confine]
   CHECK_THAT(one.refusal(R"("memory_hard_limit":17592186044416)"), Contains("memory_hard_limit"));
 }
 
+TEST_CASE("a negative oom_score_adj needs allow_privileged", "[container][confine]") {
+  ContainerCase one;
+  CHECK(one.options(R"("oom_score_adj":9)").remarks.empty());
+  CHECK(one.options(R"("oom_score_adj":-1000)").spec.limits.oom_score_adj == 0);
+  CHECK(one.options(R"("oom_score_adj":-1000)").remarks.size() == 1);
+  one.policy.allow_privileged = true;
+  CHECK(one.options(R"("oom_score_adj":-1000)").spec.limits.oom_score_adj == -1000);
+}
+
 TEST_CASE("ranges of ids are read, or refused by their text", "[container][confine]") {
   CHECK(*ctr::parse_id_ranges("0, 10-15,4294967295") ==
         ctr::IdRanges{{0, 0}, {10, 15}, {4294967295, 4294967295}});
@@ -107,6 +116,8 @@ TEST_CASE("a container keeps out of the denied ids, whatever its image says", "[
   for (const char* user : {"", "app", "1000", "1000:disk", ":1000", "-1:1000", "4294967296:1000"})
     CHECK_THAT(as(user), Contains("UID:GID"));
   CHECK_THAT(as("1000:1000", R"("group_add":["disk"])"), Contains("group_add"));
+  CHECK_THAT(as("1000:1000", R"("group_add":["2000"])"), Contains("cannot use group_add"));
+  CHECK_THAT(as("1000:1000", R"("userns":"auto:uidmapping=1000:0:1")"), Contains("userns_mode"));
   CHECK_THAT(as("1000:1000", R"("cap_add":["setuid"])"), Contains("setuid"));
   CHECK(one.options(R"("security_opt":["no-new-privileges=false"])").spec.rights.security_options ==
         ctr::Texts{"no-new-privileges"});

@@ -124,6 +124,14 @@ class Extraction {
     return core::ok_status();
   }
 
+  // For a path that stays in memory, which is much scarcer than the disk.
+  Status remember(const std::string& path) {
+    constexpr std::uint64_t kBookkeepingBytes = 128;
+    remembered_ += path.size() + kBookkeepingBytes;
+    if (remembered_ <= 512 * std::uint64_t{core::limits::kMiB}) return core::ok_status();
+    return Error{Errc::too_large, "the archive has too many directories, devices and hard links"};
+  }
+
   // Follows `path` from the directory `at`, and creates what is missing. The result has no links.
   core::Result<std::string> make_directory(std::string at, const std::string& path, int& links_left) {
     if (path.starts_with('/')) at.clear();
@@ -135,6 +143,7 @@ class Extraction {
       struct stat info {};
       if (::lstat(next.c_str(), &info) != 0) {
         TRY(spend(kBytesPerEntry));
+        TRY(remember(next));
         if (::mkdir(next.c_str(), 0755) != 0 || ::chown(next.c_str(), 0, 0) != 0)
           return posix::failure("mkdir " + next);
         implied_.insert(at = next);
@@ -183,8 +192,10 @@ class Extraction {
     TRY(const auto named, entry_path(entry.name));
     TRY(spend(kBytesPerEntry));
     TRY(spend(entry.size));
+    for (const auto& [name, value] : entry.attributes) TRY(spend(name.size() + value.size()));
     if (named.empty()) return core::ok_status();
     TRY(const auto path, place_of(named));
+    if (entry.type != Type::file && entry.type != Type::symbolic_link) TRY(remember(path + entry.link));
     TRY(make_room(path, entry.type == Type::directory));
     TRY(create(entry, path));
     return devices_.contains(path) ? core::ok_status() : set_attributes(entry, path);
@@ -208,8 +219,10 @@ class Extraction {
   Status link(const TarEntry& entry, const std::string& path) {
     TRY(const auto first, entry_path(entry.link));
     if (devices_.contains(first)) devices_.insert(path);
-    if (const auto lower = lower_links_.find(first); lower != lower_links_.end())
+    if (const auto lower = lower_links_.find(first); lower != lower_links_.end()) {
+      TRY(remember(lower->second));
       lower_links_[path] = lower->second;
+    }
     if (devices_.contains(first) || ::link(first.c_str(), path.c_str()) == 0) return core::ok_status();
     if (errno != ENOENT || first.empty() || ::mknod(path.c_str(), S_IFREG, 0) != 0)
       return posix::failure("create the hard link " + path);
@@ -270,7 +283,7 @@ class Extraction {
   }
 
   int root_;
-  std::uint64_t left_, bytes_max_;
+  std::uint64_t left_, bytes_max_, remembered_ = 0;
   Decompression input_;
   core::oci::TarReader tar_{[this] { return input_.next(); }};
   std::pair<std::string, std::string> parent_;  // of the last entry: as it was named, and without links

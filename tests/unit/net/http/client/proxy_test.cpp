@@ -44,6 +44,15 @@ TEST_CASE("a plain request names its server to the proxy", "[http][proxy]") {
   CHECK(refused.error().detail.find("secret") == std::string::npos);
 }
 
+TEST_CASE("the password of a proxy need not be encoded", "[http][proxy]") {
+  support::TestLoop t;
+  Outgoing request{.target = "/v1/x"};
+  const auto server = route_by_proxy(t.loop, kPlain, request, with({{"http_proxy", "a:1/?#@p:3128"}}));
+  REQUIRE(server.ok());
+  CHECK(*server == net::uv::HostPort{"p", 3128});
+  CHECK(request.headers.find("Proxy-Authorization") == "Basic YToxLz8j");
+}
+
 TEST_CASE("a request for https goes through a tunnel of the proxy", "[http][proxy]") {
   support::TestLoop t;
   std::optional<net::uv::Stream> connection;
