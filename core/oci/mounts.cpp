@@ -42,6 +42,7 @@ Status translate_bind_options(Mount& mount) {
 
 Status translate_tmpfs_options(Mount& mount) {
   for (const auto& option : std::exchange(mount.options, {"noexec", "nosuid", "nodev"})) {
+    if (option == "defaults") continue;
     if (!is_among(option, kMountFlags) && !is_among(option.substr(0, option.find('=')), kTmpfsOptions))
       return bad_mount_option(option, mount);
     std::erase(mount.options, "no" + option);

@@ -147,6 +147,9 @@ Status write_bundle(const ContainerLaunch& container) {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
     if (struct stat info{}; ::fstat(stream, &info) == 0 && S_ISFIFO(info.st_mode))
       (void)!::fchown(stream, user.uid, user.gid);
+  // An entrypoint may change to another user. A pipe has no path, so only those who hold it gain by this.
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
+    if (struct stat info{}; ::fstat(stream, &info) == 0 && S_ISFIFO(info.st_mode)) ::fchmod(stream, 0666);
   return posix::replace_file(container.bundle, "config.json", core::oci::config_json(config, user), false);
 }
 
