@@ -33,6 +33,9 @@ Status guard_isolation(const Policy& policy, const Rights& rights) {
   TRY(guard_mode("ipc_mode", rights.ipc_mode, policy.allowed_ipc_modes));
   TRY(guard_mode("userns_mode", rights.userns_mode, policy.allowed_userns_modes));
   TRY(guard_mode("uts_mode", rights.uts_mode, policy.allowed_uts_modes));
+  if (rights.cgroupns_mode.starts_with("ns:"))  // the runtime would open any file of the node
+    return denied("cgroupns = " + core::quoted(rights.cgroupns_mode) +
+                  " is not allowed on this node (allow_privileged)");
   // These open the kernel's settings to the container, or the files that hold its own limits.
   for (const auto& option : rights.security_options)
     if (matches({"unmask*", "systempaths*", "writable-cgroups*"}, option))
