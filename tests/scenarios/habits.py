@@ -19,13 +19,16 @@ def compresses_unless_told(relay: registry.Relay) -> bool:
 
 def habits(results: Results) -> None:
     registry.start()
-    registry.push('tools', [registry.base(), layer([entry('run/'), entry('var/'), entry('var/run', type=tarfile.SYMTYPE, linkname='/run')])])
+    registry.push('tools', [registry.base(), layer([
+        entry('run/'), entry('var/'), entry('var/run', type=tarfile.SYMTYPE, linkname='/run'),
+        entry('etc/'), entry('etc/group', 'root:x:0:\napp:x:70:\nmail:x:8:root\r\n#old:x:9:root\n')])])
     front = registry.Proxy(compresses_unless_told)
     host.shell('ip link set eth0 mtu 1400')
     os.umask(0o077)
     api = node('builtin')
     cases = {
         'dropped-root': ('su app -c "echo out >/dev/stdout && echo err >/dev/stderr"', '', 'out'),
+        'edited-groups': ('id -G', '', '0 8'),
         'no-search': ('grep -c "^search\\|^domain" /etc/resolv.conf || true', 'dns_search_domains = ["."]', '0'),
         'nested-tmpfs': ('stat -c %d /run /run/lock /run/a | sort -u | wc -l', 'tmpfs = ["/run/lock:defaults", "/var/run/a", "/run"]', '3'),
         'strict-umask': ('stat -c %a / /new /etc/hosts /etc/resolv.conf | xargs', 'work_dir = "/new"', '755 755 644 644')}
