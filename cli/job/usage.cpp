@@ -35,8 +35,12 @@ core::Result<Api::Parameters> usage_parameters(const Call& call) {
 
 core::Result<Reply> ask_for_usage(const Call& call, const std::string& path, Api::Parameters parameters) {
   auto reply = call.get("Error reading usage", path, std::move(parameters));
-  if (reply.ok() || reply.error().code != core::Errc::not_found) return reply;
-  return core::Error{core::Errc::not_found,
+  if (reply.ok() || reply.error().code == core::Errc::unavailable) return reply;
+  // An earlier release takes "/usage" for the end of a job's id. A malformed `since` keeps the nodes from
+  // being asked.
+  const auto probe = call.api.get("/v1/usage", {{"since", "-"}});
+  if (probe.ok() || probe.error().code != core::Errc::not_found) return reply;
+  return core::Error{core::Errc::unsupported,
                      "Error reading usage: the agent does not know this request; it needs release 0.4"};
 }
 
