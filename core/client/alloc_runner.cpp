@@ -80,26 +80,12 @@ bool AllocRunner::done() const {
 
 // ---- what the servers and users want -------------------------------------------------------------
 
-bool AllocRunner::inherits() const {
-  const auto* placed = group();
-  if (alloc_->previous_allocation->empty() || placed == nullptr || !placed->ephemeral_disk) return false;
-  const auto& disk = *placed->ephemeral_disk;
-  return (disk.sticky || disk.migrate) && !begun();
-}
-
 bool AllocRunner::begun() const {
   return any([](const Member& m) { return m.runner.ever_begun(); });
 }
 
 bool AllocRunner::fresh() const {
   return !done() && !any([](const Member& m) { return !m.runner.waiting() || m.runner.ever_started(); });
-}
-
-bool AllocRunner::hands_data_on() const {
-  namespace desired = model::desired;
-  const auto& why = *alloc_->desired_description;
-  return inherits() && !remove_wanted_ && alloc_->server_terminal() &&
-         (why == desired::kUpdating || why == desired::kMigrating || why == desired::kRescheduled);
 }
 
 void AllocRunner::wait(std::string text, Now now) {
