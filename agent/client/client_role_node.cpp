@@ -8,6 +8,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/client_role.h"
 #include "agent/client/fingerprint/capacity.h"
+#include "agent/client/fingerprint/certificate.h"
 #include "agent/client/fingerprint/chosen.h"
 #include "agent/client/fingerprint/cloud.h"
 #include "agent/client/fingerprint/consul.h"
@@ -99,6 +100,7 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
     LOG(log_, error, "jobs cannot use a network of this node", {"why", trouble});
   reserve_ports(client, node);
   add_capacity_attributes(client, node);
+  fingerprint_certificate(config, node);
   node.datacenter = config.datacenter;
   node.name = config.node_name;
   node.node_class = client.node_class;

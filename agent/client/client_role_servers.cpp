@@ -4,6 +4,7 @@
 
 #include "agent/client/client_role.h"
 #include "agent/client/executor/lease/lease_socket.h"
+#include "agent/client/fingerprint/certificate.h"
 #include "agent/config/keys.h"
 #include "core/base/text/ascii.h"
 #include "core/model/alloc/absence.h"
@@ -130,6 +131,7 @@ void ClientRole::servers_found(const std::vector<std::string>& servers) {
 void ClientRole::reload(const config::Config& fresh) {
   reload_servers(fresh);
   reload_key(fresh);
+  driver_->change_node([&](core::model::Node& node) { return fingerprint_certificate(fresh, node); });
 }
 
 void ClientRole::reload_servers(const config::Config& fresh) {

@@ -7,12 +7,15 @@
 #include <set>
 
 #include "core/base/limits.h"
+#include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/children.h"
+#include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
+#include "core/sched/rules/text.h"
 
 namespace core::health {
 namespace {
@@ -50,6 +53,23 @@ std::string referenced_service(const std::string& references, const model::Job& 
   return found;
 }
 
+// Whether a template of the job asks the cluster's own catalogue for a service that has no instance.
+bool asks_for_absent_service(const model::StateView& view, const model::Job& job) {
+  const auto references = references_of(job);
+  for (auto at = references.find("nomadService"); at != std::string::npos;) {
+    const auto end = references.find("}}", at);
+    if (end == std::string::npos) break;
+    // The name is the last argument, and may have a tag and a dot before it.
+    const auto parts = ascii::fields(std::string_view(references).substr(at, end - at), "\"");
+    if (parts.size() > 1) {
+      const auto name = parts[parts.size() - 1 - parts.size() % 2];
+      if (view.services_named(job.ns, name.substr(name.rfind('.') + 1)).empty()) return true;
+    }
+    at = references.find("nomadService", end);
+  }
+  return false;
+}
+
 class LeadSearch {
  public:
   LeadSearch(const model::StateView& view, const model::Job& job, Verdict& verdict, WallTime now)
@@ -57,7 +77,10 @@ class LeadSearch {
 
   void run() {
     if (job_.stop) return;
-    if (verdict_.problem || !verdict_.causes.empty()) find_dependencies();
+    if (verdict_.problem || !verdict_.causes.empty() || asks_for_absent_service(view_, job_))
+      find_dependencies();
+    if (std::ranges::find(verdict_.causes, CauseKind::unplaced, &Cause::kind) != verdict_.causes.end())
+      find_closed_nodes();
     find_change();
     find_last_crash();
     find_next_attempt();
@@ -110,6 +133,24 @@ class LeadSearch {
       if (other->ns != job_.ns || other->id == job_.id || other->ends() || !is_unwell(*other)) return;
       if (const auto service = referenced_service(references, *other); !service.empty())
         add_dependency(*other, "whose service " + service + " it uses");
+    });
+  }
+
+  // A node that is down is a problem of its own; one that somebody has closed is not.
+  void find_closed_nodes() {
+    std::size_t named = 0;
+    view_.each_node([&](const model::NodePtr& node) {
+      const auto has_node = [&](const std::string& wanted) {
+        return sched::glob_match(wanted, node->datacenter);
+      };
+      if (node->away() || node->eligibility == model::Eligibility::eligible || !model::in_pool(job_, *node) ||
+          std::ranges::none_of(job_.datacenters, has_node) || ++named > limits::kHealthCausesMax)
+        return;
+      add(LeadKind::dependency,
+          fmt::format("node {}, in the job's datacenter and pool, {}", node->name,
+                      node->drain ? "is being drained"
+                                  : "is ineligible; to use it: nomad node eligibility -enable " +
+                                        node->id.text.substr(0, 8)));
     });
   }
 

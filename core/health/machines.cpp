@@ -54,10 +54,16 @@ class NodeExamination {
     return out_.all.back().problem;
   }
 
+  // An agent exits when it cannot write its state.
+  std::string last_reported() const {
+    const auto severe = std::ranges::find(node_.conditions, true, &model::Condition::severe);
+    return severe == node_.conditions.end() ? "" : " It had reported: " + severe->detail;
+  }
+
   void examine_presence() {
     if (node_.away() && node_.eligibility == model::Eligibility::eligible)
       add(Severity::critical, CauseKind::node_down, " in " + node_.datacenter + " sends no heartbeats",
-          "Its machine, its agent or its network is down.",
+          "Its machine, its agent or its network is down." + last_reported(),
           "Start its agent, or take it out: nomad cluster remove " + node_.name)
           .since = {node_.status_updated_at};
     if (past_.absences.size() < kFlaps || now_ - past_.absences.front() >= kFlapWindow ||
@@ -210,7 +216,11 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
       problem.remedy = remedy;
     };
     using model::ConditionKind;
-    if (condition.kind == ConditionKind::disk_full || condition.kind == ConditionKind::inodes_full)
+    if (condition.kind == ConditionKind::disk_full && condition.severe)
+      set(CauseKind::disk_full, "its disk is nearly full, or not writable",
+          "Free space there; `nomad system gc` deletes what finished jobs have left. For a failed file "
+          "system, read the kernel's log.");
+    else if (condition.kind == ConditionKind::disk_full || condition.kind == ConditionKind::inodes_full)
       set(CauseKind::disk_full, "its disk is nearly full",
           "Free space there; `nomad system gc` deletes what finished jobs have left.");
     else if (condition.kind == ConditionKind::clock_wrong)

@@ -9,6 +9,10 @@
 
 namespace core::health {
 
+// Attributes of a node whose certificate the cluster does not renew; times in RFC 3339.
+inline constexpr const char* kCertificateIssuedAttribute = "unique.nomad.certificate.issued";
+inline constexpr const char* kCertificateExpiresAttribute = "unique.nomad.certificate.expires";
+
 // What the leader has seen of a node, and the state does not keep.
 struct NodePast {
   std::vector<WallTime> absences = {};                // when it last went down

@@ -96,6 +96,28 @@ std::optional<Problem> backup_problem(const ServerFacts& facts,
                "Set snapshot_schedule.path to s3://bucket/prefix, or to a directory on other storage.");
 }
 
+// Of the nodes whose certificates the cluster does not renew. One that was drained and shut down needs none.
+std::vector<AgentFacts> certificates_of_nodes(const model::StateView& view) {
+  std::map<std::string_view, std::vector<model::NodePtr>> machines;
+  view.each_node([&](const model::NodePtr& node) { machines[node->name].push_back(node); });
+  std::vector<AgentFacts> out;
+  for (const auto& [name, same] : machines) {
+    const auto node = health::present_node(same);
+    const auto end = node->attributes.find(health::kCertificateExpiresAttribute);
+    if (!end || (node->away() && node->eligibility != model::Eligibility::eligible)) continue;
+    const auto issued =
+        parse_rfc3339(node->attributes.find(health::kCertificateIssuedAttribute).value_or(""));
+    const auto expires = parse_rfc3339(*end);
+    // The times come from a client, and their difference must not overflow.
+    if (!issued.ok() || !expires.ok() || issued->ns < 0 || expires->ns < 0) continue;
+    auto& facts = out.emplace_back();
+    facts.name = node->name;
+    facts.certificate_issued = {*issued};
+    facts.certificate_expires = {*expires};
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<health::Suspicion> server_problems(const model::StateView& view, const ServerFacts& facts,
@@ -168,10 +190,10 @@ std::vector<health::Suspicion> certificate_problems(const model::StateView& view
              .detail = found.text,
              .remedy = found.advice})});
   };
-  if (!own.renews) {
-    examine(own);
-    return out;
-  }
+  if (!own.renews) examine(own);
+  for (auto& facts : certificates_of_nodes(view))
+    if (facts.name != own.name) examine(std::move(facts));
+  if (!own.renews) return out;
   // All certificates that the cluster issues are valid for as long as this server's own.
   const auto life = own.certificate_expires.at - own.certificate_issued.at;
   for (const auto& member : members_of(view)) {

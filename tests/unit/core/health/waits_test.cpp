@@ -189,3 +189,39 @@ TEST_CASE("a broken job names the stopped job that it needs", "[health]") {
   web.state.put(JobBuilder("db").stopped().share());
   CHECK(web.at(1min).leads.at(0).text == "job db, which it names in `after`, was stopped");
 }
+
+TEST_CASE("a job that seems well names the stopped job whose service its template reads", "[health]") {
+  Waiting web(JobBuilder("web").with([](Job& j) {
+    j.groups[0].tasks[0].templates.emplace_back().data = R"({{ range nomadService "db" }}x{{ end }})";
+  }));
+  web.put(web.alloc({{"server", started_at(0s)}}));
+  const auto db = [] {
+    return JobBuilder("db").with([](Job& j) { j.groups[0].services.emplace_back().name = "db"; });
+  };
+  web.state.put(db().share());
+  CHECK(web.at(1min).leads.empty());
+  web.state.put(db().stopped().share());
+  CHECK(web.cause(1min) == "none");
+  CHECK(web.at(1min).leads.at(0).text == "job db, whose service db it uses, was stopped");
+}
+
+TEST_CASE("a job that finds no node names the ineligible ones that it could use", "[health]") {
+  const bool in_reach = GENERATE(false, true);
+  Waiting web(JobBuilder("web").with([](Job& j) { j.datacenters = {"east*"}; }));
+  Evaluation blocked;
+  blocked.id = {test::uuid(7)};
+  blocked.ns = web.job->ns;
+  blocked.job_id = web.job->id;
+  blocked.status = EvalStatus::blocked;
+  blocked.failed_groups[web.job->groups[0].name] = {};
+  web.state.put(std::make_shared<const Evaluation>(blocked));
+  web.state.put(test::NodeBuilder(2)
+                    .with([&](Node& node) {
+                      node.name = "c2";
+                      node.datacenter = in_reach ? "east1" : "west1";
+                      node.eligibility = Eligibility::ineligible;
+                    })
+                    .share());
+  REQUIRE(web.cause(1min) == "unplaced");
+  CHECK(web.at(1min).leads.at(0).text.starts_with("node c2, ") == in_reach);
+}

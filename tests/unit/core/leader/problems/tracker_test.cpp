@@ -159,3 +159,26 @@ TEST_CASE("a backup counts only as long as its disk does", "[problems]") {
   facts.backup.where = "s3://bucket/one.snap";
   CHECK(w.look(facts).empty());
 }
+
+TEST_CASE("a node's own certificate is a problem near its end, until the node has another", "[problems]") {
+  Listed w;
+  const auto problems_with = [&](Duration left) {
+    w.put(node_c1(NodeStatus::ready).with([&](Node& node) {
+      node.attributes = StringMap(std::map<std::string, std::string>{
+          {health::kCertificateIssuedAttribute, format_rfc3339(w.wall() + -24h * 365)},
+          {health::kCertificateExpiresAttribute, format_rfc3339(w.wall() + left)}});
+    }));
+    return server::certificate_problems(w.state, {}, w.wall());
+  };
+  CHECK(problems_with(1h).at(0).problem.id == "certificate/c1/certificate_expiring");
+  CHECK(problems_with(24h * 365).empty());
+}
+
+TEST_CASE("a node that is down tells of the severe fault that it reported last", "[problems]") {
+  Listed w;
+  w.put(node_c1(NodeStatus::down).with([](Node& node) {
+    node.conditions = {{.kind = ConditionKind::disk_full, .severe = true, .detail = "no room"}};
+  }));
+  w.run(2s);
+  CHECK(w.tracker.current().at("node/c1/node_down").detail.ends_with("It had reported: no room"));
+}
