@@ -222,6 +222,10 @@ ToNode for_other_agent(const Call& call, const OtherAgent& agent, std::string ta
   return {std::move(out), proof};
 }
 
+bool hands_over_token(const Call& call) {
+  return call.asker().identity != nullptr && credential_for_node(call) == core::acl::Credential::unchanged;
+}
+
 bool left_to_server(const Call& call) {
   if (passed_for(call.request()) || credential_for_node(call) != core::acl::Credential::by_server)
     return false;

@@ -37,14 +37,31 @@ std::string references_of(const model::Job& job) {
   return out;
 }
 
-// A service of `provider` that the references name, in quotes or in DNS. Empty if there is none.
-std::string referenced_service(const std::string& references, const model::Job& provider) {
+// The words that the references have in quotes, or as the name of a service in DNS.
+std::set<std::string_view> referenced_names(std::string_view references) {
+  constexpr auto kNowhere = std::string_view::npos;
+  constexpr std::string_view kLabelCharacters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+  std::set<std::string_view> out;
+  for (auto open = references.find('"'); open != kNowhere;) {
+    const auto close = references.find('"', open + 1);
+    if (close != kNowhere) out.insert(references.substr(open + 1, close - open - 1));
+    open = close;
+  }
+  for (auto at = references.find(".service."); at != kNowhere; at = references.find(".service.", at + 1)) {
+    const auto before = references.substr(0, at);
+    const auto other = before.find_last_not_of(kLabelCharacters);
+    out.insert(other == kNowhere ? before : before.substr(other + 1));
+  }
+  return out;
+}
+
+// A service of `provider` that is among the names. Empty if there is none.
+std::string referenced_service(const std::set<std::string_view>& names, const model::Job& provider) {
   std::string found;
   const auto look = [&](const std::vector<model::Service>& services) {
     for (const auto& service : services)
-      if (references.find('"' + service.name + '"') != std::string::npos ||
-          references.find(service.name + ".service.") != std::string::npos)
-        found = service.name;
+      if (names.contains(service.name)) found = service.name;
   };
   for (const auto& group : provider.groups) {
     look(group.services);
@@ -129,9 +146,11 @@ class LeadSearch {
         add_dependency(*other, kAwaited);
     }
     const auto references = references_of(job_);
+    const auto names = referenced_names(references);
+    if (names.empty()) return;
     view_.each_job([&](const model::JobPtr& other) {
-      if (other->ns != job_.ns || other->id == job_.id || other->ends() || !is_unwell(*other)) return;
-      if (const auto service = referenced_service(references, *other); !service.empty())
+      if (other->ns != job_.ns || other->id == job_.id || other->ends()) return;
+      if (const auto service = referenced_service(names, *other); !service.empty() && is_unwell(*other))
         add_dependency(*other, "whose service " + service + " it uses");
     });
   }

@@ -14,12 +14,15 @@ namespace {
 // As in Docker, standard error is "err" and standard output "info". An event is a warning of the agent.
 int severity_of(const Line& line) { return !line.event.empty() ? 4 : line.is_stderr ? 3 : 6; }
 
+// A job's author chooses the names. A message that is too long for a datagram would hold up all later ones.
+std::string_view field_value(std::string_view name) { return name.substr(0, 512); }
+
 std::array<std::pair<std::string_view, std::string_view>, 6> message_fields(const AllocLogs& of,
                                                                             const Line& line) {
-  return {{{"namespace", of.ns},
-           {"job", of.job},
-           {"group", of.group},
-           {"task", line.task},
+  return {{{"namespace", field_value(of.ns)},
+           {"job", field_value(of.job)},
+           {"group", field_value(of.group)},
+           {"task", field_value(line.task)},
            {"alloc_id", of.alloc},
            {"stream", line.is_stderr ? "stderr" : "stdout"}}};
 }
@@ -32,7 +35,7 @@ std::string header_word(std::string_view text, std::size_t size_max) {
   return out.empty() ? "-" : out;
 }
 
-std::string_view program_of(const AllocLogs& of) { return of.parent.empty() ? of.job : of.parent; }
+std::string_view program_of(const AllocLogs& of) { return field_value(of.parent.empty() ? of.job : of.parent); }
 
 void add_journal_field(std::string& out, std::string_view name, std::string_view value) {
   out += name;

@@ -70,6 +70,13 @@ def kept(results: Results) -> None:
     results.equal('the newest logs', lines(api, '-n', '1', 'third'), ['100000'])
     results.check(int(host.shell(f'du -sB1 {host.WORK}/c/client/logs').split()[0]) < 1_000_000, 'the logs exceed the budget')
 
+    api.ask('/v1/acl/policy/logs', {'Name': 'logs', 'Rules': 'namespace "default" { capabilities = ["read-logs"] }'})
+    reader = {'X-Nomad-Token': api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['logs']})[1]['SecretID']}
+    node.stop()
+    submit(api, job('elsewhere', top='constraint {\nattribute = "${meta.none}"\nvalue = "x"\n}'))
+    said = str(host.http(f'{api.url}/v1/job/elsewhere/logs', None, None, reader)[1])
+    results.check('may be missing' in said and '127.0.0' not in said, f'of a node that has stopped, a reader of logs is told {said[:300]!r}')
+
 
 def start_rsyslog() -> subprocess.Popen[bytes]:
     return host.start('rsyslog', programs.path('rsyslogd'), '-n', '-i', 'NONE', '-f', host.write('rsyslog.conf', RSYSLOG.format(work=host.WORK)))

@@ -75,7 +75,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         call_.fail(nodes.error());
         return close();
       }
-      if (request_.kept == LogRequest::Kept::without || request_.from_index > 0)
+      if (request_.kept == LogRequest::Kept::without || request_.from_index > 0 || hands_over_token(call_))
         return open_first(*nodes, {});
       list_nodes(true, [this, own = *nodes](const core::Result<std::optional<Nodes>>& others) {
         open_first(own, others.ok() ? others->value_or(Nodes{}) : Nodes{});
@@ -90,7 +90,12 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     timer_.arm(loop_.now() + kFeedTick);
     add_feeds(nodes.value_or(Nodes{}), false);
     std::erase_if(others, [&](const auto& one) { return known_.contains(one.first); });
+    const auto away = std::erase_if(others, [](const auto& one) { return one.second.empty(); });
     add_feeds(others, true);
+    if (away > 0 && (!call_.request().query.has("node") || feeds_.empty()))
+      send({.text = (away == 1 ? std::string("1 node is") : std::to_string(away) + " nodes are") +
+                    " down, so logs of removed allocations may be missing",
+            .event = core::logs::kGone});
     open_from(0);
   }
 
@@ -227,6 +232,13 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   void name(Feed& feed, const std::string& why) {
     if (std::exchange(feed.named, true)) return;
     found_ = found_ || !feed.other;
+    // Those who may read a job see the nodes of its allocations. An error may contain a node's address.
+    if (feed.other && !may(call_.asker(), Right::node_read, "")) {
+      if (!std::exchange(told_of_unnamed_, true))
+        send({.text = "a node does not answer, so logs of removed allocations may be missing",
+              .event = core::logs::kGone});
+      return;
+    }
     send({.text = feed.other ? "it cannot be asked for the logs of removed allocations: " + why : why,
           .event = feed.other ? core::logs::kGone : core::logs::kNoAnswer,
           .node = feed.name});
@@ -313,6 +325,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   core::Instant find_at_;
   std::string held_;    // until the answer begins
   bool found_ = false;  // a node has, or may have, an allocation of the job
+  bool told_of_unnamed_ = false;
   bool started_ = false, ticked_ = false, finding_ = false, room_ = true, closed_ = false;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;

@@ -189,6 +189,7 @@ void Alerter::announce(const std::vector<std::string>& ids, health::Ledger& ledg
     if (!alerts.back().since.at.set()) alerts.back().since = {at.wall + (*watched.present.first - at.now)};
   }
   const auto open = by_problem(ledger.open);
+  std::size_t described = 0;  // each may read all jobs, so the rest of a large outage gets its stored causes
   for (std::span rest(alerts); !rest.empty() && ledger.outbox.size() < limits::kAlertOutboxMax;) {
     health::Message message{.id = make_uuid(rng), .alerts = {}, .pages = rule_.pages};
     for (auto& alert : rest.first(alerts_that_fit(rest, rule_.format))) {
@@ -202,7 +203,8 @@ void Alerter::announce(const std::vector<std::string>& ids, health::Ledger& ledg
         fresh.push_back(alert);
       }
       if (message.alerts.size() < limits::kAlertTextsPerMessageMax) {
-        alert.text = at.describe(watched.problem);
+        const bool in_full = described++ < limits::kAlertTextsPerMessageMax;
+        alert.text = in_full ? at.describe(watched.problem) : watched.problem.detail;
         alert.remedy = watched.problem.remedy;
       }
       message.alerts.push_back(alert);

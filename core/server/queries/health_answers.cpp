@@ -11,6 +11,9 @@
 namespace core::server {
 namespace {
 
+// A list of verdicts reads about this many objects, and takes the stored verdicts of the remaining jobs.
+constexpr std::size_t kHealthListWork = 10'000;
+
 QueryAnswer answer_at(const model::StateView& view, std::string json) {
   QueryAnswer out;
   out.json = std::make_shared<const std::string>(std::move(json));
@@ -35,7 +38,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems
   return answer_at(view, w.take());
 }
 
-// Stored verdicts lag by a second, so a list of them would contradict a read of one job.
+// Stored verdicts lag by a second and may contradict a read of one job, so only long lists use them.
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobHealth& request,
                                 const Query& query) {
   std::optional<filter::Filter> filter;
@@ -50,8 +53,16 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobHealt
   });
   json::Writer w;
   w.begin_array();
+  std::size_t work = 0;
+  const auto health_of = [&](const model::Job& job) -> model::JobHealth {
+    const auto* stored = work < kHealthListWork ? nullptr : model::stored_health(view, key(job));
+    if (stored != nullptr && stored->job_modify_index == job.job_modify_index) return *stored;
+    const auto verdict = health::judge(view, job, request.now);
+    work += verdict.work;
+    return static_cast<const model::JobHealth&>(verdict);
+  };
   for (const auto& job : jobs) {
-    const model::JobHealth health = health::judge(view, *job, request.now);
+    const auto health = health_of(*job);
     TRY(const bool wanted, filter ? filter->matches(health) : Result<bool>(true));
     if (wanted) encode(w, health);
   }
@@ -72,7 +83,8 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobNodes
   if (request.others) {
     const auto own = std::exchange(nodes, {});
     view.each_node([&](const model::NodePtr& node) {
-      if (node->status == model::NodeStatus::ready && !own.contains(node->id)) nodes.insert(node->id);
+      if ((node->status == model::NodeStatus::ready || node->away()) && !own.contains(node->id))
+        nodes.insert(node->id);
     });
   }
   if (nodes.empty() && !view.job(job))
@@ -82,7 +94,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobNodes
   for (const auto& id : nodes)
     if (const auto node = view.node(id)) {
       w.key(id.text);
-      w.string(node->name);
+      w.string(request.others && node->away() ? std::string() : node->name);  // no name: it cannot be asked
     }
   w.end_object();
   return answer_at(view, w.take());

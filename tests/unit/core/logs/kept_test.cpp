@@ -77,6 +77,14 @@ TEST_CASE("the lines around matches come once", "[logs]") {
   CHECK(shown == "bcXdYefgZ");
 }
 
+TEST_CASE("a job's long names do not make a message too long for a datagram", "[logs]") {
+  auto of = kept_of(std::string(300'000, 'j'), "12345678-9", 0);
+  of.group = of.job;
+  const Line line{.time = {kRemoved}, .task = of.job, .text = "x"};
+  CHECK(journal_message(of, line).size() < 4096);
+  CHECK(syslog_message(of, line, "n", 3).size() < 4096);
+}
+
 TEST_CASE("a job's names and lines cannot forge fields of a message", "[logs]") {
   const auto of = kept_of("a \"]\n", "12345678-9", 0);
   const Line line{.time = {kRemoved}, .task = "t", .is_stderr = true, .text = "x"};
