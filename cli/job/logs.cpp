@@ -31,10 +31,10 @@ core::Result<Api::Parameters> log_parameters(const Call& call) {
   if (call.has("f") && call.has("until")) return call.misused("-f and -until cannot be used together");
   for (const std::string name : {"since", "until"}) {
     if (!call.has(name)) continue;
-    if (core::parse_integer<std::uint64_t>(call.text(name)))
+    auto moment = api_moment(call.text(name), call.context.now());
+    if (!moment.ok() || core::parse_integer<std::uint64_t>(*moment))
       return call.misused("-" + name + " takes a time such as 14:05, or a duration such as 10m");
-    TRY(auto moment, api_moment(call.text(name), call.context.now()));
-    out.emplace_back(name, std::move(moment));
+    out.emplace_back(name, std::move(*moment));
   }
   for (const auto& [name, parameter] : {std::pair{"B", "before"}, {"A", "after"}}) {
     if (!call.has(name) && !call.has("C")) continue;

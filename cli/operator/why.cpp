@@ -37,6 +37,8 @@ void show_problem(const Call& call, const Problem& problem) {
 
 core::Result<int> show_all(Call& call) {
   constexpr auto kFailing = "Error querying the problems";
+  if (call.given("at"))
+    return call.misused("-at needs an object. `nomad history` lists the alerts of the past");
   if (!call.given("namespace")) call.api.use_namespace("*");
   const auto reply = call.get(kFailing, "/v1/problems");
   if (!reply.ok() && reply.error().code == core::Errc::not_found)

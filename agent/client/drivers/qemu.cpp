@@ -8,6 +8,7 @@
 
 #include "agent/client/drivers/power_button.h"
 #include "agent/client/networks/program.h"
+#include "core/base/text/integer.h"
 #include "net/uv/worker.h"
 
 namespace agent::client {
@@ -41,16 +42,13 @@ Result<std::string> ask_version() {
   return said->out.substr(begin, said->out.find_first_of(" \n(", begin) - begin);
 }
 
-bool has_label(const std::vector<core::model::NetworkResource>& networks, const std::string& label,
-               std::int64_t& port, bool apart) {
+const core::model::Port* port_labelled(const std::vector<core::model::NetworkResource>& networks,
+                                       const std::string& label) {
   for (const auto& network : networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& one : *ports)
-        if (one.label == label) {
-          port = apart && one.to > 0 ? one.to : one.value;
-          return true;
-        }
-  return false;
+        if (one.label == label) return &one;
+  return nullptr;
 }
 
 // The option is an object like {"ssh": 22}, or a list of such objects.
@@ -115,14 +113,22 @@ Result<std::vector<std::string>> Qemu::network_of(const TaskSpec& spec) const {
   TRY(const auto ports, read_port_map(*spec.task, spec.env));
   if (ports.empty()) return std::vector<std::string>();
   std::string forwards = "user,id=user.0";
-  for (const auto& [label, inside] : ports) {
-    std::int64_t port = 0;
-    const bool apart = !spec.network.name_space.empty();
-    if (!has_label(spec.resources.networks, label, port, apart) &&
-        !has_label(spec.alloc->shared->networks, label, port, apart))
-      return Error{Errc::invalid, "Unknown port label " + core::quoted(label)};
-    for (const char* protocol : {"tcp", "udp"})
-      forwards += std::string(",hostfwd=") + protocol + "::" + std::to_string(port) + "-:" + inside;
+  for (const auto& [label, number] : ports) {
+    const auto* port = port_labelled(spec.resources.networks, label);
+    if (port == nullptr) port = port_labelled(spec.alloc->shared->networks, label);
+    if (port == nullptr) return Error{Errc::invalid, "Unknown port label " + core::quoted(label)};
+    const auto inside = core::parse_integer<std::int64_t>(number).value_or(0);
+    if (inside < 1 || inside > core::model::kPortMax - port->size() + 1)
+      return Error{Errc::invalid, "port_map: " + core::quoted(label) + " needs a port from 1 to " +
+                                      std::to_string(core::model::kPortMax - port->size() + 1) + ", not " +
+                                      core::quoted(number)};
+    const auto outside = !spec.network.name_space.empty() && port->to > 0 ? port->to : port->value;
+    for (const auto protocol : {core::model::PortProtocol::tcp, core::model::PortProtocol::udp}) {
+      if (!port->carries(protocol)) continue;
+      for (std::int64_t i = 0; i < port->size(); ++i)
+        forwards += ",hostfwd=" + std::string(core::to_word(protocol)) + "::" + std::to_string(outside + i) +
+                    "-:" + std::to_string(inside + i);
+    }
   }
   return std::vector<std::string>{"-netdev", forwards, "-device", "virtio-net,netdev=user.0"};
 }

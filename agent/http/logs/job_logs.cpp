@@ -296,8 +296,11 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     if (closed_ || (request_.follow && started_) || !merge_.empty() ||
         !std::ranges::all_of(feeds_, is_closed))
       return;
+    const auto only = call_.request().query.get("node").value_or("");
     if (!found_ && request_.group.empty() && request_.from_index == 0)
-      send({.text = "no node has logs of this job: it has written none, or they are gone",
+      send({.text = only.empty()
+                        ? "no node has logs of this job: it has written none, or they are gone"
+                        : "no node with the name or ID " + core::quoted(only) + " has logs of this job",
             .event = core::logs::kGone});
     started_ ? call_.responder().finish() : call_.fail(404, "job not found");
     close();
