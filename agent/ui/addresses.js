@@ -8,7 +8,8 @@ import {Table} from './table.js';
 // The addresses of the ports, by name.
 export function ports(alloc) {
   const {Ports: named, Networks: networks} = alloc.AllocatedResources?.Shared || {};
-  const ofTasks = Object.values(alloc.TaskResources || alloc.AllocatedResources?.Tasks || {}).flatMap((task) => task.Networks || []);
+  const ofTasks = Object.values(alloc.TaskResources || alloc.AllocatedResources?.Tasks || {})
+                      .flatMap((task) => task.Networks || []);
   const older = [...(named ? [] : networks || []), ...ofTasks].flatMap(
       (network) => [...(network.ReservedPorts || []), ...(network.DynamicPorts || [])].map(
           (port) => ({...port, HostIP: network.IP})));
@@ -23,18 +24,21 @@ export const instanceHealth = (one) => badge(one.Failing ? 'failing' : 'passing'
 export function addresses(allocs, services) {
   const own = new Map();
   for (const one of services) own.set(one.AllocID, [...own.get(one.AllocID) || [], one]);
-  const service = (one) => m('div', [`${one.ServiceName}: `, outside(one.Address, one.Port), ' ', instanceHealth(one)]);
-  const rows = allocs.filter((one) => one.ClientStatus === 'running' && (own.has(one.ID) || ports(one).length));
-  return rows.length > 0 && section('Addresses', m(Table, {
-    name: 'addresses',
-    rows,
-    most: 10,
-    key: (one) => one.ID,
-    columns: [
-      ['Allocation', (one) => allocLink(one.ID)],
-      ['Node', (one) => nodeLink(one.NodeID, one.NodeName)],
-      ['Ports', ports],
-      ...(own.size ? [['Services', (one) => own.get(one.ID)?.map(service)]] : []),
-    ],
-  }));
+  const service = (one) =>
+      m('div', [`${one.ServiceName}: `, outside(one.Address, one.Port), ' ', instanceHealth(one)]);
+  const rows =
+      allocs.filter((one) => one.ClientStatus === 'running' && (own.has(one.ID) || ports(one).length));
+  return rows.length > 0 &&
+      section('Addresses', m(Table, {
+                name: 'addresses',
+                rows,
+                most: 10,
+                key: (one) => one.ID,
+                columns: [
+                  ['Allocation', (one) => allocLink(one.ID)],
+                  ['Node', (one) => nodeLink(one.NodeID, one.NodeName)],
+                  ['Ports', ports],
+                  ...(own.size ? [['Services', (one) => own.get(one.ID)?.map(service)]] : []),
+                ],
+              }));
 }

@@ -4,12 +4,13 @@
  * Contains CodeMirror, Copyright (C) 2017 by Marijn Haverbeke and others, under the MIT licence, whose text
  * is at the end of app.js.
  */
-import CodeMirror from 'codemirror/lib/codemirror.js';
 import 'codemirror/addon/display/placeholder.js';
 import 'codemirror/addon/edit/matchbrackets.js';
 import 'codemirror/addon/mode/simple.js';
 import 'codemirror/lib/codemirror.css';
 import './editor_theme.css';
+
+import CodeMirror from 'codemirror/lib/codemirror.js';
 
 // Also good enough for JSON.
 CodeMirror.defineSimpleMode('hcl', {

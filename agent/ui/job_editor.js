@@ -6,9 +6,11 @@ import {kRoot} from './parts.js';
 
 let loading;
 const add = (tag, attributes) => new Promise(
-    (onload, onerror) => document.head.append(Object.assign(document.createElement(tag), attributes, {onload, onerror})));
-const load = () => (loading = loading || Promise.all(
-    [add('link', {rel: 'stylesheet', href: `${kRoot}/editor.css`}), add('script', {src: `${kRoot}/editor.js`})]));
+    (onload, onerror) =>
+        document.head.append(Object.assign(document.createElement(tag), attributes, {onload, onerror})));
+const load = () => (loading = loading || Promise.all([
+  add('link', {rel: 'stylesheet', href: `${kRoot}/editor.css`}), add('script', {src: `${kRoot}/editor.js`})
+]));
 
 function begin(state, place) {
   const {label, text, placeholder} = state.attrs;
@@ -37,15 +39,16 @@ function follow(state) {
   if (state.faulty === faulty) return;
   if (state.marked) editor.removeLineClass(state.marked, 'background', 'faulty');
   state.faulty = faulty;
-  state.marked = faulty && faulty <= editor.lineCount() && editor.addLineClass(faulty - 1, 'background', 'faulty');
+  state.marked =
+      faulty && faulty <= editor.lineCount() && editor.addLineClass(faulty - 1, 'background', 'faulty');
   if (state.marked) editor.scrollIntoView({line: faulty - 1, ch: 0}, 60);
 }
 
 // label, text, placeholder; onchange: gets the new text; faulty: the number of a line to mark.
 export const JobEditor = {
-  oncreate({state, dom}) {
-    load().then(() => dom.isConnected && begin(state, dom.lastChild), () => (loading = null));
-  },
+  oncreate(
+      {state,
+       dom}) { load().then(() => dom.isConnected && begin(state, dom.lastChild), () => (loading = null));},
   onupdate: ({state}) => void (state.editor && follow(state)),
   view({state, attrs}) {
     state.attrs = attrs;

@@ -181,7 +181,7 @@ def no_quorum(results: Results) -> None:
                 for words, text in (('why web', 'Job web'), ('job status web', 'running'), ('job logs web', 'still here'), ('why', 'no leader'))]
     started = [subprocess.Popen([programs.OURS, *words.split()], env={**os.environ, 'NOMAD_ADDR': agent.url, 'NOMAD_TOKEN': BOSS},
                                 stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) for agent, words, _ in commands]
-    for (agent, words, text), process in zip(commands, started):
+    for (agent, words, text), process in zip(commands, started, strict=True):
         out, err = process.communicate(timeout=90)
         results.check(text in out and err.count('stale') == 1, f'{words} at {agent.name}: {out}{err}')
 

@@ -10,9 +10,12 @@ import {group, job} from './jobs.mjs';
 export default {
   async 'an alert is shown and silenced, a receiver is tested, and the history has it all'({tab, program}) {
     const posted = [];
-    const hook = createServer((request, answer) => request.on('data', (body) => posted.push(String(body))).on('end', () => answer.end()));
+    const hook = createServer(
+        (request, answer) =>
+            request.on('data', (body) => posted.push(String(body))).on('end', () => answer.end()));
     await new Promise((resolve) => hook.listen(0, '127.0.0.1', resolve));
-    const agent = await Agent.start(program, `alert "ops" {\nwebhook = "http://127.0.0.1:${hook.address().port}/"\nhold = "0s"\n}`);
+    const agent = await Agent.start(
+        program, `alert "ops" {\nwebhook = "http://127.0.0.1:${hook.address().port}/"\nhold = "0s"\n}`);
     try {
       await agent.run(job('huge', group('g', {memory: 9000000})));
       await tab.open(`${agent.url}/ui/alerts`);
@@ -40,7 +43,8 @@ export default {
 
   async 'a job shows its addresses, and a service its health'({tab, url}) {
     await tab.open(`${url}/ui/jobs/web`);
-    await tab.until('/http: \\S+:\\d+\\s+front: \\S+ passing/.test(document.querySelector("[aria-label=Addresses]").innerText)');
+    await tab.until(
+        '/http: \\S+:\\d+\\s+front: \\S+ passing/.test(document.querySelector("[aria-label=Addresses]").innerText)');
     await tab.pretend('/v1/service/front', [{ID: 'a', Failing: true}, {ID: 'b'}]);
     await tab.press('Services');
     await tab.shows('degraded 1 of 2');
@@ -65,13 +69,18 @@ export default {
     await tab.size(700, 800);
     await tab.open(`${url}/ui/history/web@default`);
     await tab.shows('placed on');
-    const broken = () => [...document.querySelectorAll('td')].flatMap((cell) => [...cell.childNodes]).filter((node) => node.data)
-        .flatMap((node) => [...node.data.matchAll(/[a-z]+/g)].filter(({0: word, index}) => {
-          const range = new Range();
-          range.setStart(node, index);
-          range.setEnd(node, index + word.length);
-          return range.getClientRects().length > 1;
-        }).map(([word]) => word));
+    const broken = () => [...document.querySelectorAll('td')]
+                             .flatMap((cell) => [...cell.childNodes])
+                             .filter((node) => node.data)
+                             .flatMap(
+                                 (node) => [...node.data.matchAll(/[a-z]+/g)]
+                                               .filter(({0: word, index}) => {
+                                                 const range = new Range();
+                                                 range.setStart(node, index);
+                                                 range.setEnd(node, index + word.length);
+                                                 return range.getClientRects().length > 1;
+                                               })
+                                               .map(([word]) => word));
     assert.deepEqual(await tab.value(`(${broken})()`), []);
   },
 };

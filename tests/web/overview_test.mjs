@@ -16,11 +16,20 @@ export default {
   },
 
   async 'the overview shows the servers\' problems, grouped by cause, and judges nothing itself'({tab, url}) {
-    const problem = (Kind, Name, Cause, Severity) =>
-        ({ID: `${Kind}/${Name}/${Cause}`, Kind, Name, Cause, Severity, Detail: `detail of ${Name}`, Remedy: `remedy for ${Cause}`});
+    const problem = (Kind, Name, Cause, Severity) => ({
+      ID: `${Kind}/${Name}/${Cause}`,
+      Kind,
+      Name,
+      Cause,
+      Severity,
+      Detail: `detail of ${Name}`,
+      Remedy: `remedy for ${Cause}`
+    });
     const nodes = manyNodes(13).map((node) => problem('node', node.Name, 'node_down', 'critical'));
-    await tab.pretend('/v1/problems', [nodes[0], problem('server', 's2', 'server_down', 'critical'), ...nodes.slice(1),
-      problem('backup', 'backup', 'backup_overdue', 'warning')]);
+    await tab.pretend('/v1/problems', [
+      nodes[0], problem('server', 's2', 'server_down', 'critical'), ...nodes.slice(1),
+      problem('backup', 'backup', 'backup_overdue', 'warning')
+    ]);
     await tab.open(`${url}/ui/`);
     await tab.shows('Server s2\tcritical\tdetail of s2');
     await tab.shows('remedy for node_down');
@@ -31,7 +40,8 @@ export default {
 
   async 'broken jobs come first in the list'({tab, url}) {
     await tab.open(`${url}/ui/jobs`);
-    await tab.pretend('/v1/problems', [{ID: 'job/default/web', Kind: 'job', Namespace: 'default', Name: 'web'}]);
+    await tab.pretend(
+        '/v1/problems', [{ID: 'job/default/web', Kind: 'job', Namespace: 'default', Name: 'web'}]);
     await tab.until('document.querySelector("tbody a").innerText === "web"');
   },
 

@@ -19,16 +19,18 @@ const silence = (live, label, about = {}) => m(Action, {
   label,
   question: 'No new alert about what has this name is sent for this time. In a name, * matches any text.',
   given: {name: about.Name || '*', duration: '1h'},
-  more: (given) => [
-    field(given, 'name', 'Name', {required: true}),
-    field(given, 'duration', 'For', {required: true}),
-    field(given, 'comment', 'Comment'),
-  ],
+  more: (given) =>
+      [field(given, 'name', 'Name', {required: true}),
+       field(given, 'duration', 'For', {required: true}),
+       field(given, 'comment', 'Comment'),
+],
   shell: ({name, duration, comment}) => command(
       'nomad', 'alert', 'silence', `-for=${duration}`, about.Kind && `-kind=${about.Kind}`,
       about.Namespace && `-namespace=${about.Namespace}`, comment && `-comment=${comment}`, name),
   async run({name, duration, comment}) {
-    await change('PUT', '/v1/alerts/silences', {Name: name, For: duration, Comment: comment, Kind: about.Kind, Namespace: about.Namespace});
+    await change(
+        'PUT', '/v1/alerts/silences',
+        {Name: name, For: duration, Comment: comment, Kind: about.Kind, Namespace: about.Namespace});
     await live.reload();
   },
 });
@@ -98,11 +100,17 @@ const receivers = (rows) => m(Table, {
 export const Alerts = {
   oninit: ({state}) => void (state.live = new Live({status: '/v1/alerts'}, {every: kEvery})),
   onremove: ({state}) => state.live.stop(),
-  view: ({state: {live}}) => once(live, ({status}) => [
-    title('Alerts'),
-    section('Open alerts', open(live, status.Rules || []), m('p', link('/history', 'History: past alerts and changes'))),
-    section('Silences', silences(live, status.Silences || []), m('.buttons', silence(live, 'Add a silence'))),
-    section('Receivers', receivers(status.Rules || [])),
-    inShell('nomad', 'alert', 'list'),
-  ]),
+  view: ({state: {live}}) => once(
+      live,
+      ({status}) =>
+          [title('Alerts'),
+           section(
+               'Open alerts', open(live, status.Rules || []),
+               m('p', link('/history', 'History: past alerts and changes'))),
+           section(
+               'Silences', silences(live, status.Silences || []),
+               m('.buttons', silence(live, 'Add a silence'))),
+           section('Receivers', receivers(status.Rules || [])),
+           inShell('nomad', 'alert', 'list'),
+]),
 };

@@ -2,8 +2,8 @@
 import m from 'mithril';
 
 import {Action} from '../action.js';
-import {address, change} from '../api.js';
 import {ports} from '../addresses.js';
+import {address, change} from '../api.js';
 import {Checks} from '../checks.js';
 import {Files} from '../files.js';
 import {allocState, causes, needsAttention, verdict} from '../health.js';
@@ -12,6 +12,7 @@ import {Logs} from '../logs.js';
 import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
 import {Shell} from '../shell.js';
 import {Use} from '../use.js';
+
 import {command, count, short} from '../words.js';
 
 const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== null &&

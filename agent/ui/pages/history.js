@@ -99,20 +99,25 @@ const TimeLine = {
 };
 
 const ClusterTimeLine = {
-  oninit: ({state, attrs: {at}}) => void (state.live = new Live(
-      {all: `/v1/history/changes?per_page=${kAtOnce}` + (at ? address`&at=${at}` : '')}, {every: kClusterEvery})),
+  oninit: ({state, attrs: {at}}) => void (
+      state.live = new Live(
+          {all: `/v1/history/changes?per_page=${kAtOnce}` + (at ? address`&at=${at}` : '')},
+          {every: kClusterEvery})),
   onremove: ({state}) => state.live.stop(),
-  view: ({state, attrs: {at}}) => once(state.live, ({all}) => [
-    title('History of the cluster'),
-    changes(all.Changes),
-    all.Older > 0 && m('p', link(`/history?at=${all.Older}`, 'Earlier changes')),
-    inShell('nomad', 'history', at && `-at=${at}`),
-  ]),
+  view: ({state, attrs: {at}}) => once(
+      state.live,
+      ({all}) =>
+          [title('History of the cluster'),
+           changes(all.Changes),
+           all.Older > 0 && m('p', link(`/history?at=${all.Older}`, 'Earlier changes')),
+           inShell('nomad', 'history', at && `-at=${at}`),
+]),
 };
 
 // Adds the page to the routes, and a link to it below the pages of the objects that have a history.
 export function addHistory(routes) {
-  routes['/history'] = [{view: ({attrs}) => [m(ClusterTimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
+  routes['/history'] =
+      [{view: ({attrs}) => [m(ClusterTimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
   routes['/history/:id'] =
       [{view: ({attrs}) => [m(TimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
   const kinds = {

@@ -39,7 +39,8 @@ class View {
           healths: address`/v1/jobs/health?namespace=${namespace}&prefix=${id + '/'}&include_children=true`,
         },
         {
-          topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation', 'Deployment', 'Service'].map((topic) => topic + key),
+          topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation', 'Deployment', 'Service'].map(
+              (topic) => topic + key),
           namespace
         },
     );

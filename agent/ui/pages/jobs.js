@@ -36,7 +36,8 @@ export function allocations(job, health) {
 
 // The jobs that have a problem first, in the order of the problems, which is the worst first.
 export function brokenFirst(jobs, problems = []) {
-  const places = new Map(problems.filter((one) => one.Kind === 'job').map((one, i) => [`${one.Name}@${one.Namespace}`, i]));
+  const places = new Map(
+      problems.filter((one) => one.Kind === 'job').map((one, i) => [`${one.Name}@${one.Namespace}`, i]));
   const place = (job) => places.get(`${job.ID}@${job.Namespace}`) ?? places.size;
   return [...jobs].sort((a, b) => place(a) - place(b));
 }
@@ -74,12 +75,14 @@ export const Jobs = {
     state.live.stop();
     state.problems.stop();
   },
-  view: ({state}) => once(state.live, ({jobs, healths}) => {
-    const ordered = brokenFirst(jobs.filter((job) => !job.ParentID), state.problems.data.problems);
-    return [
-      title('Jobs', link('/jobs/run', 'Run a job', {class: 'button'})),
-      jobTable(ordered, healths, 'No job yet.'),
-      inShell('nomad', 'job', 'status'),
-    ];
-  }),
+  view: ({state}) => once(
+      state.live,
+      ({jobs, healths}) => {
+        const ordered = brokenFirst(jobs.filter((job) => !job.ParentID), state.problems.data.problems);
+        return [
+          title('Jobs', link('/jobs/run', 'Run a job', {class: 'button'})),
+          jobTable(ordered, healths, 'No job yet.'),
+          inShell('nomad', 'job', 'status'),
+        ];
+      }),
 };

@@ -76,7 +76,8 @@ function newest(jobs, health, problems) {
     m('.name', [jobLink(job.ID, job.Namespace), badge(statusOf(job, health(job)))]),
     m('.none', allocations(job, health(job)) || 'no allocations'),
   ]);
-  const shown = brokenFirst([...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime), problems).slice(0, kJobsShown);
+  const shown =
+      brokenFirst([...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime), problems).slice(0, kJobsShown);
   return section(
       jobs.length > kJobsShown ? 'Broken and newest jobs' : 'Jobs',
       jobs.length ? m('ul.tiles', shown.map(tile)) :

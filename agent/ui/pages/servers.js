@@ -22,7 +22,8 @@ export const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
 // How far a server is from the leader.
 function lag(server, {Servers: all}) {
   const behind = Math.max(0, ...all.map((one) => one.LastIndex - server.LastIndex));
-  return `${count(behind, 'entry', 'entries')} behind; last heard ${span(secondsIn(server.LastContact))} ago.`;
+  return `${count(behind, 'entry', 'entries')} behind; last heard ${
+      span(secondsIn(server.LastContact))} ago.`;
 }
 
 function healthOf(place, health) {

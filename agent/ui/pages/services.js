@@ -21,7 +21,13 @@ const Health = {
   view({state: {live: {data: {list}}}}) {
     if (!list) return null;
     const passing = list.filter((one) => !one.Failing).length;
-    return [badge(!passing ? 'failing' : passing < list.length ? 'degraded' : 'passing'), ` ${passing} of ${list.length}`];
+    return [
+      badge(
+          !passing                  ? 'failing' :
+              passing < list.length ? 'degraded' :
+                                      'passing'),
+      ` ${passing} of ${list.length}`
+    ];
   },
 };
 

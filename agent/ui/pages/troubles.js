@@ -18,7 +18,8 @@ export const liveProblems = () => new Live({problems: '/v1/problems?namespace=*'
 
 // Of a problem or an alert.
 export function subject({Kind: kind, Name: name, Namespace: namespace, ObjectID: id}) {
-  if (kind === 'job') return ['Job ', jobLink(name, namespace), namespace !== 'default' && ` in ${namespace}`];
+  if (kind === 'job')
+    return ['Job ', jobLink(name, namespace), namespace !== 'default' && ` in ${namespace}`];
   if (kind === 'node') return ['Node ', id ? nodeLink(id, name) : link('/clients', name)];
   if (kind === 'server') return ['Server ', link('/servers', name)];
   if (kind === 'webhook') return ['Webhook ', link('/alerts', name)];
@@ -38,7 +39,8 @@ const titleOf = (cause) =>
 // The list has the worst first, and so have its groups.
 function byCause(problems) {
   const groups = new Map();
-  for (const one of problems) groups.has(one.Cause) ? groups.get(one.Cause).push(one) : groups.set(one.Cause, [one]);
+  for (const one of problems)
+    groups.has(one.Cause) ? groups.get(one.Cause).push(one) : groups.set(one.Cause, [one]);
   return [...groups];
 }
 
@@ -47,9 +49,9 @@ function group([cause, all], blocked) {
   const evaluationOf = (one) => cause === 'unplaced' && all.indexOf(one) < kAdvised &&
       blocked.find(({JobID: job, Namespace: namespace}) => job === one.Name && namespace === one.Namespace);
   const shared = all.every((one) => one.Remedy === all[0].Remedy);
-  const why = (one) => [
-    evaluationOf(one) ? m(Unplaced, {evaluation: evaluationOf(one)}) : one.Detail || one.Summary,
-    !shared && one.Remedy && m('.none', one.Remedy),
+  const why = (one) =>
+      [evaluationOf(one) ? m(Unplaced, {evaluation: evaluationOf(one)}) : one.Detail || one.Summary,
+       !shared && one.Remedy && m('.none', one.Remedy),
   ];
   return m('.cause', {key: cause}, [
     m('h3', [titleOf(cause), all.length > 1 && m('span.none', ` ${count(all.length, 'problem')}`)]),
@@ -82,7 +84,8 @@ export const OwnProblems = {
   view({state, attrs: {about}}) {
     const own = (state.live.data.problems || []).filter(about);
     const told = (one) => m('.problem', {key: one.ID}, [
-      m('p', [badge(one.Severity), ` ${one.Detail || one.Summary}`, one.Since && ` (for ${lasted(one.Since)})`]),
+      m('p',
+        [badge(one.Severity), ` ${one.Detail || one.Summary}`, one.Since && ` (for ${lasted(one.Since)})`]),
       one.Remedy,
     ]);
     return own.length ? section('What is wrong', m('div', own.map(told))) : null;
