@@ -197,7 +197,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
       last.ok() && *last != role->instance_)
     restored = core::client::after_reboot(std::move(restored));
   node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
-  node.conditions = first_conditions(config.client);
+  node.conditions = first_conditions(config.client, node);
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());
   if (!lent.own_server_id.empty()) {

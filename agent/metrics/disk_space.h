@@ -11,5 +11,8 @@ namespace agent::metrics {
 
 // Leaves out the directories that cannot be measured. Blocks reserved for root do not count as free.
 std::vector<core::watch::DiskSpace> disk_space(const std::vector<std::string>& directories);
+// The same for host volumes. Leaves out those that are mounted read-only, and those on network or FUSE file
+// systems, where the question may block for ever.
+std::vector<core::watch::DiskSpace> volume_space(std::vector<std::string> paths);
 
 }  // namespace agent::metrics

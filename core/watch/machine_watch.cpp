@@ -87,13 +87,18 @@ bool MachineWatch::on_disks(const std::vector<DiskSpace>& disks, Instant now) {
              .subject = full->directory,
              .detail = fmt::format("the disk of {} is nearly full: {} of {} MiB were free", full->directory,
                                    full->free_bytes / kMebibyte, full->bytes / kMebibyte)};
+  const auto broken = std::ranges::find(disks, true, &DiskSpace::unwritable);
+  if (broken != disks.end())
+    bytes = {.severe = true,
+             .subject = broken->directory,
+             .detail = fmt::format("the file system of {} is read-only, or has failed", broken->directory)};
   const auto* crowded = shortest_disk(disks, kInodesMargin, inodes_.present.faulty());
   if (crowded != nullptr)
     inodes = {.severe = is_scarce(*crowded, kInodesMargin, inodes_.severe.faulty()),
               .subject = crowded->directory,
               .detail = fmt::format("the disk of {} has too many files: {} of {} inodes were free",
                                     crowded->directory, crowded->free_inodes, crowded->inodes)};
-  const bool changed = judge(bytes_, full != nullptr, std::move(bytes), now);
+  const bool changed = judge(bytes_, full != nullptr || broken != disks.end(), std::move(bytes), now);
   return judge(inodes_, crowded != nullptr, std::move(inodes), now) || changed;
 }
 

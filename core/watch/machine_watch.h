@@ -17,6 +17,7 @@ namespace core::watch {
 struct DiskSpace {
   std::string directory;
   std::uint64_t bytes = 0, free_bytes = 0, inodes = 0, free_inodes = 0;
+  bool unwritable = false;  // it is read-only, or the kernel has shut it down
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Directory", &DiskSpace::directory);
@@ -24,6 +25,7 @@ struct DiskSpace {
     visit("FreeBytes", &DiskSpace::free_bytes);
     visit("Inodes", &DiskSpace::inodes);
     visit("FreeInodes", &DiskSpace::free_inodes);
+    visit("Unwritable", &DiskSpace::unwritable);
   }
 };
 

@@ -50,10 +50,24 @@ std::vector<std::string> watched_directories(const config::Client& config) {
   return {config.alloc_dir, config.state_dir};
 }
 
+std::vector<std::string> writable_volumes(const core::model::Node& node) {
+  std::vector<std::string> out;
+  for (const auto& [name, volume] : node.host_volumes)
+    if (!volume.read_only) out.push_back(volume.path);
+  return out;
+}
+
+std::vector<core::watch::DiskSpace> with_volumes(std::vector<core::watch::DiskSpace> disks,
+                                                 std::vector<std::string> volumes) {
+  for (auto& disk : metrics::volume_space(std::move(volumes))) disks.push_back(std::move(disk));
+  return disks;
+}
+
 }  // namespace
 
-core::model::Conditions first_conditions(const config::Client& config) {
-  return core::watch::disk_conditions(metrics::disk_space(watched_directories(config)));
+core::model::Conditions first_conditions(const config::Client& config, const core::model::Node& node) {
+  return core::watch::disk_conditions(
+      with_volumes(metrics::disk_space(watched_directories(config)), writable_volumes(node)));
 }
 
 struct NodeWatch::Run {
@@ -68,6 +82,7 @@ struct NodeWatch::Round {
   std::vector<Run> runs;
   std::optional<HostTotals> host = {};
   std::vector<core::watch::DiskSpace> disks = {};
+  bool own_disk_full = false;
 };
 
 NodeWatch::NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Client& config,
@@ -109,11 +124,16 @@ void NodeWatch::read() {
     });
   }
   const auto submitted = reader_.submit(
-      [round = std::move(round), directories = directories_]() mutable -> core::Result<Round> {
+      [round = std::move(round), directories = directories_,
+       volumes = writable_volumes(driver_.node())]() mutable -> core::Result<Round> {
         for (auto& run : round.runs)
           if (auto use = run.read(); use.ok()) run.use = std::move(*use);
         if (const auto host = host_totals(); host.ok()) round.host = *host;
-        round.disks = metrics::disk_space(directories);
+        auto own = metrics::disk_space(directories);
+        round.own_disk_full = std::ranges::any_of(core::watch::disk_conditions(own), [](const auto& one) {
+          return one.kind == ConditionKind::disk_full && one.severe;
+        });
+        round.disks = with_volumes(std::move(own), std::move(volumes));
         return std::move(round);
       },
       lifetime_.guard([this](const core::Result<Round>& done) { take(done.value()); }));
@@ -147,6 +167,7 @@ void NodeWatch::take(const Round& round) {
   if (round.host)
     recorder_.add({}, {.cpu_ns = round.host->cpu_ns, .memory_bytes = round.host->memory_bytes}, now, wall);
   for (auto& change : tasks_.advance(readings, now)) driver_.tell(std::move(change));
+  own_disk_full_ = round.own_disk_full;
   if (machine_.on_disks(round.disks, now)) publish();
   if (now - flushed_at_ >= core::usage::kTiers.front().interval) flush();
   timer_.arm(tasks_.next_deadline());
@@ -185,8 +206,7 @@ void NodeWatch::publish() {
 void NodeWatch::flush() {
   flushed_at_ = loop_.now();
   auto samples = recorder_.take();
-  const auto* full = core::model::find_condition(machine_.conditions(), ConditionKind::disk_full);
-  if (full == nullptr || !full->severe) log_.write(std::move(samples));
+  if (!own_disk_full_) log_.write(std::move(samples));
 }
 
 core::model::Amount NodeWatch::allocated() const {

@@ -18,7 +18,7 @@
 namespace agent::client {
 
 // For the node's first registration.
-core::model::Conditions first_conditions(const config::Client& config);
+core::model::Conditions first_conditions(const config::Client& config, const core::model::Node& node);
 
 class NodeWatch {
  public:
@@ -46,6 +46,7 @@ class NodeWatch {
   net::uv::Loop& loop_;
   NodeDriver& driver_;
   std::vector<std::string> directories_;
+  bool own_disk_full_ = false;  // that of directories_, not of a host volume
   core::WallTime began_;
   core::Instant flushed_at_;
   std::optional<core::FeatureLevel> level_;  // of the cluster

@@ -85,3 +85,15 @@ TEST_CASE("a reported condition keeps the date that the servers gave it", "[watc
   CHECK(reported[0].since.at.ns == 5);
   CHECK(reported[1].since.at.ns == 7);
 }
+
+TEST_CASE("a disk that cannot be written is severe, however much of it is free", "[watch]") {
+  MachineWatch watch;
+  auto disks = disk_with(5000);
+  disks[1].unwritable = true;
+  CHECK(watch.on_disks(disks, Instant(0s)));
+  REQUIRE(watch.conditions().size() == 1);
+  CHECK(watch.conditions()[0].severe);
+  CHECK(watch.conditions()[0].detail == "the file system of /data is read-only, or has failed");
+  for (const auto at : {10s, 30s}) watch.on_disks(disk_with(5000), Instant(at));
+  CHECK(watch.conditions().empty());
+}
