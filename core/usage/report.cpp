@@ -42,6 +42,25 @@ void each_use(AnyReport& report, Visit visit) {
   }
 }
 
+constexpr std::size_t kReportElementsMax = 200'000;
+
+// Of all arrays in a JSON text; an empty one counts as one.
+std::size_t elements_in(std::string_view text) {
+  std::size_t count = 0;
+  std::string open;
+  bool in_string = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '\\') ++at;
+    if (c == '"') in_string = !in_string;
+    if (in_string) continue;
+    if (c == '[' || c == '{') open += c;
+    if ((c == ']' || c == '}') && !open.empty()) open.pop_back();
+    if (c == '[' || (c == ',' && open.ends_with('['))) ++count;
+  }
+  return count;
+}
+
 bool is_figure(double value) { return value >= 0 && value < 1e12; }
 
 bool lie_in(const std::vector<Point>& points, const Report& range) {
@@ -130,6 +149,8 @@ void finish_report(Report& report) {
 std::string report_to_json(const Report& report) { return to_json(report); }
 
 Result<Report> report_from_json(std::string_view text) {
+  // An element of two bytes takes hundreds once it is decoded.
+  if (elements_in(text) > kReportElementsMax) return invalid("the report has too many entries");
   return from_json<Report>(text, {.bytes = text.size()});
 }
 

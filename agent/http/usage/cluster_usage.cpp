@@ -4,6 +4,8 @@
 // The servers forget an allocation within hours, and its node remembers it for two weeks. So all nodes are
 // asked about a job, unless the cluster is large.
 #include <deque>
+#include <map>
+#include <tuple>
 
 #include "agent/http/other_node.h"
 #include "agent/http/routes.h"
@@ -16,7 +18,7 @@ namespace {
 
 namespace usage = core::usage;
 
-constexpr std::size_t kAskedAtOnce = 64;
+constexpr std::size_t kAskedAtOnce = 64, kUsageAnswerBytes = 16 * core::limits::kMiB;
 
 struct UsageSource {
   std::string id, name, status;
@@ -76,7 +78,8 @@ class UsageRound {
   void list_nodes() {
     query(cs::ListNodeUsage{}, [this](const std::string* json) {
       auto nodes = core::from_json<std::vector<UsageSource>>(*json, {.bytes = json->size()}).value();
-      const bool all = job_.empty() || all_nodes_ || nodes.size() <= core::limits::kUsageNodesMax;
+      const bool all = job_.empty() || all_nodes_ ||
+                       (nodes.size() <= core::limits::kUsageNodesMax && !hands_over_token(call_));
       for (auto& node : nodes) {
         node.ran_job = job_nodes_.contains(node.id);
         if (!node.ran_job && !all)
@@ -117,6 +120,7 @@ class UsageRound {
                  for (const auto name : {"Connection", "Accept-Encoding"})
                    to_node.request.headers.remove(name);
                  to_node.request.timeout = core::limits::kUsageAnswerMax;
+                 to_node.request.body_bytes_max = kUsageAnswerBytes;
                  client_.send(agent->address, std::move(to_node.request),
                               [this, node, proof = to_node.proof](const core::Result<Response>& answer) {
                                 take(node, report_in(answer, report_));
@@ -138,7 +142,8 @@ class UsageRound {
     for (auto& task : answer.tasks) {
       if ((ns_ != "*" && task.ns != ns_) || (!job_.empty() && task.job != job_)) continue;
       for (auto& instance : task.instances) instance.node = node.name;
-      usage::merge_task(report_.tasks, std::move(task));
+      auto& same = tasks_[{task.ns, task.job, task.group, task.task}];
+      usage::merge_task(same, std::move(task));
     }
     for (auto& machine : answer.nodes) {
       machine.id = node.id;
@@ -156,6 +161,7 @@ class UsageRound {
   }
 
   void finish() {
+    for (auto& [name, same] : tasks_) report_.tasks.push_back(std::move(same.front()));
     keep_readable(report_, call_.asker());
     std::ranges::sort(report_.nodes, {}, &usage::NodeUsage::name);
     std::ranges::sort(report_.silent, {}, &usage::SilentNode::name);
@@ -173,6 +179,8 @@ class UsageRound {
   bool all_nodes_, job_known_ = false;
   std::map<std::string, std::string> job_nodes_;
   usage::Report report_;
+  // Each has one task. Inserting thousands into the report's ordered list would hold up the loop for seconds.
+  std::map<std::tuple<std::string, std::string, std::string, std::string>, std::vector<usage::TaskUsage>> tasks_;
   core::Instant give_up_at_;
   std::deque<UsageSource> waiting_;
   std::size_t asking_ = 0;
@@ -183,6 +191,10 @@ class UsageRound {
 core::Status begin_usage_round(const Call& call, std::string job) {
   TRY(const auto range, usage_range(call));
   TRY(const bool all_nodes, bool_parameter(call.request(), "all_nodes", false));
+  if (job.empty() && hands_over_token(call))
+    return core::invalid(
+        "the usage of the cluster can be read once all servers run release 0.4: before that, each node "
+        "would get your token");
   if (call.api().streams.crowded())
     return core::Error{core::Errc::busy,
                        "this agent has reached its limit of open streaming connections; try again later"};

@@ -102,3 +102,10 @@ TEST_CASE("a node's impossible figures and points are noticed", "[usage]") {
   points[1] = points[0];
   CHECK_FALSE(is_plausible(report, range));
 }
+
+TEST_CASE("a node's small answer cannot take much memory", "[usage]") {
+  std::string text = R"({"Tasks":[null)";
+  CHECK(report_from_json(text + "]}").ok());
+  for (int i = 0; i < 200'000; ++i) text += ",null";
+  CHECK_FALSE(report_from_json(text + "]}").ok());
+}
