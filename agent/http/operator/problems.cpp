@@ -36,6 +36,11 @@ core::Status answer_problems(const Call& call, const cs::QueryAnswer& found) {
 }  // namespace
 
 core::Status list_problems(const Call& call) {
+  // An empty list would say that all is well.
+  if (const auto& asker = call.asker();
+      !may(asker, Right::history, "") && !may(asker, Right::operator_read, ""))
+    return permission_denied(asker,
+                             describe(Right::history, "") + ", or " + describe(Right::operator_read, ""));
   TRY(auto query, call.query(cs::ListProblems{call.api().streams.loop.wall()}));
   call.gateway().query(std::move(query), [call](const core::Result<cs::QueryAnswer>& found) {
     const auto answered = found.ok() ? answer_problems(call, *found) : core::Status(found.error());
