@@ -52,8 +52,9 @@ Texts plain_members(Value owner, std::string_view hidden, std::string_view usual
     const bool plain = value.kind() != Kind::object && value.kind() != Kind::array;
     if (!is_in(hidden, name) && (plain || is_map_of_texts(name))) flatten(value, name, out);
   }
-  // Nomad has no such member, so it is shown only for jobs that use it.
-  if (const auto own = out.find("MaxRunning"); own != out.end() && own->second == "0") out.erase(own);
+  // Nomad has no such members, so they are shown only for jobs that use them.
+  for (const auto& [name, unused] : {std::pair{"MaxRunning", "0"}, {"FromImage", "false"}})
+    if (const auto own = out.find(name); own != out.end() && own->second == unused) out.erase(own);
   while (!usual.empty()) {
     const auto one = usual.substr(0, usual.find(' '));
     const auto equals = one.find('=');

@@ -50,7 +50,7 @@ void read_port(const Label& label, BodyReader& in, Labels& labels, model::Networ
   const auto counted_at = in.range_of("count");
   std::optional<std::int64_t> count;
   in.attribute("count", count);
-  port.count = count.value_or(0);
+  port.count = count == 1 ? 0 : count.value_or(0);
   if (count == 0) in.error(counted_at, "Invalid port count", "A range has at least one port.");
   read_later(in, "Port");
   if (labels.add(in, label.range, port.label))

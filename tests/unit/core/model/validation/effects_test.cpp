@@ -178,6 +178,7 @@ const std::set<std::string> kObeyed = {
     "Value",
     "To",
     "HostNetwork",
+    "Count",
     "DNS",
 };
 
