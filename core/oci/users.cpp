@@ -15,11 +15,14 @@ using UserLine = std::array<std::string_view, 6>;
 
 std::vector<UserLine> user_lines(std::string_view file) {
   std::vector<UserLine> out;
-  for (auto line : ascii::fields(file, "\n"))
+  for (auto line : ascii::fields(file, "\n")) {
+    line = ascii::trim(line, " \t\r");
+    if (line.starts_with('#')) continue;
     for (auto& field : out.emplace_back()) {
       field = line.substr(0, line.find(':'));
       line.remove_prefix(std::min(field.size() + 1, line.size()));
     }
+  }
   return out;
 }
 
