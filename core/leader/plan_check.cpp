@@ -322,6 +322,17 @@ std::set<NodeId> PlanCheck::refuse(const std::set<NodeId>& among, const model::P
 PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& view) {
   Verdict verdict;
   const auto asked = plan.placements.size();
+  // A note carries the desired status that its scheduler saw, and would take back a stop or a preemption.
+  std::erase_if(plan.stops, [&](const model::PlanStop& stop) {
+    if (stop.desired_status != model::DesiredStatus::run) return false;
+    if (const auto alloc = view.alloc(stop.id); alloc && alloc->server_terminal()) return true;
+    const auto others = by_node_.find(stop.node_id);
+    return others != by_node_.end() && std::ranges::any_of(others->second, [&](const Share& other) {
+             return other.part->gone.contains(stop.id) &&
+                    std::ranges::none_of(other.part->placements,
+                                         [&](const auto* one) { return one->id == stop.id; });
+           });
+  });
   std::set<NodeId> back;  // the replacements of their allocations are refused below
   std::erase_if(plan.stops, [&](const auto& stop) {
     if (!is_found_again(stop, view)) return false;

@@ -112,6 +112,20 @@ TEST_CASE("an allocation is not given up once its node is back", "[leader][plan]
   CHECK(verdict.accepted.empty() == (status == NodeStatus::ready));
 }
 
+TEST_CASE("a note on an allocation does not take back its stop", "[leader][plan]") {
+  const auto job = half_job();
+  const auto node = NodeBuilder(1).share();
+  MemoryState state;
+  state.put(node).put(job).put(of(job, node, 1));
+  const auto stopping = plan(job, {}, {of(job, node, 1)});
+  auto noting = stopping;
+  noting.stops[0].desired_status = DesiredStatus::run;
+  PlanCheck check;
+  CHECK(check.check(noting, state).accepted.stops.size() == 1);
+  check.check(stopping, state);
+  CHECK(check.check(noting, state).accepted.stops.empty());
+}
+
 TEST_CASE("a stop that only makes room goes with its replacement or not at all", "[leader][plan]") {
   const auto job = half_job();
   const auto node = NodeBuilder(1).share(), down = NodeBuilder(2).status(NodeStatus::down).share();
