@@ -67,7 +67,7 @@ std::string published_image(int port, const std::string& script = "") {
 // How often the manifest of that registry's image was fetched, also by pulls that found it up to date.
 std::size_t pulls_from(const BackEnd& on, int port) {
   const auto asked = run({"grep", "-cE",
-                          on.builtin() ? R"("GET /v2/published/manifests/1 HTTP.*"nomad"$)"
+                          on.builtin() ? R"("(GET|HEAD) /v2/published/manifests/1 HTTP.*"nomad"$)"
                                        : R"("HEAD /v2/published/manifests/1 HTTP)",
                           engine().registry_log(port)});
   return std::stoul(asked.out);

@@ -408,7 +408,8 @@ TEST_CASE("containers of a group that has its own network share it, and are reac
   const auto beside =
       "task \"beside\" {\n driver = \"docker\"\n config {\n" +
       shell(
-          "until wget -qO- http://127.0.0.1:8080/; do sleep 0.1; done; grep -w db /etc/hosts; exec sleep "
+          "until wget -qO- http://127.0.0.1:8080/; do sleep 0.1; done; echo $(grep -w db /etc/hosts); exec "
+          "sleep "
           "999") +
       "\nextra_hosts = [\"db:10.9.8.7\"]\n}\n resources {\n cpu = 50\n memory = 32\n}\n}\n    ";
   job.insert(job.find("task \"t\""), beside);
