@@ -5,7 +5,7 @@
 #                                     with the others beside it, and prints what that prints. The machine ends by itself.
 set -eu
 release=bookworm
-words="root=/dev/vda rw console=ttyS0 quiet panic=1"
+words="root=/dev/vda rw console=ttyS0 no_timer_check quiet panic=1"  # on a busy host, the check of the timer would panic
 system=systemd,systemd-sysv,dbus,udev,kmod,iproute2,procps,curl,jq,netbase
 
 fill_tree() {  # of files and packages
