@@ -176,7 +176,9 @@ confined() {
   sed 's/"boxed"/"free"/; s/8080/8081/; s/httpd -f -h .local/busybox sleep 1000/; s/^ *ports .*/security_opt = ["apparmor=unconfined"]/' \
     jobs/boxed.nomad | nomad job run -detach - >/dev/null
   JOB=free becomes "... as one without a profile can" mounts inside sh -c "$mounts"
-  ok "... which has the compiled seccomp filter of the first" "1 2" \
+  nomad alloc restart "$(nomad job allocs -t '{{(index . 0).ID}}' free)" >/dev/null  # the agent has compiled the filter by now
+  JOB=free becomes "... also after its restart" mounts inside sh -c "$mounts"
+  ok "... for which it gets the compiled seccomp filter" "1 2" \
     "$(grep -l seccomp_bpf_data /run/nomad-oci/*/bundles/*/config.json | wc -l) $(JOB=free inside awk '/^Seccomp:/ { print $2 }' /proc/self/status)"
   nomad job stop -detach free >/dev/null
 }

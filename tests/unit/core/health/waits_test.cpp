@@ -191,12 +191,13 @@ TEST_CASE("a broken job names the stopped job that it needs", "[health]") {
 }
 
 TEST_CASE("a job that seems well names the stopped job whose service its template reads", "[health]") {
-  Waiting web(JobBuilder("web").with([](Job& j) {
+  Waiting web(JobBuilder("web").task("server").with([](Job& j) {
     j.groups[0].tasks[0].templates.emplace_back().data = R"({{ range nomadService "db" }}x{{ end }})";
   }));
   web.put(web.alloc({{"server", started_at(0s)}}));
   const auto db = [] {
-    return JobBuilder("db").with([](Job& j) { j.groups[0].services.emplace_back().name = "db"; });
+    return JobBuilder("db").task("server").with(
+        [](Job& j) { j.groups[0].services.emplace_back().name = "db"; });
   };
   web.state.put(db().share());
   CHECK(web.at(1min).leads.empty());
