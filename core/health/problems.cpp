@@ -18,6 +18,16 @@ namespace {
 
 using model::Health;
 
+// An operator may paste a remedy into a shell, and a job's author chooses the name.
+std::string as_shell_word(const std::string& name) {
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@+=,";
+  if (name.find_first_not_of(kPlain) == std::string::npos) return name;
+  std::string out = "'";
+  for (const char c : name) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return out + "'";
+}
+
 // `job`: as commands take it.
 std::string job_remedy(CauseKind cause, const std::string& job) {
   using enum CauseKind;
@@ -80,15 +90,16 @@ Problem job_problem(const model::JobHealth& health, const Cause& cause) {
                      : cause.kind == CauseKind::update_paused  ? "its update is paused"
                      : cause.kind == CauseKind::scaled_to_zero ? "scaled to 0"
                                                                : health_text(health);
-  return identified({.kind = ObjectKind::job,
-                     .ns = health.ns,
-                     .name = name,
-                     .severity = is_critical(health) ? Severity::critical : Severity::warning,
-                     .cause = cause.kind,
-                     .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
-                     .detail = health.reason,
-                     .remedy = job_remedy(cause.kind, usual ? name : "-namespace " + health.ns + " " + name),
-                     .since = health.since});
+  return identified(
+      {.kind = ObjectKind::job,
+       .ns = health.ns,
+       .name = name,
+       .severity = is_critical(health) ? Severity::critical : Severity::warning,
+       .cause = cause.kind,
+       .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
+       .detail = health.reason,
+       .remedy = job_remedy(cause.kind, (usual ? "" : "-namespace " + health.ns + " ") + as_shell_word(name)),
+       .since = health.since});
 }
 
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now) {

@@ -206,6 +206,12 @@ TEST_CASE("a job that seems well names the stopped job whose service its templat
   CHECK(web.at(1min).leads.at(0).text == "job db, whose service db it uses, was stopped");
 }
 
+TEST_CASE("a remedy quotes a job's name for the shell", "[health]") {
+  Waiting web{JobBuilder("it's;$(x)")};
+  web.put(web.alloc({{"server", unanswering(true)}}));
+  CHECK_THAT(web.at(10min).problem.value().remedy, Catch::Contains(R"('it'\''s;$(x)')"));
+}
+
 TEST_CASE("a job that finds no node names the ineligible ones that it could use", "[health]") {
   const bool in_reach = GENERATE(false, true);
   Waiting web(JobBuilder("web").with([](Job& j) { j.datacenters = {"east*"}; }));
