@@ -29,7 +29,7 @@ using core::Result;
 using core::Status;
 using netlink::bytes_of;
 
-constexpr const char* kInside = "eth0";
+constexpr const char* kInsideLink = "eth0";
 constexpr int kCreate = NLM_F_CREATE | NLM_F_EXCL;
 
 Result<std::vector<Network>> bridge_subnets(const BridgeOptions& bridge) {
@@ -65,7 +65,8 @@ Result<std::string> lease_address(const BridgeOptions& bridge, const Network& su
     const posix::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
     if (file.number() < 0 && errno == EEXIST) continue;
     if (file.number() < 0) return posix::failure("create " + path);
-    if (const auto written = posix::write_all(file.number(), id + "\r\n" + kInside, path); !written.ok()) {
+    if (const auto written = posix::write_all(file.number(), id + "\r\n" + kInsideLink, path);
+        !written.ok()) {
       ::unlink(path.c_str());
       return written.error();
     }
@@ -241,7 +242,7 @@ Status make_pair(netlink::Socket& host, const std::string& outside, std::uint32_
   auto create = link_request(RTM_NEWLINK, kCreate, outside, true);
   create.put_u32(IFLA_MASTER, bridge).put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "veth").open(IFLA_INFO_DATA);
-  create.open(VETH_INFO_PEER, bytes_of(link_header(false))).put_text(IFLA_IFNAME, kInside);
+  create.open(VETH_INFO_PEER, bytes_of(link_header(false))).put_text(IFLA_IFNAME, kInsideLink);
   create.put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   create.put(IFLA_ADDRESS, mac).put_u32(IFLA_NET_NS_FD, static_cast<std::uint32_t>(space.number()));
   TRY(host.ask(create.close().close().close(), "create the veth pair " + outside));
@@ -280,9 +281,9 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
   }
   const auto outside = fmt::format("veth{:011x}", core::checksum(core::ByteView(id)) >> 20);
   TRY(make_pair(host, outside, master, bridge.hairpin, name_space, mac_for(ips.front())));
-  auto raise = link_request(RTM_NEWLINK, 0, kInside, true);
+  auto raise = link_request(RTM_NEWLINK, 0, kInsideLink, true);
   TRY(inside.ask(raise, "bring up eth0"));
-  TRY(const auto link, find_link(inside, kInside));
+  TRY(const auto link, find_link(inside, kInsideLink));
   std::string listed;
   for (std::size_t i = 0; i < subnets.size(); ++i) {
     const auto& subnet = subnets[i];
@@ -296,14 +297,14 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
   return core::json::Raw{
       fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}"}},)"
                   R"({{"name":"{}","sandbox":{}}}],"ips":[{}]}})",
-                  bridge.name, outside, kInside, core::to_json(name_space), listed)};
+                  bridge.name, outside, kInsideLink, core::to_json(name_space), listed)};
 }
 
 // The pair goes before the addresses, because a process that is left can keep the namespace.
 Status leave_bridge(const BridgeOptions& bridge, const std::string& id, const std::string& name_space) {
   if (is_name_space(name_space)) {
     TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
-    auto request = link_request(RTM_DELLINK, 0, kInside);
+    auto request = link_request(RTM_DELLINK, 0, kInsideLink);
     TRY(inside.ask(request, "remove the veth pair", ENODEV));
   }
   return release_addresses(bridge, id);

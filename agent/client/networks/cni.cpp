@@ -22,7 +22,7 @@ using core::json::Kind;
 constexpr const char* kInterface = "eth0";  // name in the namespace
 
 // Plugins call programs such as iptables.
-std::string search_path() { return "PATH=" + system_path(); }
+std::string search_path() { return "PATH=" + program_path(); }
 
 std::string args_text(const std::map<std::string, std::string>& args) {
   std::string out = "IgnoreUnknown=true";

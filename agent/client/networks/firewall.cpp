@@ -32,7 +32,7 @@ core::Result<std::string> run_tool(std::vector<std::string> command, const char*
   if (command.front().empty())
     return core::Error{core::Errc::unsupported,
                        "this node lacks " + name + " (Debian package " + package + ")"};
-  TRY(auto end, run_program(command, {"PATH=" + system_path(), "LC_ALL=C"}, input,
+  TRY(auto end, run_program(command, {"PATH=" + program_path(), "LC_ALL=C"}, input,
                             {.patience = kFirewallPatience, .errors_apart = true}));
   if (end.code == 0) return std::move(end.out);
   const auto& said = end.err.empty() ? end.out : end.err;

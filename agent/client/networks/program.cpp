@@ -160,14 +160,14 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   return end;
 }
 
-std::string system_path() {
+std::string program_path() {
   const char* ours = ::getenv("PATH");
   return (ours == nullptr ? std::string() : std::string(ours) + ":") +
          "/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin";
 }
 
 std::string find_system_program(const std::string& name) {
-  const auto path = system_path();
+  const auto path = program_path();
   for (const auto directory : core::ascii::fields(path, ":"))
     if (auto file = std::string(directory) + "/" + name; ::access(file.c_str(), X_OK) == 0) return file;
   return "";

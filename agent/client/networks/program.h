@@ -27,8 +27,8 @@ core::Result<ProgramEnd> run_program(const std::vector<std::string>& command,
                                      const std::string& input = "", const ProgramRules& rules = {});
 
 // The agent's PATH, and the directories of the system's programs, which it may lack.
-std::string system_path();
-// The program's file in system_path(); empty if there is none.
+std::string program_path();
+// The program's file in program_path(); empty if there is none.
 std::string find_system_program(const std::string& name);
 
 }  // namespace agent::client
