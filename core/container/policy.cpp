@@ -132,7 +132,8 @@ Status enforce(const Policy& policy, Spec& spec) {
   TRY(guard_capabilities(policy, spec.rights));
   TRY(guard_ids(policy, spec));
   // Otherwise the kernel would kill the agent and other tasks for the memory that this one takes.
-  if (!policy.allow_privileged) spec.limits.oom_score_adj = std::max<std::int64_t>(spec.limits.oom_score_adj, 0);
+  if (!policy.allow_privileged)
+    spec.limits.oom_score_adj = std::max<std::int64_t>(spec.limits.oom_score_adj, 0);
   engine.selinux_label = policy.selinux_label;
   if (!engine.logging.given()) engine.logging = policy.logging;
   return ok_status();

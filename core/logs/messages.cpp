@@ -35,7 +35,9 @@ std::string header_word(std::string_view text, std::size_t size_max) {
   return out.empty() ? "-" : out;
 }
 
-std::string_view program_of(const AllocLogs& of) { return field_value(of.parent.empty() ? of.job : of.parent); }
+std::string_view program_of(const AllocLogs& of) {
+  return field_value(of.parent.empty() ? of.job : of.parent);
+}
 
 void add_journal_field(std::string& out, std::string_view name, std::string_view value) {
   out += name;

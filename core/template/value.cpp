@@ -95,8 +95,9 @@ Value missing_member(const Value& map) {
   if (map.type() == type::kServiceMap) return {Value::List(), type::kServices};
   if (map.type() == type::kSnippetMap) return {Value::List(), type::kSnippets};
   if (map.type() == type::kVariable)
-    return {Value::Record{.fields = {{"Key", empty}, {"Value", empty}, {"Path", empty}}, .text_field = "Value"},
-            type::kVariableItem};
+    return {
+        Value::Record{.fields = {{"Key", empty}, {"Value", empty}, {"Path", empty}}, .text_field = "Value"},
+        type::kVariableItem};
   return map.type() == type::kTextMap ? empty : Value::nil_interface();
 }
 

@@ -98,7 +98,8 @@ class ProxySetup final : public SetupStep {
                 "-proxy-id",     id + std::string(gateway ? "" : core::client::services::kProxySuffix),
                 "-grpc-addr",    "unix://" + socket,
                 "-http-addr",    options.address,
-                "-admin-bind",   admin, "-address", ready};
+                "-admin-bind",   admin,
+                "-address",      ready};
     if (gateway) command_.insert(command_.end(), {"-gateway", gateway->kind()});
     loop_.defer(lifetime_.guard([this, known] {
       if (!known.ok()) return finish(known.error(), true);

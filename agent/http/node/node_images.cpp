@@ -14,7 +14,8 @@ void answer_images(const Call& call, core::Result<client::images::ImageStore::Li
   // The name of an image says what a job runs.
   const auto readable = [&](const std::string& ns) { return may(call.asker(), Right::read_job, ns); };
   if (!call.asker().free())
-    std::erase_if(*images, [&](const auto& image) { return std::ranges::none_of(image.namespaces, readable); });
+    std::erase_if(*images,
+                  [&](const auto& image) { return std::ranges::none_of(image.namespaces, readable); });
   call.ok(images->empty() ? "[]" : core::to_json(*images));
 }
 

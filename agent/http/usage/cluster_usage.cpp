@@ -180,7 +180,8 @@ class UsageRound {
   std::map<std::string, std::string> job_nodes_;
   usage::Report report_;
   // Each has one task. Inserting thousands into the report's ordered list would hold up the loop for seconds.
-  std::map<std::tuple<std::string, std::string, std::string, std::string>, std::vector<usage::TaskUsage>> tasks_;
+  std::map<std::tuple<std::string, std::string, std::string, std::string>, std::vector<usage::TaskUsage>>
+      tasks_;
   core::Instant give_up_at_;
   std::deque<UsageSource> waiting_;
   std::size_t asking_ = 0;

@@ -117,15 +117,19 @@ TEST_CASE("variables of the cluster are texts with a name", "[template]") {
 TEST_CASE("an item that a variable lacks is empty", "[template]") {
   const tmpl::Need need{.source = tmpl::Need::Source::variable, .path = "app"};
   const tmpl::Known known{{need, tmpl::variable({.path = "app"}, {{"user", "ann"}})}};
-  const auto with = [&](const std::string& text) { return rendered(R"({{ with nomadVar "app" }})" + text + "{{ end }}", known); };
-  CHECK(with(R"([{{ .level }}] [{{ .level.Value }}] [{{ index . "level" }}] [{{ .level | toUpper }}])") == "[] [] [] []");
+  const auto with = [&](const std::string& text) {
+    return rendered(R"({{ with nomadVar "app" }})" + text + "{{ end }}", known);
+  };
+  CHECK(with(R"([{{ .level }}] [{{ .level.Value }}] [{{ index . "level" }}] [{{ .level | toUpper }}])") ==
+        "[] [] [] []");
   CHECK(with(R"({{ or .level.Value "info" }} {{ or .level "info" }})") == "info info");
   CHECK(with("{{ if .level }}level{{ end }}{{ if .user }}user{{ end }}") == "user");
 }
 
 TEST_CASE("slashes around the path of a variable do not count", "[template]") {
   const tmpl::Known known{
-      {{.source = tmpl::Need::Source::variable, .path = "app/db"}, tmpl::variable({.path = "app/db"}, {{"user", "ann"}})},
+      {{.source = tmpl::Need::Source::variable, .path = "app/db"},
+       tmpl::variable({.path = "app/db"}, {{"user", "ann"}})},
       {{.source = tmpl::Need::Source::variables, .path = "app/"},
        tmpl::Value(tmpl::Value::List{tmpl::variable_meta({.path = "app/db"})}, tmpl::type::kAnys)}};
   CHECK(rendered(R"({{ (nomadVar "/app/db/").user }} {{ nomadVarExists "/app/db" }})", known) == "ann true");
