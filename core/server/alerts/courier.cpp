@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/containers/deadlines.h"
 #include "core/base/digests/digest.h"
 #include "core/base/id.h"
 #include "core/base/limits.h"
