@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MPL-2.0
-"""Limits are in core/base/limits.h, and docs/limits.md shows them. With --write, updates that page."""
+"""Limits are in core/base/limits.h and core/base/limits/, and docs/limits.md shows them. With --write, updates that page."""
 
 import ast
 import dataclasses
@@ -13,6 +13,7 @@ from collections.abc import Iterator
 import design
 
 HEADER = pathlib.Path('core/base/limits.h')
+TOPICS = pathlib.Path('core/base/limits')
 PAGE = pathlib.Path('docs/limits.md')
 BEGIN = '<!-- Generated from core/base/limits.h by tests/lint/limits.py --write. -->\n'
 END = '<!-- End of the generated tables. -->\n'
@@ -51,7 +52,7 @@ class Constant:
 
 @dataclasses.dataclass
 class Row:
-    line: int
+    place: str
     comment: str
     constants: list[Constant] = dataclasses.field(default_factory=list)
 
@@ -60,14 +61,14 @@ class Row:
         text = text or '; '.join('{}' for _ in self.constants)
         if len(re.findall(r'\{(?::plain)?\}', text)) != len(self.constants):
             raise HeaderError(
-                f'{HEADER}:{self.line}: the row does not have one {{}} for each of its {len(self.constants)} '
+                f'{self.place}: the row does not have one {{}} for each of its {len(self.constants)} '
                 'constants. Add a {}, or give a new constant a /// row of its own.'
             )
         own = iter(self.constants)
 
         def fill(field: re.Match[str]) -> str:
             if field[1] and field[1] not in known:
-                raise HeaderError(f'{HEADER}:{self.line}: there is no constant {field[1]}. Correct the name.')
+                raise HeaderError(f'{self.place}: there is no constant {field[1]}. Correct the name.')
             constant = known[field[1]] if field[1] else next(own)
             return str(constant.value) if field[2] else str(constant)
 
@@ -90,39 +91,45 @@ def evaluate(expression: str, known: dict[str, Constant]) -> int:
     return value(ast.parse(f'({plain})', mode='eval').body)
 
 
-def declared(kind: str, declarators: str, line: int, known: dict[str, Constant]) -> Iterator[Constant]:
+def declared(kind: str, declarators: str, place: str, known: dict[str, Constant]) -> Iterator[Constant]:
     for declarator in declarators.split(','):
         name, _, expression = (part.strip() for part in declarator.partition('='))
         try:
             yield Constant(name, evaluate(expression or '?', known), kind.endswith('Duration'))
         except SyntaxError:
             raise HeaderError(
-                f'{HEADER}:{line}: cannot compute {name}. Write "NAME = VALUE" with integers, durations such as 5s, '
+                f'{place}: cannot compute {name}. Write "NAME = VALUE" with integers, durations such as 5s, '
                 'earlier constants and + - * / <<.'
             ) from None
 
 
-def tables() -> str:
-    text = HEADER.read_text()
-    known: dict[str, Constant] = {}
-    sections: dict[str, list[Row]] = {}
+def read_header(header: pathlib.Path, known: dict[str, Constant], sections: dict[str, list[Row]]) -> None:
+    text = header.read_text()
     title = ''
     row: Row | None = None
     items = r'^/// # (?P<title>.*)|(?P<row>(?:^///.*\n)+)|^[\w ]*?\bconst(?:expr)? (?P<kind>\S+) (?P<names>[^;]*);|^\n'
     for item in re.finditer(items, text, re.M):
         line = text.count('\n', 0, item.start()) + 1
+        place = f'{header}:{line}'
         if item['row']:
-            row = Row(line, ' '.join(item['row'].replace('///', '').split()))
+            row = Row(place, ' '.join(item['row'].replace('///', '').split()))
             sections.setdefault(title, []).append(row)
         elif item['kind']:
-            for constant in declared(item['kind'], item['names'], line, known):
+            for constant in declared(item['kind'], item['names'], place, known):
                 known[constant.name] = constant
                 if row:
                     row.constants.append(constant)
                 elif title not in ('', INTERNAL) or (not title and is_limit(constant.name)):
-                    raise HeaderError(f'{HEADER}:{line}: {constant.name} has no row. Describe it in a /// comment.')
+                    raise HeaderError(f'{place}: {constant.name} has no row. Describe it in a /// comment.')
         else:
             title, row = item['title'] or title, None
+
+
+def tables() -> str:
+    known: dict[str, Constant] = {}
+    sections: dict[str, list[Row]] = {}
+    for header in (HEADER, *sorted(TOPICS.glob('*.h'))):
+        read_header(header, known, sections)
     return ''.join(
         f'\n## {title}\n\n| What | Limit |\n|---|---|\n' + ''.join(row.markdown(known) for row in rows)
         for title, rows in sections.items()
@@ -206,7 +213,7 @@ def refusing_limits(source: design.Source) -> Iterator[tuple[int, str]]:
 
 def stray_limits() -> Iterator[design.Finding]:
     for source in design.sources(*design.PARTS):
-        if source.path != str(HEADER):
+        if source.path != str(HEADER) and pathlib.Path(source.path).parent != TOPICS:
             for offset, name in (*named_limits(source), *refusing_limits(source)):
                 yield design.Finding(source.path, source.line(offset), name, f'{name} is a limit outside {HEADER}')
 

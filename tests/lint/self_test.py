@@ -107,6 +107,7 @@ CASES = [
             ('kTagsMax has no row', '\ninline constexpr int kTagsMax = 3;\n'),
         )
     ),
+    Case(limits.main, 'the table differs', {'core/base/limits/a.h': '/// # A\n\n/// B\nconstexpr int kBMax = 3;\n'}),
     Case(timers.main, 'stale entry', {'agent/old.h': ''}),
     Case(timers.main, 'has no reason', {LIST('agent_timers'): 'agent/old.h poll_\n'}),
     Case(timers.main, 'may only shrink', GROWN),
