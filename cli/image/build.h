@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MPL-2.0
+// Builds the image of a Compose service with the user's docker, podman or buildah, and pushes it to the
+// cluster.
+//
+// A task refers to a pushed image by its plain name. The servers tie that name to the pushed content when
+// the job is planned or registered, so a job's text does not change with a build, and can be made without
+// one. A build with another result still leads to an update.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/call.h"
+
+namespace cli::image {
+
+struct Build {
+  // The service's `image`, or else "<project>-<service>".
+  std::string name;
+  // The service's `build` as JSON, in the long form that `config --format json` prints. Paths are absolute,
+  // but for `dockerfile`, which is relative to `context`.
+  std::string json;
+  std::string platform = {};  // the service's; empty: that of the builder
+  // The project's top-level secrets, for `build.secrets`: the path of a file, or the value.
+  std::map<std::string, std::string> secret_files = {}, secret_values = {};
+  bool no_cache = false, pull = false, quiet = false;  // flags of the command
+};
+
+struct BuildFault {
+  std::string key;  // below `build`: "entitlements"; empty: `build` itself
+  std::string text;
+  bool refuses = true;  // otherwise a warning
+};
+// What stands in the way of the build, including a missing builder. It changes nothing.
+std::vector<BuildFault> check_build(const Call& call, const Build& build);
+
+// Builds the image, and pushes it to the namespace of `call.api`. Prints the builder's output and one line
+// about the push to stderr. Returns the text for the task's `image`.
+core::Result<std::string> build_and_push(Call& call, const Build& build);
+
+// Whether the namespace of `call.api` has a pushed image of that name (for --no-build).
+core::Result<bool> is_pushed(const Call& call, const std::string& name);
+
+}  // namespace cli::image
