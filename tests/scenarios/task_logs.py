@@ -113,7 +113,8 @@ def syslog(results: Results) -> None:
     host.until('the last line has arrived', lambda: any('00030000 ' in one for one in received('loud')))
     told = sum(int(found[1]) for one in received('loud') if (found := re.search(r'^warning .* about (\d+) bytes', one)))
     missing = 30_000_000 - 1000 * sum(line in one for one in received('loud'))
-    results.check(abs(told - missing) < 100_000, f'{missing} bytes are missing, and the receiver was told of {told}')
+    # A deleted file counts as full, but it may have ended up to 8 KiB early, at the end of a line.
+    results.check(0 <= told - missing <= 8192 * (told // 2**20 + 1), f'{missing} bytes are missing, and the receiver was told of {told}')
     results.check('bytes of task logs were dropped' in (host.WORK / 'c.log').read_text(), 'the agent has not logged the loss')
     results.equal('the first messages', sorted(received('early')), ['err early early g t err', 'info early early g t out'])
 
