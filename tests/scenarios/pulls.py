@@ -34,6 +34,15 @@ def archives(results: Results, api: Member) -> None:
     results.equal('the files', outcome(api, 'forms'), f'1777 0:0 711 0:0 2750 70:8\nlower linked twice accent unpadded\n4 {holes}')
 
 
+def devices(results: Results, api: Member) -> None:
+    nodes = layer([entry('jail/zero', type=tarfile.CHRTYPE, devmajor=1, devminor=5, mode=0o640, uid=70), entry('jail/same', type=tarfile.LNKTYPE, linkname='jail/zero', mode=0o640, uid=70),
+                   entry('jail/loop', type=tarfile.BLKTYPE, devmajor=7, devminor=250, mode=0o666)])
+    batch(api, 'devices', 'cd /jail; stat -c "%F %t:%T %a %u" zero same loop; head -c 3 zero | wc -c; head -c 0 loop 2>&1; true', 'network_mode = "none"',
+          image=push('devices', [registry.base(), nodes]))
+    results.check(outcome(api, 'devices').startswith(2 * 'character special file 1:5 640 70\n' + 'block special file 7:fa 666 0\n3\nhead: loop: Operation not permitted'),
+                  f'the devices of an image: {outcome(api, "devices")!r}')
+
+
 def registries(results: Results, api: Member) -> None:
     def guarded(asked: Relay) -> bool:
         if asked.path.startswith('/token'):
@@ -92,6 +101,7 @@ def pulls(results: Results) -> None:
     api = node('builtin', f'registry_mirrors = ["http://{without_layers.address}", "http://{registry.ADDRESS}"]\nregistry_certs_dir = "{host.WORK}/certs"',
                'gc_disk_usage_threshold = 100')
     archives(results, api)
+    devices(results, api)
     registries(results, api)
     unchanged_tag(results, api)
     client_certificate(results, api)

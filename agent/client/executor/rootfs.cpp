@@ -32,6 +32,8 @@ bool is_opaque(const std::string& directory) {
 
 class LayerCopy {
  public:
+  explicit LayerCopy(bool devices) : devices_(devices) {}
+
   Status directory(const std::string& from, const std::string& to) {
     if (is_opaque(from))
       for (const auto& name : posix::list(to)) TRY(paths::remove_tree(to + "/" + name));
@@ -56,7 +58,8 @@ class LayerCopy {
     if (S_ISDIR(info.st_mode))
       return ::mkdir(to.c_str(), 0700) == 0 || errno == EEXIST ? directory(from, to)
                                                                : posix::failure("mkdir " + to);
-    if (S_ISCHR(info.st_mode)) return core::ok_status();  // a whiteout
+    if (S_ISCHR(info.st_mode) && info.st_rdev == 0) return core::ok_status();  // a whiteout
+    if (!devices_ && (S_ISCHR(info.st_mode) || S_ISBLK(info.st_mode))) return core::ok_status();
     if (info.st_nlink > 1)
       if (const auto [first, fresh] = linked_.try_emplace(info.st_ino, to); !fresh)
         return ::link(first->second.c_str(), to.c_str()) == 0 ? core::ok_status()
@@ -74,7 +77,8 @@ class LayerCopy {
                  : posix::failure("link " + to);
     }
     if (!S_ISREG(info.st_mode))
-      return ::mkfifo(to.c_str(), 0600) == 0 ? core::ok_status() : posix::failure("create " + to);
+      return ::mknod(to.c_str(), info.st_mode & S_IFMT, info.st_rdev) == 0 ? core::ok_status()
+                                                                           : posix::failure("create " + to);
     const Descriptor in(::open(from.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC)),
         out(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
     ssize_t sent = in.number() < 0 || out.number() < 0 ? -1 : 1;
@@ -98,6 +102,7 @@ class LayerCopy {
     return core::ok_status();
   }
 
+  bool devices_;
   std::map<ino_t, std::string> linked_;
 };
 
@@ -133,14 +138,16 @@ Status mount_overlay(const std::vector<std::string>& layers, const std::string& 
 
 }  // namespace
 
-Status copy_layer(const std::string& from, const std::string& to) { return LayerCopy().directory(from, to); }
+Status copy_layer(const std::string& from, const std::string& to) {
+  return LayerCopy(false).directory(from, to);
+}
 
 Status mount_rootfs(const std::vector<std::string>& layers, const std::string& scratch,
                     const std::string& target) {
   if (mount_overlay(layers, scratch, target).ok()) return core::ok_status();
   const auto copy = scratch + "/copy";
   TRY(posix::make_directories(copy, 0755));
-  for (const auto& layer : layers) TRY(copy_layer(layer + "/" + kLayerTree, copy));
+  for (const auto& layer : layers) TRY(LayerCopy(true).directory(layer + "/" + kLayerTree, copy));
   return ::mount(copy.c_str(), target.c_str(), nullptr, MS_BIND, nullptr) == 0
              ? core::ok_status()
              : posix::failure("mount " + copy);

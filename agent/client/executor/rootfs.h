@@ -22,6 +22,7 @@ core::Status mount_rootfs(const std::vector<std::string>& layers, const std::str
                           const std::string& target);
 
 // Applies one directory to another as a layer, with owners, modes, times, attributes and hard links.
+// Device files are left out, because the node's users may reach `to`.
 core::Status copy_layer(const std::string& from, const std::string& to);
 
 }  // namespace agent::client

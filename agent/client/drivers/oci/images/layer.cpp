@@ -5,9 +5,11 @@
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <sched.h>
+#include <sys/mount.h>
 #include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
@@ -21,6 +23,7 @@
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/rootfs.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/paths/mounts.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
@@ -208,10 +211,16 @@ class Extraction {
     if (entry.type == Type::directory) return made(::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST);
     if (entry.type == Type::symbolic_link) return made(::symlink(entry.link.c_str(), path.c_str()) == 0);
     if (entry.type == Type::fifo) return made(::mkfifo(path.c_str(), 0600) == 0);
-    // A device is left out. But device 0:0 is a whiteout, as it is for overlayfs.
+    const bool character = entry.type == Type::character_device;
+    // Device 0:0 is a whiteout, as it is for overlayfs.
+    if (!character || entry.device_major != 0 || entry.device_minor != 0) {
+      const auto number =
+          ::makedev(static_cast<unsigned>(entry.device_major), static_cast<unsigned>(entry.device_minor));
+      if (::mknod(path.c_str(), character ? S_IFCHR : S_IFBLK, number) == 0) return core::ok_status();
+      devices_.insert(path);
+      return made(errno == EPERM);
+    }
     devices_.insert(path);
-    if (entry.type != Type::character_device || entry.device_major != 0 || entry.device_minor != 0)
-      return core::ok_status();
     const auto marker = std::string(path).insert(path.rfind('/') + 1, kWhiteout);
     return made(::mknod(marker.c_str(), S_IFREG, 0) == 0 || errno == EEXIST);
   }
@@ -287,7 +296,8 @@ class Extraction {
   Decompression input_;
   core::oci::TarReader tar_{[this] { return input_.next(); }};
   std::pair<std::string, std::string> parent_;  // of the last entry: as it was named, and without links
-  std::set<std::string> implied_, devices_;
+  std::set<std::string> implied_;
+  std::set<std::string> devices_;  // whiteouts, and devices that this process may not create
   std::map<std::string, std::string> lower_links_;
   std::map<std::string, Times> directory_times_;
 };
@@ -297,15 +307,27 @@ struct LayerNotes {
   int implied = -1, links = -1;
 };
 
+// Gives this process a view of the directory in which no device file can be opened.
+Status forbid_devices(const std::string& directory) {
+  if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
+    return posix::failure("make a mount namespace");
+  TRY(const auto top, paths::open_root(directory));
+  TRY(paths::bind(top.number(), top.number(), {.set_user_id = true}, directory));
+  return core::ok_status();
+}
+
 Status extract_here(int archive, const std::string& directory, std::uint64_t bytes_max, int parent,
                     LayerNotes notes) {
   if (::lseek(archive, 0, SEEK_SET) != 0) return posix::failure("read an archive");
+  // With a device that it could open, a hostile archive that takes over this process would have the disks.
+  const bool devices = notes.implied >= 0 && forbid_devices(directory).ok();
   if (::chroot(directory.c_str()) != 0 || ::chdir("/") != 0 || ::unshare(CLONE_NEWNET) != 0)
     return posix::failure("enter " + directory);
   ::close(STDIN_FILENO);
   ::close(STDOUT_FILENO);
   ::umask(0);
-  TRY(give_up_rights(Identity{kUnprivilegedId, kUnprivilegedId, {}}, parent, {}, kOwnerCapabilities));
+  TRY(give_up_rights(Identity{kUnprivilegedId, kUnprivilegedId, {}}, parent, {},
+                     kOwnerCapabilities | (devices ? 1U << CAP_MKNOD : 0)));
   const rlimit none{0, 0};  // no process of it may be left when the parent walks the files
   if (::setrlimit(RLIMIT_NPROC, &none) != 0) return posix::failure("set the process limit");
   TRY(const auto root, paths::open_root("/"));

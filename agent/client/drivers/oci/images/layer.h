@@ -19,7 +19,8 @@ inline constexpr const char* kLayerLinks = "links";
 // Errc::denied: a hard link or a whiteout leads out of the archive. Errc::corrupt, too_large, no_space.
 core::Status unpack_confined(int archive, const std::string& directory, std::uint64_t bytes_max);
 
-// Creates `directory` as a layer for executor/rootfs.h.
+// Creates `directory` as a layer for executor/rootfs.h. It has the archive's device files, unless the agent
+// may not create any, as in a user namespace.
 core::Status unpack_layer(int archive, const std::string& directory, std::uint64_t bytes_max);
 
 }  // namespace agent::client::images

@@ -123,7 +123,9 @@ class ParentsLayer {
       if (const auto link = layers_[layer].links.find(target); link != layers_[layer].links.end()) {
         target = link->second;
       } else if (auto file = find(layer, target); file.ok()) {
-        if (struct stat info{}; ::fstat(file->number(), &info) == 0 && S_ISREG(info.st_mode)) return file;
+        if (struct stat info{};
+            ::fstat(file->number(), &info) == 0 && (S_ISREG(info.st_mode) || info.st_rdev != 0))
+          return file;
         break;
       }
     }
