@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include "net/http/client/connect.h"
+#include "net/http/client/proxy.h"
 
 namespace agent::discovery {
 namespace {
@@ -57,7 +59,11 @@ void HttpService::send(net::http::Method method, std::string target, core::Bytes
                               .timeout = options_.timeout,
                               .body_bytes_max = options_.answer_bytes_max};
   if (consul_token) request.headers.set(kConsulTokenHeader, *consul_token);
-  http_.send(options_.where.server, std::move(request),
+  const auto server = net::http::route_by_proxy(loop_, options_.where, request, ::getenv);
+  if (!server.ok())
+    return loop_.defer(lifetime_.guard(
+        [this, what, done = std::move(done), error = server.error()] { done(judge(what, error)); }));
+  http_.send(*server, std::move(request),
              [this, what = std::move(what), done = std::move(done)](
                  core::Result<net::http::Response> answer) { done(judge(what, std::move(answer))); });
 }

@@ -11,6 +11,7 @@
 #include "core/base/log.h"
 #include "net/http/client/client.h"
 #include "net/uv/done.h"
+#include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 
 namespace agent::discovery {
@@ -56,6 +57,7 @@ class HttpService {
   bool told_ = false;     // it was logged that there is none
   std::optional<core::Instant> warned_at_;
   net::http::Client http_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::discovery

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/templates/source_queries.h"
 
+#include <cstdlib>
 #include <utility>
 
 #include "agent/client/templates/cluster_answers.h"
 #include "agent/discovery/consul_options.h"
+#include "net/http/client/proxy.h"
 
 namespace agent::client {
 namespace {
@@ -56,15 +58,16 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
   if (!consul_.ok()) return refuse(consul_.error(), std::move(done));
   auto headers = consul_->headers;
   if (!consul_token.empty()) headers.set(discovery::kConsulTokenHeader, consul_token);
-  const auto call =
-      http_.send(consul_->where.server,
-                 {.target = consul_->where.base_path + *target,
-                  .headers = std::move(headers),
-                  .tls = consul_->tls,
-                  .timeout = wait_ + kQueryWaitSlack},
-                 [need, done](const core::Result<net::http::Response>& response) {
-                   response.ok() ? done(consul_answer(need, *response)) : done(response.error());
-                 });
+  net::http::Outgoing request{.target = consul_->where.base_path + *target,
+                              .headers = std::move(headers),
+                              .tls = consul_->tls,
+                              .timeout = wait_ + kQueryWaitSlack};
+  const auto server = net::http::route_by_proxy(loop_, consul_->where, request, ::getenv);
+  if (!server.ok()) return refuse(server.error(), std::move(done));
+  const auto call = http_.send(
+      *server, std::move(request), [need, done](const core::Result<net::http::Response>& response) {
+        response.ok() ? done(consul_answer(need, *response)) : done(response.error());
+      });
   return [this, call] { http_.cancel(call); };
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
+#include <cstdlib>
 
 #include "agent/config/config.h"
 #include "agent/discovery/consul_options.h"
@@ -65,6 +66,21 @@ TEST_CASE("what Consul is to know of who asks travels in headers", "[discovery][
     CHECK(seen == "-|-|-|/v1/x");
   }
   CHECK_FALSE(rig.log.hold("sesame"));
+}
+
+TEST_CASE("a Consul on another host is asked through the proxy of the environment", "[discovery][consul]") {
+  std::string seen;
+  Rig rig([&](const Request& request, const Responder& responder) {
+    seen = request.headers.find("Host").value_or("");
+    responder.send(Response::json(core::Bytes("[]")));
+  });
+  const auto proxy = std::exchange(rig.config.address, "consul.invalid:8500");
+  ::setenv("HTTP_PROXY", proxy.c_str(), 1);
+  CHECK(rig.get("/v1/x").ok());
+  CHECK(seen == "consul.invalid:8500");
+  ::setenv("HTTP_PROXY", ("socks5://" + proxy).c_str(), 1);
+  CHECK(rig.get("/v1/x").error().code == Errc::invalid);
+  ::unsetenv("HTTP_PROXY");
 }
 
 TEST_CASE("a refusal is an error that names the question and the status", "[discovery][consul]") {
