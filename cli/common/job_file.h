@@ -25,8 +25,9 @@ std::vector<Flag> with_file_flags(std::vector<Flag> others);
 JobFileOptions file_options(const Call& call);
 
 struct ReadJob : core::jobspec::JobFile {
-  core::model::JobSubmission submission;  // the file as it was written
-  std::size_t columns = 0;                // its warnings are wrapped to this width; 0: unlimited
+  core::model::JobSubmission submission;          // the file as it was written
+  std::size_t columns = 0;                        // its warnings are wrapped to this width; 0: unlimited
+  core::model::AttachmentContents attached = {};  // to be sent with the job: cli/common/attachments.h
 };
 // Errors are written for the user: which file is missing, or where the mistake is.
 core::Result<ReadJob> read_job(const std::string& path, const JobFileOptions& options, Style style);

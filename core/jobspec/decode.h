@@ -7,6 +7,7 @@
 #pragma once
 
 #include "core/hcl/variables.h"
+#include "core/jobspec/attachment_source.h"
 #include "core/jobspec/config_places.h"
 #include "core/model/job/job.h"
 
@@ -23,6 +24,7 @@ struct JobFile {
   std::vector<std::string> warnings;  // about keys without effect; model::warnings has more
   Source source = {};
   ConfigPlaces configs = {};
+  std::vector<AttachmentSource> attachments = {};
 
   // Formats an error about an option in a task's `config` block like all other errors of the file. If the
   // option is not written there, the place is the block's. `group` is an index.

@@ -12,6 +12,7 @@
 #include "core/base/containers/verbatim.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
+#include "core/model/job/attachment.h"
 #include "core/model/job/identity.h"
 #include "core/model/job/keywords.h"
 #include "core/model/job/resources/resources.h"
@@ -305,6 +306,7 @@ struct Task {
   std::string kind;
   std::vector<Action> actions;
   std::vector<SecretSource> secrets;
+  std::vector<Attach> attachments;
   json::Raw consul;  // given: the task gets a Consul token, as if its group had the block
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -338,6 +340,7 @@ struct Task {
     visit("Actions", &Task::actions, kLevel2);
     visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
     visit("Consul", &Task::consul, kReplacesTask, kLevel3);
+    visit("Attachments", &Task::attachments, kReplacesTask, kLevel4);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }
 };
