@@ -68,6 +68,9 @@ constexpr Shape kJob[] = {
     {"UI", "UI", Form::one, "", "", kUiParts},
 };
 
+constexpr Shape kVolumeParts[] = {
+    {"Create", "Create", Form::nested},
+};
 constexpr Shape kGroup[] = {
     {"After", "After", Form::texts},
     kConstraint,
@@ -79,7 +82,8 @@ constexpr Shape kGroup[] = {
     {"Update", "Update", Form::one, "Stagger"},
     kNetwork,
     kService,
-    {"Volumes", "Volume", Form::named, "", "AccessMode= AttachmentMode= PerAlloc=false ReadOnly=false"},
+    {"Volumes", "Volume", Form::named, "", "AccessMode= AttachmentMode= PerAlloc=false ReadOnly=false",
+     kVolumeParts},
 };
 
 constexpr Shape kResourceParts[] = {

@@ -25,6 +25,13 @@ void read_volume(const Label& label, BodyReader& in, model::Volume& out) {
   in.attribute("attachment_mode", out.attachment_mode);
   in.attribute("per_alloc", out.per_alloc);
   in.attribute("sticky", out.sticky);
+  in.attribute("allow_empty", out.allow_empty);
+  in.block("create", [&](BodyReader& block) {
+    auto& create = out.create.emplace();
+    block.attribute("plugin_id", create.plugin_id);
+    block.attribute("pinned", create.pinned);
+    block.map("parameters", create.parameters);
+  });
   in.block("mount_options", [&](BodyReader& block) {
     ApiObject options(block);
     options.text("fs_type", "FSType").list("mount_flags", "MountFlags");

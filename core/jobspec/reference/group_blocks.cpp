@@ -308,7 +308,19 @@ std::span<const BlockText> group_blocks() {
         {"per_alloc", "`false`",
          "Each allocation uses a volume of its own: `source[0]`, `source[1]` and so on."},
         {"sticky", "`false`",
-         "The replacements of an allocation use the same host volume, and wait while its node is away."}}},
+         "The replacements of an allocation use the same host volume, and wait while its node is away."},
+        {"allow_empty", "`false`",
+         "The group may start on an [empty host volume](volumes.md#several-volumes-of-one-name) although the "
+         "job "
+         "has data in another one of that name."}}},
+      {"create",
+       "[Creates the host volume](volumes.md#volumes-that-a-job-creates) where the group is first placed, "
+       "unless "
+       "the namespace has one of that name.",
+       kVolumeExample,
+       {{"plugin_id", "`\"mkdir\"`", "The plugin that creates the volume."},
+        {"parameters", "", "Values for the plugin. Those of `mkdir` are `mode`, `uid` and `gid`."},
+        {"pinned", "`false`", "The volume is never moved, because the group uses other paths of its node."}}},
       {"mount_options",
        "How the storage plugin mounts a CSI volume.",
        kVolumeExample,

@@ -5,6 +5,16 @@ namespace core::model {
 
 using core::encode;
 
+void encode(json::Writer& w, const Volume& volume) {
+  static const Volume kUsual;
+  w.begin_object();
+  Volume::fields([&](json::Name name, auto at, auto... level) {
+    core::detail::encode_member(w, name, volume.*at, kUsual.*at,
+                                sizeof...(level) > 0 ? Zeros::omit : Zeros::keep);
+  });
+  w.end_object();
+}
+
 const TaskGroup* Job::group(std::string_view group_name) const {
   for (const auto& group : groups)
     if (group.name == group_name) return &group;

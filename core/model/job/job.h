@@ -13,6 +13,7 @@
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 #include "core/model/job/job_records.h"
+#include "core/model/job/resources/volume_creation.h"
 #include "core/model/job/task.h"
 #include "core/model/shape.h"
 
@@ -102,6 +103,8 @@ struct Volume {
   json::Raw mount_options;  // of CSI volumes
   bool per_alloc = false;   // the source of the third instance is "source[2]"
   std::optional<bool> sticky;
+  std::optional<VolumeCreation> create = {};
+  std::optional<bool> allow_empty = {};  // see core/model/volume/volume_history.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Volume::name);
@@ -113,9 +116,13 @@ struct Volume {
     visit("MountOptions", &Volume::mount_options);
     visit("PerAlloc", &Volume::per_alloc);
     visit("Sticky", &Volume::sticky);
+    visit("Create", &Volume::create, kLevel4);
+    visit("AllowEmpty", &Volume::allow_empty, kLevel4);
   }
   friend bool operator==(const Volume& a, const Volume& b) { return same_fields(a, b); }
 };
+// Leaves out the members that have a feature level, unless they are set.
+void encode(json::Writer& w, const Volume& volume);
 
 // What to do with allocations whose node is disconnected. See core/model/alloc/absence.h.
 struct Disconnect {

@@ -19,6 +19,13 @@ void check_per_alloc(const TaskGroup& group, const Job& job, Faults& faults) {
     faults.add("volume cannot be per_alloc when canaries are in use");
 }
 
+void check_creation(const Volume& volume, const Job& job, Faults& faults) {
+  auto made = volume_to_create(job, volume, volume.source + (volume.per_alloc ? "[0]" : ""));
+  made.id = "00000000-0000-0000-0000-000000000000";  // these two are not the block's
+  made.ns = "default";
+  if (const auto valid = validate(made, false); !valid.ok()) faults.add("create: " + valid.error().detail);
+}
+
 void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& job, Faults& faults) {
   if (volume.source.empty()) faults.add("volume has an empty source");
   const auto& access = volume.access_mode;
@@ -33,6 +40,7 @@ void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& 
   if (sticky && volume.per_alloc) faults.add("volume cannot be per_alloc and sticky at the same time");
   if (sticky && job.everywhere()) faults.add("volume cannot be sticky for system or sysbatch jobs");
   if (volume.per_alloc) check_per_alloc(group, job, faults);
+  if (volume.create && !volume.source.empty()) check_creation(volume, job, faults);
 }
 
 void check_csi_modes(const Volume& volume, Faults& faults) {
@@ -72,6 +80,8 @@ void check_volume(const Volume& volume, const TaskGroup& group, const Job& job, 
                       "; type must be \"host\" or \"csi\"");
   if (volume.source.empty()) faults.add("volume has an empty source");
   if (volume.sticky.value_or(false)) faults.add("CSI volumes cannot be sticky");
+  if (volume.create) faults.add("only host volumes can have a create block");
+  if (volume.allow_empty) faults.add("only host volumes can have allow_empty");
   check_csi_modes(volume, faults);
   check_csi_sharing(volume, group, job, faults);
 }

@@ -60,6 +60,16 @@ bool serves(const CsiCapability& capability, const Volume& request) {
 
 }  // namespace
 
+void encode(json::Writer& w, const MadeVolume& volume) {
+  static const MadeVolume kUsual;
+  w.begin_object();
+  MadeVolume::fields([&](json::Name name, auto at, auto... level) {
+    core::detail::encode_member(w, name, volume.*at, kUsual.*at,
+                                sizeof...(level) > 0 ? Zeros::omit : Zeros::keep);
+  });
+  w.end_object();
+}
+
 RecordKey made_volume_key(std::string_view ns, std::string_view id) {
   return {RecordKind::host_volume, std::string(ns) + "/" + std::string(id)};
 }
@@ -127,8 +137,25 @@ Status validate(const MadeVolume& volume, bool registers) {
   return ok_status();
 }
 
+MadeVolume volume_to_create(const Job& job, const Volume& request, std::string name) {
+  MadeVolume volume;
+  volume.name = std::move(name);
+  volume.ns = job.ns;
+  volume.plugin_id = request.create->plugin_id;
+  volume.parameters = request.create->parameters;
+  volume.pinned = request.create->pinned;
+  volume.created_by = job.parent_id.empty() ? job.id : JobId{job.parent_id};
+  for (const auto mode : kHostAccessModes)
+    volume.capabilities.push_back({std::string(mode), std::string(kFileSystem)});
+  return volume;
+}
+
 std::string refusal(const MadeVolume& volume, const Volume& request) {
-  if (volume.state != MadeVolumeState::ready) return "host volume " + volume.name + " is not ready";
+  if (!volume.hold.empty()) return "host volume " + volume.name + " " + volume.hold;
+  if (volume.state == MadeVolumeState::failed && !volume.created_by.empty())
+    return "host volume " + volume.name + " could not be created: " + volume.failure;
+  if (volume.state != MadeVolumeState::ready && !is_being_created(volume))
+    return "host volume " + volume.name + " is not ready";
   const auto serves_it = [&](const auto& capability) { return serves(capability, request); };
   if (std::any_of(volume.capabilities.begin(), volume.capabilities.end(), serves_it)) return {};
   return "host volume " + volume.name + " is not available with access mode " +

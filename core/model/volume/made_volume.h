@@ -52,6 +52,10 @@ struct MadeVolume {
   std::string failure;  // of what its node was asked to do last
   json::Raw before;     // while a change is pending: the volume to go back to if its node refuses
   WallTime create_time, modify_time;
+  JobId created_by = {};  // the job whose `create` block made it
+  bool pinned = false;    // VolumeCreation::pinned
+  std::string move = {};  // the id of the move that has yet to switch it over (volume_move.h)
+  std::string hold = {};  // why no allocation gets it now, such as "is being moved"
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &MadeVolume::id);
@@ -72,8 +76,14 @@ struct MadeVolume {
     visit("Before", &MadeVolume::before);
     visit("CreateTime", &MadeVolume::create_time);
     visit("ModifyTime", &MadeVolume::modify_time);
+    visit("CreatedByJob", &MadeVolume::created_by, kLevel4);
+    visit("Pinned", &MadeVolume::pinned, kLevel4);
+    visit("MoveID", &MadeVolume::move, kLevel4);
+    visit("Hold", &MadeVolume::hold, kLevel4);
   }
 };
+// Leaves out the members that have a feature level, unless they are set: release 0.3 stores the same text.
+void encode(json::Writer& w, const MadeVolume& volume);
 
 // The volume that an instance of a group got with a sticky request. Replacements of the allocation go to the
 // same volume, until the job is purged or the claim is deleted.
@@ -110,6 +120,15 @@ std::string volume_claim_id(std::string_view ns, std::string_view alloc_name, st
 Status validate(const MadeVolume& volume, bool registers);
 // Whether the name may be that of a plugin: it is a file name without a path.
 bool is_volume_plugin(std::string_view name);
+
+// The volume that the `create` block of the job's request makes under `name`, without its id and node.
+MadeVolume volume_to_create(const Job& job, const Volume& request, std::string name);
+
+// Whether a placement has asked for it, and its node has yet to make it. Allocations wait for that on the
+// node.
+inline bool is_being_created(const MadeVolume& volume) {
+  return volume.state == MadeVolumeState::pending && !volume.created_by.empty() && volume.host_path.empty();
+}
 
 // Whether the group asks for a host volume in this request.
 inline bool asks_for_host(const Volume& request) { return request.type != VolumeType::csi; }

@@ -39,6 +39,8 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
       .add("CreateTime", volume.create_time)
       .add("ModifyIndex", record.modify_index)
       .add("ModifyTime", volume.modify_time);
+  if (!volume.created_by.empty()) out.add("CreatedByJob", volume.created_by);
+  if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 
 void write_users(json::Writer& w, const MadeVolume& volume, const model::StateView& view) {
