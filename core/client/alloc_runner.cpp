@@ -355,6 +355,7 @@ void AllocRunner::stop_members(Now now, std::vector<Action>& then) {
   };
   if (stop_from_ && now.at < *stop_from_ && any(may_run)) return;
   stop_from_.reset();
+  if (stop_deferred() && any(may_run)) return;
   for (auto& [name, member] : tasks_) {
     if (!member.leader) continue;
     member.runner.stop(now, then, stop_why_);

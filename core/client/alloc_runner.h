@@ -55,6 +55,13 @@ class AllocRunner {
   RestoredAlloc next_life(Now now) const;
   // Stop all tasks; the allocation stays until remove().
   void stop(Now now, std::vector<Action>& then);
+  // From now on a stop leaves running tasks alone until release_stop().
+  void defer_stop() { stop_deferred_ = true; }
+  void release_stop(Now now, std::vector<Action>& then) {
+    stop_deferred_ = false;
+    settle(now, then);
+  }
+  bool stop_deferred() const { return stop_deferred_ && stop_wanted_ && !done(); }
   // Poststop tasks that have not started are given up. REQUIRES: stopping().
   void skip_poststop(Now now, std::vector<Action>& then) {
     ran_out_ = true;
@@ -182,6 +189,7 @@ class AllocRunner {
   bool dismissed_ = false;  // ended by the servers
   bool wanted_again_ = false;
   bool stop_wanted_ = false;  // by the servers or by users
+  bool stop_deferred_ = false;
   bool remove_wanted_ = false;
   bool anew_ = false;                 // begin_anew() waits for the end of the tasks that run
   bool released_ = false;             // ReleaseAlloc was ordered

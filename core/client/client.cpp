@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/assert.h"
+#include "core/client/csi/mounts.h"
 #include "core/model/alloc/hand_over.h"
 
 namespace core::client {
@@ -62,6 +63,7 @@ Output Client::step(const Input& input, Now now) {
   follow_restore(now, out);
   follow_halt(now, out);
   look_at_touched(now, out);
+  stop_plugins(now, out);
   confirm_after_pause();
   contact_.wake(now, out.send);
   if (!out.send.empty()) presence_.on_sent(now);  // so far only Contact has sent
@@ -126,6 +128,7 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
   } else if (runner->gone()) {
     return forget(id, out);
   }
+  if (runner->stop_deferred()) ending_plugins_.insert(id);
   for (auto& record : runner->take_changed()) out.save.records.push_back(std::move(record));
   const bool between_lives = runner->wanted_again() && runner->done() && !leaving_;
   if (!between_lives && (!runner->removing() || assignments_.listed(id))) reports_.put(runner->report(), now);
@@ -142,6 +145,7 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
 void Client::begin(const AllocId& id, Now now, Output& out) {
   auto* runner = find(id);
   touch(id);
+  if (csi::is_storage_plugin(*runner->alloc())) runner->defer_stop();
   if (runner->fresh())
     order_.add(id);
   else
@@ -192,6 +196,7 @@ void Client::forget(const AllocId& id, Output& out) {
   disconnects_.erase(id);
   leased_.erase(id);
   refetching_.erase(id);
+  idle_since_.erase(id);
   dead_.erase(id);
   order_.erase(id);
   allocs_.erase(id);
@@ -207,6 +212,7 @@ void Client::begin_again(const AllocId& id, Now now, Output& out) {
   dead_.erase(id);
   allocs_.erase(id);
   allocs_.emplace(id, AllocRunner(std::move(next), config_.allocs, rng_.fork(), now));
+  if (csi::is_storage_plugin(*find(id)->alloc())) find(id)->defer_stop();
   order_.add(id);
 }
 

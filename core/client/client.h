@@ -105,6 +105,7 @@ class Client {
 
   // csi/client_halt.cpp
   void follow_halt(Now now, Output& out);
+  void stop_plugins(Now now, Output& out);
 
   // lease/client_leases.cpp
   void catch_up(Now now, Output& out);
@@ -153,11 +154,12 @@ class Client {
   bool seen_unsaved_ = false;
   bool leaving_ = false;
   bool removed_ = false;  // from the cluster, until a registration succeeds
-  bool halting_ = false;  // all allocations are to stop, and the storage plugins have not been told yet
+  bool halting_ = false;  // all allocations are to stop, and have not been told yet
   Instant collect_at_ = Instant::min();
   FeatureLevel servers_level_;
   Index epoch_;  // of the newest assignments
   std::set<AllocId> mounted_;
+  std::set<AllocId> ending_plugins_;       // storage plugins that are to stop when nothing needs them
   std::map<AllocId, Instant> idle_since_;  // of allocations that linger without a process
   std::optional<Instant> restore_at_;
   std::map<AllocId, std::vector<AllocId>> taking_over_;  // PrepareAlloc::survivors, until it is answered
