@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/job/ingress.h"
+
+#include <algorithm>
+
+#include "core/base/text/ascii.h"
+#include "core/model/job/job.h"
+
+namespace core::model {
+namespace {
+
+template <class Test>
+bool any_service_of(const TaskGroup& group, Test test) {
+  return std::any_of(group.services.begin(), group.services.end(), test) ||
+         std::any_of(group.tasks.begin(), group.tasks.end(), [&](const Task& task) {
+           return std::any_of(task.services.begin(), task.services.end(), test);
+         });
+}
+
+bool is_host_label(std::string_view label) {
+  constexpr std::size_t kLabelBytes = 63;
+  return !label.empty() && label.size() <= kLabelBytes && label.front() != '-' && label.back() != '-' &&
+         label.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == label.npos;
+}
+
+}  // namespace
+
+void encode(json::Writer& w, const Service& service) {
+  static const Service kUsual;
+  w.begin_object();
+  Service::fields([&](json::Name name, auto at, auto... level) {
+    const bool later = (... || (level >= kLevel4));
+    core::detail::encode_member(w, name, service.*at, kUsual.*at, later ? Zeros::omit : Zeros::keep);
+  });
+  w.end_object();
+}
+
+bool enables_traefik(const std::vector<std::string>& tags) {
+  return std::any_of(tags.begin(), tags.end(),
+                     [](const std::string& tag) { return ascii::same_word(tag, "traefik.enable=true"); });
+}
+
+bool asks_for_ingress(const Service& service) {
+  if (service.provider == "consul") return false;
+  return !service.ingress.empty() || enables_traefik(service.tags) || enables_traefik(service.canary_tags);
+}
+
+bool asks_for_ingress(const TaskGroup& group) {
+  return any_service_of(group, [](const Service& service) { return asks_for_ingress(service); });
+}
+
+bool has_ingress_block(const TaskGroup& group) {
+  return any_service_of(group, [](const Service& service) { return !service.ingress.empty(); });
+}
+
+bool is_ingress_host(std::string_view host) {
+  constexpr std::size_t kNameBytes = 253;
+  const bool wildcard = host.starts_with("*.");
+  const auto labels = ascii::split(host.substr(wildcard ? 2 : 0), '.');
+  return host.size() <= kNameBytes && (!wildcard || labels.size() >= 2) &&
+         std::all_of(labels.begin(), labels.end(), is_host_label);
+}
+
+}  // namespace core::model

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MPL-2.0
+// The `ingress` block of a service: requests from outside that the cluster's proxies pass to its instances.
+// A block has either a `host` or a `tcp_port`, and a service may have several blocks. A service can ask for
+// the same with Traefik's tags (core/ingress/tags.h). core/ingress/wishes.h gives the URLs of a job.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/fields.h"
+
+namespace core::model {
+
+struct Service;
+struct TaskGroup;
+
+struct Ingress {
+  std::string host;           // "shop.example.com" or "*.example.com", in lower case
+  std::string path;           // only this path and those below it; empty: all
+  bool strip_path = false;    // the service gets the request without `path`
+  bool https = true;          // false: plain HTTP, and no certificate
+  std::int64_t tcp_port = 0;  // instead of all the above: connections to this port of every proxy
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Host", &Ingress::host);
+    visit("Path", &Ingress::path);
+    visit("StripPath", &Ingress::strip_path);
+    visit("HTTPS", &Ingress::https);
+    visit("TCPPort", &Ingress::tcp_port);
+  }
+  friend bool operator==(const Ingress&, const Ingress&) = default;
+};
+
+// The namespace of the proxies, which run in the network of their nodes, and of the ACME client.
+inline constexpr std::string_view kIngressNamespace = "nomad-ingress";
+// A key in the metadata of each registered instance of a service that has an `ingress` block.
+inline constexpr const char* kIngressMeta = "nomad_ingress";
+
+// Whether one of the tags is "traefik.enable=true".
+bool enables_traefik(const std::vector<std::string>& tags);
+// By a block or by tags. The proxies must be able to reach these services, and no others.
+bool asks_for_ingress(const Service& service);
+bool asks_for_ingress(const TaskGroup& group);
+bool has_ingress_block(const TaskGroup& group);
+
+// A DNS name in lower case. Its first label may be "*" if at least two others follow.
+bool is_ingress_host(std::string_view host);
+
+}  // namespace core::model

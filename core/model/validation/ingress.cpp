@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+// Rules for the `ingress` blocks of a service.
+#include <set>
+#include <tuple>
+
+#include "core/model/job/service.h"
+#include "core/model/job/validation.h"
+
+namespace core::model {
+namespace {
+
+bool is_ingress_path(std::string_view path) {
+  constexpr std::string_view kLetters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/-._~!&'()+,;=:@";
+  return path.starts_with('/') && path.find_first_not_of(kLetters) == path.npos;
+}
+
+void check_ingress_block(const Ingress& block, Faults& faults) {
+  if (block.tcp_port != 0) {
+    if (block.tcp_port < 1 || block.tcp_port > kPortMax)
+      faults.add("ingress tcp_port must be between 1 and " + std::to_string(kPortMax));
+    if (!block.host.empty() || !block.path.empty() || block.strip_path || !block.https)
+      faults.add("ingress tcp_port cannot be combined with host, path, strip_path or https");
+    return;
+  }
+  if (block.host.empty()) return faults.add("ingress needs a host or a tcp_port");
+  if (!is_ingress_host(block.host))
+    faults.add(
+        "ingress host must be a name like \"shop.example.com\" or \"*.example.com\", without a scheme, "
+        "port, path or variable; not " +
+        quoted(block.host));
+  if (!block.path.empty() && !is_ingress_path(block.path))
+    faults.add("ingress path must begin with \"/\", and have no space, query or pattern; not " +
+               quoted(block.path));
+  if (block.strip_path && block.path.empty()) faults.add("ingress strip_path needs a path other than \"/\"");
+}
+
+}  // namespace
+
+void check_ingress(const Service& service, Faults& faults) {
+  if (service.ingress.empty()) return;
+  if (service.provider == kConsul) faults.add("ingress needs provider \"nomad\"");
+  if (service.port_label.empty()) faults.add("ingress needs the service's port");
+  if (!service.address.empty()) faults.add("ingress cannot be combined with the service's address");
+  if ((service.name + service.port_label).find("${") != std::string::npos)
+    faults.add("ingress needs a service whose name and port have no variable of the node or the task");
+  std::set<std::tuple<std::string, std::string, std::int64_t>> seen;
+  for (const auto& block : service.ingress) {
+    check_ingress_block(block, faults);
+    if (!seen.emplace(block.host, block.path, block.tcp_port).second)
+      faults.add("two ingress blocks have the same host and path, or the same tcp_port");
+  }
+}
+
+}  // namespace core::model
