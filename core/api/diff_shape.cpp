@@ -36,6 +36,7 @@ constexpr Shape kServiceParts[] = {
     {"Connect", "ConsulConnect", Form::one, "", "Native=false", kConnectParts},
     {"TaggedAddresses", "TaggedAddresses"},
     {"Weights", "Weights"},
+    {"Ingress", "Ingress", Form::set},
 };
 constexpr Shape kService{"Services", "Service", Form::named, "Provider", "Namespace=default", kServiceParts};
 

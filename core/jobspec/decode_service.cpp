@@ -224,6 +224,14 @@ void read_service(BodyReader& in, std::vector<model::Service>& out) {
     object.block("gateway", "Gateway", read_gateway);
     service.connect = raw(std::move(object).value());
   });
+  in.blocks("ingress", [&](BodyReader& block) {
+    auto& ingress = service.ingress.emplace_back();
+    block.attribute("host", ingress.host);
+    block.attribute("path", ingress.path);
+    block.attribute("strip_path", ingress.strip_path);
+    block.attribute("https", ingress.https);
+    block.attribute("tcp_port", ingress.tcp_port);
+  });
   in.block("identity", [&](BodyReader& block) { service.identity = read_identity(block); });
   read_later(in, "Service");
 }

@@ -30,6 +30,21 @@ service {
 }
 )"};
 
+constexpr Example kHostExample{Place::group, R"(
+network {
+  port "http" {}
+}
+
+service {
+  name = "shop"
+  port = "http"
+
+  ingress {
+    host = "shop.example.com"
+  }
+}
+)"};
+
 constexpr Example kWeightsExample{Place::group, R"(
 service {
   name     = "web"
@@ -233,6 +248,16 @@ std::span<const BlockText> service_blocks() {
         {"id", "", "Has no effect, and causes a warning."},
         {"cluster", "", "The Consul cluster; a name other than `\"default\"` is refused."},
         {"kind", "", "Not supported: a job with this key is refused."}}},
+      {"service.ingress",
+       "Passes requests from outside to the instances whose checks pass, through the [ingress](ingress.md). "
+       "A "
+       "service may have several. The group's `shutdown_delay` is then 5s by default.",
+       kHostExample,
+       {{"host", "", "The host name, such as `\"shop.example.com\"` or `\"*.example.com\"`."},
+        {"path", "", "Takes only the requests for this path, and for the paths below it."},
+        {"strip_path", "`false`", "Removes `path` from the request."},
+        {"https", "`true`", "Gets a certificate, and redirects HTTP to HTTPS. `false` serves only HTTP."},
+        {"tcp_port", "", "Instead of a `host`: passes on the TCP connections to this port of every proxy."}}},
       {"check",
        "Tests the health of a service's instance. Deployments and drains wait until the checks pass.",
        kServiceExample,
@@ -378,7 +403,7 @@ std::span<const BlockText> service_blocks() {
        "A further address on which the gateway listens. The label names it.",
        kIngressExample,
        {{"address", "", "The IP address."}, {"port", "", "The port number."}}},
-      {"ingress",
+      {"gateway.ingress",
        "A gateway that lets traffic into the mesh. It needs at least one `listener`.",
        kIngressExample,
        {}},

@@ -159,6 +159,10 @@ void canonicalize_services(std::vector<Service>& services, const Job& job, const
     service.name = replaced(std::move(service.name), "${BASE}", base);
     default_to(service.address_mode, AddressMode::automatic);
     for (auto& check : service.checks) default_to(check.name, "service: \"" + service.name + "\" check");
+    for (auto& block : service.ingress) {
+      block.host = ascii::lower(block.host);
+      while (block.path.ends_with('/')) block.path.pop_back();
+    }
   }
 }
 
@@ -215,6 +219,15 @@ std::int64_t default_count(const json::Raw& scaling) {
   return count.ok() ? *count : 1;
 }
 
+// The proxies know only the built-in catalogue, and need a moment to learn that an instance leaves.
+void canonicalize_ingress(TaskGroup& group) {
+  if (!has_ingress_block(group)) return;
+  for (auto& service : group.services) default_to(service.provider, std::string("nomad"));
+  for (auto& task : group.tasks)
+    for (auto& service : task.services) default_to(service.provider, std::string("nomad"));
+  if (!group.shutdown_delay) group.shutdown_delay = 5s;
+}
+
 void canonicalize_group(TaskGroup& group, const Job& job) {
   const bool service = job.type == JobType::service;
   default_to(group.count, default_count(group.scaling));
@@ -229,6 +242,7 @@ void canonicalize_group(TaskGroup& group, const Job& job) {
   default_to(group.ephemeral_disk, EphemeralDisk{});
   default_to(group.consul.text, std::string(kNoConsulBlock));
   canonicalize_services(group.services, job, group.name, "");
+  canonicalize_ingress(group);
   for (auto& [name, volume] : group.volumes) default_to(volume.name, name);
   for (auto& task : group.tasks)
     for (const auto* inherited : {&std::as_const(group).secrets, &job.secrets})

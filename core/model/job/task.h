@@ -14,6 +14,7 @@
 #include "core/base/fields_once.h"
 #include "core/model/job/attachment.h"
 #include "core/model/job/identity.h"
+#include "core/model/job/ingress.h"
 #include "core/model/job/keywords.h"
 #include "core/model/job/resources/resources.h"
 #include "core/model/job/secret.h"
@@ -166,6 +167,7 @@ struct Service {
   std::optional<ServiceWeights> weights;
   Verbatim<Connect> connect;
   std::optional<WorkloadIdentity> identity;  // for Consul; unset: the one in the servers' settings
+  std::vector<Ingress> ingress = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Service::name);
@@ -185,9 +187,12 @@ struct Service {
     visit("OnUpdate", &Service::on_update);
     visit("Connect", &Service::connect);
     visit("Identity", &Service::identity, kLevel3);
+    visit("Ingress", &Service::ingress, kLevel4);
   }
   friend bool operator==(const Service& a, const Service& b) { return same_fields(a, b); }
 };
+// Leaves out the members of kLevel4 and later while they are empty.
+void encode(json::Writer& w, const Service& service);
 
 struct LogConfig {
   std::int64_t max_files = 10;
