@@ -11,6 +11,10 @@
 
 namespace core {
 
+// The mark of a member that JSON has only while it differs from its default.
+struct OmittedIfUnused {};
+inline constexpr OmittedIfUnused kOmittedIfUnused{};
+
 namespace detail {
 struct AnyVisit {
   void operator()(const char*, auto, auto...) const {}

@@ -213,8 +213,11 @@ template <class T>
 template <HasFields T>
 void encode_members(json::Writer& w, const T& v, Zeros zeros = Zeros::keep) {
   [[maybe_unused]] static const T kDefault{};  // a struct may have no fields
-  T::fields(
-      [&](json::Name name, auto at, auto...) { detail::encode_member(w, name, v.*at, kDefault.*at, zeros); });
+  T::fields([&](json::Name name, auto at, auto... marks) {
+    if constexpr ((std::same_as<decltype(marks), OmittedIfUnused> || ...))
+      if (detail::equal(v.*at, kDefault.*at)) return;
+    detail::encode_member(w, name, v.*at, kDefault.*at, zeros);
+  });
 }
 
 template <HasFields T>

@@ -37,13 +37,17 @@ enum class RecordKind : std::uint8_t {
   cluster,            // facts about the cluster that only servers write, from kLevel3 on:
                       // core/model/settings/cluster_level.h
   job_health,         // named "NAMESPACE/JOB", from kLevel3 on: core/model/alloc/job_health.h
+  job_attachments,    // named "NAMESPACE/JOB", from kLevel4 on: core/model/job/derived/stored_attachments.h
+  volume_backups,     // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/backups.h
   problem             // from kLevel4 on: core/health/problem.h
 };
-constexpr std::array<std::string_view, 19> words(RecordKind) {
-  return {"namespace",         "node_pool",       "acl_policy",       "acl_role",       "acl_token",
-          "acl_secret",        "acl_bootstrap",   "csi_volume",       "csi_listing",    "autopilot",
-          "scheduler_config",  "acl_auth_method", "acl_binding_rule", "scaling_events", "host_volume",
-          "host_volume_claim", "cluster",         "job_health",       "problem"};
+constexpr std::array<std::string_view, 21> words(RecordKind) {
+  return {"namespace",        "node_pool",      "acl_policy",       "acl_role",
+          "acl_token",        "acl_secret",     "acl_bootstrap",    "csi_volume",
+          "csi_listing",      "autopilot",      "scheduler_config", "acl_auth_method",
+          "acl_binding_rule", "scaling_events", "host_volume",      "host_volume_claim",
+          "cluster",          "job_health",     "job_attachments",  "volume_backups",
+          "problem"};
 }
 
 struct RecordKey {

@@ -61,6 +61,9 @@ std::any contents_by_kind(const model::Record& record) {
       return contents_as<model::MadeVolume>(record);
     case host_volume_claim:
       return contents_as<model::VolumeClaim>(record);
+    case job_attachments:
+    case volume_backups:
+      return {};
     case job_health:
       return contents_as<model::JobHealth>(record);
     case problem:

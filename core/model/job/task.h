@@ -345,7 +345,7 @@ struct Task {
     visit("Actions", &Task::actions, kLevel2);
     visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
     visit("Consul", &Task::consul, kReplacesTask, kLevel3);
-    visit("Attachments", &Task::attachments, kReplacesTask, kLevel4);
+    visit("Attachments", &Task::attachments, kReplacesTask, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }
 };

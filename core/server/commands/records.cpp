@@ -95,6 +95,8 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
           "this request cannot change or delete a volume: use the \"nomad volume\" commands or /v1/volume"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::job_attachments:
+    case RecordKind::volume_backups:
     case RecordKind::job_health:
     case RecordKind::problem:
       return kWrittenByServers;
@@ -167,6 +169,8 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
       return Error{Errc::denied, "the scheduler configuration can be changed, not deleted"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::job_attachments:
+    case RecordKind::volume_backups:
     case RecordKind::job_health:
     case RecordKind::problem:
       return kWrittenByServers;

@@ -48,6 +48,8 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
     case RecordKind::host_volume_claim:
     case RecordKind::autopilot:
     case RecordKind::cluster:
+    case RecordKind::job_attachments:
+    case RecordKind::volume_backups:
     case RecordKind::job_health:
     case RecordKind::problem:
     case RecordKind::scheduler_config:
