@@ -40,6 +40,7 @@ core::Result<core::server::HeldCertificate> held_certificate(const config::Confi
   core::server::HeldCertificate out;
   out.signs = !config.tls.ca_key_file.empty();
   out.address = config.advertise.http;
+  out.server = config.server.enabled;
   TRY(const auto authorities, net::tls::read_pem(config.tls.ca_file));
   out.authorities = net::tls::certificates_in(authorities);
   if (out.authorities.empty()) return core::invalid(config.tls.ca_file + ": no certificate in PEM format");

@@ -85,13 +85,8 @@ void Renewal::start(core::CallId call, const core::server::AskStanding& ask) {
 
 void Renewal::start(core::CallId call, const Machine::Adopt& adopt) {
   const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
-  if (roles_.server == nullptr) return done(trust(adopt.authorities));
-  roles_.server->ca_rotation().adopt(
-      adopt.standing,
-      lifetime_.guard([this, authorities = adopt.authorities](const net::uv::Done<core::Unit>& next) {
-        next(trust(authorities));
-      }),
-      done);
+  if (adopt.step == core::server::AdoptionStep::trust) return done(trust(adopt.authorities));
+  roles_.server->ca_rotation().adopt(adopt, done);
 }
 
 }  // namespace agent

@@ -19,8 +19,6 @@ using core::server::ClusterMember;
 using core::server::MemberRole;
 using CurrentState = std::shared_ptr<const core::model::StateView>;
 
-constexpr int kEnrollmentConflictsMax = 50;
-
 const core::Error kNoAuthority{core::Errc::unsupported,
                                "this server cannot issue certificates: tls.ca_key_file is not set"};
 
@@ -94,9 +92,7 @@ void Authority::write_next() {
 }
 
 void Authority::written(const core::Status& status) {
-  if (!status.ok() && status.error().code == core::Errc::conflict &&
-      ++writes_.front().conflicts < kEnrollmentConflictsMax)
-    return write_next();
+  if (core::server::submits_again(status, ++writes_.front().conflicts)) return write_next();
   const auto done = std::move(writes_.front().done);
   writes_.pop_front();
   if (!writes_.empty()) deps_.loop.defer(lifetime_.guard([this] { write_next(); }));
@@ -106,12 +102,9 @@ void Authority::written(const core::Status& status) {
 void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses, std::string node_pool,
                             net::uv::Done<NewTicket> done) {
   if (!signs()) return done(kNoAuthority);
-  core::server::TicketText text{
-      role, fingerprint_, net::secure::random_bytes(core::server::kTicketSecretBytes), {address_}};
-  for (const auto& member : core::server::members_of(*deps_.driver.view()))
-    if (member.role == MemberRole::server && !member.removed && member.address != address_ &&
-        text.servers.size() < core::limits::kTicketServersMax)
-      text.servers.push_back(member.address);
+  const core::server::TicketText text{role, fingerprint_,
+                                      net::secure::random_bytes(core::server::kTicketSecretBytes),
+                                      core::server::ticket_servers(*deps_.driver.view(), address_)};
   const auto expires = deps_.loop.wall() + ttl;
   NewTicket made{core::server::new_ticket(core::hex(text.secret), role,
                                           {expires.ns - expires.ns % std::nano::den}, uses),

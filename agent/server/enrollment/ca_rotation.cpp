@@ -5,6 +5,7 @@
 
 #include "agent/server/cluster/server_tags.h"
 #include "agent/server/keys/pem_file.h"
+#include "core/base/assert.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/base64.h"
 #include "core/server/rpc/methods.h"
@@ -28,14 +29,6 @@ void CaRotation::submit(core::server::Command command, const Finished& done) {
                          }));
 }
 
-void CaRotation::run(std::deque<Task> tasks, const Finished& done) {
-  if (tasks.empty()) return done(core::Unit{});
-  const auto first = std::move(tasks.front());
-  tasks.pop_front();
-  first(lifetime_.guard(
-      [this, tasks, done](const core::Status& status) { status.ok() ? run(tasks, done) : done(status); }));
-}
-
 void CaRotation::status(Report done) {
   deps_.authority.current([done = std::move(done)](const auto& state) {
     state.ok() ? done(core::server::ca_rotation_status(**state)) : done(state.error());
@@ -51,22 +44,20 @@ void CaRotation::cancel(Report done) {
 // The key is on disk before the log names its certificate.
 core::Result<core::server::RotateCa> CaRotation::prepare_rotation(const core::model::StateView& view,
                                                                   bool force) {
-  if (!deps_.authority.signs() || !tls_.auto_renew)
-    return core::invalid("this server cannot replace the CA: that needs tls.ca_key_file and tls.auto_renew");
-  TRY(const auto present, net::tls::read_certificate(deps_.authority.certificate()));
-  if (core::server::rotates_from(core::server::ca_rotation_of(view), present.pem))
-    return core::server::RotateCa{present.pem, "", force};
-  std::string other_region;
+  core::server::RotationRequest request{deps_.authority.signs(), tls_.auto_renew, "", ""};
+  if (request.signs) {
+    TRY(const auto present, net::tls::read_certificate(deps_.authority.certificate()));
+    request.present = present.pem;
+  }
   deps_.gossip.members().for_each([&](const core::gossip::Member& member) {
     if (const auto server = server_in(member); server && server->region != region_)
-      other_region = server->region;
+      request.other_region = server->region;
   });
-  if (!other_region.empty())
-    return core::invalid("the CA cannot be replaced while the cluster is federated with region " +
-                         core::quoted(other_region) + ", which would be cut off");
+  TRY(const auto needed, core::server::needs_new_authority(view, request));
+  if (!needed) return core::server::RotateCa{request.present, "", force};
   TRY(const auto made, net::tls::make_authority({.name = "", .days = net::tls::kAuthorityDays}));
   TRY(add_key(made.key));
-  return core::server::RotateCa{present.pem, made.certificate, force};
+  return core::server::RotateCa{request.present, made.certificate, force};
 }
 
 void CaRotation::begin(bool force, Report done) {
@@ -89,7 +80,7 @@ void CaRotation::standing(const std::string& member, bool own, const core::serve
   const auto read = [this, member, own] {
     return core::server::standing_of(*deps_.driver.view(), member, own && deps_.driver.leads());
   };
-  if (auto local = read(); ask.completed == 0 && local.digest() == ask.known) return done(std::move(local));
+  if (auto local = read(); core::server::answers_locally(ask, local)) return done(std::move(local));
   const Finished confirm = [this, read, done](const core::Status& reported) {
     if (!reported.ok()) return done(reported.error());
     deps_.authority.current(lifetime_.guard(
@@ -113,11 +104,8 @@ void CaRotation::answer_standing(const net::rpc::Inbound& inbound) {
 
 void CaRotation::answer_key(const net::rpc::Inbound& inbound) {
   const auto asker = core::server::member_in(inbound.peer.names, region_);
-  const auto members = core::server::members_of(*deps_.driver.view());
-  if (std::ranges::none_of(members, [&](const core::server::ClusterMember& member) {
-        return member.id == asker && member.role == core::server::MemberRole::server && !member.removed;
-      }))
-    return inbound.reply.fail({core::Errc::denied, "only a listed server gets the CA's key"});
+  if (const auto allowed = core::server::check_key_recipient(*deps_.driver.view(), asker); !allowed.ok())
+    return inbound.reply.fail(allowed.error());
   const auto key = key_of(std::string(inbound.body));
   key.ok() ? inbound.reply.ok(*key) : inbound.reply.fail(key.error());
 }
@@ -147,77 +135,67 @@ core::Status CaRotation::use_files() {
   return deps_.authority.use(std::move(own));
 }
 
-void CaRotation::fetch_key(const std::string& authority, std::vector<net::uv::Address> servers,
-                           const Finished& done) {
+void CaRotation::fetch_key(const std::string& authority, std::size_t failures, const Finished& done) {
   if (key_of(authority).ok()) return done(core::Unit{});
-  if (servers.empty())
-    return done(
-        core::Error{core::Errc::unavailable,
-                    "no server that answers has the new CA's key. If the server that made it is lost, run "
-                    "`nomad cluster rotate-ca -cancel`"});
-  const auto asked = servers.back();
-  servers.pop_back();
-  deps_.peers.request({asked}, core::server::kFetchAuthorityKey, authority, {.timeout = kAuthorityKeyWithin},
+  const core::Error missing{core::Errc::unavailable,
+                            "no server has given the new CA's key yet. If the server that made it is lost, "
+                            "run `nomad cluster rotate-ca -cancel`"};
+  const auto servers = deps_.wire.others();
+  if (servers.empty()) return done(missing);
+  deps_.peers.request({servers[failures % servers.size()]}, core::server::kFetchAuthorityKey, authority,
+                      {.timeout = kAuthorityKeyWithin},
                       lifetime_.guard([=, this](const core::Result<core::Bytes>& answer) {
                         const auto key = answer.ok() ? net::tls::key_for(authority, *answer) : answer.error();
-                        key.ok() ? done(add_key(*key)) : fetch_key(authority, servers, done);
+                        done(key.ok() ? add_key(*key) : missing);
                       }));
 }
 
-// All servers have installed the gossip key before one uses it, and use it before one removes the others.
-std::deque<CaRotation::Task> CaRotation::key_changes(const core::server::Standing& standing,
-                                                     const std::string& key) {
+void CaRotation::keep_only(const net::secure::Key& gossip_key, const Finished& done) {
+  for (const auto& other : deps_.gossip_keys->keys().keys())
+    if (!(other == gossip_key))
+      return deps_.gossip_keys->change(core::server::KeyringOp::remove, other,
+                                       lifetime_.guard([=, this](const core::Status& removed) {
+                                         removed.ok() ? keep_only(gossip_key, done) : done(removed);
+                                       }));
+  done(core::Unit{});
+}
+
+void CaRotation::adopt(const core::server::CertificateRenewal::Adopt& adopt, const Finished& done) {
   using core::server::KeyringOp;
-  std::deque<Task> out;
-  if (auto* ring = deps_.gossip_keys) {
-    const auto change = [&](KeyringOp op, const net::secure::Key& which) {
-      out.emplace_back([=](const Finished& next) { ring->change(op, which, next); });
-    };
-    const auto fresh = key_derived_from(key, "gossip key");
-    change(KeyringOp::install, fresh);
-    if (standing.new_signs()) change(KeyringOp::use, fresh);
-    for (const auto& other : ring->keys().keys())
-      if (standing.old_retired() && !(other == fresh)) change(KeyringOp::remove, other);
+  using Step = core::server::AdoptionStep;
+  if (adopt.step == Step::load_authority) return done(use_files());
+  if (adopt.step == Step::fetch_key) return fetch_key(adopt.standing.new_authority, adopt.failures, done);
+  const auto key = key_of(adopt.standing.new_authority);
+  if (!key.ok()) return done(key.error());
+  const auto gossip_key = key_derived_from(*key, "gossip key");
+  auto* const ring = deps_.gossip_keys;
+  switch (adopt.step) {
+    case Step::install_gossip_key:
+      return ring == nullptr ? done(core::Unit{}) : ring->change(KeyringOp::install, gossip_key, done);
+    case Step::use_gossip_key:
+      return ring == nullptr ? done(core::Unit{}) : ring->change(KeyringOp::use, gossip_key, done);
+    case Step::drop_old_gossip_keys:
+      return ring == nullptr ? done(core::Unit{}) : keep_only(gossip_key, done);
+    case Step::use_wrapping_key:
+      return deps_.wrapping.use(key_derived_from(*key, "wrapping key"), done);
+    case Step::drop_old_ca_key:
+      return done(replace_pem(tls_.ca_key_file, *key));
+    case Step::seal_kit:
+      return deps_.backups.seal_keys(done);
+    case Step::replace_root_key:
+      return submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}}, done);
+    // A failed backup is noted in the state, where the command finds it. One that was already in progress has
+    // the old keys, and gives an error.
+    case Step::back_up:
+      return deps_.backups.save([done](const auto& saved) {
+        done(saved.ok() || saved.error().code == core::Errc::unsupported ? core::ok_status() : saved.error());
+      });
+    case Step::fetch_key:
+    case Step::trust:
+    case Step::load_authority:
+      break;
   }
-  if (standing.new_signs())
-    out.emplace_back([this, fresh = key_derived_from(key, "wrapping key")](const Finished& next) {
-      deps_.wrapping.use(fresh, next);
-    });
-  return out;
-}
-
-// The kit has the new wrapping key before a root key needs it. A failed backup is noted in the state, where
-// the command finds it. A backup that was already in progress has the old keys, so the step is repeated.
-void CaRotation::seal(const Finished& done) {
-  run({[this](const Finished& next) { deps_.backups.seal_keys(next); },
-       [this](const Finished& next) {
-         submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}}, next);
-       },
-       [this](const Finished& next) {
-         deps_.backups.save([next](const auto& saved) {
-           next(saved.ok() || saved.error().code == core::Errc::unsupported ? core::ok_status()
-                                                                            : saved.error());
-         });
-       }},
-      done);
-}
-
-void CaRotation::adopt(const core::server::Standing& standing, Task trust, Finished done) {
-  if (standing.phase == core::model::CaPhase::cancelled)
-    return run({std::move(trust), [this](const Finished& next) { next(use_files()); }}, done);
-  fetch_key(standing.new_authority, deps_.wire.others(), [=, this](const core::Status& fetched) {
-    const auto key = fetched.ok() ? key_of(standing.new_authority) : fetched.error();
-    if (!key.ok()) return done(key.error());
-    auto tasks = key_changes(standing, *key);
-    tasks.push_back(trust);
-    if (standing.phase == core::model::CaPhase::retire)
-      tasks.emplace_back(
-          [this, key = *key](const Finished& next) { next(replace_pem(tls_.ca_key_file, key)); });
-    tasks.emplace_back([this](const Finished& next) { next(use_files()); });
-    if (standing.phase == core::model::CaPhase::seal && standing.awaited)
-      tasks.emplace_back([this](const Finished& next) { seal(next); });
-    run(std::move(tasks), done);
-  });
+  UNREACHABLE();
 }
 
 }  // namespace agent::server

@@ -2,13 +2,10 @@
 // A server's I/O for replacing the CA (core/server/cluster/ca_rotation.h): makes the new CA, passes its key
 // from server to server, and switches this server's keys.
 //
-// The new gossip key and the new wrapping key are derived from the new CA's key, so one secret has to spread.
 // Until the old CA is retired, `tls.ca_key_file` has both keys, and the first certificate of `tls.ca_file`
 // says which one signs. So each phase is one atomic change of one file.
 #pragma once
 
-#include <deque>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -18,6 +15,7 @@
 #include "agent/server/keys/own_keyring.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "core/server/cluster/ca_rotation.h"
+#include "core/server/cluster/renewal.h"
 
 namespace agent::server {
 
@@ -36,7 +34,6 @@ class CaRotation {
   };
   using Finished = net::uv::Done<core::Unit>;
   using Report = net::uv::Done<core::server::CaRotationStatus>;
-  using Task = std::function<void(const Finished&)>;
 
   CaRotation(Dependencies deps, const config::Config& config, core::Logger logger)
       : deps_(deps), region_(config.region), tls_(config.tls), log_(std::move(logger)) {}
@@ -51,8 +48,8 @@ class CaRotation {
   // `own`: the member is this server.
   void standing(const std::string& member, bool own, const core::server::AskStanding& ask,
                 net::uv::Done<core::server::Standing> done);
-  // Does this server's part of the standing's phase; `trust` replaces `tls.ca_file`. It can be repeated.
-  void adopt(const core::server::Standing& standing, Task trust, Finished done);
+  // Any step but `trust`, which clients take too.
+  void adopt(const core::server::CertificateRenewal::Adopt& adopt, const Finished& done);
 
   void answer_standing(const net::rpc::Inbound& inbound);
   void answer_key(const net::rpc::Inbound& inbound);
@@ -63,10 +60,8 @@ class CaRotation {
   core::Status add_key(const std::string& key);
   core::Status drop_key(const std::string& key);
   core::Status use_files();
-  void fetch_key(const std::string& authority, std::vector<net::uv::Address> servers, const Finished& done);
-  std::deque<Task> key_changes(const core::server::Standing& standing, const std::string& key);
-  void seal(const Finished& done);
-  void run(std::deque<Task> tasks, const Finished& done);
+  void fetch_key(const std::string& authority, std::size_t failures, const Finished& done);
+  void keep_only(const net::secure::Key& gossip_key, const Finished& done);
   void submit(core::server::Command command, const Finished& done);
 
   Dependencies deps_;

@@ -71,6 +71,26 @@ Standing standing_of(const model::StateView& view, std::string_view member, bool
   return out;
 }
 
+bool answers_locally(const AskStanding& ask, const Standing& local) {
+  return ask.completed == 0 && local.digest() == ask.known;
+}
+
+Status check_key_recipient(const model::StateView& view, std::string_view member) {
+  const auto record = view.record(member_key(member));
+  const auto* listed = record ? model::contents_of<ClusterMember>(*record) : nullptr;
+  if (listed != nullptr && listed->role == MemberRole::server && !listed->removed) return ok_status();
+  return Error{Errc::denied, "only a listed server gets the CA's key"};
+}
+
+Result<bool> needs_new_authority(const model::StateView& view, const RotationRequest& request) {
+  if (!request.signs || !request.renews)
+    return invalid("this server cannot replace the CA: that needs tls.ca_key_file and tls.auto_renew");
+  if (rotates_from(ca_rotation_of(view), request.present)) return false;
+  if (request.other_region.empty()) return true;
+  return invalid("the CA cannot be replaced while the cluster is federated with region " +
+                 core::quoted(request.other_region) + ", which would be cut off");
+}
+
 model::CaRotationChanged changing_rotation(const model::StateView& view, model::CaRotation rotation) {
   const auto stored = view.record(model::kCaRotationRecord);
   return {

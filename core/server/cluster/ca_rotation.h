@@ -26,6 +26,21 @@ bool rotates_from(const model::CaRotation& rotation, std::string_view present);
 // `leads`: the member is the leader's machine, which alone has work in the phase `seal`.
 Standing standing_of(const model::StateView& view, std::string_view member, bool leads);
 
+// Whether the server may answer with what it has itself. Otherwise it first records the completed step, if
+// any, and reads a state that a leader has confirmed.
+bool answers_locally(const AskStanding& ask, const Standing& local);
+// Errc::denied unless the member is a listed server.
+Status check_key_recipient(const model::StateView& view, std::string_view member);
+
+// What a server that is asked to replace the CA knows of itself.
+struct RotationRequest {
+  bool signs = false, renews = false;  // it has tls.ca_key_file; tls.auto_renew
+  std::string present;                 // its CA
+  std::string other_region;            // one that it is federated with
+};
+// Whether it has to make a new CA; not if a rotation is under way. Errc::invalid: it cannot replace the CA.
+Result<bool> needs_new_authority(const model::StateView& view, const RotationRequest& request);
+
 model::CaRotationChanged changing_rotation(const model::StateView& view, model::CaRotation rotation);
 model::CaRotationChanged entering_phase(const model::StateView& view, model::CaRotation rotation,
                                         model::CaPhase phase);

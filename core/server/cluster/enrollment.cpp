@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/model/stored_record.h"
@@ -66,6 +67,15 @@ std::vector<JoinTicket> tickets_of(const model::StateView& view) {
 
 std::vector<ClusterMember> members_of(const model::StateView& view) {
   return records_below<ClusterMember>(view, kMemberRecords);
+}
+
+std::vector<std::string> ticket_servers(const model::StateView& view, const std::string& own) {
+  std::vector<std::string> out{own};
+  for (const auto& member : members_of(view))
+    if (member.role == MemberRole::server && !member.removed && member.address != own &&
+        out.size() < limits::kTicketServersMax)
+      out.push_back(member.address);
+  return out;
 }
 
 std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node) {

@@ -116,6 +116,8 @@ struct RecoveryKit {
 
 std::vector<JoinTicket> tickets_of(const model::StateView& view);
 std::vector<ClusterMember> members_of(const model::StateView& view);  // removed ones too
+// The HTTP addresses that a ticket names, `own` first.
+std::vector<std::string> ticket_servers(const model::StateView& view, const std::string& own);
 // The member, perhaps a removed one, whose certificate has registered the node. Goes through all members.
 std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node);
 

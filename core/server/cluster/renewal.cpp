@@ -69,6 +69,7 @@ void CertificateRenewal::on_reply(const Replied& reply, Now now) {
   const auto duty = waits_.take_caller(reply.call);
   if (!duty) return;
   if (duty == Duty::standing) return on_standing(reply.as<Standing>(), now);
+  if (duty == Duty::adopt && adopt_next(reply)) return;
   const bool rotating = duty == Duty::adopt || (standing_ && standing_->awaited);
   const auto longest = rotating ? std::min(kRotationRetry, longest_pause_) : longest_pause_;
   auto& pause = duty == Duty::sign ? sign_pause_ : duty == Duty::ask ? ask_pause_ : adopt_pause_;
@@ -84,6 +85,16 @@ void CertificateRenewal::on_reply(const Replied& reply, Now now) {
     standing_.reset();
     waits_.clear(Duty::standing);
   }
+}
+
+// Whether another step has begun. After a failure the phase begins again.
+bool CertificateRenewal::adopt_next(const Replied& reply) {
+  if (!reply.result.ok()) ++adopt_.failures;
+  if (!reply.result.ok() || to_adopt_.empty()) return false;
+  adopt_.step = to_adopt_.front();
+  to_adopt_.erase(to_adopt_.begin());
+  waits_.call(Duty::adopt, adopt_);
+  return true;
 }
 
 void CertificateRenewal::on_standing(Result<Standing> standing, Now now) {
@@ -150,7 +161,10 @@ bool CertificateRenewal::follow_rotation(const HeldCertificate& held) {
     return standing_->awaited && (held.by_signer || !standing_->new_signs());
   if (!waits_.pending(Duty::adopt)) {
     adopting_ = standing_->step;
-    waits_.call(Duty::adopt, Adopt{*standing_, std::move(*wanted)});
+    to_adopt_ = adoption_steps(*standing_, held.server);
+    adopt_ = {*standing_, std::move(*wanted), to_adopt_.front(), adopt_.failures};
+    to_adopt_.erase(to_adopt_.begin());
+    waits_.call(Duty::adopt, adopt_);
   }
   return false;
 }

@@ -11,6 +11,7 @@
 
 #include "core/base/calls.h"
 #include "core/base/log.h"
+#include "core/server/cluster/adoption.h"
 #include "core/server/cluster/standing.h"
 
 namespace core::server {
@@ -23,6 +24,7 @@ struct HeldCertificate {
   bool by_signer = true;                 // the first of `authorities` has signed it
   std::vector<std::string> authorities;  // the trusted CAs in PEM; the first signs
   std::string address;                   // of the agent's HTTP port
+  bool server = false;
 };
 
 // Why the agent signs a certificate for itself at once, without asking anybody; null if it does not. A server
@@ -39,10 +41,12 @@ class CertificateRenewal {
   struct Sign {};
   // Has the cluster record a renewal, and uses the new certificate. Answered by Unit.
   struct Ask {};
-  // Trusts these CAs. A server first stores and uses the keys of the phase. Answered by Unit.
+  // One step of following the standing's phase. Answered by Unit.
   struct Adopt {
     Standing standing;
-    std::vector<std::string> authorities;
+    std::vector<std::string> authorities;  // to trust in this phase
+    AdoptionStep step = AdoptionStep::trust;
+    std::size_t failures = 0;  // so far; each makes fetch_key ask the next server
   };
   // AskStanding is answered by Standing.
   using Request = std::variant<Sign, Ask, AskStanding, Adopt>;
@@ -72,6 +76,7 @@ class CertificateRenewal {
   enum class Duty { sign, ask, standing, adopt, review };
 
   void on_reply(const Replied& reply, Now now);
+  bool adopt_next(const Replied& reply);
   void on_standing(Result<Standing> standing, Now now);
   void review(Now now);
   void renew(const HeldCertificate& held, Now now);
@@ -93,6 +98,8 @@ class CertificateRenewal {
   Waits<Duty, Request> waits_;
   std::optional<Standing> standing_;                         // unset while it is unknown or outdated
   std::uint64_t adopting_ = 0, adopted_ = 0, reported_ = 0;  // steps of a rotation
+  Adopt adopt_;                                              // the last such call
+  std::vector<AdoptionStep> to_adopt_;                       // the steps after it
   Pause sign_pause_, ask_pause_, standing_pause_, adopt_pause_;
   Duration longest_pause_ = 1min;
 };

@@ -134,6 +134,11 @@ Result<Prepared> prepare(const ReportDuplicate& command, Setting& s) {
   return Prepared(Write{model::DuplicateRefused{command.node, command.address}, Answer{}});
 }
 
+bool submits_again(const Status& status, int tries) {
+  constexpr int kEnrollmentConflictsMax = 50;
+  return !status.ok() && status.error().code == Errc::conflict && tries < kEnrollmentConflictsMax;
+}
+
 Result<Command> for_cluster_level(Command command, const model::StateView& view, WallTime now) {
   auto decided = command.visit([&](const auto& one) -> std::optional<Result<model::Event>> {
     if constexpr (requires { decide(one, view, now); }) return decide(one, view, now);

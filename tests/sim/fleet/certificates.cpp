@@ -40,13 +40,15 @@ Renewer::Renewer(Fleet& fleet, Certificate& held, Call call)
               carry_out(one.request, renewal_.reply_to<Renewal::Replied>(one.id));
           },
           [&held]() -> core::Result<core::server::HeldCertificate> {
-            return core::server::HeldCertificate{.valid_from = held.issued,
-                                                 .issued = held.issued,
-                                                 .expires = held.expires,
-                                                 .signs = held.member.role == core::model::MemberRole::server,
-                                                 .by_signer = held.issuer == held.authorities.front(),
-                                                 .authorities = held.authorities,
-                                                 .address = held.member.address};
+            return core::server::HeldCertificate{
+                .valid_from = held.issued,
+                .issued = held.issued,
+                .expires = held.expires,
+                .signs = held.member.role == core::model::MemberRole::server,
+                .by_signer = held.issuer == held.authorities.front(),
+                .authorities = held.authorities,
+                .address = held.member.address,
+                .server = held.member.role == core::model::MemberRole::server};
           },
           core::Logger{}) {
   renewal_.tell(Renewal::Changed{});
@@ -56,10 +58,32 @@ void Renewer::carry_out(const Renewal::Request& request, const Done<Response>& d
   if (std::holds_alternative<Renewal::Ask>(request)) return ask(done);
   if (const auto* asked = std::get_if<core::server::AskStanding>(&request))
     return ask_standing(asked->completed, done);
-  if (const auto* adopt = std::get_if<Renewal::Adopt>(&request))
-    held_.authorities = adopt->authorities;
-  else
-    fleet_.authority.sign(held_, held_.authorities.front());
+  if (const auto* step = std::get_if<Renewal::Adopt>(&request)) return adopt(*step, done);
+  fleet_.authority.sign(held_, held_.authorities.front());
+  done(Response());
+}
+
+void Renewer::adopt(const Renewal::Adopt& adopt, const Done<Response>& done) {
+  using Step = core::server::AdoptionStep;
+  const bool server = held_.member.role == core::model::MemberRole::server;
+  if (server && timers_.rng().chance(adopt.step == Step::fetch_key ? 300 : 20))
+    return done(core::Error{core::Errc::io, "the step has failed"});
+  auto& keys = held_.keys;
+  const auto& next = adopt.standing.new_authority;
+  const auto require = [&](bool holds, const char* fault) {
+    if (!holds) fleet_.require(held_.member.id + " " + fault);
+  };
+  if (adopt.step == Step::fetch_key) keys.of_authorities.insert(next);
+  if (adopt.step == Step::install_gossip_key) keys.of_gossip.insert(next);
+  if (adopt.step == Step::use_gossip_key) keys.gossips_with = next;
+  if (adopt.step == Step::drop_old_gossip_keys) keys.of_gossip = {next};
+  if (adopt.step == Step::use_wrapping_key) keys.wraps_with = next;
+  if (adopt.step == Step::trust) held_.authorities = adopt.authorities;
+  if (adopt.step == Step::drop_old_ca_key) keys.of_authorities = {next};
+  if (adopt.step == Step::seal_kit) keys.sealed_in_kit = keys.wraps_with;
+  if (adopt.step == Step::replace_root_key)
+    require(keys.sealed_in_kit == next, "makes a root key that the recovery key does not open (I25)");
+  require(keys.of_gossip.contains(keys.gossips_with), "has dropped the gossip key that it uses");
   done(Response());
 }
 
@@ -170,8 +194,19 @@ std::string Authority::check_trust() const {
   for (const auto* one : members) {
     if (phase == core::model::CaPhase::done && one->trusts(kFirstCa))
       return "I23: the CA is replaced, but " + one->member.id + " trusts the old one";
+    const auto& keys = one->keys;
+    const auto is_server = [](const Certificate* of) {
+      return of->member.role == core::model::MemberRole::server;
+    };
+    if (is_server(one) && !keys.of_authorities.contains(one->authorities.front()))
+      return one->member.id + " lacks the key of the CA that signs";
+    if (is_server(one) && phase == core::model::CaPhase::done &&
+        (keys.of_authorities.contains(kFirstCa) || keys.of_gossip.contains(kFirstCa) ||
+         keys.wraps_with == kFirstCa))
+      return "I23: the CA is replaced, but " + one->member.id + " uses a key of the old one";
     for (const auto* other : members)
-      if (!one->trusts(other->issuer))
+      if (!one->trusts(other->issuer) ||
+          (is_server(one) && is_server(other) && !keys.of_gossip.contains(other->keys.gossips_with)))
         return "the rotation of the CA has made " + one->member.id + " refuse " + other->member.id;
   }
   return "";

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,11 +18,18 @@ struct Fleet;
 
 inline constexpr const char *kFirstCa = "first CA", *kNextCa = "next CA";
 
+// What a server has on its disk. Each key is named after the CA from whose key it is derived.
+struct ServerKeys {
+  std::set<std::string> of_authorities = {kFirstCa}, of_gossip = {kFirstCa};
+  std::string gossips_with = kFirstCa, wraps_with = kFirstCa, sealed_in_kit = kFirstCa;
+};
+
 struct Certificate {
   core::model::ClusterMember member;  // its id, name, role and address
   core::WallTime issued = {}, expires = {};
   std::string issuer = kFirstCa;
   std::vector<std::string> authorities = {kFirstCa};  // that its holder trusts
+  ServerKeys keys = {};
 
   bool valid(core::WallTime now) const { return issued <= now && now < expires; }
   bool trusts(const std::string& authority) const;
@@ -46,6 +54,7 @@ class Renewer {
   using Response = decltype(Renewal::Replied::result)::Value;
 
   void carry_out(const Renewal::Request& request, const client::Done<Response>& done);
+  void adopt(const Renewal::Adopt& adopt, const client::Done<Response>& done);
   void ask(const client::Done<Response>& done);
   void ask_standing(std::uint64_t completed, const client::Done<Response>& done);
 
@@ -72,7 +81,8 @@ class Authority {
 
   // A running server has a valid certificate within seconds.
   std::string check_servers_valid() const;
-  // During a rotation of the CA all members accept each other's CA, and after it none accepts the old one.
+  // During a rotation of the CA all members accept each other's CA, and servers each other's gossip. After it
+  // none accepts the old CA, or has one of its keys.
   std::string check_trust() const;
 
  private:
