@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// The limits of groups in the cluster network. The format is that of core/base/limits.h.
+#pragma once
+
+#include <cstddef>
+
+namespace core::limits {
+
+/// # Groups in the cluster network
+
+/// [`allow` blocks](networking.md#who-may-connect) of a group; ports of one
+inline constexpr std::size_t kAllowBlocksMax = 64, kAllowPortsMax = 64;
+/// [Segments](networking.md#segments) of a group; its aliases in one; name of a segment or an alias
+inline constexpr std::size_t kSegmentsMax = 32, kAliasesMax = 64, kAliasBytesMax = 253;
+/// Refused connections that `why` keeps for an allocation
+inline constexpr std::size_t kRefusalsKeptMax = 4;
+/// Names of the cluster in a task's `/etc/hosts`; DNS knows all
+inline constexpr std::size_t kHostsNamesMax = 256;
+
+}  // namespace core::limits
