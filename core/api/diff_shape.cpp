@@ -40,11 +40,19 @@ constexpr Shape kServiceParts[] = {
 };
 constexpr Shape kService{"Services", "Service", Form::named, "Provider", "Namespace=default", kServiceParts};
 
+constexpr Shape kAllowParts[] = {
+    {"Ports", "Ports", Form::texts},
+};
+constexpr Shape kSegmentParts[] = {
+    {"Aliases", "Aliases", Form::texts},
+};
 constexpr Shape kNetworkParts[] = {
     {"ReservedPorts", "Static Port", Form::set},
     {"DynamicPorts", "Dynamic Port", Form::set, "Value"},
     {"DNS", "DNS", Form::lists},
     {"CNI", "CNIConfig", Form::nested},
+    {"Allow", "Allow", Form::set, "", "", kAllowParts},
+    {"Segments", "Segment", Form::named, "", "", kSegmentParts},
 };
 constexpr Shape kNetwork{"Networks", "Network", Form::set, "Device CIDR IP", "", kNetworkParts};
 

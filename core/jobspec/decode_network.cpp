@@ -47,6 +47,14 @@ void read_port(const Label& label, BodyReader& in, Labels& labels, model::Networ
   in.attribute("to", port.to);
   in.attribute("host_network", port.host_network);
   in.attribute("protocol", port.protocol);
+  const auto published_at = in.range_of("publish");
+  std::optional<bool> publish;
+  in.attribute("publish", publish);
+  port.publish = publish.value_or(false);
+  if (publish == false && port.value > 0)
+    in.error(published_at, "Invalid port",
+             "A static port is always published. For a private port, use `to`.");
+  in.attribute("host_ip", port.host_ip);
   const auto counted_at = in.range_of("count");
   std::optional<std::int64_t> count;
   in.attribute("count", count);
@@ -92,6 +100,20 @@ void read_network(BodyReader& in, std::vector<model::NetworkResource>& out) {
     ApiObject object(cni);
     object.map("args", "Args");
     network.cni = raw(std::move(object).value());
+  });
+  in.blocks("allow", [&](BodyReader& block) {
+    auto& allow = network.allow.emplace_back();
+    block.attribute("namespace", allow.ns);
+    block.attribute("job", allow.job);
+    block.attribute("group", allow.group);
+    block.attribute("ports", allow.ports);
+  });
+  in.labelled("segment", [&](const Label& label, BodyReader& block) {
+    auto& segment = network.segments.emplace_back();
+    segment.name = label.text;
+    block.attribute("shared", segment.shared);
+    block.attribute("internal", segment.internal);
+    block.attribute("aliases", segment.aliases);
   });
   Labels labels;
   in.labelled("port", [&](const Label& label, BodyReader& port) { read_port(label, port, labels, network); });

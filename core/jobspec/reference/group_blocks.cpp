@@ -20,6 +20,26 @@ group "cache" {
 }
 )"};
 
+constexpr Example kClusterExample{Place::group, R"(
+network {
+  mode = "cluster"
+
+  # Open to other groups, but not on the node.
+  port "sql" {
+    to = 5432
+  }
+
+  allow {
+    job   = "shop"
+    ports = [5432]
+  }
+
+  segment "backend" {
+    aliases = ["postgres"]
+  }
+}
+)"};
+
 constexpr Example kNetworkExample{Place::group, R"(
 network {
   mode     = "bridge"
@@ -168,7 +188,9 @@ std::span<const BlockText> group_blocks() {
        kNetworkExample,
        {{"mode", "`\"host\"`",
          "`\"host\"` is the node's network; `\"bridge\"`, `\"none\"` and `\"cni/<name>\"` give the group a "
-         "network of its own, and need an agent that is root."},
+         "network of its own, and `\"cluster\"` an address in the [cluster network](networking.md). These "
+         "need "
+         "an agent that is root."},
         {"hostname", "", "The host name in the group's own network."},
         {"mbits", "`0`",
          "The bandwidth to reserve, in Mbit/s; the scheduler counts it, and nothing enforces it."},
@@ -191,7 +213,31 @@ std::span<const BlockText> group_blocks() {
          "`\"tcp\"` or `\"udp\"`. The port is reserved and forwarded for that protocol only."},
         {"count", "`1`",
          "Makes the port the first of a range of this many consecutive ports, on the node and from `to`."},
+        {"publish", "`false`",
+         "With `mode = \"cluster\"`, opens a port without `static` on the node. Otherwise only other groups "
+         "reach it."},
+        {"host_ip", "",
+         "With `mode = \"cluster\"`, the only IPv4 address of the node on which the port is published; "
+         "`\"0.0.0.0\"` is all."},
         {"ignore_collision", "", "Has no effect, and causes a warning."}}},
+      {"allow",
+       "Admits groups of the cluster network. Blocks for the job's own namespace close the group to the rest "
+       "of "
+       "that namespace. See [who may connect](networking.md#who-may-connect).",
+       kClusterExample,
+       {{"namespace", "the job's", "The namespace of the groups; `\"*\"` is all."},
+        {"job", "all; with `group`, this job",
+         "Their job. It includes the runs of a periodic or parameterized job."},
+        {"group", "all", "Their name."},
+        {"ports", "all", "The ports that they may connect to, as the tasks listen on them."}}},
+      {"segment",
+       "Makes the group a member of the [segment](networking.md#segments) that the label names. Members find "
+       "and admit each other, and no longer admit the whole namespace.",
+       kClusterExample,
+       {{"shared", "`false`", "The segment is shared with the namespace's other jobs that name it so."},
+        {"internal", "`false`",
+         "A group whose segments are all internal reaches nothing outside the cluster network."},
+        {"aliases", "", "Further names under which the members find this group."}}},
       {"dns",
        "The DNS settings of the group's containers and `exec` tasks. Each list that is given replaces the "
        "node's.",

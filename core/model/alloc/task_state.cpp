@@ -43,6 +43,12 @@ bool has_unpassed_check(const TaskStates& states, std::string_view service) {
   });
 }
 
+const ClusterPresence* presence_in(const TaskStates& states) {
+  for (const auto& [name, task] : states)
+    if (task.network) return &*task.network;
+  return nullptr;
+}
+
 std::optional<Prefetched> prefetched_of(const TaskStates& states) {
   for (const auto& [name, task] : states)
     if (task.prefetched) return task.prefetched;

@@ -90,6 +90,32 @@ struct Prefetched {
   friend bool operator==(const Prefetched&, const Prefetched&) = default;
 };
 
+// Connections of a group in the cluster network that a rule has refused.
+struct Refusal {
+  WallTime time;     // of the first
+  std::string text;  // a clause that names both ends, the port and the rule
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Time", &Refusal::time);
+    visit("Text", &Refusal::text);
+  }
+  friend bool operator==(const Refusal&, const Refusal&) = default;
+};
+
+// What a node says of a group in the cluster network.
+struct ClusterPresence {
+  std::string address;
+  std::vector<std::string> services = {};  // registered now; their checks are in the same report
+  std::vector<Refusal> refusals = {};      // recent ones
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Address", &ClusterPresence::address);
+    visit("Services", &ClusterPresence::services);
+    visit("Refusals", &ClusterPresence::refusals);
+  }
+  friend bool operator==(const ClusterPresence&, const ClusterPresence&) = default;
+};
+
 struct TaskState {
   TaskStatus state = TaskStatus::pending;
   bool failed = false;
@@ -104,6 +130,7 @@ struct TaskState {
   Conditions conditions = {};  // from kLevel4 on
   // Nanoseconds from the node's times above to the leader's clock: task_clock.h. Mostly unset.
   std::optional<std::int64_t> lag = {};
+  std::optional<ClusterPresence> network = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("State", &TaskState::state);
@@ -118,6 +145,7 @@ struct TaskState {
     visit("Prefetched", &TaskState::prefetched, kLevel3);
     visit("Conditions", &TaskState::conditions, kLevel4);
     visit("Lag", &TaskState::lag, kLevel4);
+    visit("ClusterNetwork", &TaskState::network, kLevel4);
   }
   bool successful() const { return state == TaskStatus::dead && !failed; }
 };
@@ -132,6 +160,8 @@ const TaskEvent* template_failure(const TaskState& task);
 // Whether an instance of this service fails a check, or has one that has not run yet.
 bool has_unpassed_check(const TaskStates& states, std::string_view service);
 std::optional<Prefetched> prefetched_of(const TaskStates& states);
+// Null unless the group has been in the cluster network.
+const ClusterPresence* presence_in(const TaskStates& states);
 
 }  // namespace core::model
 

@@ -51,8 +51,8 @@ constexpr std::array<std::string_view, 5> words(AddressMode) {
 }
 
 // Any other mode is "cni/NAME".
-enum class NetworkMode : std::uint8_t { host, bridge, none };
-constexpr std::array<std::string_view, 3> words(NetworkMode) { return {"host", "bridge", "none"}; }
+enum class NetworkMode : std::uint8_t { host, bridge, none, cluster };
+constexpr std::array<std::string_view, 4> words(NetworkMode) { return {"host", "bridge", "none", "cluster"}; }
 
 // A port without one is for both.
 enum class PortProtocol : std::uint8_t { tcp, udp };

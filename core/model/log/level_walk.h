@@ -90,6 +90,7 @@ class LevelWalk {
   }
   void values(const NetworkResource& network) {
     if (!network.is_host()) need(kLevel2, "network mode " + quoted(network.mode));
+    if (network.in_cluster()) need(kLevel4, "network mode " + quoted(network.mode));
   }
   void values(const Task& task) {
     if (task.consul.given()) need(kLevel3, "consul in a task");  // also an empty block

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Rules for the networks of a group and its tasks, except for ports.
 #include "core/model/job/validation.h"
+#include "core/model/names/job_rules.h"
 
 namespace core::model {
 namespace {
@@ -18,9 +19,10 @@ void check_cni_args(const NetworkResource& network, Faults& faults) {
 
 void check_group_network(const NetworkResource& network, Faults& faults) {
   const auto& mode = network.mode;
-  const bool known = network.is_host() || mode == NetworkMode::bridge || mode == NetworkMode::none ||
-                     (mode.text().starts_with("cni/") && mode.text().size() > 4);
-  if (!known) faults.add("network mode " + quoted(mode) + " must be host, bridge, none or cni/<name>");
+  const bool known =
+      network.is_host() || mode.known() || (mode.text().starts_with("cni/") && mode.text().size() > 4);
+  if (!known)
+    faults.add("network mode " + quoted(mode) + " must be host, bridge, cluster, none or cni/<name>");
   if (mode == NetworkMode::none && !(network.reserved_ports.empty() && network.dynamic_ports.empty()))
     faults.add("a network of mode \"none\" cannot have ports: it is not reachable");
   check_cni_args(network, faults);
@@ -31,6 +33,7 @@ void check_group_network(const NetworkResource& network, Faults& faults) {
 
 void check_networks(const TaskGroup& group, Faults& faults) {
   for (const auto& network : group.networks) check_group_network(network, faults);
+  check_cluster_mode(group, faults);
   if (group.networks.size() > 1)
     for (const auto& network : group.networks)
       if (!network.is_host())

@@ -6,6 +6,7 @@
 
 #include "core/model/job/connect/connect.h"
 #include "core/model/job/service.h"
+#include "core/model/names/job_rules.h"
 #include "core/model/validation/warnings_unfit.h"
 
 namespace core::model {
@@ -78,13 +79,14 @@ void check_group_network(const TaskGroup& group, const Notes& notes) {
                                [](const Task& task) { return task.driver == "raw_exec"; });
   for (const auto& network : group.networks) {
     const bool own = !network.is_host();
-    notes.add((!own || network.mode == NetworkMode::none) && network.cni.filled(),
+    notes.add((!own || network.mode == NetworkMode::none || network.in_cluster()) && network.cni.filled(),
               "network cni has no effect: the group's network mode uses no CNI plugin");
     notes.add(!own && !network.hostname.empty(),
               "network hostname has no effect: the group has the node's network");
     notes.add(raw && network.dns.filled(),
               "network dns has no effect on raw_exec tasks: they resolve names as their node does");
   }
+  for (const auto& text : cluster_mode_warnings(group)) notes.add(true, text);
 }
 
 void check_consul(const json::Raw& consul, const Notes& notes) {

@@ -29,12 +29,15 @@ Meta combined_meta(const model::Job& job, const TaskGroup& group, const Task& ta
 
 // Ports as the job asks for them: dynamic ones without the number that was allocated.
 auto asked_ports(const NetworkResource& network) {
-  std::vector<std::tuple<std::string, std::int64_t, std::int64_t, std::string, std::string, std::int64_t>>
+  std::vector<std::tuple<std::string, std::int64_t, std::int64_t, std::string, std::string, std::int64_t,
+                         bool, std::string>>
       out;
   for (const auto& port : network.reserved_ports)
-    out.emplace_back(port.label, port.value, port.to, port.host_network, port.protocol.text(), port.size());
+    out.emplace_back(port.label, port.value, port.to, port.host_network, port.protocol.text(), port.size(),
+                     port.publish, port.host_ip);
   for (const auto& port : network.dynamic_ports)
-    out.emplace_back(port.label, -1, port.to, port.host_network, port.protocol.text(), port.size());
+    out.emplace_back(port.label, -1, port.to, port.host_network, port.protocol.text(), port.size(),
+                     port.publish, port.host_ip);
   std::sort(out.begin(), out.end());
   return out;
 }

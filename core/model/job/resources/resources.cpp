@@ -35,6 +35,23 @@ void encode(json::Writer& w, const Port& port) {
   w.end_object();
 }
 
+bool NetworkResource::publishes(const Port& port) const {
+  return !in_cluster() || port.publish ||
+         std::ranges::find(reserved_ports, port.label, &Port::label) != reserved_ports.end();
+}
+
+void encode(json::Writer& w, const NetworkResource& network) {
+  static const NetworkResource kUsual;
+  w.begin_object();
+  NetworkResource::fields([&](json::Name name, auto at, auto...) {
+    using Member = std::remove_cvref_t<decltype(network.*at)>;
+    const bool late =
+        std::is_same_v<Member, std::vector<Allow>> || std::is_same_v<Member, std::vector<Segment>>;
+    core::detail::encode_member(w, name, network.*at, kUsual.*at, late ? Zeros::omit : Zeros::keep);
+  });
+  w.end_object();
+}
+
 std::int64_t common_port(const Port& a, const Port& b) {
   if (a.value <= 0 || b.value <= 0) return 0;
   if (!a.protocol.empty() && !b.protocol.empty() && a.protocol != b.protocol) return 0;

@@ -12,6 +12,7 @@
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 #include "core/model/job/keywords.h"
+#include "core/model/job/resources/cluster_mode.h"
 
 namespace core::model {
 
@@ -29,6 +30,9 @@ struct Port {
   std::string host_network = "default";
   Keyword<PortProtocol> protocol = {};
   std::int64_t count = 0;  // of consecutive ports, from `value` and from `to`; 0: one
+  // These two are for mode "cluster" (cluster_mode.h).
+  bool publish = false;      // opens a dynamic port on the node; a static one always is
+  std::string host_ip = {};  // the node's only address with the port; "0.0.0.0": all; empty: as for a bridge
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Label", &Port::label);
@@ -37,6 +41,8 @@ struct Port {
     visit("HostNetwork", &Port::host_network);
     visit("Protocol", &Port::protocol, kLevel4);
     visit("Count", &Port::count, kLevel4);
+    visit("Publish", &Port::publish, kLevel4);
+    visit("HostIP", &Port::host_ip, kLevel4);
   }
   std::int64_t size() const { return count > 1 ? count : 1; }
   std::int64_t last() const { return value + size() - 1; }  // on the host
@@ -45,7 +51,8 @@ struct Port {
 };
 // Reads an object, a string (a label, v0.1.2 dynamic port) or a number (a static port).
 Status decode(json::Value v, Port& out);
-// Leaves out Protocol and Count unless they are set, so that other ports are written as Nomad writes them.
+// Leaves out the members of kLevel4 unless they are set, so that other ports are written as Nomad writes
+// them.
 void encode(json::Writer& w, const Port& port);
 // The lowest host port that both have for the same protocol; 0 if there is none.
 std::int64_t common_port(const Port& a, const Port& b);
@@ -63,6 +70,8 @@ struct NetworkResource {
   json::Raw cni;  // cni_args_of() reads it
   std::vector<Port> reserved_ports;
   std::vector<Port> dynamic_ports;
+  std::vector<Allow> allow = {};
+  std::vector<Segment> segments = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Mode", &NetworkResource::mode, kReplacesTask);
@@ -75,11 +84,18 @@ struct NetworkResource {
     visit("CNI", &NetworkResource::cni, kReplacesTask, kLevel2);
     visit("ReservedPorts", &NetworkResource::reserved_ports);
     visit("DynamicPorts", &NetworkResource::dynamic_ports);
+    visit("Allow", &NetworkResource::allow, kLevel4);
+    visit("Segments", &NetworkResource::segments, kLevel4);
   }
   // Whether tasks share the node's network, instead of having a namespace of their own.
   bool is_host() const { return mode.empty() || mode == NetworkMode::host; }
+  bool in_cluster() const { return mode == NetworkMode::cluster; }
+  // Whether one of its ports is open on the node. Otherwise `value` only stands in for a missing `to`.
+  bool publishes(const Port& port) const;
   friend bool operator==(const NetworkResource& a, const NetworkResource& b) { return same_fields(a, b); }
 };
+// Leaves out Allow and Segments unless they are set.
+void encode(json::Writer& w, const NetworkResource& network);
 
 // The DNS settings of tasks. Each list that is given replaces that of the node.
 struct Dns {
