@@ -25,16 +25,6 @@ bool is_host_label(std::string_view label) {
 
 }  // namespace
 
-void encode(json::Writer& w, const Service& service) {
-  static const Service kUsual;
-  w.begin_object();
-  Service::fields([&](json::Name name, auto at, auto... level) {
-    const bool later = (... || (level >= kLevel4));
-    core::detail::encode_member(w, name, service.*at, kUsual.*at, later ? Zeros::omit : Zeros::keep);
-  });
-  w.end_object();
-}
-
 bool enables_traefik(const std::vector<std::string>& tags) {
   return std::any_of(tags.begin(), tags.end(),
                      [](const std::string& tag) { return ascii::same_word(tag, "traefik.enable=true"); });
@@ -51,6 +41,20 @@ bool asks_for_ingress(const TaskGroup& group) {
 
 bool has_ingress_block(const TaskGroup& group) {
   return any_service_of(group, [](const Service& service) { return !service.ingress.empty(); });
+}
+
+std::vector<std::string> ingress_ports(const Service& service) {
+  std::vector<std::string> out;
+  if (!asks_for_ingress(service)) return out;
+  if (!service.port_label.empty()) out.push_back(service.port_label);
+  for (const auto* tags : {&service.tags, &service.canary_tags})
+    for (const auto& tag : *tags) {
+      const auto equals = tag.find('=');
+      const auto key = ascii::lower(ascii::trim(std::string_view(tag).substr(0, equals)));
+      if (equals != tag.npos && key.starts_with("traefik.") && key.ends_with(".loadbalancer.server.port"))
+        out.emplace_back(ascii::trim(std::string_view(tag).substr(equals + 1)));
+    }
+  return out;
 }
 
 bool is_ingress_host(std::string_view host) {

@@ -44,6 +44,8 @@ bool enables_traefik(const std::vector<std::string>& tags);
 bool asks_for_ingress(const Service& service);
 bool asks_for_ingress(const TaskGroup& group);
 bool has_ingress_block(const TaskGroup& group);
+// The labels or numbers of the ports to which the proxies connect; none if it does not ask for ingress.
+std::vector<std::string> ingress_ports(const Service& service);
 
 // A DNS name in lower case. Its first label may be "*" if at least two others follow.
 bool is_ingress_host(std::string_view host);
