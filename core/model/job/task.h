@@ -187,12 +187,10 @@ struct Service {
     visit("OnUpdate", &Service::on_update);
     visit("Connect", &Service::connect);
     visit("Identity", &Service::identity, kLevel3);
-    visit("Ingress", &Service::ingress, kLevel4);
+    visit("Ingress", &Service::ingress, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const Service& a, const Service& b) { return same_fields(a, b); }
 };
-// Leaves out the members of kLevel4 and later while they are empty.
-void encode(json::Writer& w, const Service& service);
 
 struct LogConfig {
   std::int64_t max_files = 10;
