@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/alloc_dir/attached.h"
+
+#include <fcntl.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "agent/client/alloc_dir/host_mounts.h"
+#include "agent/client/paths/mounts.h"
+#include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
+#include "agent/client/templates/place.h"
+#include "core/base/limits/attachments.h"
+#include "core/client/hooks/attachments.h"
+
+namespace agent::client {
+namespace {
+
+using core::model::Attach;
+using core::model::AttachmentContents;
+
+constexpr const char* kAttached = "attached";
+constexpr const char* kAttachedWritable = "attached-writable";
+constexpr const char* kAttachedContents = "contents";
+// Each file takes a page, and a task may mount an attachment in several places.
+constexpr const char* kAttachedOptions = "size=64m,mode=0700";
+
+bool is_mounted(const Attach& use) { return use.destination.starts_with('/'); }
+
+core::Result<AttachmentContents> kept_attachments(const TaskDirs& dirs) {
+  TRY(const auto control, paths::open_root(dirs.control));
+  const auto path = std::string(kAttached) + "/" + kAttachedContents;
+  TRY(const auto file, paths::open_file(control.number(), path, O_RDONLY));
+  TRY(const auto text, paths::read_all(file.number(), core::limits::kEventBytesMax, path));
+  auto contents = core::from_json<AttachmentContents>(text, {.bytes = text.size()});
+  if (!contents.ok()) return core::Error{core::Errc::not_found, path + " is damaged"};
+  return contents;
+}
+
+// Writes the file or folder as `name` in the directory. Folders get their mode last, because it may forbid
+// writing.
+core::Status write_attached(int directory, const std::string& name, const Attach& use,
+                            const core::model::Attachment& files) {
+  const auto perms = use.perms.empty() ? 0U : static_cast<unsigned>(std::stoul(use.perms, nullptr, 8));
+  const auto path_of = [&](const auto& file) { return file.path.empty() ? name : name + "/" + file.path; };
+  for (const auto& file : files) {
+    if (file.folder) {
+      TRY(paths::make_directory(directory, path_of(file), {.mode = 0700, .uid = {}, .gid = {}}));
+      continue;
+    }
+    const auto [above, last] = paths::split_last(path_of(file));
+    TRY(const auto folder, paths::find_directory(directory, above));
+    TRY(paths::replace_file(folder.number(), last, file.data,
+                            {use.perms.empty() ? file.mode : perms, use.uid, use.gid}));
+  }
+  for (auto file = files.rbegin(); file != files.rend(); ++file) {
+    if (!file->folder) continue;
+    TRY(const auto folder, paths::find_directory(directory, path_of(*file)));
+    TRY(paths::set_owner(folder.number(), {file->mode | 0700, use.uid, use.gid}, path_of(*file)));
+  }
+  return core::ok_status();
+}
+
+// What has the name is complete, also after a crash.
+core::Status write_attached_once(int directory, const std::string& name, const Attach& use,
+                                 const core::model::Attachment& files) {
+  if (paths::find(directory, name, paths::Links::last).ok()) return core::ok_status();
+  TRY(paths::remove_tree(directory, "new"));
+  TRY(write_attached(directory, "new", use, files));
+  if (::renameat(directory, "new", directory, name.c_str()) != 0) return posix::failure("rename " + name);
+  return core::ok_status();
+}
+
+core::Status write_into_task(const Attach& use, const core::model::Attachment& files, const TaskDirs& dirs) {
+  TRY(const auto place, place_of(use.destination, dirs));
+  TRY(const auto root, paths::open_root(place.root));
+  const auto [above, name] = paths::split_last(place.path);
+  TRY(const auto folder, paths::make_directory(root.number(), above, {.mode = 0755, .uid = {}, .gid = {}}));
+  if (use.writable && paths::find(folder.number(), name, paths::Links::last).ok()) return core::ok_status();
+  return write_attached(folder.number(), name, use, files);
+}
+
+core::Result<paths::Descriptor> open_attached(const TaskDirs& dirs) {
+  TRY(posix::make_directories(dirs.control + "/" + kAttached, 0700));
+  TRY(const auto control, paths::open_root(dirs.control));
+  if (::geteuid() == 0 && !paths::is_mount_point(control.number(), kAttached)) {
+    const auto mounted = mount_memory(control.number(), kAttached, MS_NOSUID | MS_NODEV, kAttachedOptions);
+    if (!mounted.ok() && mounted.error().code != core::Errc::permission) return mounted.error();
+  }
+  return paths::find_directory(control.number(), kAttached);
+}
+
+core::Status place_attachment(std::size_t number, const Attach& use, const core::model::Attachment& files,
+                              int attached, const TaskDirs& dirs) {
+  if (!is_mounted(use)) return write_into_task(use, files, dirs);
+  if (!use.writable) return write_attached_once(attached, std::to_string(number), use, files);
+  TRY(posix::make_directories(dirs.control + "/" + kAttachedWritable, 0700));
+  TRY(const auto copies, paths::open_root(dirs.control + "/" + kAttachedWritable));
+  return write_attached_once(copies.number(), std::to_string(number), use, files);
+}
+
+}  // namespace
+
+core::Result<std::map<std::string, std::string>> place_attachments(
+    const core::model::Task& task, const TaskDirs& dirs, const std::optional<AttachmentContents>& fetched) {
+  TRY(const auto contents, fetched ? core::Result<AttachmentContents>(*fetched) : kept_attachments(dirs));
+  TRY(auto variables, core::client::hooks::attached_variables(task, contents));
+  TRY(const auto attached, open_attached(dirs));
+  if (fetched)
+    TRY(paths::replace_file(attached.number(), kAttachedContents, core::to_json(contents),
+                            {.mode = 0600, .uid = {}, .gid = {}}));
+  for (std::size_t i = 0; i < task.attachments.size(); ++i) {
+    const auto& use = task.attachments[i];
+    if (use.destination.empty()) continue;
+    const auto placed = place_attachment(i, use, contents.at(use.name), attached.number(), dirs);
+    if (!placed.ok()) return core::within("attachment " + core::quoted(use.name), placed.error());
+  }
+  return variables;
+}
+
+core::Status mount_attachments(TaskSpec& spec) {
+  const auto& uses = spec.task->attachments;
+  if (std::ranges::none_of(uses, is_mounted)) return core::ok_status();
+  if (!spec.own_root)
+    return core::Error{core::Errc::unsupported,
+                       "the task has no root directory of its own, so attachments cannot be mounted in it"};
+  for (std::size_t i = 0; i < uses.size(); ++i)
+    if (is_mounted(uses[i]))
+      spec.volumes.push_back({.from = spec.dirs.control + "/" +
+                                      (uses[i].writable ? kAttachedWritable : kAttached) + "/" +
+                                      std::to_string(i),
+                              .to = uses[i].destination,
+                              .read_only = !uses[i].writable});
+  // A mount inside another one must come after it.
+  std::ranges::stable_sort(spec.volumes, {},
+                           [](const TaskVolume& volume) { return std::ranges::count(volume.to, '/'); });
+  return core::ok_status();
+}
+
+std::map<std::string, std::string> kept_attached_variables(const core::model::Task& task,
+                                                           const TaskDirs& dirs) {
+  if (task.attachments.empty()) return {};
+  const auto contents = kept_attachments(dirs);
+  if (!contents.ok()) return {};
+  auto variables = core::client::hooks::attached_variables(task, *contents);
+  return variables.ok() ? std::move(*variables) : std::map<std::string, std::string>();
+}
+
+core::Status unmount_attachments(const std::string& control) {
+  const auto root = paths::open_root(control);
+  if (!root.ok()) return core::ok_status();
+  for (const auto& task : paths::list(root->number()))
+    if (const auto directory = paths::find_directory(root->number(), task);
+        directory.ok() && paths::is_mount_point(directory->number(), kAttached))
+      TRY(paths::unmount(directory->number(), kAttached));
+  return core::ok_status();
+}
+
+}  // namespace agent::client

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MPL-2.0
+// The attachments of a task on the node, in its control directory, which no task and no other user reaches:
+//
+//   attached/contents    all of them as the servers sent them; `attached` is in memory if the agent is root
+//   attached/N           the file or folder that the task's Nth `attach` block mounts read-only
+//   attached-writable/N  likewise with `writable`; on disk, and made only once
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "agent/client/driver.h"
+
+namespace agent::client {
+
+// Keeps `fetched`, or takes what was kept; writes the files; returns the variables. Errc::not_found: nothing
+// was kept. Blocking.
+core::Result<std::map<std::string, std::string>> place_attachments(
+    const core::model::Task& task, const TaskDirs& dirs,
+    const std::optional<core::model::AttachmentContents>& fetched);
+// Adds the mounts to the task's volumes. REQUIRES: place_attachments().
+core::Status mount_attachments(TaskSpec& spec);
+// The variables of a task that an earlier agent started; empty if they cannot be read.
+std::map<std::string, std::string> kept_attached_variables(const core::model::Task& task,
+                                                           const TaskDirs& dirs);
+// Frees the memory of all tasks of an allocation, by its control directory.
+core::Status unmount_attachments(const std::string& control);
+
+}  // namespace agent::client

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/job/derived/stored_attachments.h"
+
+#include <algorithm>
+
+#include "core/base/binary.h"
+#include "core/base/limits/attachments.h"
+
+namespace core::model {
+namespace {
+
+constexpr std::size_t kAttachmentPadding = 128;
+
+template <class SomeJob, class Visit>
+void each_attach(SomeJob& job, Visit visit) {
+  for (auto& group : job.groups)
+    for (auto& task : group.tasks)
+      for (auto& use : task.attachments) visit(use);
+}
+
+// By name; that of the stored job first.
+using KnownRevisions = std::map<std::string, std::vector<std::string>>;
+KnownRevisions known_revisions(const JobPtr& stored, const StateView& view) {
+  KnownRevisions known;
+  if (!stored) return known;
+  std::set<Index> seen;
+  const auto take = [&](const Job& job) {
+    if (!seen.insert(job.job_modify_index).second) return;
+    each_attach(job, [&](const Attach& use) {
+      auto& revisions = known[use.name];
+      if (std::ranges::find(revisions, use.revision) == revisions.end()) revisions.push_back(use.revision);
+    });
+  };
+  take(*stored);
+  for (const auto& alloc : view.allocs_of(key(*stored)))
+    if (!alloc->terminal() && alloc->job) take(*alloc->job);
+  return known;
+}
+
+}  // namespace
+
+JobKey attachment_owner(const Job& job) {
+  return {job.ns, job.parent_id.empty() ? job.id : JobId{job.parent_id}};
+}
+
+VariableKey attachment_key(const JobKey& owner, std::string_view revision) {
+  // A revision from a job's author may have any text, so its length says where it ends.
+  return {owner.ns, "@attachments/" + std::to_string(revision.size()) + "/" + std::string(revision) + "/" +
+                        owner.id.text};
+}
+
+std::set<std::string> revisions_of(const Job& job) {
+  std::set<std::string> out;
+  each_attach(job, [&](const Attach& use) { out.insert(use.revision); });
+  return out;
+}
+
+RecordKey attachment_ledger_key(const JobKey& job) {
+  return {RecordKind::job_attachments, job.ns + "/" + job.id.text};
+}
+
+Bytes pack_attachment(const Attachment& files) {
+  Writer out;
+  out.u32(static_cast<std::uint32_t>(files.size()));
+  for (const auto& file : files) {
+    out.string(file.path);
+    out.boolean(file.folder);
+    out.u32(file.mode);
+    out.string(file.data);
+  }
+  auto packed = out.take();
+  packed.resize((packed.size() / kAttachmentPadding + 1) * kAttachmentPadding);
+  return packed;
+}
+
+Result<Attachment> unpack_attachment(ByteView packed) {
+  Reader in(packed);
+  Attachment files;
+  TRY(const auto count, in.u32());
+  for (std::uint32_t i = 0; i < count; ++i) {
+    auto& file = files.emplace_back();
+    TRY(file.path, in.string(limits::kAttachedPathBytesMax));
+    TRY(file.folder, in.boolean());
+    TRY(file.mode, in.u32());
+    TRY(file.data, in.string(limits::kAttachedBytesMax));
+  }
+  if (files.empty()) return Error{Errc::corrupt, "a stored attachment is empty"};
+  return files;
+}
+
+Result<JobWithAttachments> settle_attachments(Job job, const AttachmentContents& contents,
+                                              const StateView& view, const AttachmentKeys& keys,
+                                              bool may_compare) {
+  const auto stored = view.job(key(job));
+  const auto owner = stored ? attachment_owner(*stored) : key(job);
+  auto known = known_revisions(stored, view);
+  SealedAttachments added;
+  std::map<std::string, std::string> settled;
+  for (const auto& [name, files] : contents) {
+    const auto packed = pack_attachment(files);
+    const auto& candidates = known[name];
+    const auto same = std::ranges::find_if(candidates, [&](const std::string& revision) {
+      const auto variable = may_compare ? view.variable(attachment_key(owner, revision)) : nullptr;
+      if (!variable) return false;
+      const auto opened = keys.open(*variable);  // one whose key is lost is replaced
+      return opened.ok() && *opened == packed;
+    });
+    const auto& revision = settled[name] = same != candidates.end() ? *same : keys.draw_revision();
+    if (same != candidates.end()) continue;
+    TRY(added[revision], keys.seal(attachment_key(owner, revision), packed));
+  }
+  std::optional<std::string> missing;
+  each_attach(job, [&](Attach& use) {
+    if (const auto given = settled.find(use.name); given != settled.end())
+      use.revision = given->second;
+    else if (use.revision.empty() && !known[use.name].empty())
+      use.revision = known[use.name].front();
+    if (!settled.contains(use.name) && !view.variable(attachment_key(owner, use.revision)))
+      missing = use.name;
+  });
+  if (missing)
+    return invalid("attachment " + quoted(*missing) +
+                   " has no content: the job file needs an `attachment` block of that name");
+  return JobWithAttachments{std::move(job), std::move(added)};
+}
+
+}  // namespace core::model
