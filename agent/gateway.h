@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/acl/identity.h"
+#include "core/model/job/derived/stored_attachments.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/cluster/restore_plan.h"
 #include "core/server/commands/command.h"
@@ -79,6 +80,12 @@ class Gateway {
   }
   // Errc::rejected if the job uses a feature that some server lacks, as far as this agent knows.
   virtual core::Status check_level(const core::model::Job&) const { return core::ok_status(); }
+  // See core::model::settle_attachments(). Only a server can.
+  virtual void settle_attachments(core::model::Job, const core::model::AttachmentContents&,
+                                  bool /*may_compare*/,
+                                  const net::uv::Done<core::model::JobWithAttachments>& done) {
+    done(core::Error{core::Errc::unsupported, "this agent cannot store attachments"});
+  }
   // The namespace of an allocation or evaluation; empty if it does not exist.
   virtual void namespace_of(core::server::ObjectKind object, const std::string& id,
                             net::uv::Done<std::string> done);

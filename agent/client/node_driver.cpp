@@ -219,9 +219,11 @@ cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::strin
 
 cc::TaskEnv NodeDriver::env_for_templates(const core::model::AllocPtr& alloc, const std::string& task) {
   auto out = base_env(alloc, task);
+  const auto& attached = cc::task_of(*alloc, task)->attachments;
   if (const auto added = hook_env_.find({alloc->id, task}); added != hook_env_.end())
     for (const auto& [name, value] : added->second)
-      if (cc::is_token_variable(name)) out.set(name, value);
+      if (cc::is_token_variable(name) || std::ranges::count(attached, name, &core::model::Attach::env) > 0)
+        out.set(name, value);
   return out;
 }
 

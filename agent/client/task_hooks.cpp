@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/addresses/template.h"
+#include "agent/client/alloc_dir/attached.h"
 #include "agent/client/identities/token_file.h"
 #include "agent/client/templates/rendering.h"
 #include "core/base/limits.h"
@@ -45,7 +46,7 @@ class TaskHookDriver::Step final : public SetupStep {
   Step(TaskHookDriver& driver, hooks::Stage stage, TaskSpec& spec, SetupOutlets outlets)
       : driver_(driver), task_(spec.id) {
     const auto finish =
-        lifetime_.guard([this, &spec, done = std::move(outlets.done)](hooks::Readiness result) {
+        lifetime_.guard([this, stage, &spec, done = std::move(outlets.done)](hooks::Readiness result) {
           finished_ = true;
           if (const auto* failure = std::get_if<hooks::PrestartFailure>(&result))
             return done(SetupFailure{.error = failure->error,
@@ -54,8 +55,10 @@ class TaskHookDriver::Step final : public SetupStep {
                                                                  driver_.loop_.wall())});
           const auto& env = std::get<hooks::Env>(result);
           for (const auto& [name, value] : env) spec.env.set(name, value);
-          if (!driver_.rehearsal_) driver_.keep_env(spec, env);
-          done(std::nullopt);
+          if (driver_.rehearsal_) return done(std::nullopt);
+          driver_.keep_env(spec, env);
+          const auto mounted = stage == hooks::Stage::tokens ? mount_attachments(spec) : core::ok_status();
+          done(mounted.ok() ? std::nullopt : std::optional(SetupFailure{.error = mounted.error()}));
         });
     driver_.starting_[task_] = finish;
     if (driver_.rehearsal_) driver_.rehearsed_env_.insert_or_assign(task_, spec.env);
@@ -220,6 +223,25 @@ void TaskHookDriver::start(CallId call, const hooks::NotifyClient& request) {
   ASSERT(!request.inputs.empty());
   for (std::size_t i = 0; i + 1 < request.inputs.size(); ++i) node_->tell(request.inputs[i]);
   node_->ask(request.inputs.back(), [done = reply<core::Unit>(call)] { done(core::Unit{}); });
+}
+
+// ---- attachments ---------------------------------------------------------------------------------
+
+void TaskHookDriver::start(CallId call, const hooks::FetchAttachments& request) {
+  using Contents = core::model::AttachmentContents;
+  link_.ask(core::server::FetchAttachments{{}, {}, request.task.alloc, request.task.task},
+            std::chrono::minutes(1), [done = reply<Contents>(call)](const core::Result<core::Bytes>& body) {
+              body.ok() ? done(core::from_json<Contents>(*body, {.bytes = body->size()}))
+                        : done(body.error());
+            });
+}
+
+void TaskHookDriver::start(CallId call, const hooks::PlaceAttachments& request) {
+  token_files_.submit(
+      [request, dirs = dirs_of(request.task)] {
+        return place_attachments(*cc::task_of(*request.alloc, request.task.task), dirs, request.fetched);
+      },
+      reply<hooks::Env>(call));
 }
 
 // ---- templates -----------------------------------------------------------------------------------

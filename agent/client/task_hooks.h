@@ -60,6 +60,8 @@ class TaskHookDriver {
   void start(CallId call, const hooks::RenderTemplates& request);
   void start(CallId call, const hooks::RunScript& request);
   void start(CallId call, const hooks::TakeTurn& request);
+  void start(CallId call, const hooks::FetchAttachments& request);
+  void start(CallId call, const hooks::PlaceAttachments& request);
   // The callback for a call's result.
   template <class T>
   net::uv::Done<T> reply(CallId call);

@@ -22,7 +22,9 @@ using core::server::Command;
 using core::server::Forwarded;
 
 bool has_secrets(const Command& command) {
-  return command.is<core::server::SetVariable>() || command.is<core::server::AddRootKey>();
+  if (const auto* set = command.get_if<core::server::SetVariable>())
+    return !core::model::is_internal(set->variable) || set->sealed.key_id.empty();
+  return command.is<core::server::AddRootKey>();
 }
 
 }  // namespace

@@ -20,6 +20,17 @@ core::Status LocalGateway::check_level(const core::model::Job& job) const {
   return driver_.levels().check_job(job);
 }
 
+void LocalGateway::settle_attachments(core::model::Job job, const core::model::AttachmentContents& contents,
+                                      bool may_compare,
+                                      const net::uv::Done<core::model::JobWithAttachments>& done) {
+  secrets_.when_ready([&driver = driver_, &secrets = secrets_, job = std::move(job), contents, may_compare,
+                       done](const core::Status& ready) {
+    if (!ready.ok()) return done(ready.error());
+    done(core::model::settle_attachments(job, contents, *driver.view(), secrets.attachment_keys(),
+                                         may_compare));
+  });
+}
+
 void LocalGateway::leader(bool stale, net::uv::Done<std::string> done) {
   if (stale) return done(driver_.cluster().leader);
   queries_.confirm([this, done = std::move(done)](auto current) {

@@ -19,13 +19,14 @@ class LocalGateway final : public Gateway {
  public:
   // All outlive this.
   LocalGateway(ServerDriver& driver, Forwarder& forwarder, Queries& queries, Archives& archives,
-               Membership& membership, Identities& identities)
+               Membership& membership, Identities& identities, Secrets& secrets)
       : driver_(driver),
         forwarder_(forwarder),
         queries_(queries),
         archives_(archives),
         membership_(membership),
-        identities_(identities) {}
+        identities_(identities),
+        secrets_(secrets) {}
 
   void command(core::server::Command command, net::uv::Done<core::server::Answer> done) override;
   void command_from(const core::model::Origin& origin, core::server::Command command,
@@ -47,6 +48,9 @@ class LocalGateway final : public Gateway {
     return identities_.prove(secret, std::move(scope));
   }
   core::Status check_level(const core::model::Job& job) const override;
+  void settle_attachments(core::model::Job job, const core::model::AttachmentContents& contents,
+                          bool may_compare,
+                          const net::uv::Done<core::model::JobWithAttachments>& done) override;
   void namespace_of(core::server::ObjectKind object, const std::string& id,
                     net::uv::Done<std::string> done) override;
   std::vector<std::string> names(core::model::RecordKind kind) const override;
@@ -58,6 +62,7 @@ class LocalGateway final : public Gateway {
   Archives& archives_;
   Membership& membership_;
   Identities& identities_;
+  Secrets& secrets_;
 };
 
 }  // namespace agent::server

@@ -12,6 +12,7 @@
 #include "core/model/settings/server_conditions.h"
 #include "core/server/commands/members.h"
 #include "core/server/queries/query_wire.h"
+#include "core/server/rpc/attachment_grant.h"
 #include "core/server/rpc/cluster_identity.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/data_source.h"
@@ -56,6 +57,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::kMethodOf<cs::ClaimCsiVolume>) return claim(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchCsiWork>) return fetch_csi_work(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchHostVolumes>) return fetch_host_volumes(body, std::move(done));
+  if (method == cs::kMethodOf<cs::FetchAttachments>) return fetch_attachments(body, std::move(done));
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
   if (auto* registration = command->get_if<cs::RegisterNode>())
@@ -240,6 +242,17 @@ void RpcService::derive(core::ByteView body, Done done) {
                 else
                   done(grant.error());
               });
+}
+
+void RpcService::fetch_attachments(core::ByteView body, Done done) {
+  const auto asked = decode_body<cs::FetchAttachments>(body);
+  if (!asked.ok()) return done(asked.error());
+  secrets_.when_ready(
+      lifetime_.guard([this, asked = *asked, done = std::move(done)](const core::Status& ready) {
+        if (!ready.ok()) return done(ready.error());
+        const auto contents = cs::attachments_for(asked, *driver_.view(), secrets_.attachment_keys());
+        contents.ok() ? done(contents->empty() ? "{}" : core::to_json(*contents)) : done(contents.error());
+      }));
 }
 
 // The leader checks the node's secret.

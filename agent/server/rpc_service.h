@@ -108,6 +108,7 @@ class RpcService {
   void status(core::ByteView body, Done done);
   void sign(core::ByteView body, Done done);
   void derive(core::ByteView body, Done done);
+  void fetch_attachments(core::ByteView body, Done done);
   void claim(core::ByteView body, Done done);
   void fetch_csi_work(core::ByteView body, Done done);
   void fetch_host_volumes(core::ByteView body, Done done);

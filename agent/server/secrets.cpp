@@ -118,12 +118,11 @@ void Secrets::carry_out(Duties::Output& calls) {
 }
 
 void Secrets::reencrypt(const core::model::Variable& variable, net::uv::Done<core::Unit> done) {
-  const auto root = opened(variable.sealed.key_id);
-  if (!root.ok()) return done(root.error());
-  const auto plain =
-      net::secure::open(root->for_variables(), variable_context(variable.key.ns, variable.key.path),
-                        core::from_base64(variable.sealed.bytes).value_or(""));
-  const auto items = core::from_json<core::model::Items>(plain.ok() ? *plain : "");
+  const auto plain = open(variable);
+  if (!plain.ok()) return done(plain.error());
+  if (core::model::is_internal(variable.key))
+    return store(variable.key, *plain, variable.modify_index, std::move(done));
+  const auto items = core::from_json<core::model::Items>(*plain);
   if (!items.ok()) return done(Error{Errc::corrupt, "the variable cannot be decrypted"});
   forwarder_.submit(core::server::SetVariable{.variable = variable.key,
                                               .items = *items,

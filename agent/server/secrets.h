@@ -20,6 +20,7 @@
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/server_driver.h"
 #include "core/base/log.h"
+#include "core/model/job/derived/stored_attachments.h"
 #include "core/server/queries/query.h"
 #include "core/server/root_key_duties.h"
 #include "net/uv/lifetime.h"
@@ -49,6 +50,16 @@ class Secrets {
   // as a JWK set (RFC 7517). Makes the first key if there is none: verifiers are set up before any task has a
   // token, and refuse an empty set or keep it for long.
   void keys(const core::server::Query& query, net::uv::Done<core::server::QueryAnswer> done);
+
+  // For internal variables (core::model::is_internal). Call the others only in the callback of when_ready(),
+  // which waits for the newest state and makes the first root key.
+  void when_ready(net::uv::Done<core::Unit> done);
+  core::Result<core::model::SealedItems> seal(const core::model::VariableKey& key, core::ByteView plain);
+  // Also opens a user's variable, to the JSON of its items. Errc::corrupt; unavailable: its key is missing.
+  core::Result<core::Bytes> open(const core::model::Variable& variable);
+  void store(const core::model::VariableKey& key, core::ByteView plain,
+             std::optional<core::Index> check_index, net::uv::Done<core::Unit> done);
+  core::model::AttachmentKeys attachment_keys();
 
  private:
   using Duties = core::server::RootKeyDuties;

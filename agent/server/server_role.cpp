@@ -237,7 +237,7 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
   log_repair_ = std::make_unique<LogRepair>(loop_, env_, config.server.data_dir, *driver_, *peers_, *wire_,
                                             id_, logger.named("server"));
   gateway_ = std::make_unique<LocalGateway>(*driver_, *forwarder_, *queries_, *archives_, *membership_,
-                                            *identities_);
+                                            *identities_, *secrets_);
   return core::ok_status();
 }
 

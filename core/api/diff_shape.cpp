@@ -123,6 +123,7 @@ constexpr Shape kTask[] = {
     {"Identities", "Identity", Form::named, "",
      "ChangeMode= ChangeSignal= Env=false File=false Filepath= TTL=0", kIdentityParts},
     {"Actions", "Action", Form::named, "", "", kActionParts},
+    {"Attachments", "Attach", Form::set},
     {"Templates", "Template", Form::set, "",
      "ChangeMode=restart ChangeSignal= DestPath= EmbeddedTmpl= Envvars=false LeftDelim={{ Perms=0644 "
      "RightDelim=}} "

@@ -248,6 +248,7 @@ void say_changed(const model::JobHealth* was, const model::JobHealth& now, Histo
 
 void say_changed(const model::VariableChanged& change, HistoryEntries& out) {
   const auto& variable = *change.variable;
+  if (model::is_internal(variable.key)) return;
   const Sayer say{out, Kind::variable, variable.key.path, variable.key.ns, kNoJob};
   if (change.removed)
     say(Turn::ended, "deleted");

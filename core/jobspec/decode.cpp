@@ -168,6 +168,7 @@ void read_file(BodyReader& in, const Options& options, std::deque<Source>& sourc
       return in.error(label.range, "Duplicate job block",
                       "only one 'job' block allowed; put each job into a file of its own");
     }
+    read_attachments(block, out.attachments);
     out.configs = read_job(block, label.text, out.job);
   });
   in.finish();

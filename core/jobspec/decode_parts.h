@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/hcl/reader.h"
+#include "core/jobspec/attachment_source.h"
 #include "core/jobspec/config_places.h"
 #include "core/model/job/usual_update.h"
 
@@ -74,6 +75,8 @@ void read_service(BodyReader& in, std::vector<model::Service>& out);
 model::WorkloadIdentity read_identity(BodyReader& block);
 void read_consul(BodyReader& in, json::Raw& out);
 void read_secrets(BodyReader& in, std::vector<model::SecretSource>& out);
+void read_attachments(BodyReader& in, std::vector<AttachmentSource>& out);
+void read_attach_blocks(BodyReader& in, std::vector<model::Attach>& out);
 ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out);
 
 // Blocks of the job that apply to all its groups.

@@ -164,6 +164,7 @@ ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
   });
   read_stanzas(in, out);
   read_secrets(in, out.secrets);
+  read_attach_blocks(in, out.attachments);
   read_consul(in, out.consul);
   read_later(in, "Task");
   return {.block = in.range_of("config"), .options = in.names_in("config")};

@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <climits>
 
+#include "agent/client/alloc_dir/attached.h"
 #include "agent/client/alloc_dir/host_mounts.h"
 #include "agent/client/alloc_dir/pinned_mounts.h"
 #include "agent/client/paths/mounts.h"
@@ -231,6 +232,7 @@ Status AllocDir::destroy() const {
   TRY(remove_pins(path_));
   TRY(unmount());
   TRY(paths::remove_tree(path_));
+  TRY(unmount_attachments(control_));
   return paths::remove_tree(control_);
 }
 

@@ -3,6 +3,7 @@
 
 #include "agent/driver_faults.h"
 #include "agent/http/computations.h"
+#include "agent/http/jobs/attachments.h"
 #include "agent/http/jobs/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
@@ -139,6 +140,7 @@ void settle_namespace(const Call& call, core::model::Job& job) {
 struct Registration {
   core::server::RegisterJob command;
   std::vector<std::string> warnings;
+  core::model::AttachmentContents attached;
 };
 
 // The text that the job was written in.
@@ -156,7 +158,7 @@ core::Result<Registration> registration(const Call& call) {
   TRY(const auto document, call.body());
   TRY(auto sent, job_in(call, document.root(),
                         {"EnforceIndex", "PreserveCounts", "PreserveResources", "JobModifyIndex",
-                         "EvalPriority", "Stopped"}));
+                         "EvalPriority", "Stopped", "Attachments"}));
   if (!sent.refused.empty()) return Error{Errc::rejected, core::model::multi_error(sent.refused)};
   core::server::RegisterJob command;
   command.job = std::move(sent.job);
@@ -172,7 +174,8 @@ core::Result<Registration> registration(const Call& call) {
   TRY(command.submission, submission_in(document.root()));
   TRY(command.job.region, region_of(call, document.root(), command.job));
   settle_namespace(call, command.job);
-  return Registration{std::move(command), std::move(sent.warnings)};
+  TRY(auto attached, attachments_in(document.root(), command.job));
+  return Registration{std::move(command), std::move(sent.warnings), std::move(attached)};
 }
 
 }  // namespace
@@ -215,7 +218,8 @@ core::Status register_job(const Call& call) {
     return core::invalid(
         "Job ID does not match name: the job ID in the request body differs from the one in the URL");
   const auto& self = call.api().self;
-  if (command.job.region != self.region || (command.stopped && !self.server)) {
+  if (command.job.region != self.region ||
+      ((command.stopped || core::model::has_attachments(command.job)) && !self.server)) {
     call.pass_on(command.job.region);
     return core::ok_status();
   }
@@ -226,10 +230,14 @@ core::Status register_job(const Call& call) {
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;
-  call.authorize(call.right(), ns,
-                 [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
-                   submit_job(known, std::move(sent->command), std::move(sent->warnings));
-                 });
+  call.authorize(
+      call.right(), ns, [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
+        with_attachments(known, std::move(sent->command.job), sent->attached, [known, sent](auto settled) {
+          sent->command.job = std::move(settled.job);
+          sent->command.attachments = std::move(settled.added);
+          submit_job(known, std::move(sent->command), std::move(sent->warnings));
+        });
+      });
   return core::ok_status();
 }
 
@@ -281,7 +289,7 @@ core::Status evaluate_job(const Call& call) {
 // Answers with what registering the job would do.
 core::Status plan_job(const Call& call) {
   TRY(auto document, call.body());
-  TRY(auto sent, job_in(call, document.root(), {"Diff"}));
+  TRY(auto sent, job_in(call, document.root(), {"Diff", "Attachments"}));
   if (!sent.refused.empty()) return core::Error{Errc::rejected, core::model::multi_error(sent.refused)};
   auto& job = sent.job;
   if (job.id.empty()) return core::invalid("Job must have a valid ID");
@@ -289,7 +297,7 @@ core::Status plan_job(const Call& call) {
     return core::invalid(
         "Job ID does not match: the job ID in the request body differs from the one in the URL");
   TRY(const auto region, region_of(call, document.root(), job));
-  if (region != call.api().self.region) {
+  if (region != call.api().self.region || (core::model::has_attachments(job) && !call.api().self.server)) {
     call.pass_on(region);
     return core::ok_status();
   }
@@ -298,14 +306,20 @@ core::Status plan_job(const Call& call) {
   settle_namespace(call, job);
   const auto ns = job.ns;
   const auto level = call.gateway().check_level(job);
-  cs::Query query{
-      cs::PlanJob{.job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)}};
-  call.authorize(call.right(), ns, [query = std::move(query), level](const Call& known) {
-    if (!level.ok()) return known.fail(level.error());
-    known.gateway().query(query, [known](const core::Result<core::server::QueryAnswer>& planned) {
-      planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
-    });
-  });
+  TRY(auto attached, attachments_in(document.root(), job));
+  cs::PlanJob plan{.job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)};
+  call.authorize(
+      call.right(), ns, [plan = std::move(plan), attached = std::move(attached), level](const Call& known) {
+        if (!level.ok()) return known.fail(level.error());
+        with_attachments(
+            known, plan.job, attached, [known, diff = plan.diff, warnings = plan.warnings](auto settled) {
+              known.gateway().query(
+                  cs::Query{cs::PlanJob{.job = std::move(settled.job), .diff = diff, .warnings = warnings}},
+                  [known](const core::Result<core::server::QueryAnswer>& planned) {
+                    planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
+                  });
+            });
+      });
   return core::ok_status();
 }
 

@@ -40,8 +40,8 @@ struct ScriptExit {
   std::int64_t code = 0;
   bool timed_out = false;
 };
-using Response =
-    std::variant<Unit, std::string, SignedToken, vault::Grant, SourceData, RenderedFiles, ScriptExit>;
+using Response = std::variant<Unit, std::string, SignedToken, vault::Grant, SourceData, RenderedFiles,
+                              ScriptExit, model::AttachmentContents, Env>;
 
 // ---- requests ------------------------------------------------------------------------------------
 
@@ -109,8 +109,19 @@ struct TakeTurn {
   AllocId alloc;
   bool held = false, done = false;
 };
+// Gets the task's attachments from the servers. Response: model::AttachmentContents.
+struct FetchAttachments {
+  TaskId task;
+};
+// Keeps `fetched` on the node, or takes what is kept, and writes the task's files. Response: Env.
+struct PlaceAttachments {
+  TaskId task;
+  model::AllocPtr alloc;
+  std::optional<model::AttachmentContents> fetched;
+};
 using Request = std::variant<SignIdentity, DeriveVaultToken, CallVault, WriteToken, SaveState, LoadState,
-                             NotifyClient, QuerySource, RenderTemplates, RunScript, TakeTurn, LogInToConsul>;
+                             NotifyClient, QuerySource, RenderTemplates, RunScript, TakeTurn, LogInToConsul,
+                             FetchAttachments, PlaceAttachments>;
 
 // ---- in ------------------------------------------------------------------------------------------
 

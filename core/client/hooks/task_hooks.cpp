@@ -9,6 +9,7 @@ namespace core::client::hooks {
 
 bool has_hooks(const model::Task& task, Stage stage) {
   if (stage == Stage::secrets) return !task.secrets.empty();
+  if (stage == Stage::tokens && !task.attachments.empty()) return true;
   const auto identities = model::identities_of(task);
   const auto access = model::vault_access(task);
   return (stage == Stage::templates && !task.templates.empty()) || (access.ok() && *access) ||
@@ -18,6 +19,7 @@ bool has_hooks(const model::Task& task, Stage stage) {
 
 TaskHooks::TaskHooks(Settings settings, ConditionOf condition, Rng rng, Logger logger)
     : context_{std::move(settings), rng, std::move(logger)},
+      attachments_(context_),
       identities_(context_),
       vault_(context_),
       secrets_(context_, vault_),
@@ -31,6 +33,7 @@ Output TaskHooks::step(const Input& input, Now now) {
   ASSERT(now.at >= context_.now.at);
   context_.now = now;
   std::visit([this](const auto& in) { on(in); }, input);
+  attachments_.wake();
   identities_.wake();
   vault_.wake();
   secrets_.wake();
@@ -72,7 +75,7 @@ Output TaskHooks::without_effects(Output out) {
 }
 
 std::optional<Instant> TaskHooks::next_deadline() const {
-  std::optional<Instant> next;
+  auto next = attachments_.next_deadline();
   for (const auto deadline : {identities_.next_deadline(), vault_.next_deadline(), secrets_.next_deadline(),
                               consul_.next_deadline(), sources_.next_deadline(), templates_.next_deadline(),
                               turns_.next_deadline(), context_.troubles.due_at()})
@@ -81,8 +84,9 @@ std::optional<Instant> TaskHooks::next_deadline() const {
 }
 
 bool TaskHooks::empty() const {
-  return starting_.empty() && secret_values_.empty() && identities_.empty() && vault_.empty() &&
-         secrets_.empty() && consul_.empty() && sources_.empty() && templates_.empty() && turns_.empty();
+  return starting_.empty() && secret_values_.empty() && attachments_.empty() && identities_.empty() &&
+         vault_.empty() && secrets_.empty() && consul_.empty() && sources_.empty() && templates_.empty() &&
+         turns_.empty();
 }
 
 void TaskHooks::on(const Prestart& in) {
@@ -90,6 +94,7 @@ void TaskHooks::on(const Prestart& in) {
   ASSERT(spec != nullptr);
   starting_.insert_or_assign(in.task, in.stage);
   if (in.stage == Stage::tokens) {
+    attachments_.prestart(in, *spec);
     identities_.prestart(in.task, *spec);
     vault_.prestart(in.task, *spec);
     consul_.prestart(in.task, *in.alloc, *spec);
@@ -129,6 +134,7 @@ void TaskHooks::on(const TaskTransition& in) {
       context_.troubles.exited(in.task);
       starting_.erase(in.task);
       secret_values_.erase(in.task);
+      attachments_.forget(in.task);
       identities_.forget(in.task);
       templates_.forget(in.task);
       vault_.stopped(in.task);
@@ -138,6 +144,7 @@ void TaskHooks::on(const TaskTransition& in) {
 }
 
 void TaskHooks::on(const Replied& in) {
+  attachments_.on_reply(in);
   identities_.on_reply(in);
   vault_.on_reply(in);
   secrets_.on_reply(in);
@@ -172,7 +179,8 @@ void TaskHooks::settle(const TaskId& task, Output& out) {
 
 // The last stage hands out the tokens again: they may have been replaced while artifacts were fetched.
 std::optional<Readiness> TaskHooks::readiness(const TaskId& task, Stage stage) const {
-  std::vector parts{identities_.readiness(task), vault_.readiness(task), consul_.readiness(task)};
+  std::vector parts{attachments_.readiness(task), identities_.readiness(task), vault_.readiness(task),
+                    consul_.readiness(task)};
   if (const auto read = secret_values_.find(task); read != secret_values_.end())
     parts.emplace_back(read->second);
   if (stage == Stage::templates || is_reading_secrets(task, stage))

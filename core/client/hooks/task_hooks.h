@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 
+#include "core/client/hooks/attachments.h"
 #include "core/client/hooks/identity_tokens.h"
 #include "core/client/hooks/templates.h"
 
@@ -48,6 +49,7 @@ class TaskHooks {
   std::optional<Readiness> readiness(const TaskId& task, Stage stage) const;
 
   Context context_;
+  Attachments attachments_;
   IdentityTokens identities_;
   VaultTokens vault_;
   VaultSecrets secrets_;

@@ -120,7 +120,8 @@ void Prefetches::plan(Run& run, const model::JobPtr& job) {
   });
   for (const auto& task : group->tasks) {
     const auto* before = task_of(old, task.name);
-    const bool artifacts = !prepared && !task.artifacts.empty();
+    const bool artifacts = !prepared && !task.artifacts.empty() &&
+                           (task.attachments.empty() || !names_late_value(to_json(task.artifacts)));
     const bool for_image = before != nullptr && image_names_late_value(task);
     const bool for_artifacts = before != nullptr && artifacts && names_late_value(to_json(task.artifacts));
     for (auto what = kFirstStartStep; what != StartStep::driver; what = following(what)) {

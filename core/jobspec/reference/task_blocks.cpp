@@ -128,6 +128,33 @@ env {
 }
 )"};
 
+constexpr Example kAttachmentExample{Place::job, R"(
+attachment "password" {
+  from_env  = "DB_PASSWORD"
+  env_files = [".env"]
+}
+
+attachment "site" {
+  path = "nginx/conf.d"
+}
+
+task "proxy" {
+  driver = "docker"
+
+  config {
+    image = "nginx:1.27"
+  }
+
+  attach "password" {
+    env = "DB_PASSWORD"
+  }
+
+  attach "site" {
+    destination = "/etc/nginx/conf.d"
+  }
+}
+)"};
+
 constexpr Example kIdentityExample{Place::task, R"(
 identity {
   env = true
@@ -295,6 +322,32 @@ std::span<const BlockText> task_blocks() {
         {"path", "required", "The path of the variable or secret."},
         {"config", "", "`namespace` for a variable; `engine` (`\"kv\"` or `\"kv_v2\"`) for Vault."},
         {"env", "", "Not supported: a job with this key is refused."}}},
+      {"attachment",
+       "A value, file or folder that `nomad job run` submits beside the job. The servers store it encrypted, "
+       "with each version of the job: see [attachments](attachments.md). It needs one of `value`, `path`, "
+       "`from_env` and `expand`.",
+       kAttachmentExample,
+       {{"value", "", "The content itself. The text of a job file with this key is not stored."},
+        {"path", "", "A file or a folder, relative to the job file."},
+        {"from_env", "",
+         "The name of a variable in `env_files`, or without them in the command's environment."},
+        {"expand", "",
+         "A text whose `$${NAME}` are replaced as Compose does: from the environment, else from "
+         "`env_files`."},
+        {"env_files", "", "Files with `NAME=value` lines. A later file overrides an earlier one."}}},
+      {"attach",
+       "Gives the task the [attachment](attachments.md) that the label names. With neither `env` nor "
+       "`destination`, `env` and `config` use it as `${secret.<label>.value}`.",
+       kAttachmentExample,
+       {{"env", "", "The environment variable that gets the value."},
+        {"destination", "",
+         "An absolute path in the container, where it is mounted, or a relative path in the task's "
+         "directory."},
+        {"perms", "as submitted", "The permissions of the files, in octal."},
+        {"uid", "the agent's", "The user id of the owner."},
+        {"gid", "the agent's", "The group id of the files."},
+        {"writable", "`false`",
+         "The task may change its copy. The changes last as long as the allocation."}}},
       {"identity",
        "Gives the task a signed token (JWT) that proves its [identity](identities.md). The identity named "
        "`default` is for this cluster's API. In a `service`, the block describes the token with which the "

@@ -25,6 +25,10 @@ struct VariableKey {
   }
 };
 
+// Servers keep some secrets of their own as variables, with any bytes in place of items. No user can write,
+// read or list them.
+inline bool is_internal(const VariableKey& key) { return key.path.starts_with('@'); }
+
 struct SealedItems {
   std::string key_id;  // of the root key
   std::string bytes;   // base64

@@ -40,6 +40,8 @@ void check_identities(const Task& task, Faults& faults);
 // core/model/validation/connect.cpp; `task` as above
 void check_connect(const Service& service, const TaskGroup& group, const std::string& task, Faults& faults);
 void check_secrets(const Task& task, Faults& faults);
+// core/model/validation/attachment.cpp
+void check_attach_blocks(const Task& task, Faults& faults);
 // core/model/validation/template.cpp
 // `vault`: whether the task has a vault block; without one it cannot read secrets.
 void check_templates(const std::vector<Template>& templates, bool vault, Faults& faults);

@@ -10,6 +10,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
+#include "core/model/access/variable.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/job/derived/children.h"
@@ -32,6 +33,7 @@ struct JobRegistered {
   std::optional<GroupScaling> scaling = {};  // why it is registered, if to change a count
   std::size_t versions_kept = 0;             // of the job, this one included; 0: the usual number
   bool stable = false;  // it repeats a stable version, so it is deployed without canaries
+  std::map<std::string, SealedItems> attachments = {};  // new contents, by revision
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &JobRegistered::job);
@@ -44,6 +46,7 @@ struct JobRegistered {
     visit("Scaling", &JobRegistered::scaling, kLevel2);
     visit("VersionsKept", &JobRegistered::versions_kept);
     visit("Stable", &JobRegistered::stable, kLevel3);
+    visit("Attachments", &JobRegistered::attachments, kLevel4, kOmittedIfUnused);
   }
 };
 

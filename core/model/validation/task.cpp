@@ -199,6 +199,7 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   if (task.restart_policy) check_restart(*task.restart_policy, faults, true);
   check_identities(task, faults);
   check_secrets(task, faults);
+  check_attach_blocks(task, faults);
   check_templates(task.templates, task.vault.given(), faults);
   check_services(task.services, group, task.name, faults);
   if (!task.kill_signal.empty() && !signal_number(task.kill_signal))

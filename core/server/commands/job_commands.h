@@ -25,6 +25,7 @@ struct RegisterJob {
   bool stopped = false;  // it is stored, and nothing of it runs
   bool stable = false;   // see model::JobRegistered
   bool reverts = false;  // the job is a stored version, so limits that came later do not apply
+  std::map<std::string, model::SealedItems> attachments = {};  // see model::JobRegistered
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &RegisterJob::job);
@@ -39,6 +40,7 @@ struct RegisterJob {
     visit("Stopped", &RegisterJob::stopped);
     visit("Stable", &RegisterJob::stable);
     visit("Reverts", &RegisterJob::reverts);
+    visit("Attachments", &RegisterJob::attachments);
   }
 };
 struct DeregisterJob {

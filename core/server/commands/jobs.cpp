@@ -111,7 +111,8 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
                              .submission = std::move(command.submission),
                              .scaling = std::move(command.scaling),
                              .versions_kept = s.versions_kept,
-                             .stable = command.stable};
+                             .stable = command.stable,
+                             .attachments = std::move(command.attachments)};
   auto& job = event.job;
   model::canonicalize(job, s.region);
   if (!command.reverts) TRY(check_size(event, s));

@@ -124,7 +124,9 @@ Status check_empty(const std::string& ns, const Setting& s) {
   bool volumes = false, variables = false;
   model::each_csi_volume(s.view, [&](const auto& volume, const auto&) { volumes |= volume.ns == ns; });
   model::each_made_volume(s.view, [&](const auto& volume, const auto&) { volumes |= volume.ns == ns; });
-  s.view.each_variable([&](const auto& variable) { variables |= variable->key.ns == ns; });
+  s.view.each_variable([&](const auto& variable) {
+    variables |= variable->key.ns == ns && !model::is_internal(variable->key);
+  });
   if (volumes) return has("volumes");
   if (variables) return has("variables");
   return Unit{};

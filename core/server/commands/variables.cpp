@@ -8,7 +8,8 @@
 namespace core::server {
 
 Result<Prepared> prepare(SetVariable&& command, Setting&) {
-  TRY(model::check_variable_path(command.variable.path));
+  if (!model::is_internal(command.variable) || command.acquire)
+    TRY(model::check_variable_path(command.variable.path));
   if (command.sealed.key_id.empty())
     return invalid("the items of a variable must be encrypted before they are stored");
   if (command.acquire) {
@@ -46,6 +47,8 @@ Result<Prepared> prepare(const ReleaseLock& command, Setting& s) {
 
 // Without a check index, deleting a variable that does not exist succeeds without a write.
 Result<Prepared> prepare(const DeleteVariable& command, Setting& s) {
+  if (model::is_internal(command.variable.variable))
+    TRY(model::check_variable_path(command.variable.variable.path));
   const bool unchecked = !command.variable.check_index || command.variable.check_index->value == 0;
   if (unchecked && !s.view.variable(command.variable.variable)) return Prepared(Answer{});
   return Prepared(Write{command.variable, Answer{}});

@@ -108,6 +108,7 @@ class Teller {
   void operator()(const model::RecordRemoved& c) { record(*c.record, topic_of(c.record->kind).removed); }
   void operator()(const model::VariableChanged& c) {
     const auto& key = c.variable->key;
+    if (model::is_internal(key)) return;
     auto meta = model::meta_of(*c.variable);
     const auto tell = [&] {
       add("Variable", "VariableUpdated", key.path, key.ns, {},

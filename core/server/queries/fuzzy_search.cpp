@@ -58,7 +58,7 @@ class Fuzzy {
         filter::Filter::parse(query.filter.empty() ? "Path is not empty" : query.filter));
     view_.each_variable([&](const auto& variable) {
       const auto& [ns, path] = variable->key;
-      if (query.ns != "*" && query.ns != ns) return;
+      if ((query.ns != "*" && query.ns != ns) || model::is_internal(variable->key)) return;
       const auto listed = listable.matches(model::VariableMeta{.ns = ns, .path = path});
       if (listed.ok() && *listed) note("vars", path, {ns, path});
     });

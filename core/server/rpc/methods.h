@@ -7,6 +7,7 @@
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/queries/query.h"
+#include "core/server/rpc/attachment_api.h"
 #include "core/server/rpc/client_api.h"
 #include "core/server/rpc/vault_grant.h"
 #include "core/server/types.h"
@@ -185,6 +186,9 @@ template <>
 inline constexpr std::uint16_t kMethodOf<NoteBackup> = 120;
 template <>
 inline constexpr std::uint16_t kMethodOf<SealRecoveryKit> = 121;
+// The attachments of a task.
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchAttachments> = 190;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;

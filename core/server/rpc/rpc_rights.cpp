@@ -14,7 +14,7 @@ constexpr RpcRequest rpc_request(Caller caller) {
 }
 
 constexpr RpcRequest kRpcRequests[] = {
-    rpc_request<AskStatus>(Caller::anyone),
+    rpc_request<AskStatus>(Caller::anyone),        rpc_request<FetchAttachments>(Caller::node),
     rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret
     rpc_request<UpdateNodeStatus>(Caller::node),   rpc_request<DrainNode>(Caller::node),
     rpc_request<FetchAllocs>(Caller::node),        rpc_request<UpdateAllocs>(Caller::node),

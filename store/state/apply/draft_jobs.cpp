@@ -4,6 +4,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/chain.h"
+#include "store/state/apply/attachments.h"
 #include "store/state/apply/draft.h"
 #include "store/state/apply/marks.h"
 #include "store/state/apply/summary.h"
@@ -74,6 +75,7 @@ void Draft::put_version(model::Job&& next, std::size_t evals_coming,
   freeze(version, *now);
   if (kept == 0) kept = std::max(core::limits::kJobVersionsKept, count_listed(book));
   book.versions.push_back(std::move(version));
+  hold_attached(*now, *this);
   retire_versions(key, book, kept);
   add_groups(book.summary, *now);
   summary_changed(key, book);
@@ -221,11 +223,12 @@ void Draft::retire_versions(const model::JobKey& key, JobBook& book, std::size_t
 
 void Draft::forget_versions(const model::JobKey& key, JobBook& book) {
   // A version is kept as long as there are allocations that were placed from it.
-  std::erase_if(book.versions, [&](const Version& version) {
+  const auto forgotten = std::erase_if(book.versions, [&](const Version& version) {
     if (version.listed || version.allocs > 0) return false;
     if (version.stored) note_job(key, Extent::changing).dropped.push_back(version.job_modify_index);
     return true;
   });
+  if (forgotten > 0) release_attached(key, book, *this);
 }
 
 model::JobPtr Draft::version(const model::JobKey& key, std::uint64_t number) {

@@ -4,6 +4,7 @@
 #include "core/base/limits.h"
 #include "core/model/job/derived/preserved.h"
 #include "store/state/apply/apply.h"
+#include "store/state/apply/attachments.h"
 
 namespace store::state {
 namespace {
@@ -47,6 +48,7 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   const auto stored = draft.job(model::key(job));
   TRY(check_enforced_index(event, stored));
   if (stored) TRY(model::check_update(*stored, job));
+  TRY(check_attached(job, event.attachments, draft));
 
   ensure_namespace(job.ns, draft);
   job.consul_token.clear();
@@ -57,6 +59,7 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   const auto key = model::key(job);
   const bool changed = !stored || stored->stop != job.stop || !model::same_spec(*stored, job);
   applied.job_modify_index = changed ? draft.index() : stored->job_modify_index;
+  if (changed) put_attached(job, std::move(event.attachments), draft);
   if (changed)
     draft.put_version(std::move(job), event.evals.size(), event.submission,
                       event.versions_kept == 0 ? core::limits::kJobVersionsKept : event.versions_kept);

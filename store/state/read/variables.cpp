@@ -12,12 +12,11 @@ Result<Answer> list_variables(Connection& db, const ListOptions& options) {
   // A page token is a path or, for all namespaces, "<namespace>/<path>". Namespaces contain no slash.
   const bool all = options.ns == "*";
   const std::string order = options.reverse ? " DESC" : "";
-  TRY(auto rows,
-      db.query(
-          select_sql(kVariableTable) +
-              " WHERE (?1 = '*' OR namespace = ?1) AND substr(path, 1, length(?2)) = ?2 ORDER BY namespace" +
-              order + ", path" + order,
-          options.ns, options.prefix));
+  TRY(auto rows, db.query(select_sql(kVariableTable) +
+                              " WHERE (?1 = '*' OR namespace = ?1) AND substr(path, 1, length(?2)) = ?2"
+                              " AND substr(path, 1, 1) <> '@' ORDER BY namespace" +
+                              order + ", path" + order,
+                          options.ns, options.prefix));
   Page page(options.per_page);
   for (;;) {
     TRY(const bool more, rows.step());
@@ -53,7 +52,7 @@ Result<Answer> get_variable(Connection& db, const model::VariableKey& key) {
   TRY(auto rows,
       db.query(select_sql(kVariableTable) + " WHERE namespace = ?1 AND path = ?2", key.ns, key.path));
   TRY(const bool there, rows.step());
-  if (!there) return missing(index);
+  if (!there || model::is_internal(key)) return missing(index);
   TRY(const auto row, read_row(kVariableTable, rows));
   TRY(const auto variable, read_variable(row));
   return Answer{.json = core::to_json(model::StoredVariable{model::meta_of(variable), variable.sealed}),
