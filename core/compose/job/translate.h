@@ -9,7 +9,6 @@
 // to completion.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +16,7 @@
 #include <vector>
 
 #include "core/compose/read/project.h"
+#include "core/model/job/attachment.h"
 #include "core/model/job/job.h"
 
 namespace core::compose {
@@ -26,33 +26,12 @@ inline constexpr const char* kProjectMeta = "compose_project";
 // A further key for the job of `compose run`, with the service's name.
 inline constexpr const char* kOneOffMeta = "compose_run";
 
-// What is at a path of the user's machine. A link at the path itself is followed.
-struct LocalPath {
-  enum class Kind : std::uint8_t {
-    absent,
-    file,
-    folder,
-    unusable,  // too large, unreadable, a socket or a device
-  };
-  // Of a folder. Parents come before their contents.
-  struct Entry {
-    enum class Kind : std::uint8_t { file, folder, link };
-    Kind kind = Kind::file;
-    std::string path;  // below the folder: "conf.d/site.conf"
-    std::uint32_t mode = 0644;
-    std::string content;  // of a link: its target
-  };
-  Kind kind = Kind::absent;
-  std::uint32_t mode = 0644;
-  std::string content;  // of a file
-  std::vector<Entry> entries;
-  std::string trouble;  // why it is unusable: "is larger than 4 MiB"
-};
-
 // A node that is ready and eligible.
 struct NodeFacts {
   std::string name;
   std::map<std::string, std::string> attributes;  // as GET /v1/node/:id has them
+  std::map<std::string, std::string> meta = {};
+  std::string id = {};
 };
 
 // `compose run`: a batch job with only this service, in the project's networks and with its volumes. It has
@@ -65,8 +44,9 @@ struct OneOff {
 };
 
 struct Facts {
-  std::string ns;                          // empty: the job file names none
-  std::map<std::string, LocalPath> paths;  // for each of local_paths(); a missing one is absent
+  std::string ns;  // empty: the job file names none
+  // What is at each of local_paths(), or why it cannot be uploaded. Errc::not_found: there is nothing.
+  std::map<std::string, Result<model::Attachment>> paths;
   // What the cluster has. Unset if it was not asked, as for `convert`: then nothing is refused because of it.
   std::optional<std::vector<NodeFacts>> nodes;
   std::optional<std::set<std::string>> volumes;  // the names of the namespace's host volumes
@@ -77,11 +57,10 @@ struct Facts {
 std::set<std::string> local_paths(const Project& project);
 
 struct Translation {
-  std::string text;  // the job file
-  model::Job job;    // parsed from `text`, not canonicalized
-  // What the job refers to by name and the servers store encrypted. A value is a LocalPath of kind `file`.
-  std::map<std::string, LocalPath> stored;
-  std::vector<std::string> warnings;  // "compose.yaml:12: services.web.mac_address: ..."
+  std::string text;                       // the job file
+  model::Job job;                         // parsed from `text`, not canonicalized
+  model::AttachmentContents attachments;  // to be submitted with the job
+  std::vector<std::string> warnings;      // "compose.yaml:12: services.web.mac_address: ..."
 };
 
 // Errc::invalid with a line for each refusal, in the form of the warnings.
