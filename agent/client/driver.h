@@ -49,6 +49,7 @@ struct TaskVolume {
   bool read_only = false;
   std::string propagation = "private";
   std::string trusted = {};  // the beginning of `from` that no task can change; empty: all of it
+  bool populate = false;     // see VolumeMount
 
   paths::Place place() const { return paths::place_below(trusted.empty() ? from : trusted, from); }
 };

@@ -2,6 +2,7 @@
 #include "cli/common/waiting_text.h"
 
 #include "core/model/job/after.h"
+#include "core/model/job/depends_on.h"
 
 namespace cli {
 namespace {
@@ -19,7 +20,7 @@ struct AwaitedJob {
 // How far the job is that the text names; "" if that cannot be found out.
 std::string state_of(const Api& api, const std::string& ns, const std::string& text) {
   const auto awaited = core::model::read_awaited(text);
-  if (!awaited.ok()) return "";
+  if (!awaited.ok() || core::model::is_group_wait(text)) return "";
   const auto reply = api.get("/v1/job/" + path_id(awaited->job.text), {{"namespace", ns}});
   if (!reply.ok()) return reply.error().code == core::Errc::not_found ? " (no such job)" : "";
   AwaitedJob job;

@@ -82,6 +82,7 @@ constexpr Shape kVolumeParts[] = {
 };
 constexpr Shape kGroup[] = {
     {"After", "After", Form::texts},
+    {"DependsOn", "DependsOn", Form::texts},
     kConstraint,
     kAffinity,
     {"RestartPolicy", "RestartPolicy"},

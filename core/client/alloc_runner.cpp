@@ -7,6 +7,8 @@
 #include "core/base/assert.h"
 #include "core/base/containers/deadlines.h"
 #include "core/client/task_events.h"
+#include "core/client/task_life.h"
+#include "core/model/job/depends_on.h"
 
 namespace core::client {
 namespace {
@@ -308,8 +310,8 @@ void AllocRunner::settle(Now now, std::vector<Action>& then) {
   }
 }
 
-void AllocRunner::on_checks(bool good, Now now) {
-  health_.on_checks(good);
+void AllocRunner::on_checks(bool good, Now now, bool failed_start) {
+  health_.on_checks(good, failed_start);
   if (!stop_wanted_ && stage_ != Stage::preparing) health_.look(tasks_for_health(), now);
 }
 
@@ -321,6 +323,13 @@ Health::Tasks AllocRunner::tasks_for_health() const {
     const auto& state = member.runner.state();
     if (member.role == Role::poststop) continue;
     if ((member.role == Role::prestart || member.role == Role::poststart) && state.successful()) continue;
+    const auto* task = task_of(*alloc_, name);
+    out.crashing = out.crashing || (task != nullptr && keeps_crashing(*task, state));
+    if (task != nullptr && has_done_its_work(*task, state)) {
+      out.complete = done();
+      continue;
+    }
+    if (is_sidecar(member.role) && only_sidecars_left() && model::may_complete(*group())) continue;
     if (member.runner.dead()) out.failed = true;
     if (member.role == Role::poststart && state.state == model::TaskStatus::running) continue;
     out.running =

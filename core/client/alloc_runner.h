@@ -92,7 +92,7 @@ class AllocRunner {
   void on_task(const ConditionChanged& in, Now, std::vector<Action>&) {
     if (const auto it = tasks_.find(in.task.task); it != tasks_.end()) it->second.runner.on_condition(in);
   }
-  void on_checks(bool good, Now now);
+  void on_checks(bool good, Now now, bool failed_start = false);
   void on_checks(const ChecksReported& in);
   void on_prefetched(const PrefetchEnded& in, Now now);
   void wake(Now now, std::vector<Action>& then);

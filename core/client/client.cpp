@@ -407,7 +407,7 @@ void Client::on(const AllocRemoved& in, Now now, Output& out) {
 void Client::on(const ChecksJudged& in, Now now, Output&) {
   auto* runner = find(in.alloc);
   if (runner == nullptr) return;
-  runner->on_checks(in.good, now);
+  runner->on_checks(in.good, now, in.failed_start);
   touch(in.alloc);
 }
 

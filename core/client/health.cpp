@@ -2,8 +2,10 @@
 #include "core/client/health.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/model/alloc/migration.h"
+#include "core/model/alloc/task_end.h"
 
 namespace core::client {
 namespace {
@@ -40,6 +42,16 @@ Duration min_healthy_time(const model::Allocation& alloc) {
   return update == model::UpdateStrategy{} ? kMinHealthyTime : update.min_healthy_time;
 }
 
+bool has_done_its_work(const model::Task& task, const model::TaskState& state) {
+  return task.may_complete && state.successful() && !model::interrupted({{task.name, state}});
+}
+
+bool keeps_crashing(const model::Task& task, const model::TaskState& state) {
+  const auto most = task.restart_policy ? task.restart_policy->unhealthy_after : 0;
+  return most > 0 && state.state == model::TaskStatus::pending &&
+         std::cmp_greater_equal(state.restarts, most);
+}
+
 void Health::watch(const model::Allocation& alloc, Now now) {
   const auto& id = *alloc.deployment_id;
   if (alloc.health.healthy)
@@ -47,6 +59,7 @@ void Health::watch(const model::Allocation& alloc, Now now) {
   if (id == deployment_) return;
   deployment_ = id;
   good_since_.reset();
+  failed_start_ = false;
   if (!alloc.health.healthy) verdict_ = {};
   const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
   if (group == nullptr) return;
@@ -66,6 +79,8 @@ void Health::look(const Tasks& tasks, Now now) {
     return;
   }
   if (verdict_.healthy) return;
+  if (tasks.complete) return find(true, now);
+  if (tasks.crashing || (uses_services_ && failed_start_)) return find(false, now);
   if (!tasks.running || (uses_services_ && !checks_good_.value_or(!needs_checks_))) {
     good_since_.reset();
   } else if (!good_since_) {

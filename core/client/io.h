@@ -162,6 +162,7 @@ struct TaskUnhealthy {
 struct ChecksJudged {
   AllocId alloc;
   bool good = false;
+  bool failed_start = false;  // a check has not passed within its start_period
 };
 // The checks that do not pass, by task; "" stands for the group. Sent when they change, which is damped.
 struct ChecksReported {

@@ -20,6 +20,7 @@ T first_set(const std::optional<T>& a, const std::optional<T>& b, T fallback) {
 }
 
 bool restarts_on_success(const model::Job& job, const model::Task& task) {
+  if (task.may_complete) return false;
   if (task.lifecycle && task.lifecycle->hook == model::LifecycleHook::poststop) return false;
   if (task.lifecycle && !task.lifecycle->hook.empty()) return task.lifecycle->sidecar;
   return !job.ends();

@@ -39,7 +39,7 @@ Status complete_limits(Options& options, const Placement& placement) {
   if (options.memory_hard_limit_mb > 0 && options.memory_hard_limit_mb < soft)
     return invalid("the task's resources.memory exceeds its memory_hard_limit of " +
                    std::to_string(options.memory_hard_limit_mb) + " MB");
-  const bool unlimited = resources.memory_max_mb < 0;
+  const bool unlimited = resources.memory_max_mb < 0 || options.memory_hard_limit_mb < 0;
   if (!unlimited) out.memory = hard * kBytesInMiB;
   if (unlimited || hard > soft) out.memory_reservation = soft * kBytesInMiB;
   const auto total = placement.node_mhz, cores = std::max<std::int64_t>(placement.node_cores, 1);
@@ -48,6 +48,10 @@ Status complete_limits(Options& options, const Placement& placement) {
   if (options.cpu_hard_limit && total > 0) {
     out.cpu_period_us = options.cpu_period_us > 0 ? options.cpu_period_us : 100000;
     out.cpu_quota_us = std::max<std::int64_t>(resources.cpu * out.cpu_period_us * cores / total, 1000);
+  }
+  if (options.cpu_quota_us > 0 && (out.cpu_quota_us == 0 || options.cpu_quota_us < out.cpu_quota_us)) {
+    out.cpu_period_us = options.cpu_period_us > 0 ? options.cpu_period_us : 100000;
+    out.cpu_quota_us = options.cpu_quota_us;
   }
   out.cpuset = resources.cores > 0 || options.cpuset.empty() ? placement.cores : options.cpuset;
   for (const auto& [name, text] : options.ulimit) {

@@ -109,11 +109,24 @@ void say_mount(RequestObject& out, const Mount& mount) {
         .say("Options", mount.volume_options);
 }
 
-void say_mounts(RequestObject& out, const Spec& spec) {
+// Docker fills only volumes from the image, so the directory is given as the device of one. Podman's version
+// of the API drops a volume's options: there the directory only gets the container's user as its owner.
+Mount populated(const Mount& bind, const DockerTarget& target) {
+  if (target.podman)
+    return {.source = bind.source, .target = bind.target, .options = {"U"}, .short_form = true};
+  return {.kind = Mount::Kind::volume,
+          .source = "",
+          .target = bind.target,
+          .volume_driver = "local",
+          .volume_options = {{"type", "none"}, {"o", "bind"}, {"device", bind.source}}};
+}
+
+void say_mounts(RequestObject& out, const Spec& spec, const DockerTarget& target) {
   Texts binds;
   TextMap tmpfs;
   std::vector<Mount> blocks;
-  for (const auto& mount : spec.mounts) {
+  for (const auto& asked : spec.mounts) {
+    const auto mount = asked.populate ? populated(asked, target) : asked;
     auto options = mount.options;
     if (!mount.short_form) {
       blocks.push_back(mount);
@@ -181,7 +194,7 @@ void say_request(RequestObject& out, const Spec& spec, const DockerTarget& targe
   RequestObject host(out.under("HostConfig"));
   say_limits(host, spec.limits);
   say_rights(host, spec);
-  say_mounts(host, spec);
+  say_mounts(host, spec, target);
   say_network(host, spec.network, target);
   host.say("PortBindings", bindings);
   auto logging = spec.engine.logging;

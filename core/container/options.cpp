@@ -82,6 +82,7 @@ void read_limits(OptionReader& in, Options& out) {
   in.read("memory_hard_limit", out.memory_hard_limit_mb);
   in.read("cpu_hard_limit", out.cpu_hard_limit);
   in.read("cpu_cfs_period", out.cpu_period_us);
+  in.read("cpu_cfs_quota", out.cpu_quota_us);
   in.read("cpuset_cpus", out.cpuset);
   in.read("pids_limit", out.spec.limits.pids);
   in.read("oom_score_adj", out.spec.limits.oom_score_adj);
@@ -91,7 +92,9 @@ void read_limits(OptionReader& in, Options& out) {
   in.read("storage_opt", out.spec.engine.storage_options);
   if (out.cpu_period_us < 0 || out.cpu_period_us > 1000000)
     in.refuse("cpu_cfs_period", "must be between 0 and 1000000");
-  if (out.memory_hard_limit_mb < 0) in.refuse("memory_hard_limit", "must not be negative");
+  if (out.cpu_quota_us != 0 && out.cpu_quota_us < 1000) in.refuse("cpu_cfs_quota", "must be at least 1000");
+  if (out.memory_hard_limit_mb < model::kNoMemoryLimit)
+    in.refuse("memory_hard_limit", "must not be negative, except -1 for no limit");
   if (out.memory_hard_limit_mb > (INT64_MAX >> 20)) in.refuse("memory_hard_limit", "is not a size in MiB");
   if (out.spec.limits.shm_size < 0) in.refuse("shm_size", "must not be negative");
 }

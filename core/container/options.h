@@ -27,7 +27,8 @@ struct Options {
   std::string command, cpuset;
   Texts args, extra_hosts;
   TextMap ulimit;
-  std::int64_t memory_hard_limit_mb = 0;
+  std::int64_t memory_hard_limit_mb = 0;  // -1: no limit
+  std::int64_t cpu_quota_us = 0;          // in each period, whatever the task has reserved
   bool cpu_hard_limit = false;
   std::int64_t cpu_period_us = 100000;
   Texts ports;                                   // labels of the group's ports

@@ -70,6 +70,8 @@ struct Mount {
   std::string volume_driver = {};               // these three need an engine
   TextMap volume_options = {}, volume_labels = {};
 
+  bool populate = false;  // a bind of an empty directory, which gets what the image has at `target`
+
   bool has(std::string_view option) const { return std::ranges::find(options, option) != options.end(); }
   // Empty if the options name none.
   std::string propagation() const {

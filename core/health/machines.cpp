@@ -135,7 +135,8 @@ class NodeExamination {
     const auto deadline = node_.drain->force_deadline.at;
     const bool overdue = deadline.set() && now_ - deadline >= kDrainIdle;
     for (const auto& alloc : allocs_) {
-      if (alloc->client_terminal() || !alloc->job || (alloc->job->everywhere() && !alloc->server_terminal()))
+      if (alloc->client_terminal() || !alloc->job ||
+          (alloc->job->everywhere(alloc->task_group) && !alloc->server_terminal()))
         continue;
       const auto* health = model::stored_health(view_, alloc->job_key());
       const bool finishes = alloc->job->ends() && !alloc->server_terminal();

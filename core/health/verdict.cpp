@@ -15,8 +15,10 @@
 #include "core/health/runs.h"
 #include "core/health/waits.h"
 #include "core/model/alloc/task_clock.h"
+#include "core/model/alloc/task_end.h"
 #include "core/model/cluster/predecessors.h"
 #include "core/model/job/after.h"
+#include "core/model/job/depends_on.h"
 #include "core/model/settings/restore_roll.h"
 
 namespace core::health {
@@ -157,13 +159,14 @@ class Judge {
     std::map<std::pair<std::string_view, std::string_view>, Index> newest;
     const auto place = [&](const model::Allocation& alloc) {
       return std::pair(std::string_view(alloc.name),
-                       job_.everywhere() ? std::string_view(alloc.node_id.text) : "");
+                       job_.everywhere(alloc.task_group) ? std::string_view(alloc.node_id.text) : "");
     };
     const bool any_ended =
         std::ranges::any_of(allocs, [](const AllocPtr& alloc) { return has_ended_badly(*alloc); });
     for (const auto& alloc : allocs) {
       changed_ = std::max(changed_, alloc->modify_time);
-      if (job_.everywhere() && alloc->job_version == job_.version) placed_.insert(alloc->task_group);
+      if (job_.everywhere(alloc->task_group) && alloc->job_version == job_.version)
+        placed_.insert(alloc->task_group);
       if (any_ended && !alloc->is_canary())
         newest[place(*alloc)] = std::max(newest[place(*alloc)], alloc->create_index);
     }
@@ -171,14 +174,23 @@ class Judge {
       const bool lost = alloc->client_status == ClientStatus::lost;
       const bool superseded =
           !alloc->next_allocation->empty() || (any_ended && newest[place(*alloc)] > alloc->create_index);
-      if (has_ended_badly(*alloc) ? superseded || (lost && job_.everywhere()) : alloc->server_terminal())
+      if (has_ended_badly(*alloc) ? superseded || (lost && job_.everywhere(alloc->task_group))
+                                  : alloc->server_terminal())
         continue;
       if (alloc->terminal() &&
           (alloc->create_index < job_.create_index || (job_.ends() && alloc->job_version != job_.version)))
         continue;
-      if (alloc->client_status != ClientStatus::complete || job_.ends()) out.push_back(alloc);
+      if (alloc->client_status != ClientStatus::complete || job_.ends() || is_done(*alloc))
+        out.push_back(alloc);
     }
     return out;
+  }
+
+  // REQUIRES: the allocation is complete.
+  bool is_done(const model::Allocation& alloc) const {
+    const auto* group = job_.group(alloc.task_group);
+    return group != nullptr && alloc.job_version == job_.version && model::may_complete(*group) &&
+           !model::interrupted(alloc.task_states.unpack());
   }
 
   static bool has_ended_badly(const model::Allocation& alloc) {
@@ -246,7 +258,7 @@ class Judge {
     const auto* unplaced = blocked_ && blocked_->failed_groups.contains(group.name)
                                ? &blocked_->failed_groups.at(group.name)
                                : nullptr;
-    const auto wanted = !job_.everywhere()
+    const auto wanted = !job_.everywhere(group)
                             ? group.count.value_or(1)
                             : tally.live + (unplaced != nullptr ? unplaced->coalesced_failures + 1 : 0);
     const auto ready = std::min(tally.ready, wanted);
@@ -270,7 +282,7 @@ class Judge {
            {.text = unplaced_text(view_, job_, group, *unplaced), .kind = CauseKind::unplaced});
     else if (blocked_ && blocked_->waits_for.contains(group.name))
       for (const auto& awaited : blocked_->waits_for.at(group.name)) judge_wait(group, awaited);
-    else if (tally.live < wanted || (tally.live == 0 && job_.everywhere()))
+    else if (tally.live < wanted || (tally.live == 0 && job_.everywhere(group)))
       judge_unscheduled(group, lacking);
   }
 
@@ -295,6 +307,9 @@ class Judge {
   void judge_wait(const model::TaskGroup& group, const std::string& text) {
     if (model::is_queue_wait(text))
       return find(Health::deploying, {.text = "queued behind earlier dispatches (max_running)"});
+    // That group has a finding of its own if it is in trouble.
+    if (model::is_group_wait(text))
+      return find(Health::deploying, {.text = fmt::format("group {} waits for {}", group.name, text)});
     const auto awaited = model::read_awaited(text);
     const auto other = awaited.ok() ? view_.job({job_.ns, awaited->job}) : nullptr;
     const auto* health = other ? model::stored_health(view_, key(*other)) : nullptr;
@@ -321,7 +336,7 @@ class Judge {
     if (pending_since_ || blocked_ || (deployment && deployment->active()))
       return find(Health::deploying, {});
     if (job_.ends()) return;
-    if (job_.everywhere()) return judge_nowhere(group);
+    if (job_.everywhere(group)) return judge_nowhere(group);
     // A drain or a preemption stops an allocation a moment before its replacement is evaluated.
     if (now_ - changed_ >= kRecheckAwaited)
       return find(lacking,

@@ -90,6 +90,8 @@ GroupPlaces read_group(BodyReader& in, std::string_view name, const Inherited& i
   in.attribute("shutdown_delay", out.shutdown_delay);
   in.attribute("max_run_duration", out.max_run_duration);
   in.attribute("after", out.after);
+  in.attribute("depends_on", out.depends_on);
+  in.attribute("every_node", out.every_node);
   read_disconnect(in, out);
   in.map("meta", out.meta);
   read_constraints(in, out.constraints);

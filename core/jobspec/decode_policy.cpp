@@ -48,6 +48,7 @@ void read_restart(BodyReader& in, model::RestartPolicy& out) {
   in.attribute("delay", out.delay);
   in.attribute("mode", out.mode);
   in.attribute("render_templates", out.render_templates);
+  in.attribute("unhealthy_after", out.unhealthy_after);
 }
 
 void read_reschedule(BodyReader& in, model::ReschedulePolicy& out) {

@@ -44,6 +44,8 @@ void read_check(BodyReader& in, model::ServiceCheck& out) {
   in.attribute("grpc_service", out.grpc_service);
   in.attribute("grpc_use_tls", out.grpc_use_tls);
   in.attribute("from_image", out.from_image);
+  in.attribute("no_warning", out.no_warning);
+  in.attribute("start_period", out.start_period);
   in.attribute("task", out.task_name);
   in.attribute("expose", out.expose);
   in.attribute("success_before_passing", out.success_before_passing);

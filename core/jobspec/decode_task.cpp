@@ -58,6 +58,8 @@ void read_volume_mount(BodyReader& in, model::VolumeMount& out) {
   in.attribute("read_only", out.read_only);
   in.attribute("propagation_mode", out.propagation_mode);
   in.attribute("selinux_label", out.selinux_label);
+  in.attribute("subpath", out.subpath);
+  in.attribute("populate", out.populate);
 }
 
 void read_stanzas(BodyReader& in, model::Task& out) {
@@ -135,6 +137,7 @@ ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
   in.attribute("kill_signal", out.kill_signal);
   in.attribute("shutdown_delay", out.shutdown_delay);
   in.attribute("leader", out.leader);
+  in.attribute("may_complete", out.may_complete);
   in.attribute("kind", out.kind);
   read_config(in, out);
   in.map("env", out.env);

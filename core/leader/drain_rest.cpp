@@ -18,7 +18,7 @@ const model::TaskGroup* placed_group(const model::Allocation& alloc) {
 }
 
 bool is_of_system_job(const model::Allocation& alloc) {
-  return alloc.job && alloc.job->type == model::JobType::system;
+  return alloc.job && !alloc.job->ends() && alloc.job->everywhere(alloc.task_group);
 }
 
 std::set<std::string> plugins_in(const model::Allocation& alloc) {

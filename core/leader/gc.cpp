@@ -7,7 +7,9 @@
 
 #include <algorithm>
 #include <set>
+#include "core/model/job/depends_on.h"
 #include "core/model/volume/csi_rules.h"
+#include "core/sched/reconcile/reconcile.h"
 
 namespace core::leader {
 namespace {
@@ -129,7 +131,7 @@ class Collector {
   }
 
   bool try_alloc(const model::Allocation& alloc, const JobPtr& job, const Cutoff& cutoff) {
-    if (may_still_run(alloc) || has_awaited_data(alloc)) return false;
+    if (may_still_run(alloc) || has_awaited_data(alloc) || (job && stays_ended(alloc, *job))) return false;
     const bool may_go = keeps_results(job)
                             ? of_older_job(alloc, *job, cutoff) || of_older_version(alloc, *job)
                             : collectable(alloc, job, cutoff, now_);
@@ -146,6 +148,15 @@ class Collector {
   // Its client deletes the directory of an allocation that the servers no longer know.
   bool has_awaited_data(const model::Allocation& alloc) const {
     return view_.node(alloc.node_id) && model::hand_over_of(alloc, view_) != model::HandOver::none;
+  }
+
+  // Without it the scheduler would run a group again that may complete.
+  static bool stays_ended(const model::Allocation& alloc, const model::Job& job) {
+    if (job.stop || alloc.server_terminal() || !alloc.next_allocation->empty() ||
+        !sched::is_current(alloc, job))
+      return false;
+    const auto* const group = job.group(alloc.task_group);
+    return group != nullptr && model::may_complete(*group);
   }
 
   static bool keeps_results(const JobPtr& job) {

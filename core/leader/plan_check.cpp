@@ -50,7 +50,7 @@ std::int64_t canaries_wanted(const model::Job& job, const std::string& name) {
 std::optional<std::int64_t> canary_limit(const model::Job& job, const model::PlanGroup& group,
                                          const model::Allocation& canary, const model::StateView& view) {
   if (canary.task_group != group.name) return std::nullopt;
-  if (!job.everywhere()) return canaries_wanted(job, group.name);
+  if (!job.everywhere(group.name)) return canaries_wanted(job, group.name);
   const auto deployment = view.deployment(*group.deployment);
   if (!deployment || *canary.deployment_id != deployment->id) return std::nullopt;
   const auto deployed = deployment->groups.find(group.name);
@@ -167,7 +167,8 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
   if (!has_canaries(*job) && std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
     return out;
   for (auto& alloc : view.allocs_of(plan.job))
-    if (!alloc->terminal() && !alloc->is_canary() && !alloc->desired_transition.surge.value_or(false))
+    if (!alloc->terminal() && !alloc->is_canary() && !alloc->desired_transition.surge.value_or(false) &&
+        !job->everywhere(alloc->task_group))
       out.emplace(alloc->name, std::move(alloc));
   return out;
 }

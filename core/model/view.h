@@ -32,10 +32,10 @@ class StateView {
   virtual RequestPtr request(const RequestId& id) const = 0;  // null if it is not settled, or was long ago
   virtual void each_node(const std::function<void(const NodePtr&)>& visit) const = 0;
   virtual void each_job(const std::function<void(const JobPtr&)>& visit) const = 0;
-  // The system and sysbatch jobs that are not stopped.
+  // The jobs with a group that runs on every node, unless they are stopped.
   virtual void each_job_everywhere(const std::function<void(const JobPtr&)>& visit) const {
     each_job([&](const JobPtr& job) {
-      if (job->everywhere() && !job->stop) visit(job);
+      if (job->any_group_everywhere() && !job->stop) visit(job);
     });
   }
   // The jobs that a periodic or parameterized job has started.

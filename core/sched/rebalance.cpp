@@ -119,7 +119,8 @@ class Rebalancing {
       // A system job wants a place on a certain node, and preempts others there.
       if (!job || job->stop || job->everywhere()) continue;
       for (const auto& [group, metrics] : eval->failed_groups)
-        if (const auto* const found = job->group(group); found != nullptr && out.size() < kGroupsTried)
+        if (const auto* const found = job->group(group);
+            found != nullptr && !found->every_node && out.size() < kGroupsTried)
           out.emplace_back(job, static_cast<std::size_t>(found - job->groups.data()));
     }
     return out;
@@ -151,7 +152,8 @@ class Rebalancing {
     const auto job = view_.job(alloc.job_key());
     if (!job || job->stop || job->type != model::JobType::service || !is_current(alloc, *job)) return nullptr;
     const auto* const group = job->group(alloc.task_group);
-    if (group == nullptr || keeps_data(*group) || spare(*job, *group) <= 0) return nullptr;
+    if (group == nullptr || group->every_node || keeps_data(*group) || spare(*job, *group) <= 0)
+      return nullptr;
     return group;
   }
 

@@ -143,7 +143,7 @@ std::vector<std::string> remedies(const Fleet& fleet, const model::Job& job, std
                                   SelectOptions options, Rng& rng) {
   std::vector<std::string> out;
   add_drivers(fleet, job, group, out);
-  if (job.everywhere()) return out;
+  if (job.everywhere(job.groups[group])) return out;
   options.preemption = {};
   const auto peers = fleet.view().allocs_of(model::key(job));
   const auto needs = model::amount(Selector(fleet, job, peers, options, rng).asked(group));

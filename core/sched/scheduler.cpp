@@ -68,8 +68,7 @@ class Pass {
     deploying_.emplace(job_.get(), eval_.job_key(), fleet_.view());
     auto work = reconcile(job_.get(), allocs_, {fleet_, eval_, now_, deploying_->current()});
     for (const auto& stop : work.stops) add(stop);
-    for (auto& group : work.groups)
-      if (!hold(group)) deploying_->begin(group, eval_.id, rng_);
+    for (auto& group : work.groups) begin(group);
     if (std::any_of(work.groups.begin(), work.groups.end(), has_work)) place_all(work);
     await(std::move(work.later));
     await_return(work);
@@ -84,15 +83,21 @@ class Pass {
   }
 
  private:
-  // Whether the group waits for other jobs.
-  bool hold(GroupWork& work) {
+  // A group that waits for other jobs stays out of the deployment. One that waits for other groups of its job
+  // is part of it.
+  void begin(GroupWork& work) {
     const auto wanted = work.place.size();
     auto missing = hold_waiting(work, *job_, allocs_, fleet_.view());
-    if (missing.empty()) return false;
+    if (missing.empty()) {
+      deploying_->begin(work, eval_.id, rng_);
+      const auto replaced = work.replace.size();
+      if (options_.follow_depends_on) missing = hold_dependent(work, *job_, allocs_);
+      if (missing.empty()) return;
+      deploying_->expect_canaries(*work.group, replaced);
+    }
     const auto& group = work.group->name;
     out_.eval.queued_allocations[group] = static_cast<std::int64_t>(wanted - work.place.size());
     out_.eval.waits_for.emplace(group, std::move(missing));
-    return true;
   }
 
   static bool has_work(const GroupWork& work) {
@@ -163,7 +168,7 @@ class Pass {
         continue;
       }
       Place replacement{.name = alloc->name, .previous = alloc, .stop_previous = model::desired::kUpdating};
-      if (job_->everywhere()) replacement.host = fleet_.find(alloc->node_id);
+      if (job_->everywhere(*work.group)) replacement.host = fleet_.find(alloc->node_id);
       const auto index = [](const Place& place) { return model::name_index(place.name); };
       const auto at = std::upper_bound(work.replace.begin(), work.replace.end(), replacement,
                                        [&](const Place& a, const Place& b) { return index(a) < index(b); });

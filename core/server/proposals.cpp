@@ -46,7 +46,7 @@ Status Proposals::add(model::Event event, WallTime now, Pending pending) {
     return Error{Errc::busy, "too many writes are waiting to be committed"};
   const auto type = model::type_of(event);
   if (const auto* registered = event.get_if<model::JobRegistered>())
-    if (registered->job.everywhere() || !model::awaited_by(registered->job).empty())
+    if (registered->job.any_group_everywhere() || !model::awaited_by(registered->job).empty())
       pending.job = std::make_shared<const model::Job>(registered->job);
   auto [payload, decoded] = model::to_payload(std::move(event), std::exchange(pending.origin, {}));
   if (payload->size() > limits::kEventBytesMax)

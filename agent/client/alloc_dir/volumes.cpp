@@ -28,6 +28,22 @@ paths::Place place_of_volume(const std::string& path, const HostVolumes& all) {
   return {path, ""};
 }
 
+// Tasks can change the directory and its parents in the volume, so trust ends before them.
+core::Status finish_mount(const core::model::VolumeMount& mount, TaskVolume& volume) {
+  volume.populate = mount.populate && !volume.read_only;
+  if (mount.subpath.empty()) return core::ok_status();
+  TRY(const auto root, paths::find(volume.place(), paths::Links::follow));
+  auto found = paths::find(root.number(), mount.subpath);
+  if (!found.ok() && found.error().code == Errc::not_found && !volume.read_only)
+    found = paths::make_directory(root.number(), mount.subpath, {.mode = 0755, .uid = {}, .gid = {}});
+  if (!found.ok())
+    return core::within("subpath " + core::quoted(mount.subpath) + " of volume " + core::quoted(mount.volume),
+                        found.error());
+  if (volume.trusted.empty()) volume.trusted = volume.from;
+  volume.from += "/" + mount.subpath;
+  return core::ok_status();
+}
+
 }  // namespace
 
 Result<std::map<std::string, core::model::HostVolume>> host_volumes(
@@ -69,6 +85,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
                      .read_only = mount.read_only || asked->second.read_only || brought->second.read_only,
                      .propagation = mount.propagation_mode.text(),
                      .trusted = brought->second.trusted});
+      TRY(finish_mount(mount, out.back()));
       continue;
     }
     const auto source = core::model::volume_source_of(asked->second, alloc.name);
@@ -84,6 +101,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
                    .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,
                    .propagation = mount.propagation_mode.text(),
                    .trusted = place.root});
+    TRY(finish_mount(mount, out.back()));
   }
   return out;
 }

@@ -174,8 +174,9 @@ void Probe::run(const Check& check, const RunInside& run_inside) {
       .words = {check.as.command}, .env = {}, .timeout = check.as.timeout, .from_image = check.as.from_image};
   command.words.insert(command.words.end(), check.as.args.begin(), check.as.args.end());
   auto begun =
-      run_inside(std::move(command), [this, timeout = check.as.timeout, own = !check.as.from_image](
-                                         CommandEnd end) { done_(seen_of(std::move(end), timeout, own)); });
+      run_inside(std::move(command),
+                 [this, timeout = check.as.timeout, own = !check.as.from_image && !check.as.no_warning](
+                     CommandEnd end) { done_(seen_of(std::move(end), timeout, own)); });
   if (begun.ok())
     command_ = std::move(*begun);
   else

@@ -6,6 +6,7 @@
 
 #include "agent/client/usage/host_use.h"
 #include "agent/metrics/disk_space.h"
+#include "core/model/job/containers.h"
 
 namespace agent::client {
 namespace {
@@ -23,6 +24,9 @@ core::usage::Series series_of(const core::model::Allocation& alloc, const std::s
                           alloc.create_index.value};
   if (const auto own = alloc.task_resources->find(task); own != alloc.task_resources->end())
     out.reserved = {own->second.cpu, own->second.memory_mb, own->second.memory_max_mb, own->second.cores};
+  if (const auto* spec = core::client::task_of(alloc, task);
+      spec != nullptr && out.reserved.memory_max_mb == 0)
+    out.reserved.memory_max_mb = core::model::memory_hard_limit_mb(spec->config);
   if (const auto held = alloc.held->find(task); held != alloc.held->end() && held->second.cpu > 0)
     out.reserved.cpu = held->second.cpu;
   return out;

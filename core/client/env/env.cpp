@@ -200,6 +200,8 @@ void TaskEnv::set_default(const std::string& name, std::string value) {
 }
 
 const std::string* TaskEnv::find(std::string_view name) const {
+  static const std::string kDollar = "$";
+  if (name == "char.dollar") return &kDollar;  // "${char.dollar}{HOME}" is the text "${HOME}"
   constexpr std::string_view kOpen = "env[\"";
   if (name.starts_with(kOpen) && name.ends_with("\"]"))
     name = name.substr(kOpen.size(), name.size() - kOpen.size() - 2);

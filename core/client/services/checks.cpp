@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t kReportedOutputBytes = 160;
 constexpr Duration kReportAgainMin = 250ms, kReportAgainMax = 30s;
+constexpr Duration kStartingInterval = 1s;
 
 std::string first_line(std::string_view output) {
   output.remove_prefix(std::min(output.find_first_not_of(" \t\r\n"), output.size()));
@@ -45,6 +46,14 @@ void Checks::set(const AllocState& state, const std::vector<Instance>& native,
     if (entry.restart && !alloc.running.contains(task)) entry.restart->begin(now.at);
     if (entry.runner == Runner::agent_for_consul && alloc.running.contains(task) && !ran.contains(task))
       due_.set({id, check}, now.at);
+    // A task that is restarted gets the period again.
+    if (entry.check.as.start_period == Duration::zero()) continue;
+    if (!alloc.running.contains(task) && !state.attaching) {
+      entry.starting_until = Instant::max();
+    } else if (alloc.running.contains(task) && entry.starting_until == Instant::max()) {
+      entry.starting_until = now.at + entry.check.as.start_period;
+      due_.set({id, check}, now.at);
+    }
   }
   if (alloc.checks.empty()) allocs_.erase(id);
 }
@@ -77,6 +86,8 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   } else if (adopted || entry.result.status == CheckStatus::success) {
     entry.damper = Damper(CheckStatus::success);
   }
+  if (check.as.start_period > Duration::zero() && entry.damper.reported() != CheckStatus::failure)
+    entry.starting_until = Instant::max();
   if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
   const Key key{state.alloc->id, check.id};
   cancel(key);
@@ -103,7 +114,8 @@ void Checks::wake(Now now) {
   for (const auto& key : due_.take_due(now.at)) {
     const auto& entry = allocs_.at(key.first).checks.at(key.second);
     ASSERT(entry.runner != Runner::consul);
-    due_.set(key, now.at + entry.check.as.interval);
+    const bool starting = entry.starting_until && entry.starting_until != Instant::max();
+    due_.set(key, now.at + (starting ? kStartingInterval : entry.check.as.interval));
     if (!runs_.in_call(key)) runs_.call(key, RunCheck{key.first, entry.check});
   }
   for (const auto& key : reports_.take_due(now.at)) report_to_consul(key);
@@ -127,6 +139,17 @@ void Checks::on_reply(const Replied& reply, Now now) {
   }
   entry.result.status_code = outcome.status_code;
   entry.result.output = std::move(outcome.output);
+  if (outcome.status != CheckStatus::failure) {
+    entry.starting_until.reset();
+    entry.failed_start = false;
+  } else if (entry.starting_until) {
+    if (now.at < *entry.starting_until && entry.result.status == CheckStatus::pending) return;
+    if (now.at >= *entry.starting_until) {
+      entry.starting_until.reset();
+      entry.failed_start = true;
+      findings_.changed.insert(key->first);
+    }
+  }
   update_status(key->first, entry, entry.verdict.on_result(outcome.status), now);
 }
 
@@ -196,6 +219,13 @@ bool Checks::all_pass(const AllocId& id, std::size_t expected) const {
            const auto status = check.second.result.status;
            return status == CheckStatus::success || on_update == model::OnUpdate::ignore ||
                   (on_update == model::OnUpdate::ignore_warnings && status == CheckStatus::warning);
+         });
+}
+
+bool Checks::failed_start(const AllocId& id) const {
+  const auto alloc = allocs_.find(id);
+  return alloc != allocs_.end() && std::ranges::any_of(alloc->second.checks, [](const auto& check) {
+           return check.second.failed_start && check.second.check.as.on_update != model::OnUpdate::ignore;
          });
 }
 

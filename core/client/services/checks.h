@@ -41,6 +41,8 @@ class Checks {
   bool need_consul_results(const std::function<bool(const AllocId&)>& awaited) const;
   // Whether the allocation has this many checks, and all required ones are passing.
   bool all_pass(const AllocId& alloc, std::size_t expected) const;
+  // Whether a required check has not passed within its start_period.
+  bool failed_start(const AllocId& alloc) const;
   model::CheckResults results(const AllocId& alloc) const;
   // The check results to report to the servers.
   ChecksReported report(const AllocId& alloc) const;
@@ -60,6 +62,9 @@ class Checks {
     CheckOutcome for_consul = {};  // the last one
     Duration report_delay = {};
     bool has_passed = false;
+    // With a start_period, until the check passes or that is over. Instant::max() before the task's start.
+    std::optional<Instant> starting_until = {};
+    bool failed_start = false;
   };
   struct Alloc {
     std::map<std::string, Entry> checks;  // by id

@@ -147,7 +147,9 @@ void Services::judge_health(const AllocId& id) {
   each_service(*group_of(*alloc.state.alloc), [&](const auto& service) { checks += service.checks.size(); });
   ASSERT(alloc.checks_not_run <= checks);
   const bool good = checks_.all_pass(id, checks - alloc.checks_not_run) && !consul_.refuses(id);
-  if (std::exchange(alloc.reported_good, good) != good) out_.to_client.push_back(ChecksJudged{id, good});
+  const bool failed_start = checks_.failed_start(id);
+  if (std::exchange(alloc.reported_good, good) != good || failed_start)
+    out_.to_client.push_back(ChecksJudged{id, good, failed_start});
 }
 
 void Services::report_checks(const AllocId& id) {

@@ -177,6 +177,11 @@ std::span<const BlockText> group_blocks() {
         {"max_run_duration", "no limit",
          "In a `batch` or `sysbatch` job, the allocation fails this long after its placement."},
         {"after", "", "The jobs that this group waits for, each as `\"JOB:complete\"` or `\"JOB:healthy\"`."},
+        {"depends_on", "",
+         "The groups of this job that this group waits for, each as `\"GROUP:started\"`, `\"GROUP:healthy\"` "
+         "or `\"GROUP:complete\"`."},
+        {"every_node", "`false`",
+         "In a `service` job, the group runs on every suitable node, like that of a `system` job."},
         {"meta", "", "Metadata for the group's tasks; it overrides the job's."},
         {"max_client_disconnect", "", "The older name of `lost_after` in `disconnect`."},
         {"stop_after_client_disconnect", "", "The older name of `stop_on_client_after` in `disconnect`."},
@@ -297,6 +302,8 @@ std::span<const BlockText> group_blocks() {
         {"mode", "`\"fail\"`",
          "After the last attempt, `\"fail\"` fails the allocation, and `\"delay\"` waits for the next "
          "interval."},
+        {"unhealthy_after", "no limit",
+         "A new allocation is unhealthy when a task has been restarted this often before it became healthy."},
         {"render_templates", "`false`", "Renders the task's templates again before each restart."}}},
       {"reschedule",
        "Replaces a failed allocation after `restart` has given up, on another node if one fits. A group's "
@@ -382,6 +389,10 @@ std::span<const BlockText> group_blocks() {
          "Whether later mounts below the path are shared: `\"private\"`, or for containers "
          "`\"host-to-task\"` "
          "or `\"bidirectional\"`."},
+        {"subpath", "",
+         "A directory of the volume that is mounted instead of all of it; a missing one is created."},
+        {"populate", "`false`",
+         "An empty volume gets the files and the owner that the container's image has at `destination`."},
         {"selinux_label", "", "Has no effect, and causes a warning."}}},
       {"scaling",
        "A policy for an external autoscaler, which reads it from `/v1/scaling/policies`. The cluster does "

@@ -283,6 +283,10 @@ std::span<const BlockText> service_blocks() {
         {"args", "", "The arguments of that program."},
         {"from_image", "`false`",
          "A `script` check runs the `HEALTHCHECK` of the task's image instead of a `command`."},
+        {"no_warning", "`false`", "Exit code 1 of a `script` check is a failure, as under Docker."},
+        {"start_period", "none",
+         "After its task's start, a `script` check runs every second until it passes. If it has not passed "
+         "in this time, a new allocation is unhealthy."},
         {"task", "the service's",
          "The task in which a `script` check runs, and which `check_restart` restarts."},
         {"initial_status", "pending",

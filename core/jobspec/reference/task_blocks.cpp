@@ -218,6 +218,8 @@ std::span<const BlockText> task_blocks() {
         {"shutdown_delay", "`\"0s\"`",
          "The pause between deregistering the task's services and sending that signal."},
         {"leader", "`false`", "When this task ends, the other tasks of the group are stopped."},
+        {"may_complete", "`false`",
+         "In a `service` job, the task stays ended after exit code 0, until the job has a new version."},
         {"kind", "", "Marks the proxy tasks of the service mesh; other values have no effect."},
         {"schedule", "", "Not supported: a job with this key is refused."}}},
       {"resources",

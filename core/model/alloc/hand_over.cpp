@@ -34,7 +34,8 @@ bool ended_to_be_replaced(const Allocation& alloc, const TaskGroup& group) {
 // Whether the scheduler will give this ended allocation a successor as soon as there is room.
 bool awaits_replacement(const Allocation& alloc, const StateView& view) {
   const auto job = view.job(alloc.job_key());
-  if (!job || job->stop || job->everywhere() || job->create_index != alloc.job->create_index) return false;
+  if (!job || job->stop || job->everywhere(alloc.task_group) || job->create_index != alloc.job->create_index)
+    return false;
   const auto* group = job->group(alloc.task_group);
   if (!has_migrating_disk(group) || !ended_to_be_replaced(alloc, *group)) return false;
   if (job->status == JobStatus::dead && !had_to_go(alloc)) return false;  // it has used up its attempts

@@ -11,7 +11,8 @@ MigrateStrategy migrate_of(const Allocation& alloc) {
 }
 
 bool is_replacement(const Allocation& alloc) {
-  return !alloc.previous_allocation->empty() && alloc.job && alloc.job->type == JobType::service;
+  return !alloc.previous_allocation->empty() && alloc.job && alloc.job->type == JobType::service &&
+         !alloc.job->everywhere(alloc.task_group);
 }
 
 bool awaits_verdict(const Allocation& alloc) { return is_replacement(alloc) && !alloc.health.healthy; }

@@ -212,7 +212,7 @@ struct Cluster::Tables {
 
   void operator()(const JobChanged& c) {
     jobs.put(c.job);
-    if (c.job->everywhere() && !c.job->stop)
+    if (c.job->any_group_everywhere() && !c.job->stop)
       everywhere.put(c.job);
     else
       everywhere.erase(JobByKey::key(*c.job));

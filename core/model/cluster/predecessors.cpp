@@ -17,7 +17,7 @@ bool can_report(const NodeId& id, const StateView& view) {
 
 // A system job has the same names on all nodes, and its allocations do not move.
 std::vector<AllocPtr> stopping_predecessors(const Allocation& alloc, const StateView& view) {
-  const bool everywhere = alloc.job && alloc.job->everywhere();
+  const bool everywhere = alloc.job && alloc.job->everywhere(alloc.task_group);
   auto out = everywhere ? view.stopping_on(alloc.node_id) : view.stopping_named(alloc.job_key(), alloc.name);
   std::erase_if(out, [&](const AllocPtr& other) {
     return other->name != alloc.name || other->ns != alloc.ns || other->create_index > alloc.create_index;

@@ -68,13 +68,15 @@ std::vector<AllocPtr> StateView::stopping_named(const JobKey& job, std::string_v
 }
 
 Slot slot_of(const Job& job, const std::string& name, bool canary) {
-  return {.ns = job.ns, .name = name, .canary = canary && !job.everywhere(), .evicted = {}};
+  auto group = std::string_view(name).substr(0, name.rfind('['));  // "JOB.GROUP[0]"
+  group.remove_prefix(std::min(job.id.text.size() + 1, group.size()));
+  return {.ns = job.ns, .name = name, .canary = canary && !job.everywhere(group), .evicted = {}};
 }
 
 Slot slot_of(const Allocation& alloc) {
   return {.ns = alloc.ns,
           .name = alloc.name,
-          .canary = alloc.is_canary() && !(alloc.job && alloc.job->everywhere()),
+          .canary = alloc.is_canary() && !(alloc.job && alloc.job->everywhere(alloc.task_group)),
           .evicted = alloc.preempted_by->empty() ? AllocId{} : alloc.id};
 }
 

@@ -90,6 +90,7 @@ void inherit_restart(std::optional<RestartPolicy>& policy, const RestartPolicy& 
   default_to(policy->interval, *group.interval);
   default_to(policy->delay, *group.delay);
   default_to(policy->mode, *group.mode);
+  default_to(policy->unhealthy_after, group.unhealthy_after);
   if (policy->render_templates.value_or(false) == false && !group.render_templates)
     policy->render_templates.reset();
   if (!policy->render_templates) policy->render_templates = group.render_templates;
@@ -229,7 +230,7 @@ void canonicalize_ingress(TaskGroup& group) {
 }
 
 void canonicalize_group(TaskGroup& group, const Job& job) {
-  const bool service = job.type == JobType::service;
+  const bool service = job.type == JobType::service && !group.every_node;
   default_to(group.count, default_count(group.scaling));
   canonicalize_rules(group.constraints);
   canonicalize_rules(group.affinities);
@@ -237,7 +238,7 @@ void canonicalize_group(TaskGroup& group, const Job& job) {
   if (service) default_to(group.migrate, MigrateStrategy{});
   if (!group.restart_policy) group.restart_policy.emplace();
   canonicalize_restart(*group.restart_policy, job.ends());
-  if (!group.reschedule_policy && !job.everywhere()) group.reschedule_policy.emplace();
+  if (!group.reschedule_policy && !job.everywhere(group)) group.reschedule_policy.emplace();
   if (group.reschedule_policy) canonicalize_reschedule(*group.reschedule_policy, job.ends());
   default_to(group.ephemeral_disk, EphemeralDisk{});
   default_to(group.consul.text, std::string(kNoConsulBlock));

@@ -2,6 +2,7 @@
 #include "core/model/job/containers.h"
 
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace core::model {
 namespace {
@@ -58,6 +59,11 @@ std::optional<std::string> engine_only_value(json::Value value, std::string_view
 }
 
 }  // namespace
+
+std::int64_t memory_hard_limit_mb(const std::map<std::string, json::Raw>& config) {
+  const auto given = config.find("memory_hard_limit");
+  return given == config.end() ? 0 : parse_integer<std::int64_t>(given->second.text).value_or(0);
+}
 
 std::string engine_only_option(const std::map<std::string, json::Raw>& config) {
   for (const auto& [option, values] : kBuiltinValues) {

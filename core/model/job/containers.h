@@ -21,4 +21,7 @@ inline bool is_container_driver(std::string_view driver) {
 // is none. Values with ${...} pass.
 std::string engine_only_option(const std::map<std::string, json::Raw>& config);
 
+// The option `memory_hard_limit`, in MiB: -1 for no limit, 0 if it is not given as a number.
+std::int64_t memory_hard_limit_mb(const std::map<std::string, json::Raw>& config);
+
 }  // namespace core::model

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/job/job.h"
 
+#include <algorithm>
+
 namespace core::model {
 
 using core::encode;
@@ -19,6 +21,15 @@ const TaskGroup* Job::group(std::string_view group_name) const {
   for (const auto& group : groups)
     if (group.name == group_name) return &group;
   return nullptr;
+}
+
+bool Job::everywhere(std::string_view group_name) const {
+  const auto* const found = group(group_name);
+  return everywhere() || (found != nullptr && found->every_node);
+}
+
+bool Job::any_group_everywhere() const {
+  return everywhere() || std::ranges::any_of(groups, &TaskGroup::every_node);
 }
 
 bool same_spec(const Job& a, const Job& b) {

@@ -163,7 +163,9 @@ struct TaskGroup {
   std::optional<Duration> stop_after_client_disconnect, max_client_disconnect;  // older forms of that
   bool prevent_reschedule_on_lost = false;                                      // likewise
   std::optional<Duration> max_run_duration;
-  std::vector<std::string> after;  // "JOB:complete" or "JOB:healthy": starts only then (after.h)
+  std::vector<std::string> after;       // "JOB:complete" or "JOB:healthy": starts only then (after.h)
+  std::vector<std::string> depends_on;  // "GROUP:STATE", of this job (depends_on.h)
+  bool every_node = false;              // in a service job: runs like a group of a system job
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &TaskGroup::name);
@@ -191,6 +193,8 @@ struct TaskGroup {
     visit("PreventRescheduleOnLost", &TaskGroup::prevent_reschedule_on_lost, kLevel2);
     visit("MaxRunDuration", &TaskGroup::max_run_duration, kLevel2);
     visit("After", &TaskGroup::after, kLevel2);
+    visit("DependsOn", &TaskGroup::depends_on, kLevel4, kOmittedIfUnused);
+    visit("EveryNode", &TaskGroup::every_node, kReplacesTask, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const TaskGroup& a, const TaskGroup& b) { return same_fields(a, b); }
 };
@@ -337,6 +341,10 @@ struct Job {
   const TaskGroup* group(std::string_view group_name) const;
   // Runs on every suitable node, instead of `count` times.
   bool everywhere() const { return type.is(JobType::system, JobType::sysbatch); }
+  // The same for one of its groups, which may do so by itself.
+  bool everywhere(const TaskGroup& one) const { return everywhere() || one.every_node; }
+  bool everywhere(std::string_view group_name) const;
+  bool any_group_everywhere() const;
   // Is complete when its tasks exit successfully.
   bool ends() const { return type.is(JobType::batch, JobType::sysbatch); }
   // Only starts child jobs, and runs no tasks itself.

@@ -84,6 +84,7 @@ struct RestartPolicy {
   std::optional<Duration> delay;
   std::optional<Keyword<RestartMode>> mode;
   std::optional<bool> render_templates = {};  // again for each restart
+  std::int64_t unhealthy_after = 0;  // so many restarts end the wait for a new allocation's health; 0: none
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Attempts", &RestartPolicy::attempts);
@@ -91,6 +92,7 @@ struct RestartPolicy {
     visit("Delay", &RestartPolicy::delay);
     visit("Mode", &RestartPolicy::mode);
     visit("RenderTemplates", &RestartPolicy::render_templates, kLevel2);
+    visit("UnhealthyAfter", &RestartPolicy::unhealthy_after, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const RestartPolicy& a, const RestartPolicy& b) { return same_fields(a, b); }
 };
@@ -107,6 +109,8 @@ struct ServiceCheck {
   Duration timeout{};
   bool expose = false, tls_skip_verify = false, grpc_use_tls = false;
   bool from_image = false;  // a script check runs the HEALTHCHECK of the task's image
+  bool no_warning = false;  // exit code 1 of a script is a failure
+  Duration start_period{};  // how long after its task's start the check may take to pass for the first time
   std::int64_t success_before_passing = 0, failures_before_critical = 0, failures_before_warning = 0;
   json::Raw header;  // check_headers() decodes it
   Verbatim<CheckRestart> check_restart;
@@ -139,6 +143,8 @@ struct ServiceCheck {
     visit("Header", &ServiceCheck::header);
     visit("CheckRestart", &ServiceCheck::check_restart);
     visit("FromImage", &ServiceCheck::from_image, kLevel4);
+    visit("NoWarning", &ServiceCheck::no_warning, kLevel4, kOmittedIfUnused);
+    visit("StartPeriod", &ServiceCheck::start_period, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const ServiceCheck& a, const ServiceCheck& b) { return same_fields(a, b); }
 };
@@ -255,6 +261,8 @@ struct VolumeMount {
   bool read_only = false;
   Keyword<Propagation> propagation_mode = Propagation::isolated;
   std::string selinux_label;
+  std::string subpath = {};  // a directory of the volume that is mounted instead of all of it
+  bool populate = false;     // an empty volume gets what the container's image has at `destination`
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Volume", &VolumeMount::volume);
@@ -262,6 +270,8 @@ struct VolumeMount {
     visit("ReadOnly", &VolumeMount::read_only);
     visit("PropagationMode", &VolumeMount::propagation_mode);
     visit("SELinuxLabel", &VolumeMount::selinux_label);
+    visit("Subpath", &VolumeMount::subpath, kLevel4, kOmittedIfUnused);
+    visit("Populate", &VolumeMount::populate, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const VolumeMount& a, const VolumeMount& b) { return same_fields(a, b); }
 };
@@ -310,7 +320,8 @@ struct Task {
   std::vector<Action> actions;
   std::vector<SecretSource> secrets;
   std::vector<Attach> attachments;
-  json::Raw consul;  // given: the task gets a Consul token, as if its group had the block
+  json::Raw consul;           // given: the task gets a Consul token, as if its group had the block
+  bool may_complete = false;  // it is not run again after a successful exit, although its job lasts
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Task::name);
@@ -343,6 +354,7 @@ struct Task {
     visit("Actions", &Task::actions, kLevel2);
     visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
     visit("Consul", &Task::consul, kReplacesTask, kLevel3);
+    visit("MayComplete", &Task::may_complete, kLevel4, kOmittedIfUnused);
     visit("Attachments", &Task::attachments, kReplacesTask, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }

@@ -102,7 +102,8 @@ std::optional<Predecessor> RestoreHold::of(const Allocation& alloc) const {
   if (for_writers_.empty() || alloc.terminal() || !alloc.job) return std::nullopt;
   if (!exclusive_csi_volume(alloc).empty()) return Predecessor{{}, for_writers_, silent_};
   // The allocations of a system job do not move, and storage plugins are needed to unmount.
-  if (for_all_.empty() || alloc.job->everywhere() || alloc.job->create_index > epoch_) return std::nullopt;
+  if (for_all_.empty() || alloc.job->everywhere(alloc.task_group) || alloc.job->create_index > epoch_)
+    return std::nullopt;
   return Predecessor{{}, for_all_};
 }
 

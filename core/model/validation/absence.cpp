@@ -22,7 +22,7 @@ void check_disconnect(const TaskGroup& group, const Disconnect& block, const Job
   if (block.stop_on_client_after && *block.stop_on_client_after < Duration::zero())
     faults.add(
         "stop_after cannot be a negative duration: correct stop_on_client_after in the disconnect block");
-  if (block.stop_on_client_after && job.everywhere())
+  if (block.stop_on_client_after && job.everywhere(group))
     faults.add(
         "stop_after can only be used with service or batch job types: remove stop_on_client_after from the "
         "disconnect block");

@@ -5,6 +5,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/job/depends_on.h"
 #include "core/model/job/job.h"
 #include "core/model/job/validation.h"
 #include "core/model/job/zero_bytes.h"
@@ -199,16 +200,18 @@ void check_group(const TaskGroup& group, const Job& job, Faults& faults) {
   if (group.name.find('\0') != std::string::npos) faults.add("Task group name contains null character");
   if (group.tasks.empty()) faults.add("Missing tasks for task group");
   check_meta(group.meta, faults);
-  check_count(group, job.type, faults);
+  if (group.every_node && job.type != JobType::service) faults.add("every_node is for service jobs only");
+  const Keyword<JobType> type = group.every_node ? Keyword<JobType>(JobType::system) : job.type;
+  check_count(group, type, faults);
   check_constraints(group.constraints, faults);
-  if (job.everywhere()) {
+  if (job.everywhere(group)) {
     if (!group.affinities.empty()) faults.add("System jobs may not have an affinity stanza");
     if (!group.spreads.empty()) faults.add("System jobs may not have a spread stanza");
   } else {
     check_affinities(group.affinities, faults);
     check_spreads(group.spreads, faults);
   }
-  check_policies(group, job.type, faults);
+  check_policies(group, type, faults);
   check_absence(group, job, faults);
   check_run_time(group, job, faults);
   check_after(group.after, faults);
@@ -250,6 +253,7 @@ std::vector<std::string> validate(const Job& job) {
     check_group(group, job, inner);
     faults.add_nested("Task group " + group.name, inner);
   }
+  for (auto& fault : dependency_faults(job)) faults.add(std::move(fault));
   check_total_count(job, faults);
   check_children(job, faults);
   check_supported(job, faults);

@@ -151,8 +151,9 @@ std::uint64_t instances_of(const Job& job, const TaskGroup& group) {
   const auto bounded = [](std::int64_t n) { return std::clamp<std::int64_t>(n, 0, limits::kGroupCountMax); };
   const auto canaries = group.update ? group.update->canary : job.update.canary;
   const auto count = bounded(group.count.value_or(1));
-  return static_cast<std::uint64_t>(job.everywhere() ? std::max(count, std::int64_t{1}) * kSystemInstances
-                                                     : count + bounded(canaries));
+  return static_cast<std::uint64_t>(job.everywhere(group)
+                                        ? std::max(count, std::int64_t{1}) * kSystemInstances
+                                        : count + bounded(canaries));
 }
 
 // The groups share one minimum, since a job of many small groups has few allocations of each.

@@ -145,6 +145,7 @@ void check_restart(const RestartPolicy& p, Faults& faults, bool of_task) {
   const auto mode = p.mode.value_or("");
   if (!mode.known()) faults.add("Unsupported restart mode: " + quoted(mode) + "; use \"fail\" or \"delay\"");
   if (attempts < 0) faults.add("Restart attempts can't be negative");
+  if (p.unhealthy_after < 0) faults.add("unhealthy_after in the restart block must not be negative");
   if (attempts == 0 && mode != RestartMode::fail)
     faults.add("Restart policy " + quoted(mode) +
                " with 0 attempts is ambiguous: set mode = \"fail\" in the restart block, or raise attempts");

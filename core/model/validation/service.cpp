@@ -156,6 +156,10 @@ class ServiceRules {
   static void check_counts(const ServiceCheck& c, Faults& faults) {
     if (c.success_before_passing < 0) faults.add("success_before_passing must not be negative");
     if (c.failures_before_critical < 0) faults.add("failures_before_critical must not be negative");
+    if (c.start_period < Duration::zero() || c.start_period > 24h)
+      faults.add("start_period must be between 0 and 24h");
+    if (c.start_period != Duration::zero() && c.type != CheckType::script)
+      faults.add("start_period is for script checks only");
     if (c.failures_before_warning < 0) faults.add("failures_before_warning must not be negative");
     const auto restart = check_restart(c);
     if (!restart.ok()) return faults.add(restart.error().detail);

@@ -2,6 +2,8 @@
 // Rules for the volumes of a group, and for their mounts in its tasks.
 #include <algorithm>
 
+#include "core/base/text/ascii.h"
+#include "core/model/job/containers.h"
 #include "core/model/job/validation.h"
 #include "core/model/volume/made_volume.h"
 
@@ -14,7 +16,7 @@ bool is_mode(const std::string& mode, const Words& words) {
 }
 
 void check_per_alloc(const TaskGroup& group, const Job& job, Faults& faults) {
-  if (job.everywhere()) faults.add("volume cannot be per_alloc for system or sysbatch jobs");
+  if (job.everywhere(group)) faults.add("volume cannot be per_alloc for system or sysbatch jobs");
   if (group.update && group.update->canary > 0)
     faults.add("volume cannot be per_alloc when canaries are in use");
 }
@@ -38,7 +40,7 @@ void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& 
   if (volume.mount_options.filled()) faults.add("host volumes cannot have mount options");
   const bool sticky = volume.sticky.value_or(false);
   if (sticky && volume.per_alloc) faults.add("volume cannot be per_alloc and sticky at the same time");
-  if (sticky && job.everywhere()) faults.add("volume cannot be sticky for system or sysbatch jobs");
+  if (sticky && job.everywhere(group)) faults.add("volume cannot be sticky for system or sysbatch jobs");
   if (volume.per_alloc) check_per_alloc(group, job, faults);
   if (volume.create && !volume.source.empty()) check_creation(volume, job, faults);
 }
@@ -116,6 +118,10 @@ void check_volume_mounts(const Task& task, const TaskGroup& group, Faults& fault
     if (!group.volumes.contains(mount.volume))
       faults.add("Task " + task.name + " has a " + which + " referencing undefined volume " + mount.volume);
     if (mount.destination.empty()) faults.add(which + " has no destination");
+    if (mount.subpath.starts_with('/') || std::ranges::count(ascii::split(mount.subpath, '/'), "..") > 0)
+      faults.add(which + ": subpath must be a relative path without \"..\"");
+    if (mount.populate && (!is_container_driver(task.driver) || mount.read_only || !mount.subpath.empty()))
+      faults.add(which + ": populate needs a container, and cannot be combined with read_only or subpath");
     const auto& mode = mount.propagation_mode;
     if (!mode.known())
       faults.add(which + " has an invalid propagation mode: " + quoted(mode));

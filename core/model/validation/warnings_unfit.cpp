@@ -21,6 +21,7 @@ void add_unfit(const ServiceCheck& check, const std::string& where, std::vector<
   only(script, !check.command.empty(), "command");
   only(script, !check.args.empty(), "args");
   only(script, check.from_image, "from_image");
+  only(script, check.no_warning, "no_warning");
   only(grpc, !check.grpc_service.empty(), "grpc_service");
   only(grpc, check.grpc_use_tls, "grpc_use_tls");
   only(http || grpc, check.tls_skip_verify, "tls_skip_verify");

@@ -63,7 +63,9 @@ void check(const model::Plan& plan, const model::Job& job, const std::vector<mod
     const auto index = model::name_index(placement.name);
     if (placement.previous_allocation.empty() && !placement.canary && index)
       names.emplace_back(std::uint64_t{placement.group} << 32 | *index,
-                         job.everywhere() ? std::string_view(placement.node_id.text) : std::string_view());
+                         job.everywhere(plan.groups[placement.group].name)
+                             ? std::string_view(placement.node_id.text)
+                             : std::string_view());
     // Nodes for older versions are chosen without regard to one another; the leader compares them.
     const auto version = version_of(plan, placement);
     for (const auto& [task, networks] : placement.networks)

@@ -37,6 +37,7 @@ struct SelectOptions {
   // Best nodes whose scores are recorded with the first placement of a group; later ones of the same
   // plan record the node they got, because a plan goes into the log.
   std::size_t score_meta_kept = 5;
+  bool follow_depends_on = true;
 };
 
 // The ports that an allocation has, as a placement states them.

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/model/job/after.h"
+#include "core/model/job/depends_on.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 
@@ -31,24 +32,71 @@ bool has_pending_eval(const model::StateView& view, const model::JobKey& job) {
                      [](const auto& eval) { return eval->status == model::EvalStatus::pending; });
 }
 
+bool is_in_state(model::GroupState state, const model::Allocation& alloc) {
+  if (state != model::GroupState::started)
+    return has_ended_well(alloc) || (state == model::GroupState::healthy && is_up(alloc));
+  return std::ranges::any_of(alloc.task_states.unpack(),
+                             [](const auto& task) { return task.second.started_at.at.set(); });
+}
+
 // Whether each instance of the group, in the job's current version, is as far. Of a job that runs everywhere
-// there are as many instances as were placed.
-bool is_reached(AwaitedState state, const model::Job& job, const model::TaskGroup& group,
-                const std::vector<AllocPtr>& allocs) {
+// there are as many instances as were placed. `canaries_suffice`: their promotion may wait for those who ask.
+bool is_reached(model::GroupState state, bool canaries_suffice, const model::Job& job,
+                const model::TaskGroup& group, const std::vector<AllocPtr>& allocs) {
   std::set<std::string> reached, others;  // names; with the node for a job that runs everywhere
+  const bool everywhere = job.everywhere(group);
+  auto needed = group.count.value_or(1);
   for (const auto& alloc : allocs) {
     if (alloc->task_group != group.name || !is_current(*alloc, job)) continue;
-    const auto instance = job.everywhere() ? alloc->name + "@" + alloc->node_id.text : alloc->name;
-    const bool yes = has_ended_well(*alloc) || (state == AwaitedState::healthy && is_up(*alloc));
-    (yes ? reached : others).insert(instance);
+    const auto instance = everywhere ? alloc->name + "@" + alloc->node_id.text : alloc->name;
+    (is_in_state(state, *alloc) ? reached : others).insert(instance);
+    if (canaries_suffice && alloc->is_canary() && group.update)
+      needed = std::min(needed, group.update->canary);
   }
-  if (!job.everywhere()) return static_cast<std::int64_t>(reached.size()) >= group.count.value_or(1);
+  if (!everywhere) return static_cast<std::int64_t>(reached.size()) >= needed;
   return !reached.empty() && std::includes(reached.begin(), reached.end(), others.begin(), others.end());
 }
 
 bool is_reached(AwaitedState state, const model::Job& job, const std::vector<AllocPtr>& allocs) {
-  return std::all_of(job.groups.begin(), job.groups.end(),
-                     [&](const model::TaskGroup& group) { return is_reached(state, job, group, allocs); });
+  const auto wanted =
+      state == AwaitedState::healthy ? model::GroupState::healthy : model::GroupState::complete;
+  return std::all_of(job.groups.begin(), job.groups.end(), [&](const model::TaskGroup& group) {
+    return is_reached(wanted, false, job, group, allocs);
+  });
+}
+
+std::vector<std::string> missing_groups(const model::Job& job, const model::TaskGroup& group,
+                                        const std::vector<AllocPtr>& allocs) {
+  std::vector<std::string> out;
+  for (const auto& text : group.depends_on) {
+    const auto wanted = model::read_dependency(text);
+    const auto* const other = wanted ? job.group(wanted->group) : nullptr;
+    if (other != nullptr && other->count != 0 && !is_reached(wanted->state, true, job, *other, allocs))
+      out.push_back(std::string(model::kGroupWait) + text);
+  }
+  return out;
+}
+
+// Whether the work starts the group, or replaces it with a new version.
+bool begins_version(const GroupWork& work, const model::Job& job, const std::vector<AllocPtr>& allocs) {
+  const auto ours = [&](const AllocPtr& alloc) { return alloc->task_group == work.group->name; };
+  // It has started: what is placed now only replaces or adds to that.
+  if (std::any_of(allocs.begin(), allocs.end(),
+                  [&](const AllocPtr& alloc) { return ours(alloc) && is_current(*alloc, job); }))
+    return false;
+  const bool runs = std::any_of(allocs.begin(), allocs.end(),
+                                [&](const AllocPtr& alloc) { return ours(alloc) && !alloc->terminal(); });
+  if (runs && work.replace.empty()) return false;  // the new version changes nothing about what runs
+  return !work.replace.empty() || !work.place.empty();
+}
+
+void hold_back(GroupWork& work, const model::Job& job) {
+  work.update.clear();
+  work.replace.clear();
+  std::erase_if(work.place, [&](const Place& place) {
+    return job.everywhere(*work.group) || !place.previous || !version_to_keep(*place.previous, job);
+  });
+  for (auto& place : work.place) place.job = place.previous->job;
 }
 
 bool is_reached(const model::StateView& view, const model::Job& waiting, const std::string& text) {
@@ -60,7 +108,7 @@ bool is_reached(const model::StateView& view, const model::Job& waiting, const s
   if (job && job->starts_others()) return waiting.dispatched;
   if (!job || job->stop) return false;
   if (awaited->state == AwaitedState::complete && !job->ends()) return false;
-  if (job->everywhere() && has_pending_eval(view, key)) return false;
+  if (job->any_group_everywhere() && has_pending_eval(view, key)) return false;
   return is_reached(awaited->state, *job, view.allocs_of(key));
 }
 
@@ -92,23 +140,18 @@ std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
                                       const std::vector<AllocPtr>& allocs, const model::StateView& view) {
   const auto& group = *work.group;
   if (job.after.empty() && group.after.empty() && !has_queue(job, view)) return {};
-  const auto ours = [&](const AllocPtr& alloc) { return alloc->task_group == group.name; };
-  // It has started: what is placed now only replaces or adds to that.
-  if (std::any_of(allocs.begin(), allocs.end(),
-                  [&](const AllocPtr& alloc) { return ours(alloc) && is_current(*alloc, job); }))
-    return {};
-  const bool runs = std::any_of(allocs.begin(), allocs.end(),
-                                [&](const AllocPtr& alloc) { return ours(alloc) && !alloc->terminal(); });
-  if (runs && work.replace.empty()) return {};  // the new version changes nothing about what runs
-  if (work.replace.empty() && work.place.empty()) return {};
+  if (!begins_version(work, job, allocs)) return {};
   auto missing = missing_for(view, job, group);
-  if (missing.empty()) return {};
-  work.update.clear();
-  work.replace.clear();
-  std::erase_if(work.place, [&](const Place& place) {
-    return job.everywhere() || !place.previous || !version_to_keep(*place.previous, job);
-  });
-  for (auto& place : work.place) place.job = place.previous->job;
+  if (!missing.empty()) hold_back(work, job);
+  return missing;
+}
+
+std::vector<std::string> hold_dependent(GroupWork& work, const model::Job& job,
+                                        const std::vector<AllocPtr>& allocs) {
+  if (work.group->depends_on.empty() || !begins_version(work, job, allocs)) return {};
+  auto missing = missing_groups(job, *work.group, allocs);
+  work.held = !missing.empty();
+  if (work.held) hold_back(work, job);
   return missing;
 }
 
@@ -117,7 +160,10 @@ bool may_go_on(const model::StateView& view, const model::Evaluation& blocked) {
   if (!job || job->stop) return false;
   return std::any_of(blocked.waits_for.begin(), blocked.waits_for.end(), [&](const auto& waiting) {
     const auto* const group = job->group(waiting.first);
-    return group == nullptr || missing_for(view, *job, *group).empty();
+    if (group == nullptr) return true;
+    if (!waiting.second.empty() && model::is_group_wait(waiting.second.front()))
+      return missing_groups(*job, *group, view.allocs_of(key(*job))).empty();
+    return missing_for(view, *job, *group).empty();
   });
 }
 

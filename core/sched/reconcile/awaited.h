@@ -25,6 +25,10 @@ std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
                                       const std::vector<model::AllocPtr>& allocs,
                                       const model::StateView& view);
 
+// The same for the groups of its own job that the group depends on (TaskGroup::depends_on).
+std::vector<std::string> hold_dependent(GroupWork& work, const model::Job& job,
+                                        const std::vector<model::AllocPtr>& allocs);
+
 // Whether a group for which the evaluation was blocked need not wait any longer.
 bool may_go_on(const model::StateView& view, const model::Evaluation& blocked);
 

@@ -32,8 +32,7 @@ Deploying::Deploying(const model::Job* job, const model::JobKey& key, const mode
                                                       : model::deployment::kNewerVersion});
     const bool stands = deployment->active() || deployment->status == model::DeploymentStatus::failed;
     // Nodes that had no room for the version, and have it later, need no second deployment.
-    proven_ =
-        proven_ || (ours && job->everywhere() && deployment->status == model::DeploymentStatus::successful);
+    proven_ = proven_ || (ours && deployment->status == model::DeploymentStatus::successful);
     if (ours && stands && (!current_ || current_->create_index < deployment->create_index))
       current_ = deployment;
   }
@@ -68,11 +67,12 @@ void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
   const bool done =
       known == nullptr || (settled && !known->awaits_promotion() &&
                            known->healthy_allocs >= std::max(known->desired_total, known->desired_canaries));
-  complete_ = complete_ && total == 0 && !work.waits && done;
+  const bool everywhere = job_->everywhere(*work.group);  // see finish_everywhere()
+  complete_ = complete_ && (everywhere || (total == 0 && !work.waits && done));
 
   const auto update = model::update_of(*job_, *work.group);
   // Replacing lost allocations of the newest version is no update, and needs no deployment.
-  if (!update || current_ || proven_ || total == 0 ||
+  if (!update || current_ || (everywhere && proven_) || total == 0 ||
       (work.known && work.update.empty() && work.replace.empty()))
     return;
   if (!made_) {
@@ -93,12 +93,18 @@ void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
   group.desired_total = static_cast<std::int64_t>(total);
 }
 
+void Deploying::expect_canaries(const model::TaskGroup& group, std::size_t replaced) {
+  const auto update = model::update_of(*job_, group);
+  if (auto* made = made_group(group.name); made != nullptr && update && replaced > 0 && !job_->stable)
+    made->desired_canaries = job_->everywhere(group) ? canary_nodes(*update, replaced) : update->canary;
+}
+
 void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& allocs) {
   const auto update = model::update_of(*job_, *work.group);
-  if (!update || proven_) return;
-  if (job_->everywhere()) return limit_everywhere(work, *update);
-  if (auto* made = made_group(work.group->name); made != nullptr && !work.replace.empty() && !job_->stable)
-    made->desired_canaries = update->canary;
+  const bool everywhere = job_->everywhere(*work.group);
+  if (!update || work.held || (everywhere && proven_)) return;
+  expect_canaries(*work.group, work.replace.size());
+  if (everywhere) return limit_everywhere(work, *update);
   const auto* group = group_of(work.group->name);
   const bool awaits = group != nullptr && group->awaits_promotion();
   const bool goes_on = !current_ || current_->status == model::DeploymentStatus::running;
@@ -148,8 +154,6 @@ std::int64_t Deploying::place_canaries(GroupWork& work, std::int64_t wanted) con
 // New allocations are not limited, and do not count: a node that has no room or has just joined must not stop
 // the update of the others.
 void Deploying::limit_everywhere(GroupWork& work, const model::UpdateStrategy& update) {
-  if (auto* made = made_group(work.group->name); made != nullptr && !job_->stable)
-    made->desired_canaries = canary_nodes(update, work.replace.size());
   const auto* group = group_of(work.group->name);
   const bool awaits = group != nullptr && group->awaits_promotion();
   const bool goes_on = !current_ || current_->status == model::DeploymentStatus::running;
@@ -195,10 +199,14 @@ void Deploying::finish_everywhere(const model::Plan& plan, const std::vector<Gro
     if (placement.canary) ++canaries[group.name];
   }
   std::int64_t total = 0;
-  complete_ = true;
   for (const auto& work : groups) {
     const auto* known = group_of(work.group->name);
     if (known == nullptr) continue;
+    if (work.held || !job_->everywhere(*work.group)) {
+      total += known->desired_total;
+      complete_ = complete_ && !work.held;
+      continue;
+    }
     const auto open = placed[work.group->name] + static_cast<std::int64_t>(work.replace.size());
     if (auto* made = made_group(work.group->name)) {
       made->desired_total = open;
@@ -213,7 +221,7 @@ void Deploying::finish_everywhere(const model::Plan& plan, const std::vector<Gro
 }
 
 void Deploying::finish(model::Plan& plan, const std::vector<GroupWork>& groups) {
-  if (job_ != nullptr && job_->everywhere()) finish_everywhere(plan, groups);
+  if (job_ != nullptr && job_->any_group_everywhere()) finish_everywhere(plan, groups);
   if (current_ && current_->status == model::DeploymentStatus::running && complete_)
     over_.push_back({.id = current_->id,
                      .status = model::DeploymentStatus::successful,

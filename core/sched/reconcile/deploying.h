@@ -28,6 +28,8 @@ class Deploying {
   // ended otherwise.
   const model::Deployment* current() const { return current_.get(); }
   void begin(const GroupWork& work, const EvalId& eval, Rng& rng);  // a new id is near that of `eval`
+  // For a new deployment, in which so many of the group's allocations are to be replaced.
+  void expect_canaries(const model::TaskGroup& group, std::size_t replaced);
   // Sets work.replace_max, and removes from work.place what has to wait. `allocs` are all of the job.
   void limit(GroupWork& work, const std::vector<model::AllocPtr>& allocs);
   // The deployment that new allocations of the group belong to; may be empty.
@@ -52,7 +54,7 @@ class Deploying {
   std::optional<model::Deployment> made_;
   model::Shared<DeploymentId> id_;
   std::vector<model::DeploymentChange> over_;
-  bool proven_ = false;   // a system job's version has had a successful deployment
+  bool proven_ = false;   // the version has had a successful deployment
   bool complete_ = true;  // nothing is left to be done for any group
 };
 

@@ -128,7 +128,7 @@ class EverywherePass {
     if (!last->terminal() || model::interrupted(last->task_states.unpack())) return false;
     if (!is_current(*last, job_) && !stands_still(group_, setting_)) return false;
     if (last->server_terminal() || last->client_status == ClientStatus::lost) return false;
-    if (job_.ends()) return true;
+    if (job_.ends() || has_completed(*last, group_)) return true;
     if (!only_continues(setting_.eval)) return false;
     count(last);
     return true;

@@ -10,7 +10,7 @@
 
 namespace core::sched {
 
-// REQUIRES: job.everywhere(). `allocs` are all of the group, of any version. Adds to out.stops.
+// REQUIRES: the group runs everywhere. `allocs` are all of the group, of any version. Adds to out.stops.
 GroupWork reconcile_everywhere(const model::Job& job, std::size_t group,
                                const std::vector<model::AllocPtr>& allocs, const Setting& setting,
                                Reconciled& out);

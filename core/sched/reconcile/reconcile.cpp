@@ -9,7 +9,6 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/alloc/task_end.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
 #include "core/sched/reconcile/leases.h"
@@ -100,7 +99,7 @@ class GroupPass {
 
   void sort_in(const AllocPtr& alloc) {
     if (alloc->terminal() && is_of_purged_job(*alloc, job_)) return;
-    if (batch() && alloc->terminal() && is_older(*alloc, job_)) return;  // its work is to be done again
+    if (alloc->terminal() && is_older(*alloc, job_) && runs_again(*alloc, job_, group_)) return;
     if (!alloc->terminal()) {
       if (node_gone(setting_.fleet, alloc->node_id))
         sort_in_gone(alloc);
@@ -116,7 +115,7 @@ class GroupPass {
         kept_.push_back(alloc);
     } else if (!alloc->next_allocation->empty()) {
       return;  // it was replaced
-    } else if (batch() && ran_successfully(*alloc)) {
+    } else if (job_.ends() ? ran_successfully(*alloc) : has_completed(*alloc, group_)) {
       kept_.push_back(alloc);  // done, and stays done
     } else if (!alloc->server_terminal() && alloc->client_status == ClientStatus::failed) {
       sort_in_failed(alloc, kept_, failed_);
@@ -395,8 +394,6 @@ class GroupPass {
     work_.place.push_back(std::move(place));
   }
 
-  bool batch() const { return job_.type == model::JobType::batch; }
-
   const Job& job_;
   const model::TaskGroup& group_;
   const Setting& setting_;
@@ -457,14 +454,6 @@ bool stands_still(const model::TaskGroup& group, const Setting& setting) {
          (deployed != setting.deployment->groups.end() && deployed->second.awaits_promotion());
 }
 
-bool ran_successfully(const Allocation& alloc) {
-  const auto states = alloc.task_states.unpack();
-  if (model::interrupted(states) || !alloc.preempted_by->empty()) return false;
-  if (alloc.client_status == ClientStatus::complete) return true;
-  return !states.empty() &&
-         std::ranges::all_of(states, [](const auto& entry) { return entry.second.successful(); });
-}
-
 bool is_of_purged_job(const Allocation& alloc, const Job& job) {
   return alloc.job && alloc.job->create_index < job.create_index;
 }
@@ -487,8 +476,9 @@ Reconciled reconcile(const Job* job, const std::vector<AllocPtr>& allocs, const 
   for (std::size_t i = 0; i < job->groups.size(); ++i) {
     auto own = by_group.extract(job->groups[i].name);
     const auto of_group = own.empty() ? std::vector<AllocPtr>{} : std::move(own.mapped());
-    out.groups.push_back(job->everywhere() ? reconcile_everywhere(*job, i, of_group, setting, out)
-                                           : GroupPass(*job, i, setting, out).run(of_group));
+    out.groups.push_back(job->everywhere(job->groups[i])
+                             ? reconcile_everywhere(*job, i, of_group, setting, out)
+                             : GroupPass(*job, i, setting, out).run(of_group));
   }
   for (const auto& [group, left] : by_group) stop_all(left, setting, out);
   return out;

@@ -56,6 +56,7 @@ struct GroupWork {
   bool unhealthy = false;                     // one of them is unhealthy, and was not replaced yet
   bool known = false;                         // there are, or were, allocations of the newest version
   bool waits = false;                         // a failed allocation is to be rescheduled later
+  bool held = false;                          // it waits for other groups of its job
   std::vector<model::AllocPtr> canaries;      // not promoted, and not lost
 };
 
@@ -86,6 +87,10 @@ bool may_come_back(const model::AllocPtr& alloc, const Setting& setting, Reconci
 // Whether the allocation has done its work. One that was preempted, or that a drain or a restart of its
 // machine interrupted, has not.
 bool ran_successfully(const model::Allocation& alloc);
+// Whether it is of a group that may complete (Task::may_complete), and has done so by itself.
+bool has_completed(const model::Allocation& alloc, const model::TaskGroup& group);
+// Whether a new version of the job does the work of this ended allocation again, in a new place.
+bool runs_again(const model::Allocation& alloc, const model::Job& job, const model::TaskGroup& group);
 // Whether the allocation belongs to the deployment of the job's current version.
 bool is_deployed(const model::Allocation& alloc, const Setting& setting);
 // Whether that deployment is paused, has failed or awaits promotion: older versions keep their places then.

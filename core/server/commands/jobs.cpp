@@ -217,7 +217,8 @@ Result<Prepared> prepare(const StopAlloc& command, Setting& s) {
   model::AllocTransitionsSet event;
   auto& wish = event.allocs[alloc->id];
   // Allocations of system jobs and canaries have no other place to go to: they are stopped and placed again.
-  const bool elsewhere = command.reschedule && !alloc->job->everywhere() && !alloc->health.canary;
+  const bool elsewhere =
+      command.reschedule && !alloc->job->everywhere(alloc->task_group) && !alloc->health.canary;
   (elsewhere ? wish.force_reschedule : wish.migrate) = true;
   if (elsewhere) wish.reschedule = true;  // what clients of the API look at
   if (command.no_shutdown_delay) wish.no_shutdown_delay = true;

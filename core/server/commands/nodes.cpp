@@ -36,7 +36,7 @@ bool wants_replacement(const model::Allocation& alloc, const model::AllocClientU
       update.client_status == model::ClientStatus::failed ||
       (update.client_status == model::ClientStatus::complete && model::interrupted(update.task_states));
   // An allocation of a system job is not tried on another node, and its client has used up all restarts.
-  if (alloc.job->everywhere() && !model::interrupted(update.task_states)) return false;
+  if (alloc.job->everywhere(alloc.task_group) && !model::interrupted(update.task_states)) return false;
   // The follow-up of one that had not ended yet was for a disconnect of its node, and may be canceled.
   const bool seen_to = alloc.client_terminal() && !alloc.followup_eval->empty();
   return over && !alloc.server_terminal() && alloc.next_allocation->empty() && !seen_to;
@@ -117,7 +117,7 @@ std::vector<model::Evaluation> make_arrival_evals(const model::Node& node, Index
                                                   Setting& s) {
   auto jobs = jobs_on(node.id, s);
   const auto add = [&](const model::JobPtr& job) {
-    if (job->everywhere() && !job->starts_others() && sched::in_reach(*job, node))
+    if (job->any_group_everywhere() && !job->starts_others() && sched::in_reach(*job, node))
       jobs.emplace(model::key(*job), job);
   };
   s.view.each_job_everywhere(add);

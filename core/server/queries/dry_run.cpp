@@ -162,7 +162,7 @@ std::map<std::string, model::DesiredUpdates> count(const model::StateView& view,
     // A system job's canary replaces what runs on its node.
     if (view.alloc(placement.id))
       ++tally.updated_in_place;
-    else if (!placement.canary || job.everywhere())
+    else if (!placement.canary || job.everywhere(decision.plan.groups[placement.group].name))
       ++tally.placed;
   }
   for (const auto& [group, metrics] : decision.eval.failed_groups)
@@ -172,7 +172,7 @@ std::map<std::string, model::DesiredUpdates> count(const model::StateView& view,
     const auto* const group = job.group(name);
     // A system job runs everywhere: what it places and does not replace is what was missing.
     const auto wanted = group == nullptr ? 0
-                        : job.everywhere()
+                        : job.everywhere(*group)
                             ? tally.there - tally.stopped - tally.replaced + tally.placed + tally.failed
                             : static_cast<std::uint64_t>(group->count.value_or(1));
     out.emplace(name, in_all(tally, wanted));
@@ -248,7 +248,8 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng 
   TRY(const auto registering, prepared(view, std::move(request.job), region, rng, now));
   const auto& [stored, job, eval] = registering;
   const Registered registered(view, job);
-  const auto options = sched::options_of(config);
+  auto options = sched::options_of(config);
+  options.follow_depends_on = false;  // to show whether the groups that would wait have room
   const auto decision = sched::schedule(eval, registered, rng, now, options);
   const auto remedies = remedies_of(registered, *job, decision, options, rng);
   const auto updates = count(registered, *job, decision);

@@ -305,12 +305,12 @@ class Simulation {
   // the same names on all nodes.
   void compare(const JobKey& key, std::vector<SimulatedAlloc>& out) const {
     const auto job = copy_.view().job(key);
-    const bool everywhere = job && job->everywhere();
     std::map<std::string, std::pair<AllocPtr, AllocPtr>> pairs;
     const auto each = [&](const StateView& view, AllocPtr std::pair<AllocPtr, AllocPtr>::*side) {
       for (const auto& alloc : view.allocs_of(key))
         if (!alloc->terminal())
-          pairs[alloc->name + (everywhere ? " " + alloc->node_id.text : "")].*side = alloc;
+          pairs[alloc->name + (job && job->everywhere(alloc->task_group) ? " " + alloc->node_id.text : "")].*
+              side = alloc;
     };
     each(before_, &std::pair<AllocPtr, AllocPtr>::first);
     each(copy_.view(), &std::pair<AllocPtr, AllocPtr>::second);

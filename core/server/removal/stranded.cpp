@@ -25,7 +25,7 @@ std::string job_label(const model::Allocation& alloc) {
 // their data is about the node.
 bool is_current_instance(const model::StateView& view, const model::Allocation& alloc) {
   const auto job = view.job(alloc.job_key());
-  if (!job || job->stop || job->everywhere()) return false;
+  if (!job || job->stop || job->everywhere(alloc.task_group)) return false;
   if (!alloc.terminal()) return true;
   const auto* group = job->group(alloc.task_group);
   if (group == nullptr || !alloc.next_allocation->empty()) return false;
@@ -44,13 +44,13 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
                            const model::EphemeralDisk& disk, bool no_room) {
   const auto job = view.job(alloc.job_key());
   const bool left_behind = silent && (disk.sticky || disk.migrate) && job && !job->stop &&
-                           !job->everywhere() && !alloc.next_allocation->empty() &&
+                           !job->everywhere(alloc.task_group) && !alloc.next_allocation->empty() &&
                            (alloc.client_status == model::ClientStatus::lost || !alloc.client_terminal());
   if (left_behind) return "the node cannot hand it over, so its replacement starts with an empty disk";
   if (!disk.migrate)
     return disk.sticky && is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
   const auto hand_over = model::hand_over_of(alloc, view);
-  if (hand_over == model::HandOver::none || alloc.job->everywhere()) return "";
+  if (hand_over == model::HandOver::none || alloc.job->everywhere(alloc.task_group)) return "";
   if (silent) return "the node cannot hand it over";
   if (hand_over == model::HandOver::copying)
     return view.node(alloc.node_id)->drain ? "" : "it is still being copied";

@@ -61,6 +61,24 @@ std::string known_to_both(const std::string& theirs) {
   return minor ? "1." + std::to_string(std::min(*minor, kMinorMax)) : theirs;
 }
 
+// What containers may use on this node, for constraints: "cap:NET_ADMIN,pid:host".
+std::string allowed_extras(const config::DockerSettings& settings) {
+  std::string out;
+  const auto add = [&](const std::string& word) { out += (out.empty() ? "" : ",") + word; };
+  for (const auto& name : core::container::capability_names(settings.allow_caps)) add("cap:" + name);
+  for (const auto& name : settings.allow_runtimes) add("runtime:" + name);
+  for (const auto& [name, modes] : {std::pair{"pid", &settings.allowed_pid_modes},
+                                    {"ipc", &settings.allowed_ipc_modes},
+                                    {"uts", &settings.allowed_uts_modes},
+                                    {"userns", &settings.allowed_userns_modes}})
+    if (settings.allow_privileged || core::container::matches(*modes, "host"))
+      add(name + std::string(":host"));
+  for (const std::string path : {"/var/run/docker.sock", "/run/podman/podman.sock"})
+    if (struct stat file{}; settings.volumes && ::stat(path.c_str(), &file) == 0 && S_ISSOCK(file.st_mode))
+      add("socket:" + path.substr(path.rfind('/') + 1));
+  return out;
+}
+
 }  // namespace
 
 std::map<std::string, std::string> common_attributes(const std::string& driver,
@@ -68,6 +86,7 @@ std::map<std::string, std::string> common_attributes(const std::string& driver,
   std::map<std::string, std::string> out{{driver, "1"}};
   if (settings.allow_privileged) out[driver + ".privileged.enabled"] = "true";
   if (settings.volumes) out[driver + ".volumes.enabled"] = "true";
+  out[driver + ".allows"] = allowed_extras(settings);
   if (settings.pids_limit > 0) out[driver + ".pids.limit"] = std::to_string(settings.pids_limit);
   return out;
 }

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 
 #include "agent/client/paths/node_file.h"
+#include "agent/client/posix.h"
 #include "core/base/json.h"
 #include "core/base/limits.h"
 
@@ -66,11 +67,22 @@ core::Result<Mount> volume_mount(const TaskVolume& volume, Pins& pins) {
   return out;
 }
 
-core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, Pins& pins) {
+// Only a directory whose path no task can change. An image's files may have the ids that the node denies.
+bool is_to_populate(const TaskVolume& volume, const Policy& policy) {
+  return volume.populate && volume.place().path.empty() && volume.propagation == "private" &&
+         policy.denied_ids.empty() && paths::open_root(volume.from).ok() && posix::list(volume.from).empty();
+}
+
+// A mount of the job at /alloc, /local or /secrets takes the place of the task's directory.
+core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, const Options& options,
+                                             const Policy& policy, Pins& pins) {
   const auto& dirs = spec.dirs;
   std::vector<Mount> out;
   for (const auto& [from, to] :
        {std::pair{&dirs.shared, "/alloc"}, {&dirs.local, "/local"}, {&dirs.secrets, "/secrets"}}) {
+    if (std::ranges::count(spec.volumes, to, &TaskVolume::to) > 0 ||
+        std::ranges::count(options.spec.mounts, to, &Mount::target) > 0)
+      continue;
     auto exact = paths::exact_path(dirs.place(*from));
     if (!exact.ok()) return core::within("cannot mount a task directory that was replaced", exact.error());
     out.push_back(
@@ -78,6 +90,7 @@ core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, Pins& pins) {
   }
   for (const auto& volume : spec.volumes) {
     TRY(auto mount, volume_mount(volume, pins));
+    mount.populate = is_to_populate(volume, policy);
     out.push_back(std::move(mount));
   }
   return out;
@@ -88,7 +101,7 @@ core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, Pins& pins) {
 core::Result<core::container::Spec> container_spec(const TaskSpec& spec, const Options& options,
                                                    const Policy& policy, Pins& pins) {
   auto out = options.spec;
-  TRY(out.mounts, task_mounts(spec, pins));
+  TRY(out.mounts, task_mounts(spec, options, policy, pins));
   for (auto mount : options.spec.mounts) {
     const bool for_driver = mount.short_form && !out.engine.volume_driver.empty();
     if (mount.kind == Mount::Kind::bind && !for_driver) {

@@ -136,6 +136,7 @@ core::Result<std::vector<VolumeSeed>> settle_mounts(core::container::Spec& spec,
           named ? places.named + "/" + mount.source : places.own + "/volume-" + std::to_string(unnamed++);
       if (std::erase(mount.options, "nocopy") == 0) seeds.push_back({mount.source, mount.target, named});
     }
+    if (mount.populate) seeds.push_back({mount.source, mount.target, true});
     if ((volume || mount.short_form) && !posix::exists(mount.source)) {
       TRY(posix::make_directories(mount.source, 0755));
       if (volume) ::chmod(mount.source.c_str(), 0755);  // whatever the agent's umask is
