@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/result.h"
@@ -36,6 +37,7 @@ struct Node {
   Kind kind = Kind::null;
   Tag tag = Tag::none;
   Source source = Source::file;
+  bool is_date = false;        // a string that YAML takes for a date; its text is then in RFC 3339
   std::string key;             // its name, if it is a member of a map
   std::string text;            // of a scalar: the string, the number in decimal, "true" or "false"
   std::vector<Node> children;  // the elements of a list, or the members of a map

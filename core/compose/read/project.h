@@ -19,6 +19,12 @@ struct Variable {
 };
 using Variables = std::map<std::string, Variable, std::less<>>;
 
+// One `${name...}` in a Compose file.
+struct VariableUse {
+  std::string name, default_value, alternate_value;
+  bool required = false;
+};
+
 struct Project {
   std::string name;
   std::string directory;           // absolute
@@ -38,7 +44,8 @@ struct Project {
   // The services that no active profile selects, in the form of `root["services"]`.
   Node inactive;
 
-  Variables variables;                // the command's environment, and `.env`
+  Variables variables;  // the command's environment, and `.env`
+  std::vector<VariableUse> uses;
   std::vector<std::string> warnings;  // each begins with its place
 };
 
