@@ -16,7 +16,17 @@ constexpr unsigned kPullRetries = 2;
 // A registry that limits its rate (Errc::busy) is left alone until the task's next start.
 bool may_pass(const Error& error) { return error.code == Errc::unavailable || error.code == Errc::rejected; }
 
+const std::string& shown_name(const Wanted& wanted) {
+  return wanted.shown.empty() ? wanted.name : wanted.shown;
+}
+
+// An engine reports no progress while it loads an image.
+bool reports_progress(const Wanted& wanted) {
+  return wanted.from != From::archive && wanted.from != From::pushed;
+}
+
 std::string announcement(const Wanted& wanted) {
+  if (wanted.from == From::pushed) return "Fetching pushed image " + shown_name(wanted);
   return (wanted.from == From::archive ? "Loading image " : "Downloading image ") + wanted.name;
 }
 
@@ -43,7 +53,7 @@ std::optional<Instant> ImageKeeper::next_deadline() const {
     if (pull.stage == Stage::pausing) next = earlier(next, pull.retry_at);
     if (pull.stage != Stage::fetching) continue;
     if (!pull.progress.empty()) next = earlier(next, pull.report_at);
-    if (settings_.stall_timeout > Duration::zero() && pull.wanted.from != From::archive)
+    if (settings_.stall_timeout > Duration::zero() && reports_progress(pull.wanted))
       next = earlier(next, pull.heard_at + settings_.stall_timeout);
   }
   return next;
@@ -142,15 +152,16 @@ void ImageKeeper::look_at(Pull& pull) {
   });
   if (pull.waiters.empty()) return;
   if (pull.stage == Stage::queued && !(removing_ && overlaps(pull, *removing_)))
-    enter(pull, pull.wanted.from == From::node ? Stage::finding : Stage::fetching);
+    enter(pull, pull.wanted.from == From::node || pull.wanted.from == From::pushed ? Stage::finding
+                                                                                   : Stage::fetching);
   if (pull.stage == Stage::pausing && pull.retry_at <= now_.at) enter(pull, Stage::fetching);
   if (pull.stage != Stage::fetching) return;
   const auto stall = settings_.stall_timeout;
-  if (stall > Duration::zero() && pull.wanted.from != From::archive && pull.heard_at + stall <= now_.at)
+  if (stall > Duration::zero() && reports_progress(pull.wanted) && pull.heard_at + stall <= now_.at)
     return finish(pull, Error{Errc::timeout, "image pull made no progress for " + format_duration(stall)});
   if (pull.progress.empty() || pull.report_at > now_.at) return;
   pull.report_at = now_.at + kNextProgress;
-  say(pull, "Pulling image " + pull.wanted.name + ": " + pull.progress);
+  say(pull, "Pulling image " + shown_name(pull.wanted) + ": " + pull.progress);
 }
 
 void ImageKeeper::say(const Pull& pull, const std::string& text) {
@@ -159,7 +170,7 @@ void ImageKeeper::say(const Pull& pull, const std::string& text) {
 
 void ImageKeeper::fail(const Pull& pull, Ticket ticket, const Error& error) {
   const auto* verb = pull.wanted.from == From::archive ? "Failed to load " : "Failed to pull ";
-  out_.found.emplace_back(ticket, within(verb + pull.wanted.name, error));
+  out_.found.emplace_back(ticket, within(verb + shown_name(pull.wanted), error));
 }
 
 // step() erases the pull, which has no waiters left.

@@ -27,12 +27,14 @@ struct Wanted {
     node,           // pulled only if the node lacks it
     registry,       // the node's copy is used only if no registry has the image
     registry_only,  // force_pull
-    archive
+    archive,
+    pushed  // fetched from other nodes, if this one lacks it
   };
   std::string name;
   From from = From::node;
   std::string login = {};  // equal for tasks that log in alike
   Duration timeout{};      // of the pull; zero: none
+  std::string shown = {};  // for the user; empty: `name`
 };
 
 // ---- requests. `ticket` names a waiting user, whose image and login are meant ----

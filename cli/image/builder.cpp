@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/image/builder.h"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+
+#include "net/uv/pipe.h"
+
+namespace cli::image {
+namespace {
+
+constexpr std::size_t kBuilderOutputKept = 4096;
+
+core::Result<std::vector<Builder>> possible_builders(const Context& context) {
+  using Kind = Builder::Kind;
+  std::vector<Builder> all{{Kind::docker, "docker"}, {Kind::podman, "podman"}, {Kind::buildah, "buildah"}};
+  const auto named = context.env("NOMAD_BUILDER");
+  if (named.empty()) return all;
+  for (const auto& one : all)
+    if (std::filesystem::path(named).filename() == one.program)
+      return std::vector<Builder>{{one.kind, named}};
+  return core::invalid("NOMAD_BUILDER must be docker, podman or buildah, or the path of one of them");
+}
+
+// The first builder with which the command succeeds.
+core::Result<Builder> first_builder(const Context& context,
+                                    Words (*command)(const Builder&, const std::string&),
+                                    const std::string& image, const std::string& otherwise) {
+  TRY(const auto all, possible_builders(context));
+  std::string said;
+  for (const auto& one : all) {
+    const auto ran = run_builder(context, command(one, image), true);
+    if (ran.ok()) return one;
+    const auto& text = ran.error().detail;
+    said += "\n  " + (ran.error().code == core::Errc::not_found
+                          ? text
+                          : one.program + ": " + text.substr(text.rfind('\n') + 1));
+  }
+  return core::Error{core::Errc::not_found, otherwise + said};
+}
+
+}  // namespace
+
+Words Builder::saving(const std::string& image, const std::string& archive) const {
+  if (kind == Kind::buildah) return {program, "push", "--quiet", image, "docker-archive:" + archive};
+  return {program, "save", "-o", archive, image};
+}
+
+core::Result<Builder> find_builder(const Context& context) {
+  const auto version = [](const Builder& one, const std::string&) { return Words{one.program, "version"}; };
+  return first_builder(context, version, "",
+                       "building an image needs docker, podman or buildah on this machine:");
+}
+
+core::Result<Builder> builder_with(const Context& context, const std::string& image) {
+  const auto inspect = [](const Builder& one, const std::string& name) {
+    return one.kind == Builder::Kind::buildah ? Words{one.program, "inspect", "--type", "image", name}
+                                              : Words{one.program, "image", "inspect", name};
+  };
+  return first_builder(context, inspect, image,
+                       core::quoted(image) + " is neither a file nor an image of docker, podman or buildah:");
+}
+
+core::Status run_builder(const Context& context, const Words& words, bool quiet) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return core::Error{core::Errc::io, std::strerror(errno)};
+  const net::uv::Descriptor output(ends[0]);
+  auto copies = words;
+  std::vector<char*> arguments;
+  for (auto& word : copies) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  for (const int file : {STDOUT_FILENO, STDERR_FILENO})
+    ::posix_spawn_file_actions_adddup2(&files, ends[1], file);
+  pid_t child = 0;
+  const int failed = ::posix_spawnp(&child, arguments[0], &files, nullptr, arguments.data(), environ);
+  ::posix_spawn_file_actions_destroy(&files);
+  ::close(ends[1]);
+  if (failed != 0)
+    return core::Error{core::Errc::not_found,
+                       words[0] + ": " + (failed == ENOENT ? "not installed" : std::strerror(failed))};
+  std::string said, buffer(1 << 14, '\0');
+  for (;;) {
+    const auto n = ::read(output.number(), buffer.data(), buffer.size());
+    if (n < 0 && errno == EINTR) continue;
+    if (n <= 0) break;
+    const std::string_view piece(buffer.data(), static_cast<std::size_t>(n));
+    quiet ? (void)said.append(piece) : (void)context.ui.raw_err(piece);
+    said.erase(0, said.size() - std::min(said.size(), kBuilderOutputKept));
+  }
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;
+  if (status == 0) return core::ok_status();
+  said.erase(said.find_last_not_of(" \r\n") + 1);
+  return core::Error{core::Errc::io, (WIFEXITED(status) ? "the builder ended with exit code " +
+                                                              std::to_string(WEXITSTATUS(status))
+                                                        : "the builder was killed") +
+                                         (said.empty() ? "" : ":\n" + said)};
+}
+
+std::string scratch_root(const Context& context) {
+  if (auto named = context.env("TMPDIR"); !named.empty()) return named;
+  return ::access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
+}
+
+Scratch::~Scratch() {
+  std::error_code ignored;
+  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+}
+
+core::Status Scratch::make(const Context& context) {
+  auto path = scratch_root(context) + "/nomad-image-XXXXXX";
+  if (::mkdtemp(path.data()) == nullptr)
+    return core::Error{core::Errc::io,
+                       "cannot make a directory in " + scratch_root(context) + ": " + std::strerror(errno)};
+  path_ = std::move(path);
+  return core::ok_status();
+}
+
+core::Result<std::string> Scratch::write(const std::string& name, std::string_view text) const {
+  std::ofstream out(file(name), std::ios::binary);
+  if (!(out << text << std::flush)) return core::Error{core::Errc::io, "cannot write " + file(name)};
+  return file(name);
+}
+
+}  // namespace cli::image

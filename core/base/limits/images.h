@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+// Limits of the images that are pushed to the cluster.
+#pragma once
+
+#include "core/base/limits.h"
+
+namespace core::limits {
+
+/// # Pushed images
+
+/// Pushed image, all layers as they are in the archive
+inline constexpr std::uint64_t kPushedImageBytesMax = std::uint64_t{32} << 30;
+/// Pushed images of a namespace, with those that only job versions use; their names
+inline constexpr size_t kPushedImagesMax = 2048, kPushedNamesMax = 1024;
+/// Name of a pushed image
+inline constexpr size_t kPushedNameBytesMax = 255;
+/// Part of a layer in one request
+inline constexpr size_t kImagePieceBytesMax = 3 * kMiB;
+/// Free disk space that a node does not use for pushed images
+inline constexpr size_t kImageDiskReserveBytes = 512 * kMiB;
+/// Time for which a node keeps the layers of a push that makes no progress
+inline constexpr auto kImageUploadIdleMax = std::chrono::minutes(30);
+
+}  // namespace core::limits

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+// The commands about pushed images.
+#pragma once
+
+#include "core/model/images/user_api.h"
+
+namespace core::server {
+
+// Writes nothing if the name has this content already, and no copy has failed.
+struct PushImage {
+  static constexpr const char* kName = "Image.Push";
+  std::string ns;
+  model::ImagePush push;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &PushImage::ns);
+    visit("Push", &PushImage::push);
+  }
+};
+
+// Deletes a name. Errc::conflict while a job uses the image, unless `force` is set.
+struct DeleteImage {
+  static constexpr const char* kName = "Image.Delete";
+  std::string ns, name;
+  bool force = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &DeleteImage::ns);
+    visit("Name", &DeleteImage::name);
+    visit("Force", &DeleteImage::force);
+  }
+};
+
+// A node has verified its copy, or cannot make one.
+struct ReportImage {
+  static constexpr const char* kName = "Image.Report";
+  model::ImageKey image;
+  std::string error;  // empty: the copy is complete
+  NodeId node = {};
+  std::string secret_id = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Image", &ReportImage::image);
+    visit("Error", &ReportImage::error);
+    visit("NodeID", &ReportImage::node);
+    visit("SecretID", &ReportImage::secret_id);
+  }
+};
+
+}  // namespace core::server

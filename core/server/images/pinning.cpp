@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/images/pinning.h"
+
+#include <algorithm>
+
+#include "core/model/images/names.h"
+#include "core/model/images/pushed_image.h"
+
+namespace core::server {
+namespace {
+
+std::string pushed_digest_for(const std::string& image, const std::string& ns, const model::StateView& view) {
+  if (const auto at = image.find('@'); at != image.npos) {
+    auto digest = image.substr(at + 1);
+    return view.record(model::image_key({ns, digest})) ? digest : "";
+  }
+  const auto name = model::pushed_name(image);
+  const auto tag =
+      name.ok() ? model::image_tag_in(view.record(model::image_tag_key(ns, *name))) : std::nullopt;
+  return tag ? tag->digest : "";
+}
+
+// Whether "web:${NOMAD_META_version}" names a repository that has pushed images.
+bool has_pushed_repository(const std::string& image, const std::string& ns, const model::StateView& view) {
+  const auto variable = image.find("${");
+  const auto colon = variable == image.npos ? variable : image.rfind(':', variable);
+  if (colon == image.npos) return false;
+  const auto name = model::pushed_name(image.substr(0, colon));
+  if (!name.ok()) return false;
+  const auto prefix = model::image_tag_key(ns, name->substr(0, name->rfind(':') + 1)).name;
+  bool found = false;
+  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
+    found = found || record->name.starts_with(prefix);
+  });
+  return found;
+}
+
+}  // namespace
+
+std::vector<std::string> pin_images(model::Job& job, const model::StateView& view) {
+  std::vector<std::string> warnings;
+  bool searched = false;  // once for a job, since it goes through the records
+  for (auto& group : job.groups)
+    for (auto& task : group.tasks) {
+      const auto image = model::image_option(task);
+      task.pushed_image = image.empty() ? "" : pushed_digest_for(image, job.ns, view);
+      if (image.find("${") != image.npos && !std::exchange(searched, true) &&
+          has_pushed_repository(image, job.ns, view))
+        warnings.push_back("Task " + quoted(group.name + "." + task.name) +
+                           " gets its image from a registry, " + "not from a push, because " + quoted(image) +
+                           " has a variable of the node or task");
+    }
+  return warnings;
+}
+
+}  // namespace core::server

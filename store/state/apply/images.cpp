@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MPL-2.0
+// Pushed images: their names, their copies, and the jobs that use them.
+#include <algorithm>
+
+#include "store/state/apply/apply.h"
+
+namespace store::state {
+namespace {
+
+using model::CopyState;
+using model::PushedImage;
+
+template <class T>
+void put_image_record(const model::RecordKey& key, const T& value, Draft& draft) {
+  draft.put(model::Record{.kind = key.kind,
+                          .name = key.name,
+                          .doc = {core::to_json(value)},
+                          .create_index = {},
+                          .modify_index = {}});
+}
+
+// `state` unset: the node keeps no copy any more.
+void note_copy_on_node(const core::NodeId& node, const model::ImageKey& image, std::optional<CopyState> state,
+                       Draft& draft) {
+  const auto stored = draft.record(model::node_images_key(node));
+  auto kept = model::node_images_in(stored).value_or(model::NodeImages{});
+  auto at = std::ranges::lower_bound(kept.images, image, {}, &model::NodeImage::key);
+  if (at != kept.images.end() && at->key == image) at = kept.images.erase(at);
+  if (state) kept.images.insert(at, {image, state});
+  if (!kept.images.empty())
+    put_image_record(model::node_images_key(node), kept, draft);
+  else if (stored)
+    draft.remove(stored);
+}
+
+void set_image_copy(PushedImage& image, const model::ImageCopy& copy, Draft& draft) {
+  const auto at = std::ranges::find(image.copies, copy.node, &model::ImageCopy::node);
+  (at == image.copies.end() ? image.copies.emplace_back() : *at) = copy;
+  note_copy_on_node(copy.node, image.key, copy.state, draft);
+}
+
+void take_image_name(const std::string& ns, const std::string& name, Draft& draft) {
+  const auto tag = model::image_tag_in(draft.record(model::image_tag_key(ns, name)));
+  auto image = tag ? model::image_in(draft.record(model::image_key({ns, tag->digest}))) : std::nullopt;
+  if (!image) return;
+  std::erase(image->names, name);
+  put_image_record(model::image_key(image->key), *image, draft);
+}
+
+bool has_version_with_image(const model::JobKey& job, const std::string& digest, Draft& draft) {
+  const auto book = draft.books().jobs.find(job);
+  if (book == draft.books().jobs.end()) return false;
+  const auto& versions = book->second.versions;
+  return std::any_of(versions.rbegin(), versions.rend(), [&](const Version& version) {
+    const auto body = version.listed ? draft.version(job, version.number) : nullptr;
+    return body && std::ranges::count(model::pushed_images_of(*body), digest) > 0;
+  });
+}
+
+}  // namespace
+
+Status apply(model::ImagePushed event, Draft& draft, Applied&) {
+  const auto key = model::image_key(event.image);
+  const auto tag_key = model::image_tag_key(event.image.ns, event.name);
+  if (const auto tag = model::image_tag_in(draft.record(tag_key)); tag && tag->digest != event.image.digest)
+    take_image_name(event.image.ns, event.name, draft);
+  auto image = model::image_in(draft.record(key)).value_or(PushedImage{});
+  image.key = event.image;
+  image.content = std::move(event.content);
+  image.pushed_as = event.name;
+  image.pushed = {draft.time()};
+  if (std::ranges::count(image.names, event.name) == 0) image.names.push_back(event.name);
+  // Those that have failed for lack of a source try again.
+  for (const auto& copy : std::vector(image.copies))
+    if (copy.state == CopyState::failed) set_image_copy(image, {copy.node}, draft);
+  if (image.copy_on(event.node) == nullptr) set_image_copy(image, {event.node}, draft);
+  put_image_record(key, image, draft);
+  put_image_record(tag_key, model::ImageTag{event.image.digest}, draft);
+  return core::ok_status();
+}
+
+Status apply(const model::ImageNameDeleted& event, Draft& draft, Applied&) {
+  const auto tag = draft.record(model::image_tag_key(event.ns, event.name));
+  if (!tag) return core::Error{core::Errc::not_found, "image not found"};
+  take_image_name(event.ns, event.name, draft);
+  draft.remove(tag);
+  return core::ok_status();
+}
+
+Status apply(const model::ImageCopiesChanged& event, Draft& draft, Applied&) {
+  auto image = model::image_in(draft.record(model::image_key(event.image)));
+  if (!image) return core::ok_status();
+  const auto goes = [&](const model::ImageCopy& copy) {
+    return std::ranges::count(event.removed, copy.node) > 0;
+  };
+  const auto left = std::ranges::count_if(
+      image->copies, [&](const auto& copy) { return !goes(copy) && copy.state == CopyState::complete; });
+  if (static_cast<std::size_t>(left) < model::kImageCopies &&
+      std::ranges::any_of(event.removed, [&](const auto& node) { return draft.node(node) != nullptr; }))
+    return core::Error{core::Errc::conflict, "the copies of the image have changed meanwhile"};
+  std::erase_if(image->copies, goes);
+  for (const auto& node : event.removed) note_copy_on_node(node, image->key, std::nullopt, draft);
+  for (const auto& node : event.added)
+    if (image->copy_on(node) == nullptr) set_image_copy(*image, {node}, draft);
+  if (event.reported && image->copy_on(event.reported->node) != nullptr)
+    set_image_copy(*image, *event.reported, draft);
+  put_image_record(model::image_key(image->key), *image, draft);
+  return core::ok_status();
+}
+
+Status apply(const model::ImagesSwept& event, Draft& draft, Applied&) {
+  for (const auto& key : event.images) {
+    const auto record = draft.record(model::image_key(key));
+    auto image = model::image_in(record);
+    if (!image) continue;
+    std::erase_if(image->jobs, [&](const core::JobId& job) {
+      return !has_version_with_image({key.ns, job}, key.digest, draft);
+    });
+    if (!image->jobs.empty() || !image->names.empty()) {
+      put_image_record(model::image_key(key), *image, draft);
+      continue;
+    }
+    for (const auto& copy : image->copies) note_copy_on_node(copy.node, key, std::nullopt, draft);
+    draft.remove(record);
+  }
+  return core::ok_status();
+}
+
+void note_image_user(const model::Job& job, Draft& draft) {
+  for (const auto& digest : model::pushed_images_of(job)) {
+    auto image = model::image_in(draft.record(model::image_key({job.ns, digest})));
+    if (!image || std::ranges::count(image->jobs, job.id) > 0) continue;
+    image->jobs.push_back(job.id);
+    put_image_record(model::image_key(image->key), *image, draft);
+  }
+}
+
+}  // namespace store::state
