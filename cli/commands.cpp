@@ -33,6 +33,8 @@ Commands deployment_commands();
 Commands eval_commands();
 Commands fmt_commands();
 Commands history_commands();
+Commands image_commands();
+Commands registry_commands();
 Commands why_commands();
 Commands job_action_commands();
 Commands job_bisect_commands();
@@ -108,6 +110,8 @@ const Commands& commands() {
                              eval_commands,
                              fmt_commands,
                              history_commands,
+                             image_commands,
+                             registry_commands,
                              why_commands,
                              job_action_commands,
                              job_bisect_commands,

@@ -16,6 +16,7 @@
 #include "agent/client/drivers/qemu.h"
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/identities/secrets_dir.h"
+#include "agent/client/images/depot_role.h"
 #include "agent/client/logs/forwarding.h"
 #include "agent/client/networks/network_options.h"
 #include "agent/client/orphans.h"
@@ -227,6 +228,9 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.env_denied = names(config, {"env.denylist", "env.blacklist"});
   options.networks = role->networks_;
   options.images = &role->containers_->images();
+  role->depot_ = std::make_shared<images::DepotRole>(loop, config.client.state_dir + "/pushed", *role->link_,
+                                                     lent.other_agents, logger.named("images"));
+  options.depot = role->depot_.get();
   options.cores = role->cores_;
   const auto kept_logs = std::make_shared<KeptLogs>(
       LogArchive(config.client.state_dir + "/logs", keep_rules(config.client.task_logs), known, log));

@@ -149,6 +149,7 @@ class ClientRole {
   std::unique_ptr<oci::Hub> containers_;
   std::unique_ptr<ServerLink> link_;
   std::unique_ptr<RemoteGateway> gateway_;
+  std::shared_ptr<images::DepotRole> depot_;
   std::unique_ptr<TaskSockets> sockets_;
   std::unique_ptr<services::ConsulTokens> consul_tokens_;  // null if Consul has no access control
   std::unique_ptr<TaskHookDriver> hooks_, rehearsed_hooks_;

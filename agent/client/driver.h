@@ -29,6 +29,10 @@ class Worker;
 
 namespace agent::client {
 
+namespace images {
+class Supply;
+}
+
 // Absolute paths on the host. Tasks can replace all but `control`, so these are opened through place().
 struct TaskDirs {
   std::string shared;  // alloc/, shared by all tasks of the group
@@ -96,6 +100,7 @@ struct TaskSpec {
   // For a driver whose start takes long: call this before the last step. See LaunchGate::await().
   std::function<std::unique_ptr<SetupStep>(std::function<void()> go)> await_launch =
       [](const std::function<void()>&) { return std::unique_ptr<SetupStep>(); };
+  images::Supply* image_supply = nullptr;  // of pushed images and registry logins; may be null
 };
 
 // Whether a text of a task, with `replaced` as its value, would be the same for another allocation.

@@ -21,8 +21,9 @@ namespace agent::client {
 
 class KeptLogs;
 namespace images {
+class DepotRole;
 class ImageStore;
-}
+}  // namespace images
 
 // A command that a user wants to run in a task.
 struct RemoteCommand {
@@ -55,6 +56,8 @@ class LocalNode {
   virtual core::model::CheckResults checks(const core::AllocId& id) const = 0;
   // Of containers without an engine; may be null.
   virtual images::ImageStore* image_store() { return nullptr; }
+  // Of pushed images; may be null.
+  virtual images::DepotRole* image_depot() { return nullptr; }
   // Of allocations that were removed; may be null.
   virtual const KeptLogs* kept_logs() const { return nullptr; }
   // The directory that holds the allocations' directories.

@@ -9,6 +9,7 @@
 #include "agent/client/drivers/signals.h"
 #include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/fingerprint/fingerprint.h"
+#include "agent/client/images/depot_role.h"
 #include "agent/client/users.h"
 #include "core/client/env/host_env.h"
 
@@ -299,7 +300,8 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .network = network == nullptr ? TaskNetwork{} : *network,
           .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task),
           .current_lease = [this, id] { return client_.lease(id); },
-          .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); }};
+          .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); },
+          .image_supply = options_.depot};
 }
 
 Driver* NodeDriver::driver_of(const core::model::AllocPtr& alloc, const std::string& task_name) {

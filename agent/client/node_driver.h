@@ -56,6 +56,7 @@ class NodeDriver final : public LocalNode {
     core::model::CoreSet cores = {};                     // cores that tasks may use; empty: no restrictions
     std::shared_ptr<const GroupNetworks> networks = {};  // null: groups can only use the node's network
     images::ImageStore* images = nullptr;                // must outlive the driver
+    images::DepotRole* depot = nullptr;                  // likewise
     std::shared_ptr<KeptLogs> kept_logs = {};            // null: logs go with their allocation
     AllocVolumes* volumes = nullptr;                     // must outlive the driver; null: no volumes
     std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
@@ -125,6 +126,7 @@ class NodeDriver final : public LocalNode {
   core::Result<std::unique_ptr<CommandSession>> open_inside(const RemoteCommand& command,
                                                             SessionOutlets outlets) override;
   images::ImageStore* image_store() override { return options_.images; }
+  images::DepotRole* image_depot() override { return options_.depot; }
   const KeptLogs* kept_logs() const override { return options_.kept_logs.get(); }
   const std::string& alloc_root() const override { return options_.alloc_root; }
   void ask(core::client::Input wish, std::function<void()> done) override;

@@ -5,6 +5,7 @@
 
 #include "agent/discovery/rendezvous_messages.h"
 #include "agent/http/history.h"
+#include "agent/http/images/images.h"
 #include "agent/http/usage/usage.h"
 
 namespace agent::http {
@@ -243,6 +244,18 @@ constexpr Route kRoutes[] = {
     {"/v1/client/metadata", kWrite, Right::node_write, change_node_meta, "node_id", For::node},
     {"/v1/client/images", kGet, Right::node_read, list_node_images, "node_id", For::node},
     {"/v1/client/images/prune", kWrite, Right::node_write, prune_node_images, "node_id", For::node},
+    {"/v1/client/images/missing", kWrite, Right::submit_job, find_missing_blobs, "node_id", For::node},
+    {"/v1/client/images/blob", kWrite, Right::submit_job, write_image_blob, "node_id digest size offset gzip",
+     For::node},
+    {"/v1/client/images/blob", kGet, Right::none, read_image_blob, "digest offset length", For::node},
+    {"/v1/images", kGet, Right::read_job, list_pushed_images, "", For::server},
+    {"/v1/images", kWrite, Right::submit_job, push_image, "", For::server},
+    {"/v1/images/plan", kWrite, Right::submit_job, plan_image_push, "", For::server},
+    {"/v1/image", kGet, Right::read_job, read_pushed_image, "name", For::server},
+    {"/v1/image", kDelete, Right::submit_job, delete_pushed_image, "name force", For::server},
+    {"/v1/registry/logins", kGet, Right::read_job, list_registry_logins, "", For::server},
+    {"/v1/registry/login", kWrite, Right::submit_job, store_registry_login, "registry", For::server},
+    {"/v1/registry/login", kDelete, Right::submit_job, delete_registry_login, "registry", For::server},
     {"/v1/client/gc", kGet | kPut, Right::node_write, client_gc, "node_id", For::node},
 
     {"/v1/metrics", kGet, Right::none, metrics, "format", For::agent},

@@ -271,6 +271,7 @@ void begin_duties(State& s) {
   duties.problems.rebuild(*s.view, s.now, s.wall);
   duties.began = s.now;
   duties.removals.rebuild(*s.view, s.now);
+  duties.images.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -357,6 +358,7 @@ void advance_duties(State& s) {
   advance_drains(s);
   advance_deployments(s);
   launch_periodic(s);
+  for (auto& event : duties.images.advance(*s.view, s.now)) propose(s, std::move(event));
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
   advance_problems(s);
   release_csi_claims(s);
@@ -388,6 +390,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
   next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
   next = earlier(next, duties.problems.next_deadline());
+  next = earlier(next, duties.images.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

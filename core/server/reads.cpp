@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/alloc/job_health.h"
+#include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"
 
 namespace core::server {
@@ -71,6 +72,8 @@ struct Touch {
       add(Topic::health);
       add(Topic::job_allocs, model::JobKey{health->ns, health->job_id});
     }
+    if (r.kind == model::RecordKind::cluster && r.name.starts_with(model::kNodeImagesRecords))
+      add(Topic::assignment, r.name.substr(model::kNodeImagesRecords.size()));
     if (r.kind == model::RecordKind::scaling_events) {
       auto id = r.name;  // model::scaling_record: "NAMESPACE/JOB"
       if (const auto slash = id.find('/'); slash != id.npos) id[slash] = '\n';

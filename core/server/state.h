@@ -27,6 +27,7 @@
 #include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
+#include "core/server/images/upkeep.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/removal/removals.h"
@@ -67,6 +68,7 @@ struct Duties {
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
+  ImageUpkeep images = {};
   leader::ProblemTracker problems = {};
   Instant began{};
   std::map<ServerId, Instant> dismissed = {};  // see ServerDismissed

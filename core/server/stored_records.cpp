@@ -6,6 +6,7 @@
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"
+#include "core/model/images/pushed_image.h"
 #include "core/model/job/job_records.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -81,6 +82,9 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
       if (record.name.starts_with(model::kRemovalRecords)) return contents_as<model::Removal>(record);
+      if (record.name.starts_with(model::kImageRecords)) return contents_as<model::PushedImage>(record);
+      if (record.name.starts_with(model::kImageTagRecords)) return contents_as<model::ImageTag>(record);
+      if (record.name.starts_with(model::kNodeImagesRecords)) return contents_as<model::NodeImages>(record);
       if (record.name.starts_with(kTicketRecords)) return contents_as<JoinTicket>(record);
       if (record.name.starts_with(kMemberRecords)) return contents_as<ClusterMember>(record);
       if (record.name.starts_with(health::kLedgerRecords)) return contents_as<health::Ledger>(record);

@@ -344,6 +344,7 @@ void ServerLink::on(const cc::Watch&) {
         cs::complete(*assignment, *whole);
         if (volumes_changed_) volumes_changed_(assignment->host_volumes);
         on_epoch(assignment->epoch);
+        if (images_told_) images_told_(assignment->images);
         tell_(cc::Assigned{.index = assignment->index,
                            .allocs = std::move(assignment->allocs),
                            .waits = std::move(assignment->waits),

@@ -74,6 +74,8 @@ class ServerLink {
   void follow_volumes(std::function<void(const std::string& stamp)> changed) {
     volumes_changed_ = std::move(changed);
   }
+  // Calls `told` with the stamp of each assignment; see model::node_images_stamp().
+  void follow_images(std::function<void(const std::string& stamp)> told) { images_told_ = std::move(told); }
   // Calls `restored` when the servers' state was replaced by a snapshot, which may lack what this node has
   // told them. The node is registered again in any case.
   void follow_restores(std::function<void()> restored) { restored_ = std::move(restored); }
@@ -152,6 +154,7 @@ class ServerLink {
   net::rpc::CallId watch_ = 0;
   std::function<void(const std::string&)> volumes_changed_;
   std::function<void()> restored_;
+  std::function<void(const std::string&)> images_told_;
   std::function<void(const std::vector<std::string>&)> keep_;
   std::optional<core::Index> epoch_;  // the newest of any assignment
   std::optional<core::Error> duplicate_;

@@ -22,7 +22,7 @@ bool is_reserved(std::string_view path) {
   if (path.starts_with(kTemplates))
     return path.size() == kTemplates.size() || path.find('/', kTemplates.size()) != path.npos;
   // csi_secrets_path(), secret_path()
-  for (const std::string_view secrets : {"nomad/volumes/", "nomad/auth-methods/"})
+  for (const std::string_view secrets : {"nomad/volumes/", "nomad/auth-methods/", "nomad/registries/"})
     if (path.starts_with(secrets))
       return path.size() == secrets.size() || path.find('/', secrets.size()) != path.npos;
   return path != "nomad/jobs" && !path.starts_with("nomad/jobs/");

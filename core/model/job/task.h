@@ -320,6 +320,7 @@ struct Task {
   std::vector<Action> actions;
   std::vector<SecretSource> secrets;
   std::vector<Attach> attachments;
+  std::string pushed_image;   // the servers set it to the digest of the pushed image that `config` names
   json::Raw consul;           // given: the task gets a Consul token, as if its group had the block
   bool may_complete = false;  // it is not run again after a successful exit, although its job lasts
   template <class Visit>
@@ -355,6 +356,7 @@ struct Task {
     visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
     visit("Consul", &Task::consul, kReplacesTask, kLevel3);
     visit("MayComplete", &Task::may_complete, kLevel4, kOmittedIfUnused);
+    visit("PushedImage", &Task::pushed_image, kReplacesTask, kLevel4, kOmittedIfUnused);
     visit("Attachments", &Task::attachments, kReplacesTask, kLevel4, kOmittedIfUnused);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }

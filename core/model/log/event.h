@@ -29,6 +29,7 @@
 #include "core/model/log/event_backups.h"
 #include "core/model/log/event_ca_rotation.h"
 #include "core/model/log/event_host_volumes.h"
+#include "core/model/log/event_images.h"
 #include "core/model/log/event_jobs.h"
 #include "core/model/log/event_members.h"
 #include "core/model/log/event_removals.h"
@@ -440,7 +441,7 @@ struct EventKinds
             VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted,
             TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound,
             DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed, RemovalStarted,
-            RemovalAdvanced> {};
+            RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

@@ -23,6 +23,7 @@ bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGro
     const auto old = std::ranges::find(before.tasks, task.name, &model::Task::name);
     return model::is_container_driver(task.driver) &&
            (old == before.tasks.end() || old->config != task.config ||
+            old->pushed_image != task.pushed_image ||
             (node_level >= kLevel4 && std::ranges::any_of(task.config, has_variable)));
   };
   const auto is_prestart = [](const model::Task& task) {

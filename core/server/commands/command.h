@@ -21,6 +21,7 @@
 #include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
+#include "core/server/images/commands.h"
 
 namespace core::server {
 
@@ -260,7 +261,7 @@ struct CommandKinds
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
             ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine> {};
+            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -56,6 +56,9 @@ Result<Prepared> prepare(const SetEligibility& command, Setting& s);
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s);
 Result<Prepared> prepare(const PurgeNode& command, Setting& s);      // core/server/removal
 Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/server/removal
+Result<Prepared> prepare(PushImage&& command, Setting& s);           // core/server/images, like the next two
+Result<Prepared> prepare(const DeleteImage& command, Setting& s);
+Result<Prepared> prepare(const ReportImage& command, Setting& s);
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s);
 Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);

@@ -11,6 +11,7 @@
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
+#include "core/server/images/pinning.h"
 #include "core/server/proposals.h"
 
 namespace core::server {
@@ -134,6 +135,8 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   Answer answer;
   if (!model::scheduling_of(s.view, job.node_pool).memory_oversubscription.value_or(s.memory_max))
     answer.warnings = unused_limits(job);
+  if (!command.reverts && !event.scaling)
+    for (auto& warning : pin_images(job, s.view)) answer.warnings.push_back(std::move(warning));
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);

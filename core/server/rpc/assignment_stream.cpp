@@ -6,6 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/images/pushed_image.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
@@ -51,7 +52,10 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
     if (data != model::HandOver::none) kept.push_back(alloc->id);
     copying_ = copying_ || data == model::HandOver::copying;
   }
-  if (only_added && of_new == 0 && waits == waits_ && kept == kept_ && sent_->host_volumes == host_volumes)
+  const auto images = model::node_images_stamp(view, node_);
+  const bool same_images = std::exchange(images_, images) == images;
+  if (same_images && only_added && of_new == 0 && waits == waits_ && kept == kept_ &&
+      sent_->host_volumes == host_volumes)
     return std::nullopt;
   Assignment out{
       .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
@@ -60,6 +64,7 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
       out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
   out.waits = waits;
   out.epoch = epoch;
+  out.images = images;
   out.kept = kept;
   kept_ = std::move(kept);
   waits_ = std::move(waits);

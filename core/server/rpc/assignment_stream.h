@@ -38,6 +38,7 @@ class AssignmentStream {
   std::optional<Sent> sent_;
   std::map<AllocId, model::Predecessor> waits_;  // of the last item
   std::vector<AllocId> kept_;                    // likewise
+  std::string images_;                           // likewise
   bool copying_ = false;
 };
 

@@ -36,6 +36,7 @@ struct Assignment {
   std::map<AllocId, model::Predecessor> waits = {};  // all allocations that must not start yet
   Index epoch = {};                                  // model::Epochs::current()
   std::vector<AllocId> kept = {};  // all allocations whose data a replacement needs, or will need
+  std::string images = {};         // model::node_images_stamp()
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Assignment::index);
@@ -45,6 +46,7 @@ struct Assignment {
     visit("Waits", &Assignment::waits);
     visit("Epoch", &Assignment::epoch);
     visit("Kept", &Assignment::kept);
+    visit("Images", &Assignment::images);
   }
 };
 

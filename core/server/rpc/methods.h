@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "core/model/images/node_api.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/queries/query.h"
@@ -167,6 +168,19 @@ inline constexpr std::uint16_t kMethodOf<StoreLedger> = 108;
 // Removal of machines.
 template <>
 inline constexpr std::uint16_t kMethodOf<RemoveMachine> = 110;
+// Pushed images and registry logins.
+template <>
+inline constexpr std::uint16_t kMethodOf<PushImage> = 200;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeleteImage> = 201;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportImage> = 202;
+template <>
+inline constexpr std::uint16_t kMethodOf<model::ListNodeImages> = 203;
+template <>
+inline constexpr std::uint16_t kMethodOf<model::LocateImage> = 204;
+template <>
+inline constexpr std::uint16_t kMethodOf<model::FetchRegistryLogin> = 205;
 // Restarts after changes of templates.
 template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;

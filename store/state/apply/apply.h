@@ -89,6 +89,13 @@ Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied);
 void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft);
 // The jobs were purged: their next allocations may have any volumes. Goes through all claims.
 void remove_volume_claims(const std::set<model::JobKey>& jobs, Draft& draft);
+// images.cpp
+Status apply(model::ImagePushed event, Draft& draft, Applied& applied);
+Status apply(const model::ImageNameDeleted& event, Draft& draft, Applied& applied);
+Status apply(const model::ImageCopiesChanged& event, Draft& draft, Applied& applied);
+Status apply(const model::ImagesSwept& event, Draft& draft, Applied& applied);
+// Adds the job to the records of the pushed images that it uses.
+void note_image_user(const model::Job& job, Draft& draft);
 // gc.cpp
 Status apply(model::Reaped event, Draft& draft, Applied& applied);
 Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);

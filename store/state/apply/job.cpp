@@ -63,6 +63,7 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   if (changed)
     draft.put_version(std::move(job), event.evals.size(), event.submission,
                       event.versions_kept == 0 ? core::limits::kJobVersionsKept : event.versions_kept);
+  if (changed) note_image_user(*draft.job(key), draft);
   if (changed && event.stable) draft.set_stable(key, draft.job(key)->version, true);
   if (event.scaling) note_scaling(key, std::move(*event.scaling), draft);
   stamp(event.evals, applied.job_modify_index);

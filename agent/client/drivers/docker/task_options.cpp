@@ -84,6 +84,12 @@ std::map<std::string, std::uint16_t> ports_inside(const TaskSpec& spec, const Op
 core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& options,
                                           const config::DockerSettings& settings) {
   TRY(auto name, parse_image_name(options.image));
+  if (is_name_of_pushed(name))
+    return core::Error{core::Errc::denied,
+                       "a task must name a pushed image as it was pushed, not as " + name.text()};
+  const auto pushed = spec.image_supply != nullptr && options.load.empty() ? spec.task->pushed_image : "";
+  const auto shown = name.text();
+  if (!pushed.empty()) name = name_of_pushed(name, spec.alloc->ns, pushed);
   std::shared_ptr<paths::Descriptor> archive;
   if (!options.load.empty()) {
     auto opened = open_archive(options.load, spec.dirs);
@@ -97,7 +103,12 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
                                        ? options.image_pull_timeout
                                        : settings.image_pull_timeout,
                         .login = options.auth,
-                        .may_lack_login = options.auth_soft_fail};
+                        .may_lack_login = options.auth_soft_fail,
+                        .ns = spec.alloc->ns,
+                        .alloc = spec.id.alloc,
+                        .supply = spec.image_supply,
+                        .pushed = pushed,
+                        .shown = shown};
 }
 
 std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::DockerSettings& settings) {

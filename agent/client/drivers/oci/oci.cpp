@@ -39,10 +39,8 @@ core::model::DriverInfo Oci::fingerprint() {
 }
 
 std::unique_ptr<SetupStep> Oci::prefetch(TaskSpec spec, SetupOutlets outlets) {
-  const std::string ns = spec.alloc->ns;
   auto wanted = docker::image_to_prefetch(std::move(spec), settings_);
   if (!wanted) return nullptr;
-  wanted->ns = ns;
   return hub_.images().get(
       std::move(*wanted), [](const std::string&) {},
       [done = outlets.done](const core::Result<images::ImageStore::Held>& image) {

@@ -98,7 +98,6 @@ void OciTask::remark(const std::string& text) {
 void OciTask::fetch_image(core::CallId call) {
   auto wanted = docker::wanted_image(spec_, options_, settings_);
   if (!wanted.ok()) return machine_.tell_soon(Run::Replied{call, wanted.error()});
-  wanted->ns = spec_.alloc->ns;
   step_ = hub_.images().get(
       std::move(*wanted), [this](const std::string& text) { remark(text); },
       [this, call](const core::Result<images::ImageStore::Held>& image) {

@@ -5,6 +5,7 @@
 
 #include "agent/client/drivers/docker/images/pull_progress.h"
 #include "agent/client/drivers/docker/images/repack.h"
+#include "agent/client/images/saved_archive.h"
 #include "core/client/container/engine_trouble.h"
 #include "net/http/target.h"
 
@@ -77,6 +78,13 @@ class EngineImages::Work final : public SetupStep {
                         });
   }
 
+  void load_pushed(const Images::Wanted& wanted, const Found& done) {
+    const auto archive = images::SavedArchive::open(*wanted.blobs, wanted.name.text());
+    if (!archive.ok()) return done(archive.error());
+    upload(
+        wanted.name.text(), (*archive)->bytes(), [from = *archive] { return from->next(); }, done);
+  }
+
   // Removes a name only while it means the image that was fetched, and an image whose name has moved on only
   // if it has no other. The engine refuses while a container uses the image.
   void remove(keeper::Listing images, const net::uv::Done<core::Unit>& done, bool by_id = false) {
@@ -137,6 +145,11 @@ class EngineImages::Work final : public SetupStep {
       piece.resize(static_cast<std::size_t>(std::max<ssize_t>(n, 0)));
       return piece;
     };
+    upload(archive.name, archive.bytes, more, done);
+  }
+
+  void upload(const std::string& name, std::size_t bytes, const std::function<core::Bytes()>& more,
+              const Found& done) {
     net::http::Headers headers;
     headers.set("Content-Type", "application/x-tar");
     transfer({.method = Method::post,
@@ -144,8 +157,8 @@ class EngineImages::Work final : public SetupStep {
               .headers = std::move(headers),
               .timeout = {},
               .more = more,
-              .more_bytes = archive.bytes},
-             archive.name, {}, done);
+              .more_bytes = bytes},
+             name, {}, done);
   }
 
   EngineImages& owner_;
@@ -156,14 +169,17 @@ class EngineImages::Work final : public SetupStep {
 
 std::unique_ptr<SetupStep> EngineImages::find(const Images::Wanted& wanted, Found done) {
   auto work = std::make_unique<Work>(*this);
-  work->find(wanted.name.text(), false, done);
+  work->find(wanted.name.text(), !wanted.pushed.empty(), done);
   return work;
 }
 
 std::unique_ptr<SetupStep> EngineImages::fetch(const Images::Wanted& wanted, Images::Say progress,
                                                Found done) {
   auto work = std::make_unique<Work>(*this);
-  wanted.archive ? work->load(wanted, done) : work->pull(wanted, progress, done);
+  if (wanted.blobs)
+    work->load_pushed(wanted, done);
+  else
+    wanted.archive ? work->load(wanted, done) : work->pull(wanted, progress, done);
   return work;
 }
 

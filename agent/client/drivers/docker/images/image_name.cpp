@@ -3,7 +3,15 @@
 
 #include <sys/utsname.h>
 
+#include "core/base/digests/digest.h"
+
 namespace agent::client::docker {
+namespace {
+
+// Begins with kLoadedPrefix, so that no other task finds the image by its id.
+constexpr std::string_view kPushedPrefix = "archive.invalid/pushed/";
+
+}  // namespace
 
 std::string ImageName::text() const {
   return digest.empty() ? repository + ":" + tag : repository + "@" + digest;
@@ -41,6 +49,15 @@ core::Result<ImageName> parse_image_name(std::string_view text) {
     return core::invalid("image " + core::quoted(whole) + " is not a valid image name");
   return out;
 }
+
+ImageName name_of_pushed(const ImageName& written, const std::string& ns, const std::string& digest) {
+  auto title = written.repository.substr(written.repository.rfind('/') + 1, 64);
+  std::erase_if(title, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
+  return {std::string(kPushedPrefix) + (title.empty() ? "image" : title),
+          core::hex(core::sha256(ns + " " + digest)).substr(0, 40), ""};
+}
+
+bool is_name_of_pushed(const ImageName& name) { return name.repository.starts_with(kPushedPrefix); }
 
 std::string architecture() {
   utsname system{};

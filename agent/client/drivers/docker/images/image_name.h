@@ -21,6 +21,9 @@ struct ImageName {
 };
 
 core::Result<ImageName> parse_image_name(std::string_view text);
+// The name that a pushed image has in a store or an engine. Its registry cannot exist.
+ImageName name_of_pushed(const ImageName& written, const std::string& ns, const std::string& digest);
+bool is_name_of_pushed(const ImageName& name);
 // The name in its registry: "library/nginx".
 std::string repository_of(const ImageName& name);
 // "docker.io/library/nginx:1.25"

@@ -11,8 +11,18 @@ struct ImageWait final : SetupStep {
   net::uv::Lifetime lifetime;
 };
 
+// The blobs must outlast the work of the back end.
+struct PushedFetch final : SetupStep {
+  std::unique_ptr<SetupStep> blobs, load;
+};
+
+bool has_own_login(const Images::Wanted& wanted) {
+  return wanted.login && !(wanted.login->user.empty() && wanted.login->password.empty());
+}
+
 keeper::Wanted for_keeper(const Images::Wanted& wanted) {
   using From = keeper::Wanted::From;
+  if (!wanted.pushed.empty()) return {wanted.name.text(), From::pushed, "", wanted.timeout, wanted.shown};
   const auto login = wanted.login.value_or(Login{});
   return {wanted.name.text(),
           wanted.archive                ? From::archive
@@ -20,7 +30,8 @@ keeper::Wanted for_keeper(const Images::Wanted& wanted) {
           : wanted.name.tag == "latest" ? From::registry
                                         : From::node,
           core::to_json(std::vector<std::string>{login.user, login.password, login.server,
-                                                 login.identity_token, wanted.may_lack_login ? "soft" : ""}),
+                                                 login.identity_token, wanted.may_lack_login ? "soft" : "",
+                                                 has_own_login(wanted) ? "" : wanted.ns}),
           wanted.timeout};
 }
 
@@ -111,25 +122,65 @@ void Images::begin(core::CallId call, const keeper::Find& request) {
   calls_[call] = back_end_.find(waiters_.at(request.ticket).wanted, reply<keeper::Image>(call));
 }
 
+Images::Say Images::progress_of(core::CallId call) {
+  return [this, call](const std::string& text) { machine_.tell_soon(keeper::Progress{call, text}); };
+}
+
+// The task's own login comes first, then that of its namespace, then the node's.
 void Images::begin(core::CallId call, const keeper::Fetch& request) {
   const auto& wanted = waiters_.at(request.ticket).wanted;
-  auto fetch = [this, call, with = wanted](const core::Result<std::optional<Login>>& login) mutable {
+  calls_[call] = nullptr;
+  if (!wanted.pushed.empty()) return fetch_pushed(call, wanted);
+  if (wanted.archive) {
+    calls_[call] = back_end_.fetch(wanted, progress_of(call), reply<keeper::Image>(call));
+    return;
+  }
+  if (wanted.supply == nullptr || has_own_login(wanted)) return pull(call, wanted, core::ok_status());
+  const auto answered = [this, call, wanted](const core::Result<core::model::RegistryLogin>& login) {
+    auto with = wanted;
+    if (login.ok() && !login->user.empty())
+      with.login =
+          Login{.user = login->user, .password = login->password, .server = "", .identity_token = ""};
+    pull(call, std::move(with), login.ok() ? core::ok_status() : login.error());
+  };
+  wanted.supply->login(wanted.alloc, wanted.name.registry(), lifetime_.guard(answered));
+}
+
+// If the servers have not said whether there is a login, a refusal by the registry may pass.
+void Images::pull(core::CallId call, Wanted wanted, const core::Status& asked_servers) {
+  if (!calls_.contains(call)) return;
+  const auto done = [asked_servers,
+                     reply = reply<keeper::Image>(call)](const core::Result<keeper::Image>& image) {
+    if (image.ok() || asked_servers.ok() || image.error().code != core::Errc::denied) return reply(image);
+    reply(core::Error{core::Errc::unavailable, image.error().detail +
+                                                   "; the servers did not give the namespace's login: " +
+                                                   asked_servers.error().detail});
+  };
+  const auto registry = wanted.name.registry();
+  const auto own = wanted.login;
+  auto fetch = [this, call, done,
+                with = std::move(wanted)](const core::Result<std::optional<Login>>& login) mutable {
     if (!calls_.contains(call)) return;
-    const auto done = reply<keeper::Image>(call);
     if (!login.ok() && !with.may_lack_login)
       return done(core::Error{core::Errc::denied,
                               "no login for registry " + with.name.registry() + ": " + login.error().detail});
     with.login = login.ok() ? *login : std::nullopt;
-    calls_[call] = back_end_.fetch(
-        with,
-        [this, call](const std::string& text) {
-          machine_.tell_soon(keeper::Progress{call, text});
-        },
-        done);
+    calls_[call] = back_end_.fetch(with, progress_of(call), done);
   };
-  calls_[call] = nullptr;
-  if (wanted.archive) return fetch(std::optional<Login>());
-  logins_.find(wanted.name.registry(), wanted.login, lifetime_.guard(fetch));
+  logins_.find(registry, own, lifetime_.guard(fetch));
+}
+
+void Images::fetch_pushed(core::CallId call, const Wanted& wanted) {
+  auto work = std::make_unique<PushedFetch>();
+  const auto supplied = [this, call, wanted,
+                         &load = work->load](const core::Result<images::Supplied>& blobs) {
+    if (!blobs.ok()) return reply<keeper::Image>(call)(blobs.error());
+    auto with = wanted;
+    with.blobs = *blobs;
+    load = back_end_.fetch(with, progress_of(call), reply<keeper::Image>(call));
+  };
+  work->blobs = wanted.supply->get({wanted.ns, wanted.pushed}, progress_of(call), supplied);
+  calls_[call] = std::move(work);
 }
 
 void Images::begin(core::CallId call, const keeper::Survey&) {

@@ -7,6 +7,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
+#include "agent/client/images/supply.h"
 #include "core/client/images/image_keeper.h"
 #include "net/uv/pipe.h"
 #include "net/uv/step_driver.h"
@@ -25,6 +26,11 @@ class Images {
     std::optional<Login> login;  // from the task's configuration
     bool may_lack_login = false;
     std::string ns = {}, control_dir = {};  // of the task
+    core::AllocId alloc = {};
+    images::Supply* supply = nullptr;  // null: there are no pushed images, and no logins of namespaces
+    // For a pushed image: its digest and the task's name for it. `name` is then made from the digest.
+    std::string pushed = {}, shown = {};
+    std::optional<images::Supplied> blobs = {};  // of a pushed image, for BackEnd::fetch()
   };
   using Say = std::function<void(const std::string&)>;  // progress messages
   // The image is not removed while a copy of this exists.
@@ -65,6 +71,9 @@ class Images {
   void carry_out(keeper::Output& out);
   void begin(core::CallId call, const keeper::Find& request);
   void begin(core::CallId call, const keeper::Fetch& request);
+  void pull(core::CallId call, Wanted wanted, const core::Status& asked_servers);
+  void fetch_pushed(core::CallId call, const Wanted& wanted);
+  Say progress_of(core::CallId call);
   void begin(core::CallId call, const keeper::Survey& request);
   void begin(core::CallId call, const keeper::Remove& request);
   template <class T>

@@ -49,7 +49,7 @@ class ImageStore::Pull final : public SetupStep {
     const auto& name = wanted.name;
     TRY(check_name(name));
     const int archive = wanted.archive ? wanted.archive->number() : -1;
-    TRY(const auto sources, wanted.archive
+    TRY(const auto sources, wanted.archive || wanted.blobs
                                 ? core::Result<std::vector<Source>>(std::vector<Source>())
                                 : registry_sources(name.registry(), wanted.login.value_or(docker::Login{}),
                                                    store_.options_.settings));
@@ -58,7 +58,9 @@ class ImageStore::Pull final : public SetupStep {
                             sources,
                             repository_of(name),
                             name.digest.empty() ? name.tag : name.digest,
-                            store_.options_.layer_bytes_max};
+                            store_.options_.layer_bytes_max,
+                            wanted.blobs ? wanted.blobs->directory : "",
+                            wanted.blobs ? wanted.blobs->content : core::model::ImageContent{}};
     TRY(auto in, net::uv::pipe_to_child(store_.loop_));
     TRY(auto out, net::uv::pipe_from_child(store_.loop_));
     const net::uv::ProcessOptions options{.file = "/proc/self/exe",

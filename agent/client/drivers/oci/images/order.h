@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/base/fields.h"
+#include "core/model/images/pushed_image.h"
 
 namespace agent::client::images {
 
@@ -43,6 +44,8 @@ struct PullRequest {
   std::vector<Source> sources;  // in the order of trying; none: the image is in an archive
   std::string repository, reference;
   std::uint64_t layer_bytes_max = 0;  // unpacked
+  std::string blobs = {};             // the directory with the blobs of a pushed image; empty: it is another
+  core::model::ImageContent pushed = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Store", &PullRequest::store);
@@ -51,6 +54,8 @@ struct PullRequest {
     visit("Repository", &PullRequest::repository);
     visit("Reference", &PullRequest::reference);
     visit("LayerBytesMax", &PullRequest::layer_bytes_max);
+    visit("Blobs", &PullRequest::blobs);
+    visit("Pushed", &PullRequest::pushed);
   }
 };
 

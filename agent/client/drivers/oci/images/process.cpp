@@ -71,7 +71,7 @@ class Pull {
 
   Result<std::string> run() {
     TRY(files_.create());
-    TRY(auto image, request_.sources.empty() ? load() : fetch());
+    TRY(auto image, !request_.blobs.empty() ? load_pushed() : request_.sources.empty() ? load() : fetch());
     TRY(add_parents_layer(image));
     TRY(files_.record(image));
     return image.name;
@@ -326,6 +326,25 @@ class Pull {
     TRY(paths::remove_tree(directory));
     auto image = load_from(directory);
     (void)paths::remove_tree(directory);
+    return image;
+  }
+
+  // ---- from the blobs of a push
+
+  Result<Image> load_pushed() const {
+    const auto& content = request_.pushed;
+    TRY(const auto text, read_member(request_.blobs, oci::hex_of(content.config.digest)));
+    TRY(auto config, oci::parse_config(text, architecture()));
+    Image image{request_.name, content.digest(), {}, std::move(config)};
+    for (const auto& layer : content.layers) {
+      const auto unpack = [&]() -> Status {
+        TRY(const auto blob, open_member(request_.blobs, oci::hex_of(layer.digest)));
+        TRY(compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest)));
+        return install(blob.number(), layer.digest);
+      };
+      TRY(with_layer_lock(layer.digest, true, unpack));
+      image.layers.push_back(layer.digest);
+    }
     return image;
   }
 
