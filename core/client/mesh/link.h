@@ -3,7 +3,7 @@
 // peers, and the route of the whole range. It gives the device the node's address as a /32; a bridge may have
 // that address too.
 //
-// The device is missing on a single node without WireGuard or with a loopback address, and for a moment after
+// The device is missing on a single node without WireGuard or in development mode, and for a moment after
 // wireguard-go has ended. So the firewall must keep packets for the range from leaving by any other device.
 // A packet that arrives on the device has a source in the subnet of the node that sent it. Nodes send ICMP
 // echo requests to each other's addresses.

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/mesh/peer_streams.h"
+
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/rpc_rights.h"
+
+namespace agent::server {
+
+PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver) {
+  driver_.on_peer_changes([this](const core::server::Applied& applied) { send(applied); });
+}
+
+void PeerStreams::serve(net::rpc::Dispatcher& dispatcher) {
+  dispatcher.on_request(core::server::kMethodOf<core::model::WatchPeers>, net::rpc::kAgents,
+                        [this](const net::rpc::Inbound& inbound) {
+                          if (const auto opened = open(inbound); !opened.ok())
+                            inbound.reply.fail(opened.error());
+                        });
+}
+
+core::Status PeerStreams::open(const net::rpc::Inbound& inbound) {
+  TRY(const auto asked, core::from_json<core::model::WatchPeers>(inbound.body));
+  const auto& view = *driver_.view();
+  TRY(core::server::check_node(view, asked.node, asked.secret_id));
+  auto news = core::server::first_peer_news(view, driver_.cluster_id(), asked.known);
+  constexpr std::string_view kMapped = "::ffff:";
+  const auto& from = inbound.peer.address.ip;
+  news.seen = from.substr(from.starts_with(kMapped) ? kMapped.size() : 0);
+  const auto number = ++opened_;
+  streams_.emplace(number, Stream{asked.node, inbound.reply});
+  inbound.reply.on_cancelled(lifetime_.guard(
+      [this, number] { loop_.defer(lifetime_.guard([this, number] { streams_.erase(number); })); }));
+  (void)inbound.reply.item(core::to_compact_json(news));
+  return core::ok_status();
+}
+
+// A stream fails by itself when too much is queued. The node then opens another.
+void PeerStreams::send(const core::server::Applied& applied) {
+  const auto news = feed_.news_of(applied, driver_.cluster_id());
+  if (!news) return;
+  const auto item = core::to_compact_json(*news);
+  std::erase_if(streams_, [&](const auto& one) {
+    const auto& [node, reply] = one.second;
+    if (reply.cancelled()) return true;
+    const bool gone = (!news->removed.empty() || news->whole) && !applied.view->node(node);
+    if (gone)
+      reply.fail({core::Errc::not_found, "node not found"});
+    else
+      (void)reply.item(item);
+    return gone;
+  });
+}
+
+}  // namespace agent::server

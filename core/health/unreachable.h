@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MPL-2.0
+// Nodes that cannot reach each other in the cluster network: as a problem of a node, and as a lead for a job.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/health/problem.h"
+#include "core/model/view.h"
+
+namespace core::health {
+
+// It may change with the other nodes, without a change of this one.
+std::optional<Suspicion> unreachable_problem(const model::StateView& view, const model::Node& node);
+// One sentence for each such pair with an allocation of the job in the cluster network. Reads all nodes.
+std::vector<std::string> unreachable_pairs(const model::StateView& view, const model::Job& job);
+
+}  // namespace core::health
