@@ -331,6 +331,8 @@ int run_with(const config::Flags& flags, const Console& console) {
   if (config->server.enabled && !config->client.enabled) use_server_heap();
   // A dev agent without a data directory uses a temporary one, which is deleted at the end.
   Scratch scratch;
+  if (config->dev_mode && config->server.enabled)
+    if (const auto range = free_network_range(""); range.ok()) config->first_network_range = *range;
   if (config->dev_mode && config->data_dir.empty()) {
     auto made = Scratch::make();
     if (!made.ok()) return console.err("==> " + made.error().detail), 1;

@@ -50,6 +50,7 @@ Commands job_tag_commands();
 Commands login_commands();
 Commands monitor_commands();
 Commands namespace_commands();
+Commands network_commands();
 Commands node_commands();
 Commands node_drain_commands();
 Commands node_identity_commands();
@@ -127,6 +128,7 @@ const Commands& commands() {
                              login_commands,
                              monitor_commands,
                              namespace_commands,
+                             network_commands,
                              node_commands,
                              node_drain_commands,
                              node_identity_commands,

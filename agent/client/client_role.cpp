@@ -208,6 +208,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   }
   role->node_id_ = node.id.text;
   TRY(role->connect(config, lent, node, rng.fork()));
+  role->tunnels_ = std::make_unique<mesh::MeshRole>(loop, config, node, *role->link_, log.named("network"));
   role->made_volumes_ = std::make_unique<HostVolumeRole>(
       loop,
       VolumePlaces{.volumes = config.client.host_volumes_dir,
@@ -325,6 +326,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
     });
   });
   driver_->begin();
+  tunnels_->begin([this](const auto& change) { driver_->change_node(change); });
   if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);
 }
@@ -386,7 +388,7 @@ std::map<std::string, std::string> ClientRole::stats() const {
 void ClientRole::destroy_all(std::function<void()> done) {
   driver_->destroy_all([this, done = std::move(done)] {
     csi_->let_go();
-    services_->settle(done);
+    services_->settle([this, done] { tunnels_->leave(done); });
   });
 }
 

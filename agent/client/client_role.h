@@ -18,6 +18,7 @@
 #include "agent/client/link/leaving.h"
 #include "agent/client/link/remote_gateway.h"
 #include "agent/client/link/server_link.h"
+#include "agent/client/mesh/mesh_role.h"
 #include "agent/client/node_driver.h"
 #include "agent/client/services/consul_tokens.h"
 #include "agent/client/services/mesh_sockets.h"
@@ -148,6 +149,7 @@ class ClientRole {
   std::unique_ptr<Launcher> launcher_;
   std::unique_ptr<oci::Hub> containers_;
   std::unique_ptr<ServerLink> link_;
+  std::unique_ptr<mesh::MeshRole> tunnels_;
   std::unique_ptr<RemoteGateway> gateway_;
   std::shared_ptr<images::DepotRole> depot_;
   std::unique_ptr<TaskSockets> sockets_;

@@ -114,6 +114,7 @@ void ClientRole::consul_is(const std::optional<discovery::ConsulSelf>& consul) {
 }
 
 void ClientRole::move(const config::Config& config) {
+  tunnels_->move(config);
   driver_->change_node([&](core::model::Node& node) {
     auto attributes = node.attributes.to_map();
     node.http_addr = attributes["nomad.advertise.address"] = config.advertise.http;

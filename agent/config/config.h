@@ -15,13 +15,20 @@ namespace agent::config {
 
 struct Ports {
   std::int64_t http = 0, rpc = 0, serf = 0;
+  std::int64_t wireguard = 0;  // 0: see wireguard_port()
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("HTTP", &Ports::http);
     visit("RPC", &Ports::rpc);
     visit("Serf", &Ports::serf);
+    visit("WireGuard", &Ports::wireguard);
   }
 };
+// The UDP port of the cluster network. By default it follows the HTTP port: 4649 for 4646.
+inline std::uint16_t wireguard_port(const Ports& ports) {
+  const auto usual = ports.http + 3 <= 65535 ? ports.http + 3 : ports.http - 3;
+  return static_cast<std::uint16_t>(ports.wireguard != 0 ? ports.wireguard : usual);
+}
 
 struct Addresses {  // empty: bind_addr; in `advertise`: the bound address
   std::string http, rpc, serf;
@@ -76,7 +83,8 @@ struct Config {
   AtlasRendezvous atlas_rendezvous;
   std::string compat;  // answers for clients of v0.1: "auto", "off" or "v0.1.2"
   bool dev_mode = false, dev_connect = false;
-  Texts files;  // what was read, in order
+  std::string first_network_range;  // no setting: a development agent switches its cluster network on
+  Texts files;                      // what was read, in order
   Version version;
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -15,6 +15,7 @@ void read_ports(BodyReader& in, Ports& out) {
   in.attribute("http", out.http);
   in.attribute("rpc", out.rpc);
   in.attribute("serf", out.serf);
+  in.attribute("wireguard", out.wireguard);
 }
 
 void read_addresses(BodyReader& in, Addresses& out) {

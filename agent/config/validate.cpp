@@ -105,6 +105,8 @@ Status check_addresses(const Config& c) {
   for (const auto& [name, port] :
        {std::pair{"ports.http", c.ports.http}, {"ports.rpc", c.ports.rpc}, {"ports.serf", c.ports.serf}})
     TRY(check_range(name, static_cast<double>(port), 1, 65535));
+  if (c.ports.wireguard != 0)
+    TRY(check_range("ports.wireguard", static_cast<double>(c.ports.wireguard), 1, 65535));
   if (c.ports.http == c.ports.rpc && c.server.enabled) return broken("ports.http and ports.rpc must differ");
   return check_joined(c);
 }

@@ -300,6 +300,8 @@ constexpr Route kRoutes[] = {
     {"/v1/cluster/removal-plan", kGet, Right::management, plan_removal, "machine", For::server},
     {"/v1/cluster/removals", kWrite, Right::management, start_removal, "", For::server},
     {"/v1/cluster/removal/:removal", kGet, Right::operator_read, removal_status, "", For::server},
+    {"/v1/cluster/network", kGet, Right::node_read, read_network, "", For::server},
+    {"/v1/cluster/network", kWrite, Right::operator_write, switch_network, "", For::server},
     {"/v1/cluster/backup", kGet, Right::operator_read, backup_status, "", For::server},
     {"/v1/cluster/backup", kWrite, Right::management, make_backup, "", For::server},
     {"/v1/cluster/ca-rotation", kGet, Right::operator_read, read_ca_rotation, "", For::server},

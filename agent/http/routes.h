@@ -262,6 +262,9 @@ void export_log(const Call& call);
 core::Status plan_removal(const Call& call);
 core::Status start_removal(const Call& call);
 void removal_status(const Call& call);
+// operator/network.cpp
+void read_network(const Call& call);
+core::Status switch_network(const Call& call);
 
 // agent/http/operator/cluster.cpp
 void cluster_info(const Call& call);

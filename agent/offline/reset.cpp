@@ -145,6 +145,8 @@ core::Status reset_machine(const MachineSetup& setup, const Console& console) {
     core::Logger silent;
     client::end_orphans(setup.state_dir + "/tasks", {}, silent);
     client::end_strays(setup.state_dir + "/tasks", setup.alloc_dir, {}, silent);
+    if (const auto removed = remove_tunnels(setup.state_dir); !removed.ok())
+      console.err("Warning: the tunnels of the cluster network are still there: " + removed.error().detail);
     if (!detach_mounts_inside(setup.alloc_dir))
       console.err("Warning: something is still mounted below " + setup.alloc_dir);
   }

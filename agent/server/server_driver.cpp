@@ -65,6 +65,7 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
                [this](core::server::Applied applied) {
                  if (events_.add(applied) && on_events_) on_events_();
                  if (on_applied_) on_applied_(applied);
+                 if (on_peer_changes_) on_peer_changes_(applied);
                  feed(std::move(applied));
                },
            .on_failed =

@@ -112,6 +112,10 @@ class ServerDriver {
   void on_events(std::function<void()> tell) { on_events_ = std::move(tell); }
   // `tell` is called with each applied batch, while view() is still the state before it.
   void on_applied(std::function<void(const core::server::Applied&)> tell) { on_applied_ = std::move(tell); }
+  // The same, for the streams of the cluster network's peers.
+  void on_peer_changes(std::function<void(const core::server::Applied&)> tell) {
+    on_peer_changes_ = std::move(tell);
+  }
   // `carry_out` does the I/O of backups, and answers with tell_backups().
   void on_backups(std::function<void(core::server::backup::Output&)> carry_out) {
     on_backups_ = std::move(carry_out);
@@ -213,7 +217,7 @@ class ServerDriver {
   core::raft::Role role_ = core::raft::Role::follower;
   bool led_ = false, had_leader_ = false;  // before the current step
   std::function<void()> on_leader_, on_write_, on_events_;
-  std::function<void(const core::server::Applied&)> on_applied_;
+  std::function<void(const core::server::Applied&)> on_applied_, on_peer_changes_;
   std::function<void(core::server::backup::Output&)> on_backups_;
   std::function<void(core::server::alert::Post)> on_alerts_;
   core::server::EventRing events_;

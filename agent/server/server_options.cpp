@@ -56,6 +56,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   if (given.rebalance.enabled.value_or(false))
     out.rebalance = {.interval = given.rebalance.interval,
                      .moves_max = static_cast<std::uint64_t>(given.rebalance.max_parallel)};
+  out.network_range = config.first_network_range;
   out.snapshot_every = static_cast<std::uint64_t>(given.snapshot_every);
   out.versions_kept = static_cast<std::size_t>(given.job_tracked_versions);
   out.submission_bytes_max = given.job_max_source_size.bytes().value();

@@ -247,6 +247,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   service_->call_nodes_with([this](const core::NodeId& node, net::uv::Done<core::Unit> done) {
     tunnels_->open(node, [done](const auto& made) { done(made.ok() ? core::ok_status() : made.error()); });
   });
+  peer_streams_ = std::make_unique<PeerStreams>(loop_, *driver_);
   TRY(listener_, RpcListener::listen(
                      loop_, rpc_address(config), listener_options(config, protection()), *service_,
                      [this](net::rpc::Dispatcher& dispatcher) {
@@ -258,6 +259,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        lender_->serve(dispatcher);
                        wrapping_->serve(dispatcher);
                        tunnels_->serve(dispatcher);
+                       peer_streams_->serve(dispatcher);
                        identities_->serve(dispatcher);
                        serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);

@@ -26,6 +26,7 @@
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/keyrings.h"
 #include "agent/server/local_gateway.h"
+#include "agent/server/mesh/peer_streams.h"
 #include "agent/server/metrics/job_gauges.h"
 #include "agent/server/metrics/server_gauges.h"
 #include "agent/server/node_tunnels.h"
@@ -198,6 +199,7 @@ class ServerRole {
   std::unique_ptr<Lender> lender_;
   std::unique_ptr<LogRepair> log_repair_;
   std::unique_ptr<LocalGateway> gateway_;
+  std::unique_ptr<PeerStreams> peer_streams_;
   std::unique_ptr<RpcListener> listener_;
   std::unique_ptr<NodeTunnels> tunnels_;
   std::unique_ptr<GossipHost> gossip_;

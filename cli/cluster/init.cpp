@@ -5,9 +5,11 @@
 
 #include <filesystem>
 
+#include "agent/run.h"
 #include "cli/cluster/requests.h"
 #include "cli/cluster/restore.h"
 #include "cli/contexts.h"
+#include "cli/network/switching.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 
@@ -126,6 +128,9 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
       "The cluster runs at https://{}. Its address and management token are in {}: try `nomad status`.",
       machine.address(), own_contexts(call)));
   if (backup == nullptr)
+    if (const auto range = enable_network(call, api, call.text("network-range")); !range.ok())
+      call.err("Warning: " + range.error().detail);
+  if (backup == nullptr)
     call.out(
         "\nOnly this recovery key opens the cluster's backups. It is not shown again: keep it elsewhere.\n\n "
         "   " +
@@ -138,8 +143,13 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
 core::Result<int> init_cluster(Call& call) {
   if (call.has("plan")) return print_backup_plan(call);
   if (call.has("without-keys") && !call.has("restore")) return call.misused("-without-keys needs -restore");
+  if (call.has("network-range") && call.has("restore"))
+    return call.misused("-network-range cannot be used with -restore: the backup has the range");
   Installation installation(call);
   if (installation.complete()) return init_again(call, installation);
+  if (call.has("network-range"))
+    if (const auto range = agent::free_network_range(call.text("network-range")); !range.ok())
+      return call.misused("-network-range: " + range.error().detail);
   std::optional<Backup> backup;
   if (call.has("restore")) {
     TRY(backup, open_backup(call, call.text("restore")));
@@ -171,6 +181,9 @@ Commands cluster_init_commands() {
         {},
         enroll::with_machine_flags(
             {option("region", "name", "The cluster's region. Default: global."),
+             option("network-range", "cidr",
+                    "The IPv4 range of the cluster network. Default: the first of some private /11 ranges "
+                    "that this machine has no route to."),
              option("backup-to", "place",
                     "Where backups are stored: a directory that all servers have, "
                     "or s3://bucket/prefix. S3 uses the keys, region and endpoint "

@@ -77,6 +77,7 @@ Installation::~Installation() {
 // the directories of tasks may hold mounts of the host's data.
 void Installation::undo() {
   launcher_->undo();
+  (void)agent::remove_tunnels(data_ / "client");
   std::error_code ignored;
   for (const auto& path : {fs::path(configuration()), settings_ / kJoinFile, settings_ / "tls",
                            data_ / "server", data_ / "client"})

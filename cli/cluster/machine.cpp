@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 
+#include "agent/run.h"
 #include "cli/contexts.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
@@ -145,7 +146,8 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
        option("name", "name", "The machine's name. Default: the host name."),
        option("dc", "name", "The machine's datacenter. Default: dc1."),
        number("port",
-              "The HTTP port. A server also uses the next two ports. A client uses this port plus 7 for DNS. "
+              "The HTTP port. A server also uses the next two ports. A client uses this port plus 3 for "
+              "WireGuard (UDP), and plus 7 for DNS. "
               "Default: 4646."),
        flag("no-client", "Set up a server that runs no tasks."),
        option("dir", "path",
@@ -186,6 +188,9 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
     call.err("Warning: no interface has " + out.ip +
              ", so something else must forward its ports to this machine");
   TRY(check_free(out, server));
+  if (const auto missing = out.client ? agent::missing_wireguard() : ""; !missing.empty())
+    call.err("Warning: " + missing +
+             ". Until then, tasks here cannot reach other machines in the cluster network.");
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/health/unreachable.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/after.h"
@@ -98,6 +99,7 @@ class LeadSearch {
       find_dependencies();
     if (std::ranges::find(verdict_.causes, CauseKind::unplaced, &Cause::kind) != verdict_.causes.end())
       find_closed_nodes();
+    for (auto& pair : unreachable_pairs(view_, job_)) add(LeadKind::dependency, std::move(pair));
     find_change();
     find_last_crash();
     find_next_attempt();

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/health/unreachable.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/settings/server_conditions.h"
 
@@ -88,6 +89,7 @@ class NodeExamination {
     for (auto& problem :
          condition_problems({.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own))
       out_.all.push_back({std::move(problem)});
+    if (auto pairs = unreachable_problem(view_, node_)) out_.all.push_back(std::move(*pairs));
     out_.look_again = kNodeLooksApart;
   }
 
@@ -229,6 +231,10 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
           "Run a time service on all machines: timedatectl set-ntp true");
     else if (condition.kind == ConditionKind::firewall)
       set(CauseKind::firewall_failed, "its firewall rules cannot be applied", "Read its agent's log.");
+    else if (condition.kind == ConditionKind::cluster_network)
+      set(CauseKind::network_failed, "it cannot take part in the cluster network",
+          "Remove the cause on that machine; its agent keeps trying. `nomad network enable -range` chooses "
+          "another range.");
     else
       continue;
     problem.severity = condition.severe ? Severity::critical : Severity::warning;

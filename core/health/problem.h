@@ -54,6 +54,8 @@ enum class CauseKind : std::uint8_t {
   disk_full,
   clock_wrong,
   firewall_failed,
+  network_failed,
+  unreachable,
   server_down,
   no_failure_tolerance,
   no_leader,
@@ -65,7 +67,7 @@ enum class CauseKind : std::uint8_t {
   certificate_expiring,
   webhook_refuses
 };
-constexpr std::array<std::string_view, 42> words(CauseKind) {
+constexpr std::array<std::string_view, 44> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -100,6 +102,8 @@ constexpr std::array<std::string_view, 42> words(CauseKind) {
           "disk_full",
           "clock_wrong",
           "firewall_failed",
+          "network_failed",
+          "unreachable",
           "server_down",
           "no_failure_tolerance",
           "no_leader",

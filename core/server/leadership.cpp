@@ -272,6 +272,7 @@ void begin_duties(State& s) {
   duties.began = s.now;
   duties.removals.rebuild(*s.view, s.now);
   duties.images.rebuild(*s.view, s.now);
+  duties.subnets.rebuild(*s.view, s.config.network_range, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -362,6 +363,7 @@ void advance_duties(State& s) {
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
   advance_problems(s);
   release_csi_claims(s);
+  if (auto peers = duties.subnets.advance(*s.view, s.now)) propose(s, std::move(*peers));
   if (auto called = duties.roll_call.advance(*s.view, s.now)) propose(s, std::move(*called));
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
 }
@@ -391,6 +393,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
   next = earlier(next, duties.problems.next_deadline());
   next = earlier(next, duties.images.next_deadline());
+  next = earlier(next, duties.subnets.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

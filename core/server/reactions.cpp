@@ -217,6 +217,7 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->problems.on_change(change, s.now, s.wall);
       s.duties->removals.on_change(change, s.now);
       s.duties->images.on_change(change, s.now);
+      s.duties->subnets.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
       if (!s.duties->csi_claims.on_change(change, s.now)) continue;

@@ -44,6 +44,7 @@ struct Config {
     std::uint64_t moves_max = 2;  // at a time
   };
   Rebalance rebalance = {};
+  std::string network_range = {};  // a cluster that has never switched its network gets one with this range
   Duration csi_claim_gc_threshold = 5min;
   Duration gc_interval = 5min;
   // Versions of a job that are kept, and the longest text of a job that is kept with its version.

@@ -28,6 +28,7 @@
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
+#include "core/server/mesh/subnets.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/removal/removals.h"
@@ -64,6 +65,7 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   Removals removals = {};
+  Subnets subnets = {};
   std::optional<Instant> rebalance_at = {};
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way

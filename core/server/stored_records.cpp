@@ -8,6 +8,7 @@
 #include "core/model/alloc/job_health.h"
 #include "core/model/images/pushed_image.h"
 #include "core/model/job/job_records.h"
+#include "core/model/network/peer.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/name_space.h"
@@ -81,6 +82,8 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == model::kServerConditionsRecord) return contents_as<model::ServerConditions>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
+      if (key(record) == model::kNetworkRecord) return contents_as<model::ClusterNetwork>(record);
+      if (record.name.starts_with(model::kPeerRecords)) return contents_as<model::NetworkPeer>(record);
       if (record.name.starts_with(model::kRemovalRecords)) return contents_as<model::Removal>(record);
       if (record.name.starts_with(model::kImageRecords)) return contents_as<model::PushedImage>(record);
       if (record.name.starts_with(model::kImageTagRecords)) return contents_as<model::ImageTag>(record);

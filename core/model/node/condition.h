@@ -26,15 +26,17 @@ enum class ConditionKind : std::uint8_t {
   template_failed,   // a template does not render any more
   vault_token,       // the task's Vault token cannot be renewed or replaced
   // Of a machine.
-  disk_full,    // subject: the directory
-  inodes_full,  // likewise
-  clock_wrong,  // a node's against the leader's; a server's against most servers'
-  firewall      // the node's firewall rules cannot be applied
+  disk_full,        // subject: the directory
+  inodes_full,      // likewise
+  clock_wrong,      // a node's against the leader's; a server's against most servers'
+  firewall,         // the node's firewall rules cannot be applied
+  cluster_network,  // the node cannot take part in it
+  unreachable       // in the cluster network; subject: the ids of some nodes, with commas
 };
-constexpr std::array<std::string_view, 11> words(ConditionKind) {
-  return {"oom_kills",       "cpu_throttled",   "process_stopped", "template_missing",
-          "template_source", "template_failed", "vault_token",     "disk_full",
-          "inodes_full",     "clock_wrong",     "firewall"};
+constexpr std::array<std::string_view, 13> words(ConditionKind) {
+  return {"oom_kills",       "cpu_throttled",   "process_stopped", "template_missing", "template_source",
+          "template_failed", "vault_token",     "disk_full",       "inodes_full",      "clock_wrong",
+          "firewall",        "cluster_network", "unreachable"};
 }
 
 struct Condition {

@@ -89,6 +89,8 @@ std::string check_of(const health::Problem& problem) {
   using health::ObjectKind;
   if (problem.cause == health::CauseKind::disk_full) return "disk";
   if (problem.cause == health::CauseKind::clock_wrong) return "clocks";
+  if (problem.cause == health::CauseKind::unreachable || problem.cause == health::CauseKind::network_failed)
+    return "network";
   return std::string(to_word(problem.kind)) + (problem.kind == ObjectKind::backup ? "" : "s");
 }
 

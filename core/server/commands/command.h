@@ -18,6 +18,7 @@
 #include "core/server/commands/host_volume_api.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/member_commands.h"
+#include "core/server/commands/network_command.h"
 #include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
@@ -261,7 +262,8 @@ struct CommandKinds
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
             ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage> {};
+            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
+            SwitchNetwork> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

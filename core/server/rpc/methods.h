@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "core/model/images/node_api.h"
+#include "core/model/network/peer_news.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/queries/query.h"
@@ -181,6 +182,11 @@ template <>
 inline constexpr std::uint16_t kMethodOf<model::LocateImage> = 204;
 template <>
 inline constexpr std::uint16_t kMethodOf<model::FetchRegistryLogin> = 205;
+// The cluster network.
+template <>
+inline constexpr std::uint16_t kMethodOf<SwitchNetwork> = 160;
+template <>
+inline constexpr std::uint16_t kMethodOf<model::WatchPeers> = 161;
 // Restarts after changes of templates.
 template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;

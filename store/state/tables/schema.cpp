@@ -156,6 +156,15 @@ constexpr std::pair<const char*, const char*> kUnversionedViews[] = {
            '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS remedy,
          datetime(substr(doc, instr(doc, '"Since":"') + 9, 19)) AS since
   FROM record WHERE record.kind = 'problem')sql"},
+    {"network_peers", R"sql(CREATE VIEW network_peers AS
+  SELECT substr(record.name, 6) AS node_id,
+         (SELECT node.name FROM node WHERE node.id = substr(record.name, 6)) AS name,
+         substr(doc, instr(doc, '"Subnet":"') + 10, instr(doc, '","Endpoints":') - instr(doc, '"Subnet":"') - 10) AS subnet,
+         replace(substr(doc, instr(doc, '"Endpoints":') + 12, instr(doc, ',"Seen":') - instr(doc, '"Endpoints":') - 12), 'null', '[]') AS endpoints,
+         substr(doc, instr(doc, '"PublicKey":"') + 13, 44) AS public_key,
+         substr(doc, instr(doc, '"MemberID":"') + 12, instr(doc, '","PublicKey":') - instr(doc, '"MemberID":"') - 12) AS member_id,
+         CAST(substr(doc, instr(doc, '"MTU":') + 6) AS INTEGER) AS mtu
+  FROM record WHERE record.kind = 'cluster' AND record.name GLOB 'peer/*')sql"},
     {"jobs", R"sql(CREATE VIEW jobs AS
   SELECT namespace, id, type, priority, status, stop, version,
          (SELECT count(*) FROM alloc a WHERE a.namespace = job.namespace AND a.job_id = job.id

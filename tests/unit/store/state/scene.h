@@ -11,7 +11,7 @@ namespace test {
 // SQL that makes the tables those of a release that knew no digests.
 inline std::string undo_digests() {
   std::string sql =
-      "DROP VIEW jobs; DROP VIEW job_health; DROP VIEW problems; "
+      "DROP VIEW jobs; DROP VIEW job_health; DROP VIEW problems; DROP VIEW network_peers; "
       "DROP VIEW volumes; DROP VIEW host_volumes; DROP VIEW services; DROP TABLE service; DROP VIEW "
       "namespaces; DROP VIEW "
       "node_pools; DROP TABLE "
