@@ -16,7 +16,7 @@
 namespace cli::image {
 namespace {
 
-constexpr std::size_t kBuilderOutputKept = 4096;
+constexpr std::size_t kBuilderTailBytes = 4096;
 
 core::Result<std::vector<Builder>> possible_builders(const Context& context) {
   using Kind = Builder::Kind;
@@ -95,7 +95,7 @@ core::Status run_builder(const Context& context, const Words& words, bool quiet)
     if (n <= 0) break;
     const std::string_view piece(buffer.data(), static_cast<std::size_t>(n));
     quiet ? (void)said.append(piece) : (void)context.ui.raw_err(piece);
-    said.erase(0, said.size() - std::min(said.size(), kBuilderOutputKept));
+    said.erase(0, said.size() - std::min(said.size(), kBuilderTailBytes));
   }
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;

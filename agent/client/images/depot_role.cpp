@@ -42,8 +42,8 @@ DepotRole::DepotRole(net::uv::Loop& loop, std::string directory, ServerLink& lin
       link_(link),
       other_agents_(std::move(other_agents)),
       log_(std::move(logger)),
-      writer_(loop, {.name = "image-write", .queue_max = 64}),
-      reader_(loop, {.name = "image-read", .queue_max = 64}),
+      writer_(loop, {.name = "image-write", .queue_max = core::limits::kImagePartsQueuedMax}),
+      reader_(loop, {.name = "image-read", .queue_max = core::limits::kImagePartsQueuedMax}),
       direct_(loop),
       tunneled_(loop),
       machine_(

@@ -19,6 +19,10 @@ inline constexpr size_t kImagePieceBytesMax = 3 * kMiB;
 /// Free disk space that a node does not use for pushed images
 inline constexpr size_t kImageDiskReserveBytes = 512 * kMiB;
 /// Time for which a node keeps the layers of a push that makes no progress
-inline constexpr auto kImageUploadIdleMax = std::chrono::minutes(30);
+inline constexpr Duration kImageUploadIdleMax = 30min;
+/// Time for which a node keeps the layers of a pushed image that it has fetched for a task that is not there
+inline constexpr Duration kImageKeptAfterUse = 10min;
+/// Parts of layers that wait to be written on a node, and to be read
+inline constexpr size_t kImagePartsQueuedMax = 64;
 
 }  // namespace core::limits

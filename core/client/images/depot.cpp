@@ -13,8 +13,6 @@ using model::CopyState;
 // The servers do not announce that the last allocation with an image has ended.
 constexpr Duration kListEvery = 5min;
 constexpr Duration kVerifyEvery = 24h;
-// From a prefetch until the allocation is there.
-constexpr Duration kKeptAfterUse = 10min;
 constexpr std::size_t kChecksAtOnce = 2;
 // At a node's address there may be nothing, so the first part is small and must come soon.
 constexpr std::uint64_t kFirstPartBytes = 16 << 10;
@@ -105,7 +103,7 @@ void Depot::on(const Need& in) {
 void Depot::on(const Release& in) {
   if (const auto held = held_.extract(in.ticket)) {
     const auto& [key, content] = held.mapped();
-    if (!listed_.contains(key)) reserve(key.ns, content.blobs(), kKeptAfterUse);
+    if (!listed_.contains(key)) reserve(key.ns, content.blobs(), limits::kImageKeptAfterUse);
   }
   std::erase_if(work_, [&](auto& one) {
     const bool goes = one.second.waiters.contains(in.ticket) && one.second.waiters.size() == 1 &&
@@ -251,7 +249,7 @@ void Depot::finish(const Key& key, const Status& outcome) {
   const auto listed = listed_.find(key);
   if (listed == listed_.end()) {
     // The next attempt goes on from here.
-    if (!outcome.ok() && work.content) reserve(key.ns, work.content->blobs(), kKeptAfterUse);
+    if (!outcome.ok() && work.content) reserve(key.ns, work.content->blobs(), limits::kImageKeptAfterUse);
     return;
   }
   if (work.content) listed->second.content = work.content;

@@ -1,48 +1,46 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/images/pinning.h"
+#include "core/model/images/pinning.h"
 
 #include <algorithm>
 
 #include "core/model/images/names.h"
 #include "core/model/images/pushed_image.h"
 
-namespace core::server {
+namespace core::model {
 namespace {
 
-std::string pushed_digest_for(const std::string& image, const std::string& ns, const model::StateView& view) {
+std::string pushed_digest_for(const std::string& image, const std::string& ns, const StateView& view) {
   if (const auto at = image.find('@'); at != image.npos) {
     auto digest = image.substr(at + 1);
-    return view.record(model::image_key({ns, digest})) ? digest : "";
+    return view.record(image_key({ns, digest})) ? digest : "";
   }
-  const auto name = model::pushed_name(image);
-  const auto tag =
-      name.ok() ? model::image_tag_in(view.record(model::image_tag_key(ns, *name))) : std::nullopt;
+  const auto name = pushed_name(image);
+  const auto tag = name.ok() ? image_tag_in(view.record(image_tag_key(ns, *name))) : std::nullopt;
   return tag ? tag->digest : "";
 }
 
 // Whether "web:${NOMAD_META_version}" names a repository that has pushed images.
-bool has_pushed_repository(const std::string& image, const std::string& ns, const model::StateView& view) {
+bool has_pushed_repository(const std::string& image, const std::string& ns, const StateView& view) {
   const auto variable = image.find("${");
   const auto colon = variable == image.npos ? variable : image.rfind(':', variable);
   if (colon == image.npos) return false;
-  const auto name = model::pushed_name(image.substr(0, colon));
+  const auto name = pushed_name(image.substr(0, colon));
   if (!name.ok()) return false;
-  const auto prefix = model::image_tag_key(ns, name->substr(0, name->rfind(':') + 1)).name;
+  const auto prefix = image_tag_key(ns, name->substr(0, name->rfind(':') + 1)).name;
   bool found = false;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    found = found || record->name.starts_with(prefix);
-  });
+  view.each_record(RecordKind::cluster,
+                   [&](const RecordPtr& record) { found = found || record->name.starts_with(prefix); });
   return found;
 }
 
 }  // namespace
 
-std::vector<std::string> pin_images(model::Job& job, const model::StateView& view) {
+std::vector<std::string> pin_images(Job& job, const StateView& view) {
   std::vector<std::string> warnings;
   bool searched = false;  // once for a job, since it goes through the records
   for (auto& group : job.groups)
     for (auto& task : group.tasks) {
-      const auto image = model::image_option(task);
+      const auto image = image_option(task);
       task.pushed_image = image.empty() ? "" : pushed_digest_for(image, job.ns, view);
       if (image.find("${") != image.npos && !std::exchange(searched, true) &&
           has_pushed_repository(image, job.ns, view))
@@ -53,4 +51,4 @@ std::vector<std::string> pin_images(model::Job& job, const model::StateView& vie
   return warnings;
 }
 
-}  // namespace core::server
+}  // namespace core::model

@@ -7,9 +7,9 @@
 
 #include "core/model/view.h"
 
-namespace core::server {
+namespace core::model {
 
 // Sets Task::pushed_image from the present names of the job's namespace, whatever it was. Returns warnings.
-std::vector<std::string> pin_images(model::Job& job, const model::StateView& view);
+std::vector<std::string> pin_images(Job& job, const StateView& view);
 
-}  // namespace core::server
+}  // namespace core::model
