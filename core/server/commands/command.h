@@ -16,13 +16,13 @@
 #include "core/server/commands/ca_commands.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
+#include "core/server/commands/image_commands.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/member_commands.h"
 #include "core/server/commands/network_command.h"
 #include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
-#include "core/server/images/commands.h"
 
 namespace core::server {
 

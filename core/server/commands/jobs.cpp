@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
 #include "core/model/alloc/job_eval.h"
+#include "core/model/images/pinning.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
 #include "core/model/settings/name_space.h"
@@ -11,7 +12,6 @@
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
-#include "core/server/images/pinning.h"
 #include "core/server/proposals.h"
 
 namespace core::server {
@@ -136,7 +136,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   if (!model::scheduling_of(s.view, job.node_pool).memory_oversubscription.value_or(s.memory_max))
     answer.warnings = unused_limits(job);
   if (!command.reverts && !event.scaling)
-    for (auto& warning : pin_images(job, s.view)) answer.warnings.push_back(std::move(warning));
+    for (auto& warning : model::pin_images(job, s.view)) answer.warnings.push_back(std::move(warning));
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);

@@ -8,6 +8,7 @@
 #include "tests/sim/faults.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/sim/fleet/detection.h"
+#include "tests/sim/fleet/images.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
@@ -86,6 +87,7 @@ class History {
     for (const auto& machine : fleet_.machines) machine->write();
     fleet_.authority.look();
     detection_.look();
+    images_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
     fleet_.require(check_one_identity(fleet_));
@@ -93,6 +95,7 @@ class History {
 
   void strike(core::Rng rng) {
     const auto kind = rng.below(100);
+    images_.strike(rng.fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
     if (kind < 30) return mishaps_.strike_machine(rng);
     if (kind < 48) return mishaps_.strike_task(rng);
@@ -109,6 +112,7 @@ class History {
     cluster_.heal();
     mishaps_.heal();
     archive_.calm();
+    images_.calm();
     settle(kHealingMost, "after healing: ");
   }
 
@@ -116,6 +120,7 @@ class History {
     auto breach = operator_.unfinished();
     if (breach.empty()) breach = check_converged(fleet_);
     if (breach.empty()) breach = keys_.check_converged();
+    if (breach.empty()) breach = images_.check_converged();
     return breach.empty() && registrar_.busy() ? "the registration of a volume does not end" : breach;
   }
 
@@ -141,6 +146,7 @@ class History {
   Operator operator_{fleet_, archive_};
   RootKeys keys_{fleet_};
   Registrar registrar_{fleet_};
+  Images images_{fleet_};
 };
 
 }  // namespace
