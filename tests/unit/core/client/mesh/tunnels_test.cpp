@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: MPL-2.0
+// The nodes' tunnels together with the leader's duty and the servers' feed.
+#include "core/client/mesh/tunnels.h"
+
+#include <catch2/catch.hpp>
+
+#include "core/health/unreachable.h"
+#include "core/model/access/members.h"
+#include "core/model/cluster/cluster.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
+#include "core/server/commands/commands.h"
+#include "core/server/mesh/peer_feed.h"
+#include "core/server/mesh/subnets.h"
+#include "core/server/stored_records.h"
+#include "tests/support/builders.h"
+#include "tests/support/printers.h"
+#include "tests/support/tunnel_world.h"
+
+using namespace core;
+using namespace core::model;
+using namespace std::chrono_literals;
+namespace mesh = core::client::mesh;
+
+namespace {
+
+// One server, whose writes take no time.
+struct PeerScene {
+  Cluster state;
+  server::Subnets duty;
+  server::PeerFeed feed;
+  std::vector<PeerNews> sent;
+  Instant now{};
+
+  explicit PeerScene(const std::string& range = "10.224.0.0/11") {
+    write({.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
+    duty.rebuild(*view(), range, now);
+    settle();
+  }
+  std::shared_ptr<const StateView> view() { return state.snapshot(); }
+  void apply(std::vector<Fact> facts) {
+    server::Applied applied;
+    for (auto& fact : facts) applied.changes.push_back({state.index().next(), std::move(fact)});
+    state.apply(applied.changes);
+    applied.view = view();
+    for (const auto& change : applied.changes) duty.on_change(change, now);
+    if (auto news = feed.news_of(applied, "c")) sent.push_back(std::move(*news));
+  }
+  // Returns false if a condition does not hold.
+  bool write(const RecordsChanged& change) {
+    const auto before = view();
+    for (const auto& condition : change.only_if)
+      if (const auto stored = before->record(condition.record);
+          (stored ? stored->modify_index : Index{}) != condition.modify_index)
+        return false;
+    std::vector<Fact> facts;
+    for (auto record : change.records) {
+      const auto stored = before->record(key(record));
+      record.modify_index = state.index().next();
+      record.create_index = stored ? stored->create_index : record.modify_index;
+      facts.emplace_back(RecordChanged{server::stored_record(std::move(record))});
+    }
+    for (const auto& name : change.removed) facts.emplace_back(RecordRemoved{before->record(name)});
+    apply(std::move(facts));
+    return true;
+  }
+  void settle() {
+    while (const auto change = duty.advance(*view(), now)) REQUIRE(write(*change));
+  }
+  void put(Node node) { apply({NodeChanged{std::make_shared<const Node>(std::move(node))}}); }
+  void put_member(const std::string& id, const NodeId& node, bool removed) {
+    ClusterMember member;
+    member.id = id;
+    member.node = node;
+    member.removed = removed;
+    write({.only_if = {},
+           .records = {{RecordKind::cluster, member_key(id).name, {to_json(member)}, {}, {}}},
+           .removed = {}});
+  }
+  Result<server::Prepared> prepare(const server::SwitchNetwork& command) {
+    Rng rng{1};
+    UuidSeries ids{1};
+    const auto current = view();
+    server::Setting setting{*current, rng, ids, {}, "global"};
+    return server::prepare(command, setting);
+  }
+};
+
+Node offering(std::size_t number, std::size_t key_number, const std::string& subnet = "") {
+  auto key = sha256(std::to_string(key_number));
+  key.back() = '\0';
+  return test::NodeBuilder(number)
+      .attribute(std::string(kPeerKeyAttribute), to_base64(key))
+      .attribute(std::string(kPeerEndpointsAttribute), "192.0.2.1:4649,x\nremove=true,[2001:DB8::1]:4649")
+      .attribute(std::string(kPeerWireGuardAttribute), "kernel")
+      .attribute(std::string(kPeerSubnetAttribute), subnet)
+      .build();
+}
+
+struct TunnelScene : PeerScene {
+  struct Agent {
+    test::TunnelWorld::Host& host;
+    Node node;
+    std::optional<mesh::Tunnels> tunnels = {};
+    std::size_t heard = 0;  // of `sent`
+  };
+  test::TunnelWorld world;
+  std::deque<Agent> agents;
+  bool servers_up = true;
+
+  Agent& join(std::vector<std::string> addresses, std::string nat = "") {
+    auto node = test::NodeBuilder(agents.size() + 1).build();
+    auto& host = world.add(node.id, std::move(addresses), std::move(nat));
+    start(agents.emplace_back(Agent{host, std::move(node)}));
+    return agents.back();
+  }
+  void start(Agent& agent) {
+    agent.tunnels.emplace(agent.host.self, agent.host.disk, test::TunnelWorld::look(agent.host));
+    if (servers_up) tell(agent, mesh::ServerHeard{});
+  }
+  void tell(Agent& agent, const mesh::Input& input) {
+    const auto out = agent.tunnels->step(input, {now, {}});
+    if (out.action) tell(agent, world.run(agent.host, *out.action));
+    if (!out.subscribe) return;
+    agent.heard = sent.size();
+    auto news = server::first_peer_news(*view(), "c", *out.subscribe);
+    news.seen = agent.host.nat;
+    tell(agent, news);
+  }
+  void pass(Duration time) {
+    for (const auto end = now + time; now < end; now += 50ms)
+      for (auto& agent : agents) {
+        if (!agent.tunnels) continue;
+        tell(agent, mesh::Wake{});
+        if (!servers_up) continue;
+        if (agent.tunnels->report().put_into(agent.node)) put(agent.node);
+        settle();
+        while (agent.heard < sent.size()) tell(agent, sent[agent.heard++]);
+      }
+  }
+  bool connected(const Agent& a, const Agent& b) const {
+    return world.carries(a.host, b.host) && world.carries(b.host, a.host);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a range is checked for its form, its size and the routes of the host") {
+  const auto usual = choose_range("", {{"0.0.0.0/0", "eth0"}, {"0.0.0.0/1", "vpn"}}).value();
+  CHECK(usual.text() == "10.224.0.0/11");
+  CHECK(subnet_count(usual) >= 5000);
+  CHECK(service_range(usual).text() == "10.254.0.0/15");
+  CHECK(subnet_at(usual, subnet_count(usual) - 1).text() == "10.253.255.0/24");
+  CHECK(choose_range("", {{"10.244.1.0/24", "cni0"}})->text() == "10.160.0.0/11");
+  CHECK(choose_range("", {{"10.0.0.0/8", "eth1"}})->text() == "100.96.0.0/11");
+  CHECK(choose_range("10.8.0.0/16", {{"10.8.3.0/24", "eth0"}}).error().detail ==
+        "the range 10.8.0.0/16 overlaps the route to 10.8.3.0/24 on eth0");
+  CHECK(choose_range("10.8.0.0/16", {{"10.8.0.0/16", "nomad-wg123456"}}).ok());
+  for (const char* bad : {"10.8.0.1/16", "10.8.0.0", "10.8.0.0/21", "8.0.0.0/7", "127.0.0.0/16", "fd00::/64",
+                          "10.08.0.0/16", "10.256.0.0/16", "10.8.0.0/33"})
+    CHECK_FALSE(network_range(bad).ok());
+}
+
+TEST_CASE("a join in a cluster of 5,000 sends each node only the change") {
+  PeerScene s;
+  for (std::size_t i = 1; i <= 5000; ++i) s.put(offering(i, i));
+  s.settle();
+  const auto whole = server::first_peer_news(*s.view(), "c", {});
+  std::set<std::string> subnets;
+  for (const auto& peer : whole.peers) subnets.insert(peer.subnet);
+  CHECK(subnets.size() == 5000);
+
+  s.sent.clear();
+  s.put(offering(5001, 5001));
+  s.put(offering(7, 7));
+  s.settle();
+  REQUIRE(s.sent.size() == 1);
+  CHECK(s.sent[0].peers.size() == 1);
+  CHECK(s.sent[0].count == 5001);
+  CHECK(to_compact_json(s.sent[0]).size() < 600);
+  CHECK(server::first_peer_news(*s.view(), "c", whole.position).peers.size() == 1);
+}
+
+TEST_CASE("a node gets neither the key nor the subnet of another, and only well-formed endpoints") {
+  PeerScene s;
+  const auto first = offering(1, 1, "10.224.9.0/24"), second = offering(2, 2, "10.224.9.0/24");
+  const auto copy = offering(3, 1);
+  for (const auto& node : {first, second, copy}) {
+    s.put(node);
+    s.settle();
+  }
+  CHECK(find_peer(*s.view(), first.id)->subnet == "10.224.9.0/24");
+  CHECK(find_peer(*s.view(), first.id)->endpoints ==
+        std::vector<std::string>{"192.0.2.1:4649", "[2001:db8::1]:4649"});
+  CHECK(find_peer(*s.view(), second.id)->subnet != "10.224.9.0/24");
+  CHECK_FALSE(find_peer(*s.view(), copy.id).has_value());
+
+  s.put_member("m", first.id, false);
+  s.settle();
+  CHECK(find_peer(*s.view(), first.id)->member == "m");
+  s.put_member("m", first.id, true);
+  s.settle();
+  CHECK_FALSE(find_peer(*s.view(), first.id).has_value());
+  CHECK(find_peer(*s.view(), copy.id).has_value());
+}
+
+TEST_CASE("of two writes of peers that were decided on the same state, only one counts") {
+  PeerScene s;
+  s.put(offering(2, 2, "10.224.9.0/24"));
+  const auto slow = s.duty.advance(*s.view(), s.now);
+  s.put(offering(1, 1, "10.224.9.0/24"));
+  const auto repeated = s.duty.advance(*s.view(), s.now + 1min);
+  CHECK(s.write(slow.value()));
+  CHECK_FALSE(s.write(repeated.value()));
+}
+
+TEST_CASE("the switch refuses a range that has a node's address, and repeats nothing") {
+  PeerScene s("");
+  auto node = offering(1, 1);
+  node.http_addr = "10.230.0.4:4646";
+  s.put(node);
+  CHECK(s.prepare({true, "10.230.0.0/16"}).error().code == Errc::invalid);
+  const auto chosen = s.prepare({true, ""}).value();
+  s.write(*std::get<server::Write>(chosen).event.get_if<RecordsChanged>());
+  CHECK(ClusterNetwork::of(*s.view()).range == "10.160.0.0/11");
+  CHECK(std::holds_alternative<server::Answer>(s.prepare({true, ""}).value()));
+}
+
+TEST_CASE("tunnels reach nodes behind one NAT, at a second address, and over a narrow path") {
+  TunnelScene s;
+  s.world.dead_addresses.insert("198.51.100.1");
+  auto& two = s.join({"198.51.100.1", "198.51.101.1"});
+  auto& open = s.join({"198.51.100.2"});
+  s.join({"192.168.0.2"}, "203.0.113.9");
+  s.join({"192.168.0.3"}, "203.0.113.9");
+  s.world.narrow[test::TunnelWorld::pair_of(two.host, open.host)] = 1300;
+  s.pass(4s);
+  for (const auto& a : s.agents) {
+    CHECK(a.tunnels->link().ready());
+    CHECK(in_cluster_network(a.node));
+    for (const auto& b : s.agents) CHECK((&a == &b || s.connected(a, b)));
+  }
+  CHECK(two.tunnels->link().mtu == 1420);
+  CHECK(two.host.route_mtus == std::map<std::string, int>{{open.tunnels->link().subnet.text(), 1280}});
+  s.pass(2min);
+  for (const auto& a : s.agents) CHECK(a.node.conditions.empty());
+}
+
+TEST_CASE("nodes behind different NATs are a problem that names both and the port") {
+  TunnelScene s;
+  auto& a = s.join({"192.168.0.2"}, "203.0.113.9");
+  auto& b = s.join({"192.168.0.2"}, "203.0.113.10");
+  s.pass(10s);
+  CHECK_FALSE(health::unreachable_problem(*s.view(), a.node).has_value());
+  s.pass(10s);
+  const auto found = health::unreachable_problem(*s.view(), a.node).value();
+  CHECK(found.after == Duration{});
+  CHECK(found.problem.detail == a.node.name + " (192.168.0.2 behind 203.0.113.9, UDP port 4649) gets no " +
+                                    "WireGuard packets from " + b.node.name +
+                                    " (192.168.0.2 behind 203.0.113.10, UDP port 4649)");
+  b.tunnels.reset();
+  b.node.status = NodeStatus::down;
+  s.put(b.node);
+  CHECK_FALSE(health::unreachable_problem(*s.view(), a.node).has_value());
+}
+
+TEST_CASE("without servers a restarted agent keeps its tunnels, and a rebooted machine makes them again") {
+  TunnelScene s;
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"192.168.0.2"}, "203.0.113.9");
+  s.pass(5s);
+  s.servers_up = false;
+  a.host.disk.peers.clear();  // the last save was lost
+  s.start(a);
+  CHECK(a.tunnels->link().ready());
+  for (int i = 0; i < 30; ++i) {
+    s.pass(1s);
+    CHECK(s.connected(a, b));
+  }
+  b.host.lose_device();
+  s.start(b);
+  CHECK(b.tunnels->link().state == mesh::Link::State::waiting);
+  s.pass(1s);
+  CHECK(s.connected(a, b));
+}
+
+TEST_CASE("a node that missed a removal while its agent was stopped drops that peer") {
+  TunnelScene s;
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"198.51.100.2"});
+  s.pass(2s);
+  a.tunnels.reset();
+  s.put_member("m", b.node.id, true);
+  s.pass(1s);
+  REQUIRE(a.host.device->peers.size() == 1);
+  s.start(a);
+  s.pass(100ms);
+  CHECK(a.host.device->peers.empty());
+}
+
+TEST_CASE("after a restore the peers that the snapshot lacks are kept for a while") {
+  TunnelScene s;
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"198.51.100.2"});
+  s.pass(2s);
+  s.servers_up = false;
+  const Index later{1'000'000};
+  s.tell(a,
+         PeerNews{.position = {"c", later, later}, .network = ClusterNetwork::of(*s.view()), .whole = true});
+  s.pass(30s);
+  CHECK(s.connected(a, b));
+  s.pass(40s);
+  CHECK(a.host.device->peers.empty());
+  CHECK(a.tunnels->link().ready());
+}
+
+TEST_CASE("a node without WireGuard is in the network only while it is alone") {
+  TunnelScene s;
+  s.servers_up = false;
+  auto& a = s.join({"198.51.100.1"});
+  a.host.wireguard = mesh::WireGuard::missing;
+  s.servers_up = true;
+  s.start(a);
+  s.pass(1s);
+  CHECK(in_cluster_network(a.node));
+  CHECK(a.node.conditions.empty());
+  const auto& b = s.join({"198.51.100.2"});
+  s.pass(30s);
+  CHECK_FALSE(in_cluster_network(a.node));
+  CHECK(a.tunnels->link().why == mesh::kWireGuardMissing);
+  CHECK(b.node.conditions.empty());
+  a.host.wireguard = mesh::WireGuard::userspace;
+  s.pass(15s);
+  CHECK(s.connected(a, b));
+  CHECK(a.node.conditions.empty());
+}
