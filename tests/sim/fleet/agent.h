@@ -18,6 +18,10 @@ class Agent {
 
   void pause() { process_.pause(); }
   void resume() { process_.resume(); }
+  // Machine::node has changed.
+  void change_node() {
+    process_.soon([this] { feed(core::client::NodeChanged{}); });
+  }
   bool paused() const { return process_.paused(); }
   // A server has told it that its certificate is revoked.
   bool removed() const { return removed_; }

@@ -60,6 +60,7 @@ void Machine::start() {
   fleet.world.say("the agent of " + name + " starts");
   if (server() == nullptr) set_attribute(node, core::model::kServerAttribute, "");
   set_attribute(node, core::model::kInstanceAttribute, name + ", boot " + std::to_string(boots));
+  ++agents;
   agent = std::make_unique<Agent>(*this);
 }
 

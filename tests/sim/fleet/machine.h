@@ -68,6 +68,7 @@ struct Machine {
   using Runs = std::set<std::pair<core::AllocId, std::uint64_t>>;
   Runs lost_runs, lapsed_runs;  // ended by a power failure, and by their lease
   std::uint64_t boots = 0;
+  std::uint64_t agents = 0;      // that have started
   bool rebooted = false;         // since an agent has last registered
   std::unique_ptr<Agent> agent;  // null while none runs
   struct Beat {

@@ -9,6 +9,7 @@
 #include "tests/sim/fleet/checkers.h"
 #include "tests/sim/fleet/detection.h"
 #include "tests/sim/fleet/images.h"
+#include "tests/sim/fleet/mesh.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
@@ -74,6 +75,7 @@ class History {
       fleet_.machines.push_back(std::make_unique<Machine>(fleet_, fleet_.machines.size() + 1));
     operator_.set_up();
     keys_.set_up();
+    mesh_.set_up();
     archive_.set_up();
     tick();
     settle(kSetUpMost, "the cluster is not set up: ");
@@ -87,6 +89,7 @@ class History {
     for (const auto& machine : fleet_.machines) machine->write();
     fleet_.authority.look();
     detection_.look();
+    mesh_.look();
     images_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
@@ -94,6 +97,7 @@ class History {
   }
 
   void strike(core::Rng rng) {
+    mesh_.strike(core::Rng(rng).fork());
     const auto kind = rng.below(100);
     images_.strike(rng.fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
@@ -119,6 +123,7 @@ class History {
   std::string unrest() const {
     auto breach = operator_.unfinished();
     if (breach.empty()) breach = check_converged(fleet_);
+    if (breach.empty()) breach = mesh_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
     return breach.empty() && registrar_.busy() ? "the registration of a volume does not end" : breach;
@@ -145,6 +150,7 @@ class History {
   Detection detection_{fleet_};
   Operator operator_{fleet_, archive_};
   RootKeys keys_{fleet_};
+  Mesh mesh_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
 };

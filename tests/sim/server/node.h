@@ -109,7 +109,9 @@ class Node {
   // Answers when this server has applied all that was committed before. `done` as `woken`.
   void barrier(AnswerDone done);
   // `follower` is called with each batch that this server has applied.
-  void follow(std::function<void(const core::server::Applied&)> follower) { follower_ = std::move(follower); }
+  void follow(std::function<void(const core::server::Applied&)> follower) {
+    followers_.push_back(std::move(follower));
+  }
   // Each start takes the schedule. `on_backups` is given the work, and must not call into this server.
   core::server::backup::Schedule backup_schedule;
   std::function<void(Node&, core::server::backup::Output&)> on_backups;
@@ -242,7 +244,7 @@ class Node {
   core::ServerId id_;
   std::uint64_t life_ = 0;
   core::FeatureLevel level_ = core::kOwnLevel;
-  std::function<void(const core::server::Applied&)> follower_;
+  std::vector<std::function<void(const core::server::Applied&)>> followers_;
 
   // Faults.
   struct PowerCut {

@@ -71,7 +71,7 @@ void Node::tell(core::Result<core::server::Applied> applied) {
   if (!applied.ok()) return give_up(applied.error());
   storing_->applied(applied->view->index(), clock());
   for (const auto& entry : applied->entries) ledger_.on_applied(id_, entry, applied->changes);
-  if (follower_) follower_(*applied);
+  for (const auto& follower : followers_) follower(*applied);
   store();
   feed(std::move(*applied));
 }
