@@ -1,0 +1,236 @@
+# SPDX-License-Identifier: MPL-2.0
+"""`nomad image`, builds, and `nomad registry login`."""
+import base64
+import gzip
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+from typing import Any
+
+import host
+import policies
+import programs
+import registry
+from containers import NEEDS, batch, container, events, outcome, stop
+from fleet import Fleet, Member, running, submit
+from registry import Proxy, entry, layer
+from scenario import Results, Scenario
+
+TOKEN = '11111111-2222-3333-4444-555555555555'
+NODE = """client {{
+  enabled           = true
+  servers           = ["{address}:5001"]
+  network_interface = "eth0"
+  options           = {{ "driver.denylist" = "{denied}" }}
+}}
+acl {{ enabled = true }}
+plugin "{driver}" {{
+  config {{ {settings} }}
+}}"""
+BUILTIN = 'engine = "builtin"'
+NO_NETWORK = 'network_mode = "none"'
+
+
+def archive(name: str, layers: list[bytes], **config: Any) -> bytes:
+    """As `docker save` writes it."""
+    text = json.dumps({'os': 'linux', 'architecture': registry.ARCHITECTURE, 'config': config,
+                       'rootfs': {'type': 'layers', 'diff_ids': [registry.digest(one) for one in layers]}})
+    paths = [f'{number}/layer.tar' for number in range(len(layers))]
+    return layer([*map(entry, paths, layers), entry('config.json', text),
+                  entry('manifest.json', json.dumps([{'Config': 'config.json', 'RepoTags': [name], 'Layers': paths}]))])
+
+
+def edition(text: str) -> list[bytes]:
+    """The second layer takes several requests."""
+    return [registry.base(), layer([entry('noise', random.Random(1).randbytes(7 << 20))]), layer([entry('edition', text)])]
+
+
+def push(api: Member, data: bytes, *flags: str) -> tuple[int, str]:
+    (host.WORK / 'image.tar').write_bytes(data)
+    return api.command('image', 'push', *flags, 'image.tar')
+
+
+def client(api: Member, number: int, driver: str = 'docker', settings: str = BUILTIN) -> Member:
+    made = Member(f'c{number}', 6000 + 10 * number, NODE.format(
+        address=host.ADDRESS, driver=driver, settings=settings, denied='podman' if driver == 'docker' else 'docker'), TOKEN)
+    host.until(f'{made.name} is ready', lambda: any(one['Name'] == made.name and one['Status'] == 'ready' and
+                                                    one['Drivers'][driver]['Healthy'] for one in api.get('/v1/nodes') or []))
+    return made
+
+
+def on(node: Member) -> str:
+    return f'constraint {{\nattribute = "${{node.unique.name}}"\nvalue = "{node.name}"\n}}\n'
+
+
+def holders(api: Member, name: str) -> list[str]:
+    return sorted(one['NodeName'] for one in api.get(f'/v1/image?name={name}')['Copies'] if one['State'] == 'complete')
+
+
+def blobs(node: Member) -> list[pathlib.Path]:
+    return list((host.WORK / node.name / 'client/pushed').glob('*/*'))
+
+
+def shown(api: Member) -> list[str]:
+    return [api.logs(one, 't').strip() for one in running(api, 'shop')]
+
+
+def updates(results: Results, api: Member, nodes: dict[str, Member]) -> None:
+    code, said = push(api, archive('shop/web:1', edition('one')))
+    results.check(code == 0 and 'sent 3 of 3 layers' in said, said)
+    kept = holders(api, 'shop/web:1')
+    results.equal('the copies', len(kept), 2)
+    results.check(all(b'edition' not in file.read_bytes() for file in (host.WORK / 's0').rglob('*') if file.is_file()),
+                  'a server has the bytes of a layer')
+    other = next(node for name, node in nodes.items() if name not in kept)
+    results.equal('the blobs of the third node', blobs(other), [])
+    # One copy has a wrong byte, and the other is good.
+    damaged = max(blobs(nodes[kept[0]]), key=lambda file: file.stat().st_size)
+    whole = damaged.read_bytes()
+    damaged.write_bytes(whole[:-1] + b'!')
+    text = container('shop', 'cat /edition; trap exit TERM; sleep 1000 & wait', NO_NETWORK, 'shop/web:1',
+                     group=on(other) + 'update { min_healthy_time = "1ms" }')
+    submit(api, text)
+    host.until('the job runs', lambda: shown(api) == ['one'])
+    damaged.write_bytes(whole)
+    said = push(api, gzip.compress(archive('shop/web:1', edition('two')), 1))[1]
+    results.check('sent 1 of 3 layers' in said, said)
+    results.check('PushedImage' in api.command('job', 'plan', 'job.nomad')[1], 'the plan does not show the new push')
+    submit(api, text)
+    host.until('the job is updated', lambda: shown(api) == ['two'])
+    results.check('sent 0 of 3 layers' in push(api, archive('shop/web:1', edition('two')))[1], 'layers are sent again')
+    submit(api, text)
+    results.equal('the version after an unchanged push', api.get('/v1/job/shop')['Version'], 1)
+    results.check('shop/web:1 (earlier)' in api.command('image', 'list')[1], 'the first image is not listed')
+    api.command('job', 'revert', '-detach', 'shop', '0')
+    host.until('the job is reverted', lambda: shown(api) == ['one'])
+    results.check('job "shop" uses image' in api.command('image', 'delete', 'shop/web:1')[1], 'an image in use is deleted')
+
+
+def refusals(results: Results, api: Member, node: Member) -> None:
+    good = archive('bad:1', edition('three'))
+    for data, cause in ((good.replace(b'three', b'other'), 'does not match its digest'), (good[:len(good) // 2], 'ends within'),
+                        (layer([entry('file')]), 'neither manifest.json nor index.json'), (archive('Bad', []), 'not a valid image name')):
+        code, said = push(api, data)
+        results.check(code == 1 and cause in said, f'{cause}: {said}')
+    results.equal('an image that was refused', api.get('/v1/image?name=bad:1'), None)
+    digest = registry.digest(b'right')
+    results.equal('a blob that does not match', node.ask(f'/v1/client/images/blob?digest={digest}&size=5&offset=0', b'wrong')[0], 400)
+    results.equal('a read without the token of the blob', node.ask(
+        f'/v1/client/images/blob?digest={registry.digest(registry.base())}&offset=0&length=9')[0], 403)
+    api.command('namespace', 'apply', 'other')
+    api.ask('/v1/acl/policy/other', {'Name': 'other', 'Rules': 'namespace "other" { policy = "write" }'})
+    api.token = api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['other']})[1]['SecretID']
+    results.check('Permission denied' in push(api, good)[1], 'a push into a foreign namespace')
+    results.equal('the images of another namespace', api.get('/v1/images?namespace=*'), [])
+    results.check('sent 3 of 3 layers' in push(api, good, '-namespace', 'other')[1], 'namespaces share their blobs')
+    results.equal('the deletion', api.command('image', 'delete', '-namespace', 'other', 'bad:1')[0], 0)
+    api.token = TOKEN
+
+
+def pushed_images(results: Results) -> None:
+    api = Fleet(1, 0, token=TOKEN).api
+    nodes = {node.name: node for node in (client(api, number) for number in range(3))}
+    updates(results, api, nodes)
+    refusals(results, api, nodes['c0'])
+    stop(api, 'shop')
+    lost = nodes.pop(holders(api, 'shop/web:1')[0])
+    lost.stop()
+    host.until('the copy is replaced', lambda: holders(api, 'shop/web:1') == sorted(nodes))
+    lost.start()
+    host.until('the node that is back has removed its copy', lambda: not blobs(lost))
+    api.command('job', 'stop', '-detach', '-purge', 'shop')
+    results.equal('the deletion', api.command('image', 'delete', 'shop/web:1')[0], 0)
+    host.until('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
+
+
+def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> None:
+    basic = 'Basic ' + base64.b64encode(b'me:hush-hush').decode()
+    guarded = Proxy(lambda asked: asked.headers['Authorization'] != basic and asked.answer(401, WWW_Authenticate='Basic realm="r"'))
+    host.write('registries.conf', f'[[registry]]\nlocation = "{guarded.address}"\ninsecure = true\n')
+    policies.start_podman_with(host.WORK / 'registries.conf')
+    nodes.append((client(api, 2, 'podman', f'endpoint = "{policies.PODMAN}"'), 'podman'))
+    for name in ('private', 'later'):
+        registry.push(name, [registry.base(), layer([entry(name)])])
+    code, said = api.command('registry', 'login', '-u', 'me', '-p', 'hush-hush', guarded.address)
+    results.check(code == 0 and guarded.address in api.command('registry', 'list')[1], said)
+    results.check(all(b'hush-hush' not in file.read_bytes() for file in (host.WORK / 's0').rglob('*') if file.is_file()),
+                  'a server has stored the password as it is')
+    for node, driver in nodes:
+        batch(api, f'login-{node.name}', 'echo fine', NO_NETWORK, on(node), image=f'{guarded.address}/private:1', driver=driver)
+        results.equal(f'the pull on {node.name}', outcome(api, f'login-{node.name}'), 'fine')
+    for name in ('private', 'later'):
+        submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{guarded.address}/{name}:1',
+                              group=on(nodes[0][0]) + 'update { min_healthy_time = "1ms" }'))
+        host.until('the update has ended', lambda: api.get('/v1/job/site/deployment') and api.get('/v1/job/site')['Stable'])
+    results.equal('the pulls by tasks, after a prefetch', events(api, 'site').count('Downloading image'), 0)
+    stop(api, 'site')
+    results.equal('the logout', api.command('registry', 'logout', guarded.address)[0], 0)
+    batch(api, 'logout', 'echo fine', NO_NETWORK + '\nforce_pull = true', on(nodes[0][0]), image=f'{guarded.address}/private:1')
+    results.check('status 401' in (said := outcome(api, 'logout')), said)
+
+
+def engines(results: Results) -> None:
+    """The built-in runtime, Docker and Podman get pushed images and the login of the namespace."""
+    registry.start()
+    host.start_docker()
+    api = Fleet(1, 0, token=TOKEN).api
+    nodes = [(client(api, 0), 'docker'), (client(api, 1, settings=f'endpoint = "{host.DOCKER}"'), 'docker')]
+    logins(results, api, nodes)
+    os.environ['DOCKER_HOST'] = host.DOCKER
+    host.shell(f'docker tag {host.IMAGE} own')
+    code, said = api.command('image', 'push', 'own')
+    results.check(code == 0 and 'Pushed own:latest' in said, said)
+    host.shell('docker rmi own')
+    push(api, archive('layered:1', edition('one')))
+    for node, driver in nodes:
+        for image, script, wanted in (('own', 'echo fine', 'fine'), ('layered:1', 'cat /edition', 'one')):
+            name = f'{image[:3]}-{node.name}'
+            batch(api, name, script, NO_NETWORK, on(node), image=image, driver=driver)
+            results.equal(f'{image} on {node.name}', outcome(api, name), wanted)
+    stored = re.findall(r'archive.invalid/pushed/layered:\w+', host.shell('docker images --format "{{.Repository}}:{{.Tag}}"'))
+    batch(api, 'by-name', 'echo fine', NO_NETWORK, on(nodes[1][0]), image=stored[0])
+    results.check('as it was pushed' in (said := outcome(api, 'by-name')), said)
+    results.check('neither a file nor an image' in (said := api.command('image', 'push', 'absent')[1]), said)
+
+
+COMPOSE = """services:
+  app:
+    build:
+      context: app
+      args: { WORD: "${WORD}" }
+    network_mode: none
+    init: true
+    command: [sh, -c, "cat /edition; echo $$SAID; exec sleep 1000"]
+"""
+
+
+def builds(results: Results) -> None:
+    """`compose up` builds with each of the three programs."""
+    host.start_docker()
+    os.environ.update(DOCKER_HOST=host.DOCKER, BUILDAH_ISOLATION='chroot', STORAGE_DRIVER='vfs')
+    api = Fleet(1, 0, token=TOKEN).api
+    client(api, 0)
+    shutil.copytree(host.WORK / 'tools', host.WORK / 'app/bin', symlinks=True)
+    host.write('app/Dockerfile', 'FROM scratch\nCOPY bin /bin\nCOPY edition /edition\nARG WORD\nENV SAID=$WORD PATH=/bin\n')
+    host.write('compose.yaml', 'name: built\n' + COMPOSE)
+    for version, builder in enumerate(('docker', 'podman', 'buildah')):
+        os.environ.update(NOMAD_BUILDER=programs.path(builder), WORD=f'by-{builder}')
+        host.write('app/edition', f'{version}\n')
+        for _ in range(2):
+            code, said = api.command('compose', 'up', '-d')
+            results.check(code == 0, f'{builder}: {said}')
+        host.until(f'the image of {builder} runs', lambda wanted=f'{version}\nby-{builder}\n': [
+            api.logs(one, 'app') for one in running(api, 'built')] == [wanted])
+        results.equal(f'the version after two runs with {builder}', api.get('/v1/job/built')['Version'], version)
+    host.write('app/Dockerfile', 'FROM scratch\nCOPY absent /\n')
+    code, said = api.command('compose', 'up', '-d')
+    results.check(code == 1 and 'Error building image' in said and api.get('/v1/job/built')['Version'] == 2, said)
+    stop(api, 'built')
+
+
+SCENARIOS = [Scenario('pushed-images', NEEDS, pushed_images, slow=True),
+             Scenario('pushed-engines', [*NEEDS, 'dockerd', 'podman'], engines, slow=True),
+             Scenario('builds', [*NEEDS, 'dockerd', 'podman', 'buildah'], builds, slow=True)]
