@@ -55,9 +55,12 @@ def node(name: str, plugins: str) -> Member:
 
 
 def start_podman() -> None:
+    start_podman_with(host.write('registries.conf', f'[[registry]]\nlocation = "{registry.ADDRESS}"\ninsecure = true\n'))
+
+
+def start_podman_with(registries: os.PathLike[str]) -> None:
     """Some machines do not allow Podman's default ulimits, and crun refuses hybrid control groups."""
     settings = host.write('containers.conf', '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n[engine]\nruntime = "runc"\n')
-    registries = host.write('registries.conf', f'[[registry]]\nlocation = "{registry.ADDRESS}"\ninsecure = true\n')
     host.start('podman', 'podman', '--root', host.WORK / 'podman', '--storage-driver', 'vfs', '--cgroup-manager', 'cgroupfs', 'system', 'service',
                '--time=0', PODMAN, env={**os.environ, 'CONTAINERS_CONF': str(settings), 'CONTAINERS_REGISTRIES_CONF': str(registries)})
     host.until('Podman answers', lambda: subprocess.call(f'docker -H {PODMAN} version >/dev/null 2>&1', shell=True) == 0)

@@ -13,7 +13,7 @@ OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
 CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'minio': '2025.01.20.14.49.07'}
 CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chromium',
-          'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
+          'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
           'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',

@@ -24,6 +24,7 @@ import outages
 import policies
 import problems
 import pulls
+import pushing
 import reaching
 import recipes
 import removal
@@ -33,7 +34,7 @@ import runtimes
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, habits, firewall, policies, runtimes, images, pulls, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, habits, firewall, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

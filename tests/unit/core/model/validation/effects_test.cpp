@@ -154,6 +154,7 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.Tasks.User",
     "TaskGroups.Tasks.Config",
     "TaskGroups.Tasks.Env",
+    "TaskGroups.Tasks.PushedImage",
     "TaskGroups.Tasks.Meta",
     "TaskGroups.Tasks.KillTimeout",
     "TaskGroups.Tasks.KillSignal",
