@@ -13,6 +13,7 @@ using core::dns::Code;
 using core::dns::Question;
 
 constexpr std::size_t kStreamRoom = 65535, kAskersMax = 4096;
+constexpr int kPortTries = 8;
 constexpr core::Duration kMachineCacheTime = std::chrono::seconds(5);
 
 Bytes refusal(const Question& question, Code code, std::size_t room) {
@@ -61,7 +62,16 @@ core::Status DnsRole::listen(net::uv::Address address, bool only_own) {
   return core::ok_status();
 }
 
+// The port that is free for UDP may be taken for TCP.
+core::Result<std::uint16_t> DnsRole::serve_groups(const std::string& ip) {
+  auto opened = listen({ip, 0}, true);
+  for (int tries = 1; tries < kPortTries && !opened.ok(); ++tries) opened = listen({ip, 0}, true);
+  TRY(opened);
+  return ports_.back()->udp->local().port;
+}
+
 bool DnsRole::is_own(const std::string& ip) {
+  if (machine_.is_group && machine_.is_group(ip)) return true;
   if (loop_.now() >= askers_until_) {
     askers_.clear();
     askers_until_ = loop_.now() + kMachineCacheTime;
@@ -94,6 +104,8 @@ void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
   if (!question.ok() || (asker.must_be_own && !is_own(asker.ip))) return;
   const auto room = asker.over_tcp ? kStreamRoom : question->room;
   if (question->fault != Code::ok) return reply(refusal(*question, question->fault, room));
+  if (const auto own = machine_.answer ? machine_.answer(asker.ip, *question) : std::nullopt)
+    return reply(core::dns::write_reply(*question, *own, room));
   const auto meaning = directory_ ? zone_.meaning(question->name) : core::dns::Outside{};
   // Strangers get no recursion: an open resolver amplifies attacks.
   if (std::holds_alternative<core::dns::Outside>(meaning) && is_own(asker.ip) && !recursors().empty())

@@ -19,6 +19,9 @@ class DnsRole {
   struct Machine {
     std::function<std::vector<std::string>()> name_servers;
     std::function<bool(const std::string& ip)> is_own;  // the address of this machine or of one of its tasks
+    std::function<bool(const std::string& ip)> is_group;  // likewise, in the cluster network
+    // Is asked first. Unset: the question is not for it.
+    std::function<std::optional<core::dns::Reply>(const std::string& ip, const core::dns::Question&)> answer;
   };
   // Errors as for TcpListener. `gateway` outlives the role.
   static core::Result<std::unique_ptr<DnsRole>> start(net::uv::Loop& loop, const config::Dns& config,
@@ -28,6 +31,8 @@ class DnsRole {
                                                              core::Rng rng, Machine machine);
   // Listens there too, and answers only the machine's own addresses.
   core::Status serve_tasks(const net::uv::Address& address) { return listen(address, true); }
+  // Likewise on a free port, which it returns.
+  core::Result<std::uint16_t> serve_groups(const std::string& ip);
 
   net::uv::Address local() const { return ports_.front()->udp->local(); }
 

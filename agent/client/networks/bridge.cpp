@@ -18,6 +18,7 @@
 #include "agent/addresses/network.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/netlink.h"
+#include "agent/client/networks/wiring.h"
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
 
@@ -28,9 +29,6 @@ using addresses::Network;
 using core::Result;
 using core::Status;
 using netlink::bytes_of;
-
-constexpr const char* kInsideLink = "eth0";
-constexpr int kCreate = NLM_F_CREATE | NLM_F_EXCL;
 
 Result<std::vector<Network>> bridge_subnets(const BridgeOptions& bridge) {
   std::vector<Network> out;
@@ -48,104 +46,7 @@ Result<std::vector<Network>> bridge_subnets(const BridgeOptions& bridge) {
   return out;
 }
 
-std::string ip_in(const Network& subnet, addresses::Bits offset) {
-  return addresses::format_address(subnet.first() + offset, subnet.width);
-}
-std::string gateway_in(const Network& subnet) { return ip_in(subnet, 1); }
-
-// Addresses are given in turn, so that one that was just released is not used again at once.
-Result<std::string> lease_address(const BridgeOptions& bridge, const Network& subnet, const std::string& id) {
-  const auto cursor = fmt::format("last_reserved_ip.{}", subnet.ipv4() ? 0 : 1);
-  const auto text = posix::read_file(bridge.addresses + "/" + cursor);
-  const auto last = text.ok() ? addresses::parse_network(*text) : std::nullopt;
-  const auto usable = subnet.last() - subnet.first() - 2;  // without the network, the gateway and broadcast
-  const addresses::Bits start = last && subnet.holds(*last) ? last->address - subnet.first() - 1 : 0;
-  for (addresses::Bits i = 0; i < usable; ++i) {
-    const auto ip = ip_in(subnet, 2 + (start + i) % usable), path = bridge.addresses + "/" + ip;
-    const posix::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
-    if (file.number() < 0 && errno == EEXIST) continue;
-    if (file.number() < 0) return posix::failure("create " + path);
-    if (const auto written = posix::write_all(file.number(), id + "\r\n" + kInsideLink, path);
-        !written.ok()) {
-      ::unlink(path.c_str());
-      return written.error();
-    }
-    (void)posix::replace_file(bridge.addresses, cursor, ip, false);
-    return ip;
-  }
-  return core::Error{core::Errc::no_space, "all addresses of the bridge's subnet " +
-                                               addresses::format_network(subnet) + " are in use"};
-}
-
-Status release_addresses(const BridgeOptions& bridge, const std::string& id) {
-  for (const auto& name : posix::list(bridge.addresses)) {
-    const auto path = bridge.addresses + "/" + name;
-    const auto holder = posix::read_file(path);
-    if (holder.ok() && holder->starts_with(id + "\r\n") && ::unlink(path.c_str()) != 0 && errno != ENOENT)
-      return posix::failure("remove " + path);
-  }
-  return core::ok_status();
-}
-
-ifinfomsg link_header(bool up) {
-  ifinfomsg header{};
-  header.ifi_flags = header.ifi_change = up ? IFF_UP : 0;
-  return header;
-}
-
-netlink::Request link_request(int type, int flags, const std::string& name, bool up = false) {
-  netlink::Request request(type, flags, bytes_of(link_header(up)));
-  request.put_text(IFLA_IFNAME, name);
-  return request;
-}
-
-struct Link {
-  std::uint32_t index = 0;
-  std::string kind;
-};
-
-std::uint32_t number_in(std::string_view attribute) {
-  std::uint32_t number = 0;
-  if (attribute.size() == sizeof number) std::memcpy(&number, attribute.data(), sizeof number);
-  return number;
-}
-
-// Also makes the kernel act on a carrier that has just come, which it may otherwise put off for a second.
-Result<Link> find_link(netlink::Socket& socket, const std::string& name) {
-  Link link;
-  auto request = link_request(RTM_GETLINK, 0, name);
-  TRY(socket.ask(
-      request, "find the interface " + name, ENODEV,
-      [&](std::string_view header, const netlink::Attributes& found) {
-        ifinfomsg info{};
-        std::memcpy(&info, header.data(), sizeof info);
-        link = {static_cast<std::uint32_t>(info.ifi_index), found.nested(IFLA_LINKINFO).text(IFLA_INFO_KIND)};
-      }));
-  return link;
-}
-
-// The same address always has the same MAC, so the neighbours' caches stay right.
-std::string mac_for(const std::string& ip) {
-  const auto bytes = netlink::address_bytes(ip);
-  return "\x0e\x46" + bytes.substr(bytes.size() - 4);
-}
-
-Status change_address(netlink::Socket& socket, int type, std::uint32_t link, const std::string& ip,
-                      int prefix) {
-  const auto bytes = netlink::address_bytes(ip);
-  const bool v4 = bytes.size() == 4, adds = type == RTM_NEWADDR;
-  ifaddrmsg header{};
-  header.ifa_family = v4 ? AF_INET : AF_INET6;
-  header.ifa_prefixlen = static_cast<unsigned char>(prefix);
-  header.ifa_flags = v4 ? 0 : IFA_F_NODAD;  // the leases rule out duplicates
-  header.ifa_index = link;
-  netlink::Request request(type, adds ? kCreate : 0, bytes_of(header));
-  request.put(IFA_LOCAL, bytes).put(IFA_ADDRESS, bytes);
-  if (const auto own = addresses::parse_network(fmt::format("{}/{}", ip, prefix)); v4 && adds && own)
-    request.put(IFA_BROADCAST, netlink::address_bytes(addresses::format_address(own->last(), own->width)));
-  return socket.ask(request, (adds ? "add the address " : "remove the address ") + ip,
-                    adds ? EEXIST : EADDRNOTAVAIL);
-}
+std::string gateway_in(const Network& subnet) { return wiring::ip_in(subnet, 1); }
 
 // The MTU of the node's way to other networks; 0 if there is none. The kernel is asked for its route to an
 // address that is reserved for documentation, so routing rules count too. No packet is sent.
@@ -158,13 +59,13 @@ std::uint32_t uplink_mtu(netlink::Socket& host, const Network& subnet) {
   std::uint32_t mtu = 0;
   ifinfomsg device{};
   host.call(route, [&](std::string_view, const netlink::Attributes& found) {
-    device.ifi_index = static_cast<int>(number_in(found.bytes(RTA_OIF)));
-    mtu = number_in(found.nested(RTA_METRICS).bytes(RTAX_MTU));
+    device.ifi_index = static_cast<int>(wiring::number_in(found.bytes(RTA_OIF)));
+    mtu = wiring::number_in(found.nested(RTA_METRICS).bytes(RTAX_MTU));
   });
   if (mtu != 0 || device.ifi_index == 0) return mtu;
   netlink::Request link(RTM_GETLINK, 0, bytes_of(device));
   host.call(link, [&](std::string_view, const netlink::Attributes& found) {
-    mtu = number_in(found.bytes(IFLA_MTU));
+    mtu = wiring::number_in(found.bytes(IFLA_MTU));
   });
   return mtu;
 }
@@ -178,14 +79,10 @@ Status add_default_route(netlink::Socket& socket, std::uint32_t link, const Netw
   header.rtm_table = RT_TABLE_MAIN;
   header.rtm_protocol = RTPROT_BOOT;
   header.rtm_type = RTN_UNICAST;
-  netlink::Request request(RTM_NEWROUTE, kCreate, bytes_of(header));
+  netlink::Request request(RTM_NEWROUTE, wiring::kCreate, bytes_of(header));
   request.put(RTA_GATEWAY, netlink::address_bytes(gateway_in(subnet))).put_u32(RTA_OIF, link);
   if (mtu != 0 && mtu < ETH_DATA_LEN) request.open(RTA_METRICS).put_u32(RTAX_MTU, mtu).close();
   return socket.ask(request, "add the default route");
-}
-
-void set_ipv6_option(const std::string& device, const char* option, const char* value) {
-  (void)posix::write_file("/proc/sys/net/ipv6/conf/" + device + "/" + option, value);  // IPv6 may be off
 }
 
 // Those of an IPv4 subnet that is no longer configured, which may have been changed because it hid another
@@ -205,32 +102,32 @@ Status remove_other_addresses(netlink::Socket& host, std::uint32_t link, const N
                  if (own.first() != subnet.first() || own.prefix != subnet.prefix) found.push_back(own);
                }));
   for (const auto& own : found)
-    TRY(change_address(host, RTM_DELADDR, link, addresses::format_address(own.address, own.width),
-                       own.prefix));
+    TRY(wiring::change_address(host, RTM_DELADDR, link, addresses::format_address(own.address, own.width),
+                               own.prefix));
   return core::ok_status();
 }
 
 // The bridge gets a MAC of its own. Otherwise it would take that of a port, and change it as ports go.
 Result<std::uint32_t> make_bridge(netlink::Socket& host, const std::string& name,
                                   const std::vector<Network>& subnets) {
-  auto create = link_request(RTM_NEWLINK, kCreate, name);
-  create.put(IFLA_ADDRESS, mac_for(gateway_in(subnets.front())));
+  auto create = wiring::link_request(RTM_NEWLINK, wiring::kCreate, name);
+  create.put(IFLA_ADDRESS, wiring::mac_for(gateway_in(subnets.front())));
   create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "bridge").close();
   TRY(host.ask(create, "create the bridge " + name, EEXIST));
-  TRY(const auto link, find_link(host, name));
+  TRY(const auto link, wiring::find_link(host, name));
   if (link.kind != "bridge")
     return core::invalid("client.bridge_network_name: the interface " + name + " is not a bridge");
-  set_ipv6_option(name, "accept_ra", "0");  // a task must not give the node routes
-  auto raise = link_request(RTM_NEWLINK, 0, name, true);
+  wiring::set_ipv6_option(name, "accept_ra", "0");  // a task must not give the node routes
+  auto raise = wiring::link_request(RTM_NEWLINK, 0, name, true);
   TRY(host.ask(raise.put_u32(IFLA_GROUP, core::client::firewall::kInterfaceGroup), "bring up " + name));
   for (const auto& subnet : subnets) {
     if (subnet.ipv4()) {
       TRY(remove_other_addresses(host, link.index, subnet));
     } else {
-      set_ipv6_option(name, "accept_dad", "0");
-      set_ipv6_option(name, "disable_ipv6", "0");
+      wiring::set_ipv6_option(name, "accept_dad", "0");
+      wiring::set_ipv6_option(name, "disable_ipv6", "0");
     }
-    TRY(change_address(host, RTM_NEWADDR, link.index, gateway_in(subnet), subnet.prefix));
+    TRY(wiring::change_address(host, RTM_NEWADDR, link.index, gateway_in(subnet), subnet.prefix));
   }
   return link.index;
 }
@@ -239,16 +136,17 @@ Status make_pair(netlink::Socket& host, const std::string& outside, std::uint32_
                  const std::string& name_space, const std::string& mac) {
   const posix::Descriptor space(::open(name_space.c_str(), O_RDONLY | O_CLOEXEC));
   if (space.number() < 0) return posix::failure("open " + name_space);
-  auto create = link_request(RTM_NEWLINK, kCreate, outside, true);
+  auto create = wiring::link_request(RTM_NEWLINK, wiring::kCreate, outside, true);
   create.put_u32(IFLA_MASTER, bridge).put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "veth").open(IFLA_INFO_DATA);
-  create.open(VETH_INFO_PEER, bytes_of(link_header(false))).put_text(IFLA_IFNAME, kInsideLink);
+  create.open(VETH_INFO_PEER, bytes_of(wiring::link_header(false)))
+      .put_text(IFLA_IFNAME, wiring::kInsideLink);
   create.put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   create.put(IFLA_ADDRESS, mac).put_u32(IFLA_NET_NS_FD, static_cast<std::uint32_t>(space.number()));
   TRY(host.ask(create.close().close().close(), "create the veth pair " + outside));
-  set_ipv6_option(outside, "disable_ipv6", "1");  // a port of a bridge needs no address
+  wiring::set_ipv6_option(outside, "disable_ipv6", "1");  // a port of a bridge needs no address
   if (!hairpin) return core::ok_status();
-  auto turn = link_request(RTM_NEWLINK, 0, outside);
+  auto turn = wiring::link_request(RTM_NEWLINK, 0, outside);
   turn.open(IFLA_LINKINFO).open(IFLA_INFO_SLAVE_DATA).put(IFLA_BRPORT_MODE, "\x01");
   return host.ask(turn.close().close(), "set the hairpin mode of " + outside);
 }
@@ -277,37 +175,37 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
   TRY(posix::make_directories(bridge.addresses, 0755));
   std::vector<std::string> ips;
   for (const auto& subnet : subnets) {
-    TRY(ips.emplace_back(), lease_address(bridge, subnet, id));
+    TRY(ips.emplace_back(), wiring::lease_address(bridge.addresses, subnet, id));
   }
   const auto outside = fmt::format("veth{:011x}", core::checksum(core::ByteView(id)) >> 20);
-  TRY(make_pair(host, outside, master, bridge.hairpin, name_space, mac_for(ips.front())));
-  auto raise = link_request(RTM_NEWLINK, 0, kInsideLink, true);
+  TRY(make_pair(host, outside, master, bridge.hairpin, name_space, wiring::mac_for(ips.front())));
+  auto raise = wiring::link_request(RTM_NEWLINK, 0, wiring::kInsideLink, true);
   TRY(inside.ask(raise, "bring up eth0"));
-  TRY(const auto link, find_link(inside, kInsideLink));
+  TRY(const auto link, wiring::find_link(inside, wiring::kInsideLink));
   std::string listed;
   for (std::size_t i = 0; i < subnets.size(); ++i) {
     const auto& subnet = subnets[i];
-    TRY(change_address(inside, RTM_NEWADDR, link.index, ips[i], subnet.prefix));
+    TRY(wiring::change_address(inside, RTM_NEWADDR, link.index, ips[i], subnet.prefix));
     TRY(add_default_route(inside, link.index, subnet, uplink_mtu(host, subnet)));
     listed +=
         fmt::format(R"({}{{"version":"{}","interface":2,"address":"{}/{}","gateway":"{}"}})",
                     i == 0 ? "" : ",", subnet.ipv4() ? 4 : 6, ips[i], subnet.prefix, gateway_in(subnet));
   }
-  for (const auto& name : {outside, bridge.name}) TRY(find_link(host, name));
+  for (const auto& name : {outside, bridge.name}) TRY(wiring::find_link(host, name));
   return core::json::Raw{
       fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}"}},)"
                   R"({{"name":"{}","sandbox":{}}}],"ips":[{}]}})",
-                  bridge.name, outside, kInsideLink, core::to_json(name_space), listed)};
+                  bridge.name, outside, wiring::kInsideLink, core::to_json(name_space), listed)};
 }
 
 // The pair goes before the addresses, because a process that is left can keep the namespace.
 Status leave_bridge(const BridgeOptions& bridge, const std::string& id, const std::string& name_space) {
   if (is_name_space(name_space)) {
     TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
-    auto request = link_request(RTM_DELLINK, 0, kInsideLink);
+    auto request = wiring::link_request(RTM_DELLINK, 0, wiring::kInsideLink);
     TRY(inside.ask(request, "remove the veth pair", ENODEV));
   }
-  return release_addresses(bridge, id);
+  return wiring::release_addresses(bridge.addresses, id);
 }
 
 Status route_loopback(const BridgeOptions& bridge) {

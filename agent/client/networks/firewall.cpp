@@ -13,6 +13,7 @@
 #include <set>
 #include <utility>
 
+#include "agent/client/networks/nft_session.h"
 #include "agent/client/networks/program.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
@@ -23,6 +24,7 @@ namespace {
 
 constexpr core::Duration kFirewallPatience = std::chrono::seconds(20);
 constexpr const char* kUsedFile = "firewall";  // in the state directory
+constexpr int kHoldTries = 3;                  // kernels before 5.13 have no tables with an owner
 
 // Returns the program's output. `package`: Debian's that has it.
 core::Result<std::string> run_tool(std::vector<std::string> command, const char* package,
@@ -48,6 +50,13 @@ core::Status run_nft(const std::string& script) {
 
 core::Status trust_bridge(const std::string& bridge) {
   TRY(run_tool({"firewall-cmd", "--zone=trusted", "--change-interface=" + bridge}, "firewalld"));
+  return core::ok_status();
+}
+
+core::Status trust_cluster(const fw::ClusterSite& site) {
+  TRY(run_tool({"firewall-cmd", "--zone=trusted", "--add-source=" + site.range.text()}, "firewalld"));
+  if (site.port != 0)
+    TRY(run_tool({"firewall-cmd", fmt::format("--add-port={}/udp", site.port)}, "firewalld"));
   return core::ok_status();
 }
 
@@ -119,36 +128,69 @@ core::Status check_port_free(const fw::PortMapping& port, const std::vector<fw::
 struct Firewall::Kernel {
   fw::Settings settings;
   NetfilterReader reader = {};
+  std::unique_ptr<NftSession> holder = {};  // of the table's copy
+  std::optional<fw::Table> held = {};
+  int failed_holds = 0;         // in a row, while the table itself could be written
+  std::string hold_fault = {};  // for the loop's thread, once there were too many
 
   using Input = Reconciler::Input;
   using Done = Reconciler::Done;
   Input run(const Reconciler::Look&) {
     return Reconciler::Looked{reader.look(settings, !find_system_program("iptables").empty())};
   }
-  Input run(const Reconciler::ReplaceTable& table) const { return Done{run_nft(table.script)}; }
+  Input run(const Reconciler::ReplaceTable& table) { return Done{replace(table)}; }
   Input run(const Reconciler::StartForwarding& start) const { return Done{start_forwarding(start.family)}; }
-  Input run(const Reconciler::ForgetFlows& forget) const { return Done{forget_flows(forget.flows)}; }
+  Input run(const Reconciler::ForgetFlows& forget) const {
+    return Done{forget_flows(forget.flows, forget.translations)};
+  }
   Input run(const Reconciler::OpenChains& chains) const { return Done{run_nft(chains.script)}; }
   Input run(const Reconciler::TrustBridge&) const { return Done{trust_bridge(settings.bridge)}; }
+  Input run(const Reconciler::TrustCluster& trust) const { return Done{trust_cluster(trust.site)}; }
   Input run(const Reconciler::MendIptables& mend) const { return Done{mend_iptables(mend.passage)}; }
   core::Status mend_iptables(const fw::Passage& passage) const;
+  core::Status replace(const Reconciler::ReplaceTable& action);
+  core::Status replace_both(const Reconciler::ReplaceTable& action);
 };
+
+core::Status Firewall::Kernel::replace_both(const Reconciler::ReplaceTable& action) {
+  if (!holder) {
+    TRY(holder, NftSession::start());
+  }
+  TRY(holder->run(action.script + held_table_changes(settings, held ? &*held : nullptr, action.table),
+                  kFirewallPatience));
+  held = action.table;
+  failed_holds = 0;
+  return core::ok_status();
+}
+
+// A copy that could not be changed must go, because a packet has to pass both.
+core::Status Firewall::Kernel::replace(const Reconciler::ReplaceTable& action) {
+  const bool holds = !action.table.held_script.empty() && failed_holds < kHoldTries;
+  const auto both = holds ? replace_both(action) : core::ok_status();
+  if (holds && both.ok()) return both;
+  holder.reset();
+  held.reset();
+  TRY(run_nft(action.script));
+  if (holds && ++failed_holds == kHoldTries) hold_fault = both.error().detail;
+  return core::ok_status();
+}
 
 // The kernel has two implementations, and a packet passes both. `iptables` is one of them.
 core::Status Firewall::Kernel::mend_iptables(const fw::Passage& passage) const {
   for (const auto family : fw::kFamilies) {
     const bool v4 = family == fw::Family::ipv4;
-    if (!v4 && (!passage.bridge || settings.subnet.ipv6.empty())) continue;
+    if (!v4 && passage.tunnel_port == 0 && (!passage.bridge || settings.subnet.ipv6.empty())) continue;
     const std::string usual = v4 ? "iptables" : "ip6tables";
     std::vector<std::string> programs{usual};
     if (has_legacy_filter(family)) programs.push_back(usual + "-legacy");
     if (has_legacy_filter(family) && reader.saw_iptables_nft(family)) programs.push_back(usual + "-nft");
     for (const auto& program : programs) {
       if (find_system_program(program).empty()) continue;
-      TRY(mend_table(program, "filter", [&](std::string_view listing) {
+      const auto mended = mend_table(program, "filter", [&](std::string_view listing) {
         return iptables_filter_changes(settings, passage, family, listing);
-      }));
-      if (program == usual && !passage.taken_over.empty())
+      });
+      if (v4 || !settings.subnet.ipv6.empty()) TRY(mended);  // otherwise the kernel may have no IPv6
+      if (program == usual && !passage.taken_over.empty() && !settings.subnet[family].empty())
         TRY(mend_table(program, "nat", [&](std::string_view listing) {
           return iptables_nat_changes(settings, passage, family, listing);
         }));
@@ -208,6 +250,18 @@ void Firewall::begin(Changed changed) {
 
 void Firewall::serve_dns(std::string address) { machine().tell(Reconciler::ServeDns{std::move(address)}); }
 
+void Firewall::set_cluster(std::shared_ptr<const fw::ClusterRules> rules) {
+  if (!std::exchange(used_, true)) (void)posix::replace_file(options_.state_dir, kUsedFile, "", false);
+  machine().tell(Reconciler::SetCluster{std::move(rules)});
+}
+
+void Firewall::read_refusals(net::uv::Done<Refusals> done) {
+  machine();
+  worker_->submit(
+      [settings = kernel_->settings]() -> core::Result<Refusals> { return refused_connections(settings); },
+      std::move(done));
+}
+
 void Firewall::attach(const std::optional<fw::Endpoint>& endpoint, net::uv::Done<core::Unit> done) {
   if (!endpoint) return done(core::ok_status());
   if (!std::exchange(used_, true)) (void)posix::replace_file(options_.state_dir, kUsedFile, "", false);
@@ -242,7 +296,13 @@ void Firewall::act(Reconciler::Action action) {
       [kernel = kernel_, action = std::move(action)]() -> core::Result<Reconciler::Input> {
         return std::visit([&](const auto& one) { return kernel->run(one); }, action);
       },
-      [this](core::Result<Reconciler::Input> reply) { machine_->tell(std::move(reply).value()); });
+      [this](core::Result<Reconciler::Input> reply) {
+        if (const auto fault = std::exchange(kernel_->hold_fault, ""); !fault.empty())
+          LOG(log_, warn,
+              "after a flush of the firewall, the cluster network will be open for up to a second",
+              {"error", fault});
+        machine_->tell(std::move(reply).value());
+      });
 }
 
 void Firewall::report(const std::optional<Reconciler::Fault>& fault) {

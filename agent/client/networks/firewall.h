@@ -35,6 +35,10 @@ class Firewall {
   using Changed = std::function<void(std::optional<core::model::Condition>)>;
   void begin(Changed changed);
   void serve_dns(std::string address);
+  // See Reconciler::SetCluster.
+  void set_cluster(std::shared_ptr<const fw::ClusterRules> rules);
+  using Refusals = std::vector<core::client::names::Refused>;
+  void read_refusals(net::uv::Done<Refusals> done);
 
   // `done` is called when the rules are in the kernel, or at once if there is no endpoint.
   void attach(const std::optional<fw::Endpoint>& endpoint, net::uv::Done<core::Unit> done);

@@ -7,11 +7,14 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "agent/client/networks/cluster_link.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
+#include "agent/client/networks/task_dns.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/model/job/containers.h"
+#include "core/model/names/admission.h"
 #include "core/model/node/host_networks.h"
 #include "net/uv/address.h"
 #include "net/uv/addresses/interfaces.h"
@@ -42,11 +45,14 @@ std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool eve
   for (const auto& network : alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
+        if (!network.publishes(port)) continue;
         const bool everywhere = every_address && core::model::wanted_host_network(port).empty();
+        const auto ip = !port.host_ip.empty() ? port.host_ip : everywhere ? "" : network.ip;
         for (const auto protocol : {core::model::PortProtocol::tcp, core::model::PortProtocol::udp})
           if (port.carries(protocol))
             out.push_back({port.value, port.to > 0 ? port.to : port.value,
-                           std::string(core::to_word(protocol)), everywhere ? "" : network.ip, port.size()});
+                           std::string(core::to_word(protocol)), net::uv::is_wildcard(ip) ? "" : ip,
+                           port.size()});
       }
   return out;
 }
@@ -81,6 +87,24 @@ bool has_containers(const core::model::Allocation& alloc) {
          });
 }
 
+bool has_port_on_loopback(const std::vector<PortMapping>& ports) {
+  return std::ranges::any_of(
+      ports, [](const PortMapping& port) { return port.ip.empty() || port.ip.starts_with("127."); });
+}
+
+// The agent comes first. The next servers are asked while it is stopped, and for what it leaves to the job's
+// own. Short names are tried as they are before the node's search domains, as under Docker.
+void add_cluster_resolver(const core::model::Allocation& alloc, TaskNetwork& network) {
+  auto& dns = network.dns;
+  const auto* asked = core::model::cluster_network_of(alloc);
+  if (dns.servers.empty() && asked != nullptr && !core::model::is_internal(*asked)) {
+    dns.servers = task_name_servers();
+    std::erase(dns.servers, kTaskDnsAddress);
+  }
+  dns.servers.insert(dns.servers.begin(), network.gateway);
+  if (dns.searches.empty() && dns.options.empty()) dns.options = {"ndots:0"};
+}
+
 }  // namespace
 
 struct GroupNetworks::Record {
@@ -100,6 +124,8 @@ struct GroupNetworks::Record {
     return parsed.ok() ? std::move(*parsed) : CniList{};
   }
   bool on_bridge() const { return mode == core::model::NetworkMode::bridge; }
+  bool in_cluster() const { return mode == core::model::NetworkMode::cluster; }
+  bool is_ours() const { return on_bridge() || in_cluster(); }  // not made by plugins
   // Release 0.3 made its bridge with plugins.
   bool inherited() const {
     const auto all = plugins().plugins;
@@ -107,13 +133,14 @@ struct GroupNetworks::Record {
   }
   Result<fw::Endpoint> endpoint() const {
     using Origin = fw::Endpoint::Origin;
-    fw::Endpoint out{who.id, inherited()   ? Origin::inherited
-                             : on_bridge() ? Origin::bridge
-                                           : Origin::plugins};
+    fw::Endpoint out{who.id, inherited()    ? Origin::inherited
+                             : on_bridge()  ? Origin::bridge
+                             : in_cluster() ? Origin::cluster
+                                            : Origin::plugins};
     TRY(const auto address, address_of(result));
     for (const auto* ip : {&address.ip, &address.ipv6})
       if (net::uv::is_ip(*ip)) out.address[fw::family_of(*ip)] = *ip;
-    if (!on_bridge()) return out;
+    if (!is_ours()) return out;
     for (auto port : who.ports) {
       if (net::uv::is_wildcard(port.ip)) port.ip.clear();
       if (check_mapping(port).ok()) out.ports.push_back(std::move(port));
@@ -126,7 +153,7 @@ GroupNetworks::GroupNetworks(NetworkOptions options) : options_(std::move(option
   if (!options_.firewall) return;
   for (const auto& id : ids())
     if (auto found = endpoint(id)) {
-      found_bridge_ = found_bridge_ || found->on_bridge();
+      found_bridge_ = found_bridge_ || found->needs_table();
       options_.firewall->adopt(std::move(*found));
     }
 }
@@ -167,7 +194,8 @@ std::map<std::string, std::string> GroupNetworks::attributes() const {
 
 Result<CniList> GroupNetworks::list_for(const Mode& mode) const {
   if (mode == core::model::NetworkMode::none) return CniList{"none", "0.4.0", {}};
-  if (mode == core::model::NetworkMode::bridge) return CniList{"nomad", "0.4.0", {}};
+  if (mode.is(core::model::NetworkMode::bridge, core::model::NetworkMode::cluster))
+    return CniList{"nomad", "0.4.0", {}};
   if (mode.text().starts_with("cni/")) return find_cni_list(options_.lists, mode.text().substr(4));
   return core::invalid("unknown network mode " + core::quoted(mode));
 }
@@ -185,13 +213,13 @@ Status GroupNetworks::write(const Record& record) const {
 }
 
 Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, const std::string& region,
-                                          TaskNetwork asked,
-                                          const std::optional<TrafficRedirect>& redirect) const {
+                                          TaskNetwork asked, const std::optional<TrafficRedirect>& redirect,
+                                          const core::client::mesh::Link& link) const {
   if (!asked.hostname.empty() && !is_host_name(asked.hostname))
     return core::invalid("network hostname " + core::quoted(asked.hostname) + " is not a valid DNS name");
   TRY(posix::make_directories(directory(alloc.id), 0700));
   if (is_own(*network_of(alloc))) {
-    TRY(const auto record, connect(alloc, region, redirect, asked.remapped_root));
+    TRY(const auto record, connect(alloc, region, redirect, asked.remapped_root, link));
     asked.name_space = record.who.name_space;
     if (record.mode != core::model::NetworkMode::none) {
       TRY(auto address, address_of(record.result));
@@ -203,17 +231,18 @@ Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, 
       if (asked.dns.servers.empty()) asked.dns.servers = std::move(address.dns);
       if (asked.dns.servers.empty() && record.mode == core::model::NetworkMode::bridge)
         asked.dns.servers = asked.cluster_dns;
+      if (record.in_cluster()) add_cluster_resolver(alloc, asked);
       if (asked.dns.searches.empty()) asked.dns.searches = std::move(address.searches);
     }
   } else {
     asked.hostname.clear();  // in the node's network the node's name is used
   }
-  TRY(write_files(alloc.id, asked));
+  TRY(write_files(alloc.id, asked, network_of(alloc)->in_cluster()));
   return asked;
 }
 
 // All users may read the files, because tasks do.
-Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& network) const {
+Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& network, bool keeps_hosts) const {
   const auto put = [&](const char* name, const std::string& text) -> Result<std::string> {
     const auto path = directory(alloc) + "/" + name;
     TRY(posix::replace_file(directory(alloc), name, text, false));
@@ -223,6 +252,9 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
   const bool own = !network.name_space.empty();
   TRY(network.resolver_file, put("resolv.conf", resolver_text(node_resolver(own), network.dns)));
   if (!own) return core::ok_status();
+  // Running tasks have mounted this very file, and the names of the cluster network change in it.
+  if (network.hosts_file = hosts_file(alloc); keeps_hosts && posix::exists(network.hosts_file))
+    return core::ok_status();
   char name[256] = "";
   if (network.hostname.empty()) (void)::gethostname(name, sizeof name - 1);
   TRY(network.hosts_file,
@@ -234,7 +266,8 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
 Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocation& alloc,
                                                      const std::string& region,
                                                      std::optional<TrafficRedirect> redirect,
-                                                     const std::string& remapped_root) const {
+                                                     const std::string& remapped_root,
+                                                     const core::client::mesh::Link& link) const {
   if (auto before = read(alloc.id);
       before.ok() && is_name_space(before->who.name_space) &&
       (before->mode == core::model::NetworkMode::none || before->result.given()))
@@ -257,7 +290,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   if (!remapped_root.empty() && has_containers(alloc)) {
     TRY(owner, engine_id_maps(remapped_root));
   }
-  return make(std::move(record), options_.bridge, has_containers(alloc), owner);
+  return make(std::move(record), options_.bridge, has_containers(alloc), owner, link);
 }
 
 Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,
@@ -274,29 +307,38 @@ Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,
 }
 
 Result<GroupNetworks::Record> GroupNetworks::make(Record record, const BridgeOptions& bridge,
-                                                  bool for_containers,
-                                                  const std::optional<IdMaps>& owner) const {
+                                                  bool for_containers, const std::optional<IdMaps>& owner,
+                                                  const core::client::mesh::Link& link) const {
   const bool alone = record.mode == core::model::NetworkMode::none;
   if (!alone && !options_.firewall) return Error{Errc::unsupported, "this node cannot connect networks"};
-  if (record.on_bridge() || publishes_ports(record.plugins()))
+  if (record.is_ours() || publishes_ports(record.plugins()))
     for (const auto& port : record.who.ports) {
       TRY(check_mapping(port));
       if (record.on_bridge() && fw::family_of(port.ip) == fw::Family::ipv6 && bridge.subnet_ipv6.empty())
         return core::invalid("cannot publish a port on " + port.ip +
                              ": the node's bridge has no IPv6; set client.bridge_network_subnet_ipv6");
+      if (record.in_cluster() && fw::family_of(port.ip) == fw::Family::ipv6)
+        return core::invalid("cannot publish a port on " + port.ip +
+                             ": the cluster network has no IPv6; set host_ip");
       TRY(check_port_free(port, options_.own_ports));
     }
   TRY(write(record));
   TRY(make_name_space(record.who.name_space, for_containers, owner));
   if (alone) return record;
-  if (const auto wired = wire(record, bridge); !wired.ok()) {
+  if (const auto wired = wire(record, bridge, link); !wired.ok()) {
     (void)take_down({record.who.id});
     return core::within("failed to configure network", wired.error());
   }
   return record;
 }
 
-Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge) const {
+Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge,
+                           const core::client::mesh::Link& link) const {
+  if (record.in_cluster()) {
+    TRY(record.result, join_cluster({options_.cluster_leases, link, has_port_on_loopback(record.who.ports)},
+                                    record.who.id, record.who.name_space));
+    return write(record);
+  }
   if (record.on_bridge()) {
     TRY(record.result, join_bridge(bridge, record.who.id, record.who.name_space));
   }
@@ -308,9 +350,7 @@ Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge) const {
   TRY(ran);
   TRY(write(record));
   TRY(const auto endpoint, record.endpoint());
-  const bool on_loopback = std::ranges::any_of(
-      endpoint.ports, [](const PortMapping& port) { return port.ip.empty() || port.ip.starts_with("127."); });
-  return on_loopback ? route_loopback(bridge) : core::ok_status();
+  return has_port_on_loopback(endpoint.ports) ? route_loopback(bridge) : core::ok_status();
 }
 
 Status GroupNetworks::run_plugins(Record& record) const {
@@ -350,6 +390,8 @@ Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   if (!is_name_space(record->who.name_space)) TRY(remove_name_space(record->who.name_space));
   TRY(remove_plugins(*record));
   if (record->on_bridge()) TRY(leave_bridge(options_.bridge, record->who.id, record->who.name_space));
+  if (record->in_cluster())
+    TRY(leave_cluster(options_.cluster_leases, record->who.id, record->who.name_space));
   TRY(remove_name_space(record->who.name_space));
   return paths::remove_tree(directory(alloc));
 }

@@ -13,6 +13,7 @@
 #include "agent/client/networks/firewall.h"
 #include "agent/client/networks/remapped_users.h"
 #include "core/client/alloc_setup.h"
+#include "core/client/mesh/link.h"
 #include "core/client/services/transparent_proxy.h"
 #include "core/model/alloc/alloc.h"
 
@@ -24,6 +25,8 @@ struct NetworkOptions {
   BridgeOptions bridge = {};
   bool every_address = false;  // map ports on all addresses of the node, not only on the allocated one
   std::string records;         // directory for records
+  std::string cluster_leases =
+      {};  // directory; it outlasts a boot, so that addresses are not used again soon
   std::string name_spaces = "/var/run/netns";  // where `ip netns` looks for them
   std::vector<PortMapping> own_ports = {};     // the agent's
   Firewall* firewall = nullptr;                // for the loop's thread; null: only the mode "none" works
@@ -47,14 +50,15 @@ class GroupNetworks {
   // `asked` contains hostname and DNS settings with ${...} replaced. Returns it with the other members filled
   // in.
   core::Result<TaskNetwork> set_up(const core::model::Allocation& alloc, const std::string& region,
-                                   TaskNetwork asked,
-                                   const std::optional<TrafficRedirect>& redirect = {}) const;
+                                   TaskNetwork asked, const std::optional<TrafficRedirect>& redirect = {},
+                                   const core::client::mesh::Link& link = {}) const;
   // Puts one container on the bridge. Its id stands for an allocation's in take_down().
   core::Result<CniAddress> set_up_container(const std::string& id,
                                             const std::vector<PortMapping>& ports) const;
   // What the firewall must be given before the tasks start. Nothing: the network needs no rules.
   std::optional<fw::Endpoint> endpoint(const std::string& id) const;
   Firewall* firewall() const { return options_.firewall; }
+  std::string hosts_file(const core::AllocId& alloc) const { return directory(alloc) + "/hosts"; }
   std::string container_name_space(const std::string& id) const { return options_.name_spaces + "/" + id; }
   core::Status take_down(const core::AllocId& alloc) const;
   std::vector<std::string> ids() const;
@@ -68,13 +72,14 @@ class GroupNetworks {
   core::Result<Record> read(const core::AllocId& alloc) const;
   core::Status write(const Record& record) const;
   core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region,
-                               std::optional<TrafficRedirect> redirect,
-                               const std::string& remapped_root) const;
-  core::Status write_files(const core::AllocId& alloc, TaskNetwork& network) const;
+                               std::optional<TrafficRedirect> redirect, const std::string& remapped_root,
+                               const core::client::mesh::Link& link) const;
+  core::Status write_files(const core::AllocId& alloc, TaskNetwork& network, bool keeps_hosts) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
   core::Result<Record> make(Record record, const BridgeOptions& bridge, bool for_containers,
-                            const std::optional<IdMaps>& owner) const;
-  core::Status wire(Record& record, const BridgeOptions& bridge) const;
+                            const std::optional<IdMaps>& owner,
+                            const core::client::mesh::Link& link = {}) const;
+  core::Status wire(Record& record, const BridgeOptions& bridge, const core::client::mesh::Link& link) const;
   core::Status run_plugins(Record& record) const;
   core::Status remove_plugins(const Record& record) const;
 

@@ -5,12 +5,14 @@
 #include <sys/socket.h>
 // The kernel's headers must follow those of the C library.
 #include <linux/netfilter.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <map>
@@ -124,6 +126,7 @@ class TableReading {
         mix(own_digest_, chain.bytes(static_cast<std::uint16_t>(part)));
       return;
     }
+    if (family == NFPROTO_INET && table.name == held_table(settings_)) return;
     if (has_iptables_ && family != NFPROTO_INET &&
         (name == "INPUT" || name == "FORWARD" || name.starts_with("NOMAD-"))) {
       if (table.name != "filter") return;
@@ -161,6 +164,7 @@ class TableReading {
   Status read_foreign(const TableName& table, fw::ForeignChain& chain) {
     if (chain.locked)
       return dump_rules(socket_, table, "", [&](const Attributes& rule) {
+        mix(chain.digest, rule.bytes(NFTA_RULE_HANDLE));
         if (rule.bytes(NFTA_RULE_EXPRESSIONS).find(settings_.bridge + '\0') != std::string_view::npos)
           chain.names_bridge = true;
       });
@@ -251,6 +255,17 @@ bool is_stale(const Attributes& flow, fw::Family family, const std::vector<fw::F
   });
 }
 
+bool is_lost(const Attributes& flow, const fw::Translations& translations) {
+  const auto sent = flow.nested(CTA_TUPLE_ORIG);
+  const auto address = [](const Attributes& tuple, std::uint16_t end) {
+    return static_cast<core::model::Ipv4>(tuple.nested(CTA_TUPLE_IP).big_endian(end));
+  };
+  const bool lasts = sent.nested(CTA_TUPLE_PROTO).big_endian(CTA_PROTO_NUM) == IPPROTO_TCP &&
+                     (flow.big_endian(CTA_STATUS) & IPS_SEEN_REPLY) != 0;
+  return !lasts && translations.contains(
+                       {address(sent, CTA_IP_V4_DST), address(flow.nested(CTA_TUPLE_REPLY), CTA_IP_V4_SRC)});
+}
+
 }  // namespace
 
 Result<fw::Sight> NetfilterReader::look(const fw::Settings& settings, bool has_iptables) {
@@ -303,7 +318,29 @@ Status start_forwarding(fw::Family family) {
   return posix::write_file(forwarding_file(family), "1");
 }
 
-Status forget_flows(const std::vector<fw::Flows>& flows) {
+// A key has three words: two addresses, and the port in the first half of the last.
+std::vector<core::client::names::Refused> refused_connections(const fw::Settings& settings) {
+  std::vector<core::client::names::Refused> out;
+  auto socket = netlink::Socket::open(NETLINK_NETFILTER);
+  if (!socket.ok()) return out;
+  const auto add = [&](std::uint16_t, std::string_view element) {
+    const auto key = Attributes(element).nested(NFTA_SET_ELEM_KEY).bytes(NFTA_DATA_VALUE);
+    std::array<std::uint32_t, 3> words{};
+    if (key.size() != sizeof words) return;
+    std::memcpy(words.data(), key.data(), sizeof words);
+    out.push_back({ntohl(words[0]), ntohl(words[1]), static_cast<std::uint16_t>(ntohl(words[2]) >> 16)});
+  };
+  for (const auto& table : {settings.table, held_table(settings)}) {
+    auto request = netfilter_request(NFNL_SUBSYS_NFTABLES, NFT_MSG_GETSETELEM, NLM_F_DUMP, NFPROTO_INET);
+    request.put_text(NFTA_SET_ELEM_LIST_TABLE, table).put_text(NFTA_SET_ELEM_LIST_SET, fw::kRefusedSet);
+    (void)socket->call(request, [&](std::string_view, const Attributes& list) {
+      list.nested(NFTA_SET_ELEM_LIST_ELEMENTS).each(add);
+    });
+  }
+  return out;
+}
+
+Status forget_flows(const std::vector<fw::Flows>& flows, const fw::Translations& translations) {
   std::set<std::string> own;
   for (const auto& device : net::uv::interfaces())
     for (const auto& address : device.addresses) own.insert(netlink::address_bytes(address.ip));
@@ -316,7 +353,8 @@ Status forget_flows(const std::vector<fw::Flows>& flows) {
   auto list = netfilter_request(NFNL_SUBSYS_CTNETLINK, IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC);
   TRY(socket.ask(
       list, "list the tracked connections", 0, [&](std::string_view header, const Attributes& flow) {
-        if (is_stale(flow, header[0] == AF_INET ? fw::Family::ipv4 : fw::Family::ipv6, flows, own))
+        if (is_stale(flow, header[0] == AF_INET ? fw::Family::ipv4 : fw::Family::ipv6, flows, own) ||
+            is_lost(flow, translations))
           stale.push_back(
               {header[0], std::string(flow.bytes(CTA_TUPLE_ORIG)), std::string(flow.bytes(CTA_ZONE))});
       }));

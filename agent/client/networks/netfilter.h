@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "core/client/firewall/reconciler.h"
+#include "core/client/names/refusals.h"
 
 namespace agent::client {
 
@@ -37,6 +38,9 @@ core::Status start_forwarding(fw::Family family);
 core::Status note_forwarding(fw::Family family);
 
 // Removes the flows from the kernel's connection tracking.
-core::Status forget_flows(const std::vector<fw::Flows>& flows);
+core::Status forget_flows(const std::vector<fw::Flows>& flows, const fw::Translations& translations = {});
+
+// The elements of fw::kRefusedSet, in the table and in its held copy. None if they cannot be read.
+std::vector<core::client::names::Refused> refused_connections(const fw::Settings& settings);
 
 }  // namespace agent::client

@@ -51,6 +51,23 @@ void NetworkManager::remove(std::function<core::Status()> job) {
 
 void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
                              const std::string& region, net::uv::Done<core::Unit> done) {
+  if (!alloc->shared->networks.front().in_cluster() || !cluster_.ask)
+    return connect(alloc, node, region, {}, std::move(done));
+  cluster_.ask(alloc->id, lifetime_.guard([=, this](const core::Result<core::client::mesh::Link>& link) {
+    link.ok() ? connect(alloc, node, region, *link, done) : done(link.error());
+  }));
+}
+
+void NetworkManager::attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
+                            const net::uv::Done<core::Unit>& done) {
+  auto* firewall = networks_->firewall();
+  if (firewall == nullptr || !may_have_one_.contains(alloc)) return done(core::ok_status());
+  firewall->attach(endpoint, done);
+}
+
+void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
+                             const std::string& region, const core::client::mesh::Link& link,
+                             net::uv::Done<core::Unit> done) {
   const auto fail = [&](core::Error error) {
     loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
   };
@@ -85,16 +102,21 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
       });
   using Wired = core::Result<std::optional<fw::Endpoint>>;
   const auto submitted = worker().submit(
-      [networks = networks_, told, region, made,
+      [networks = networks_, told, region, made, link,
        redirect = core::client::services::traffic_redirect(*alloc, node)]() -> Wired {
-        TRY(*made, networks->set_up(*told, region, *made, redirect));
+        TRY(*made, networks->set_up(*told, region, *made, redirect, link));
         return networks->endpoint(told->id.text);
       },
       lifetime_.guard([this, id = alloc->id, finish](const Wired& wired) {
         if (!wired.ok()) return finish(core::Status(wired.error()));
-        auto* firewall = networks_->firewall();
-        if (firewall == nullptr || !may_have_one_.contains(id)) return finish(core::ok_status());
-        firewall->attach(*wired, finish);
+        const auto& endpoint = *wired;
+        if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
+          return attach(id, endpoint, finish);
+        cluster_.joined(id, endpoint->address.ipv4,
+                        lifetime_.guard([this, id, endpoint,
+                                         finish](const core::Result<core::client::mesh::Link>& joined) {
+                          joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
+                        }));
       }));
   if (!submitted.ok()) fail(submitted.error());
 }

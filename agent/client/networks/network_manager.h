@@ -31,6 +31,14 @@ class NetworkManager {
     return name_servers_ ? name_servers_() : std::vector<std::string>();
   }
 
+  // A group in the cluster network waits for `ask` before its network is made, and for `joined` after that.
+  struct ClusterGate {
+    using Done = net::uv::Done<core::client::mesh::Link>;
+    std::function<void(const core::AllocId&, Done)> ask;
+    std::function<void(const core::AllocId&, const std::string& ip, Done)> joined;
+  };
+  void use_cluster(ClusterGate gate) { cluster_ = std::move(gate); }
+
   // Removes networks of allocations that ended or were removed while no agent ran.
   void begin(const std::set<core::AllocId>& going_on);
   // Call before the tasks start, because they join the network. REQUIRES: asks_for_network(*alloc).
@@ -44,6 +52,10 @@ class NetworkManager {
 
  private:
   net::uv::Worker& worker();
+  void connect(const core::model::AllocPtr& alloc, const core::model::Node& node, const std::string& region,
+               const core::client::mesh::Link& link, net::uv::Done<core::Unit> done);
+  void attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
+              const net::uv::Done<core::Unit>& done);
   void detach(const core::AllocId& alloc);
   void remove(std::function<core::Status()> job);
 
@@ -51,6 +63,7 @@ class NetworkManager {
   std::shared_ptr<const GroupNetworks> networks_;
   core::Logger log_;
   NameServers name_servers_;
+  ClusterGate cluster_;
   std::map<core::AllocId, TaskNetwork> connected_;
   std::set<core::AllocId> may_have_one_;     // also by an earlier agent, or by a setup that has failed
   std::unique_ptr<net::uv::Worker> worker_;  // null until a group needs a network

@@ -39,6 +39,7 @@ NetworkOptions network_options(const config::Config& config) {
   options.bridge.direct_routing = client.bridge_network_direct_routing.value_or(false);
   options.every_address = client.bind_wildcard_default_host_network.value_or(false);
   options.records = client.state_dir + "/networks";
+  options.cluster_leases = client.state_dir + "/cluster_addresses";
   options.own_ports = agent_ports(config);
   return options;
 }

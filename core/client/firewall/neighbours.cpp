@@ -12,6 +12,7 @@ namespace core::client::firewall {
 namespace {
 
 constexpr std::string_view kFirewalldTable = "firewalld";
+constexpr std::string_view kClusterComment = "nomad: cluster network, ";
 
 struct Opening {
   std::string match, comment;
@@ -35,6 +36,24 @@ std::vector<Opening> openings_for(const Settings& settings, const Passage& passa
          {to + " ct state established,related", prefix + "replies"},
          {to + " ct status dnat", prefix + "published ports"}};
   if (settings.direct_routing) out.push_back({to, prefix + "direct routing"});
+  return out;
+}
+
+// The comments have what can change, so a rule with the same comment is the same rule.
+std::vector<Opening> cluster_openings(const Passage& passage, const ForeignChain& chain) {
+  std::vector<Opening> out;
+  const auto add = [&](const std::string& match) {
+    auto words = match;
+    std::erase(words, '"');
+    out.push_back({match, std::string(kClusterComment) + words});
+  };
+  if (!chain.forward && passage.tunnel_port != 0) add(fmt::format("udp dport {}", passage.tunnel_port));
+  if (!passage.cluster || chain.family == "ip6") return out;
+  add(fmt::format("iifgroup {}", kClusterInterfaceGroup));
+  if (chain.forward)
+    add(fmt::format("oifgroup {}", kClusterInterfaceGroup));
+  else if (!passage.cluster->device.empty())
+    add("iifname \"" + passage.cluster->device + "\"");
   return out;
 }
 
@@ -84,12 +103,26 @@ void pass_bridge(const Settings& settings, Listing& filter) {
       fmt::format("{} -i {} -j ACCEPT", chain, bridge),
       fmt::format("{} -o {} {}-j ACCEPT", chain, bridge,
                   settings.direct_routing ? "" : "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT ")};
-  if (!filter.has_chain("NOMAD-ADMIN")) filter.command("-N NOMAD-ADMIN");
   if (filter.rules_of(chain) != rules) {
     filter.command((filter.has_chain(chain) ? "-F " : "-N ") + chain);
     for (const auto& rule : rules) filter.command("-A " + rule);
   }
   filter.insert_once("FORWARD -j " + chain);
+}
+
+void pass_cluster(const ClusterSite& site, Listing& filter) {
+  const std::string chain = "NOMAD-CLUSTER", devices = std::string(kClusterDevicePrefix) + "+";
+  const std::vector<std::string> rules{fmt::format("{} -i {} -j NOMAD-ADMIN", chain, devices),
+                                       fmt::format("{} -o {} -j NOMAD-ADMIN", chain, devices),
+                                       fmt::format("{} -i {} -j ACCEPT", chain, devices),
+                                       fmt::format("{} -o {} -j ACCEPT", chain, devices)};
+  if (filter.rules_of(chain) != rules) {
+    filter.command((filter.has_chain(chain) ? "-F " : "-N ") + chain);
+    for (const auto& rule : rules) filter.command("-A " + rule);
+  }
+  filter.insert_once("FORWARD -j " + chain);
+  filter.insert_once("INPUT -i " + devices + " -j ACCEPT");
+  if (!site.device.empty()) filter.insert_once("INPUT -i " + site.device + " -j ACCEPT");
 }
 
 void remove_old_filters(const Settings& settings, const Passage& passage, Family family, Listing& filter) {
@@ -115,7 +148,8 @@ std::string nft_openings(const Settings& settings, const Passage& passage,
   for (const auto& chain : chains) {
     const bool firewalld = chain.table == kFirewalldTable;
     if (chain.locked || (!chain.drops && !chain.refusal)) continue;
-    const auto wanted = openings_for(settings, passage, chain);
+    auto wanted = openings_for(settings, passage, chain);
+    for (auto& one : cluster_openings(passage, chain)) wanted.push_back(std::move(one));
     const auto where = fmt::format("{} {} {}", chain.family, chain.table, chain.name);
     const auto command = firewalld       ? "insert rule " + where
                          : chain.refusal ? fmt::format("insert rule {} position {}", where, *chain.refusal)
@@ -138,10 +172,22 @@ bool needs_firewalld_zone(const Passage& passage, const std::vector<ForeignChain
          });
 }
 
+std::optional<std::uint64_t> locked_firewalld(const std::vector<ForeignChain>& chains) {
+  for (const auto& chain : chains)
+    if (chain.table == kFirewalldTable && chain.locked) return chain.digest;
+  return std::nullopt;
+}
+
 std::string iptables_filter_changes(const Settings& settings, const Passage& passage, Family family,
                                     std::string_view listing) {
   Listing filter(listing);
-  if (passage.bridge && !settings.subnet[family].empty()) {
+  const bool bridge = passage.bridge && !settings.subnet[family].empty();
+  const bool cluster = passage.cluster && family == Family::ipv4;
+  if ((bridge || cluster) && !filter.has_chain("NOMAD-ADMIN")) filter.command("-N NOMAD-ADMIN");
+  if (cluster) pass_cluster(*passage.cluster, filter);
+  if (passage.tunnel_port != 0)
+    filter.insert_once(fmt::format("INPUT -p udp -m udp --dport {} -j ACCEPT", passage.tunnel_port));
+  if (bridge) {
     pass_bridge(settings, filter);
     remove_old_filters(settings, passage, family, filter);
   }

@@ -2,6 +2,7 @@
 #include "core/client/firewall/reconciler.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace core::client::firewall {
@@ -16,14 +17,26 @@ bool any_on_bridge(const std::vector<Endpoint>& endpoints) {
   return std::ranges::any_of(endpoints, &Endpoint::on_bridge);
 }
 
+bool any_needs_table(const std::vector<Endpoint>& endpoints) {
+  return std::ranges::any_of(endpoints, &Endpoint::needs_table);
+}
+
+Translations lost_translations(const ClusterPart* before, const ClusterPart* now) {
+  Translations out;
+  if (before != nullptr && now != nullptr)
+    std::ranges::set_difference(before->translations, now->translations, std::inserter(out, out.end()));
+  return out;
+}
+
 bool needs_forwarding(const std::vector<Endpoint>& endpoints, Family family) {
   return std::ranges::any_of(
-      endpoints, [&](const Endpoint& one) { return one.on_bridge() && !one.address[family].empty(); });
+      endpoints, [&](const Endpoint& one) { return one.needs_table() && !one.address[family].empty(); });
 }
 
 // Whether the rules for `done` include those for `wanted`. Ours are not removed when they are not needed.
 bool covers(const Passage& done, const Passage& wanted) {
   return (done.bridge || !wanted.bridge) && done.dns_address == wanted.dns_address &&
+         (!wanted.cluster || done.cluster == wanted.cluster) && done.tunnel_port == wanted.tunnel_port &&
          (wanted.taken_over.empty() || done.taken_over == wanted.taken_over);
 }
 
@@ -33,7 +46,7 @@ std::vector<Flows> stale_flows(const std::vector<Endpoint>& before, const std::v
   std::vector<Flows> out;
   const auto add = [&](const Endpoint& endpoint, const ByFamily<std::string>& unless_to) {
     for (const auto& port : endpoint.ports)
-      if (port.protocol == "udp" && endpoint.on_bridge()) out.push_back({port, unless_to});
+      if (port.protocol == "udp" && endpoint.needs_table()) out.push_back({port, unless_to});
   };
   for (const auto& one : before)
     if (std::ranges::find(now, one) == now.end()) add(one, {});
@@ -63,14 +76,15 @@ std::optional<std::string> Reconciler::parting_script() const {
   if (std::ranges::none_of(published_, gone) &&
       (round == nullptr || std::ranges::none_of(round->endpoints, gone)))
     return std::nullopt;
-  return (wants_table(endpoints_, true) ? table_of(settings_, endpoints_, guarded_) : no_table(settings_))
-      .script;
+  return table_changes(settings_, nullptr,
+                       wants_table(endpoints_, true) ? table_of(settings_, endpoints_, guarded_, cluster_)
+                                                     : no_table(settings_));
 }
 
 // A table without endpoints stays, so that a container without ports starts without a change to it.
 bool Reconciler::wants_table(const std::vector<Endpoint>& endpoints, bool exists) const {
-  if (settings_.secondary && endpoints.empty()) return false;
-  return exists || any_on_bridge(endpoints) || guarded_.ipv4 || guarded_.ipv6;
+  if (settings_.secondary && endpoints.empty() && !cluster_) return false;
+  return exists || cluster_ || any_needs_table(endpoints) || guarded_.ipv4 || guarded_.ipv6;
 }
 
 bool Reconciler::remove(const std::string& id) {
@@ -96,7 +110,7 @@ void Reconciler::on(const Attach& attach, Instant, Output& out) {
     return out.answers.push_back({attach.ticket, ok_status()});
   used_ = true;
   std::erase_if(endpoints_, [&](const Endpoint& one) {
-    return one.id == attach.endpoint.id || (one.on_bridge() && one.address == attach.endpoint.address);
+    return one.id == attach.endpoint.id || (one.needs_table() && one.address == attach.endpoint.address);
   });
   endpoints_.insert(endpoints_.begin(), attach.endpoint);
   waiters_.push_back({attach.ticket, attach.endpoint.id});
@@ -109,6 +123,12 @@ void Reconciler::on(const Detach& detach, Instant, Output& out) {
 
 void Reconciler::on(const ServeDns& dns, Instant, Output& out) {
   dns_address_ = dns.address;
+  ask_for_round(out);
+}
+
+void Reconciler::on(const SetCluster& cluster, Instant, Output& out) {
+  cluster_ = cluster.rules ? cluster_part(*cluster.rules) : nullptr;
+  used_ = used_ || cluster_;
   ask_for_round(out);
 }
 
@@ -140,11 +160,12 @@ void Reconciler::begin(Mending& round) {
     guarded_[family] =
         sight.guarded[family] || (!sight.forwards[family] && needs_forwarding(round.endpoints, family));
   const bool wanted = wants_table(round.endpoints, sight.table.has_value());
-  round.table = wanted ? table_of(settings_, round.endpoints, guarded_) : no_table(settings_);
-  const bool right =
-      wanted ? applied_ && applied_->table == round.table && sight.table == applied_->seen : !sight.table;
-  if (used_ && !right)
-    round.actions = {ReplaceTable{round.table.script}, Look{}};
+  round.table = wanted ? table_of(settings_, round.endpoints, guarded_, cluster_) : no_table(settings_);
+  const bool intact = applied_ && sight.table == applied_->seen;
+  auto script = table_changes(settings_, intact ? &applied_->table : nullptr, round.table);
+  if (script.empty() && intact) applied_->table = round.table;
+  if (used_ && !script.empty() && (wanted || sight.table))
+    round.actions = {ReplaceTable{std::move(script), round.table}, Look{}};
   else
     plan_rest(round);
 }
@@ -164,8 +185,10 @@ void Reconciler::verify(Mending& round, const Result<Sight>& sight) {
     return;
   }
   if (sight->table) applied_ = {round.table, *sight->table};
-  if (auto flows = stale_flows(published_, round.endpoints, intact); !flows.empty())
-    round.actions.emplace_back(ForgetFlows{std::move(flows)});
+  ForgetFlows stale{stale_flows(published_, round.endpoints, intact),
+                    lost_translations(translated_.get(), round.table.cluster.get())};
+  if (!stale.flows.empty() || !stale.translations.empty()) round.actions.emplace_back(std::move(stale));
+  translated_ = round.table.cluster;
   published_ = round.endpoints;
 }
 
@@ -173,7 +196,9 @@ void Reconciler::verify(Mending& round, const Result<Sight>& sight) {
 void Reconciler::plan_rest(Mending& round) {
   const auto& sight = round.sight;
   Passage passage{.dns_address = dns_address_};
+  if (cluster_) passage.tunnel_port = cluster_->site.port;
   if (!round.table_error) {
+    if (round.table.cluster) passage.cluster = round.table.cluster->site;
     passage.bridge = any_on_bridge(round.endpoints) || !inherited_.empty();
     passage.taken_over = inherited_;
     for (const auto family : kFamilies)
@@ -184,6 +209,9 @@ void Reconciler::plan_rest(Mending& round) {
     round.actions.emplace_back(OpenChains{std::move(script)});
   if (needs_firewalld_zone(passage, sight.chains) && trusted_at_ != sight.generation)
     round.actions.emplace_back(TrustBridge{});
+  if (const auto locked = locked_firewalld(sight.chains);
+      locked && passage.cluster && cluster_trusted_ != std::pair(*locked, *passage.cluster))
+    round.actions.emplace_back(TrustCluster{*passage.cluster});
   const bool mended = iptables_mended_ && iptables_mended_->first == sight.iptables &&
                       covers(iptables_mended_->second, passage);
   if (!passage.empty() && !mended) round.actions.emplace_back(MendIptables{std::move(passage)});
@@ -196,12 +224,16 @@ void Reconciler::on(const Done& done, Instant now, Output& out) {
   round->actions.pop_front();
   if (done.status.ok()) {
     if (std::holds_alternative<TrustBridge>(action)) trusted_at_ = round->sight.generation;
+    if (const auto* trust = std::get_if<TrustCluster>(&action))
+      cluster_trusted_ = {*locked_firewalld(round->sight.chains), trust->site};
     if (const auto* mend = std::get_if<MendIptables>(&action)) {
       iptables_mended_ = {round->sight.iptables, mend->passage};
       if (!mend->passage.taken_over.empty()) inherited_.clear();
     }
   } else if (std::holds_alternative<ReplaceTable>(action)) {
     round->table_error = done.status.error();
+    // Another program may have changed elements, which no Look sees.
+    if (round->table.cluster) applied_.reset();
     round->actions.clear();
     plan_rest(*round);
   } else if (!std::holds_alternative<ForgetFlows>(action) && !round->other_error) {  // flows also time out
@@ -223,7 +255,7 @@ void Reconciler::finish(Mending round, Instant now, Output& out) {
       waiters_.push_back(std::move(waiter));
     } else {
       const auto found = std::ranges::find(endpoints_, waiter.id, &Endpoint::id);
-      const bool needs_table = found == endpoints_.end() || found->on_bridge();
+      const bool needs_table = found == endpoints_.end() || found->needs_table();
       if (needs_table) remove(waiter.id);
       out.answers.push_back({waiter.ticket, needs_table ? Status(*round.table_error) : ok_status()});
     }
@@ -233,7 +265,7 @@ void Reconciler::finish(Mending round, Instant now, Output& out) {
   if (!error)
     fault_.reset();
   else if (failures_ >= kRoundsForFault)
-    fault_ = Fault{fault_ ? fault_->cause : error->detail, any_on_bridge(endpoints_)};
+    fault_ = Fault{fault_ ? fault_->cause : error->detail, any_needs_table(endpoints_)};
   state_ = Resting{now + kLookEvery * (1 << std::clamp(failures_ - 1, 0, kSlowestRetry))};
   if (std::exchange(again_, false) || !waiters_.empty()) ask_for_round(out);
 }

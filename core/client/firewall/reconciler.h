@@ -8,6 +8,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <variant>
 
 #include "core/base/result.h"
@@ -36,6 +37,8 @@ struct Flows {
   PortMapping port;
   ByFamily<std::string> unless_to = {};  // the address that has the port now
 };
+// The same for a name's address and a backend that it has lost, and for TCP connections without an answer.
+using Translations = std::set<std::pair<model::Ipv4, model::Ipv4>>;
 
 class Reconciler {
  public:
@@ -55,6 +58,11 @@ class Reconciler {
   struct ServeDns {
     std::string address;
   };
+  // Null: the node has no part in the cluster network. Give it before the Attach of a group, and before the
+  // first Wake.
+  struct SetCluster {
+    std::shared_ptr<const ClusterRules> rules;
+  };
   struct Looked {
     Result<Sight> sight;
   };
@@ -62,27 +70,32 @@ class Reconciler {
     Status status;
   };
   struct Wake {};
-  using Input = std::variant<Found, Attach, Detach, ServeDns, Looked, Done, Wake>;
+  using Input = std::variant<Found, Attach, Detach, ServeDns, SetCluster, Looked, Done, Wake>;
 
   struct Look {};
-  struct ReplaceTable {
+  struct ReplaceTable {  // or only elements of it
     std::string script;
+    Table table = {};  // the result, for its held copy
   };
   struct StartForwarding {  // and make Sight::guarded true
     Family family = Family::ipv4;
   };
   struct ForgetFlows {
     std::vector<Flows> flows;
+    Translations translations = {};
   };
   struct OpenChains {
     std::string script;
   };
   struct TrustBridge {};  // in firewalld
+  struct TrustCluster {   // likewise
+    ClusterSite site;
+  };
   struct MendIptables {
     Passage passage;
   };
-  using Action =
-      std::variant<Look, ReplaceTable, StartForwarding, ForgetFlows, OpenChains, TrustBridge, MendIptables>;
+  using Action = std::variant<Look, ReplaceTable, StartForwarding, ForgetFlows, OpenChains, TrustBridge,
+                              TrustCluster, MendIptables>;
 
   // Ok: the table has the endpoint's ports. A refused Attach leaves nothing behind.
   struct Answer {
@@ -96,7 +109,7 @@ class Reconciler {
   // Why the rules are not as they should be. It keeps its first cause while it lasts.
   struct Fault {
     std::string cause;
-    bool hits_tasks = false;  // the bridge has endpoints
+    bool hits_tasks = false;  // some endpoint needs the table
     friend bool operator==(const Fault&, const Fault&) = default;
   };
 
@@ -140,6 +153,7 @@ class Reconciler {
   void on(const Attach& attach, Instant now, Output& out);
   void on(const Detach& detach, Instant now, Output& out);
   void on(const ServeDns& dns, Instant now, Output& out);
+  void on(const SetCluster& cluster, Instant now, Output& out);
   void on(const Looked& looked, Instant now, Output& out);
   void on(const Done& done, Instant now, Output& out);
   void on(const Wake& wake, Instant now, Output& out);
@@ -156,6 +170,7 @@ class Reconciler {
   bool used_;                        // whether the table is this agent's business
   std::vector<Endpoint> endpoints_;  // newest first
   std::string dns_address_;
+  std::shared_ptr<const ClusterPart> cluster_, translated_;  // as wanted, and as the last table had it
   std::variant<Resting, Looking, Mending> state_;
   std::vector<Waiter> waiters_;  // for the next round
   bool again_ = false;           // something changed during this round
@@ -163,9 +178,10 @@ class Reconciler {
   std::optional<Applied> applied_;
   std::vector<Endpoint> published_;  // what the last table had
   std::vector<Endpoint> inherited_;  // whose old rules may remain, also after they are detached
-  std::optional<std::pair<std::uint64_t, Passage>> iptables_mended_;  // at this Sight::iptables
-  std::optional<std::uint64_t> trusted_at_;                           // a Sight::generation
-  int failures_ = 0;                                                  // of rounds in a row
+  std::optional<std::pair<std::uint64_t, Passage>> iptables_mended_;      // at this Sight::iptables
+  std::optional<std::uint64_t> trusted_at_;                               // a Sight::generation
+  std::optional<std::pair<std::uint64_t, ClusterSite>> cluster_trusted_;  // at this ForeignChain::digest
+  int failures_ = 0;                                                      // of rounds in a row
   std::optional<Fault> fault_;
 };
 

@@ -5,6 +5,8 @@
 
 #include <string_view>
 
+#include "core/client/firewall/cluster_rules.h"
+
 namespace core::client::firewall {
 namespace {
 
@@ -49,7 +51,7 @@ RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>&
       if (applies_to(port, family)) out.push_back(port_match(port, family) + " return");
     for (const auto& endpoint : endpoints)
       for (const auto& port : endpoint.ports)
-        if (endpoint.on_bridge() && !endpoint.address[family].empty() && applies_to(port, family))
+        if (endpoint.needs_table() && !endpoint.address[family].empty() && applies_to(port, family))
           out.push_back(port_match(port, family) + " " + translation(port, family, endpoint.address[family]));
   }
   return out;
@@ -81,21 +83,52 @@ RuleTexts forward_rules(const Settings& settings, ByFamily<bool> guarded) {
   return out;
 }
 
-RuleTexts no_router_rules(const std::vector<Endpoint>& endpoints) {
+RuleTexts no_router_rules(const std::vector<Endpoint>& endpoints, bool in_cluster) {
   RuleTexts out{fmt::format("iifgroup {} accept", kInterfaceGroup),
                 fmt::format("oifgroup {} accept", kInterfaceGroup),
                 // With br_netfilter, frames that only cross some bridge come here too.
                 R"(meta iifkind "bridge" fib daddr . iif oif exists accept)"};
+  if (in_cluster)
+    for (const char way : {'i', 'o'})
+      out.push_back(fmt::format("{}ifgroup {} accept", way, kClusterInterfaceGroup));
   for (const auto name : kGuestBridges) out.push_back(fmt::format(R"(iifname "{}" accept)", name));
   for (const auto& endpoint : endpoints)
     for (const auto family : kFamilies) {
       const auto& address = endpoint.address[family];
-      if (endpoint.on_bridge() || address.empty()) continue;
+      if (endpoint.needs_table() || address.empty()) continue;
       out.push_back(fmt::format("{} saddr {} fib saddr . iif oif exists accept", header_of(family), address));
       out.push_back(fmt::format("{} daddr {} accept", header_of(family), address));
     }
   out.emplace_back("drop");
   return out;
+}
+
+std::string element_changes(const std::string& table, const ClusterPart* before, const ClusterPart* now) {
+  static const Elements::mapped_type kNone;
+  if (now == nullptr || before == now) return "";
+  std::string out;
+  for (const auto& [set, wanted] : now->elements) {
+    const auto& old = before == nullptr ? kNone : before->elements.at(set);
+    const auto add = [&, &name = set](const char* verb, const auto& from, const auto& unless_in,
+                                      bool with_values) {
+      std::string list;
+      for (const auto& element : from)
+        if (const auto same = unless_in.find(element.first); same == unless_in.end() || *same != element)
+          list += (list.empty() ? "" : ", ") + element.first +
+                  (with_values && !element.second.empty() ? " : " + element.second : "");
+      if (!list.empty()) out += fmt::format("{} element inet {} {} {{ {} }}\n", verb, table, name, list);
+    };
+    add("delete", old, wanted, false);
+    add("add", wanted, old, true);
+  }
+  return out;
+}
+
+std::string script_changes(const std::string& table, std::string Table::*script, const Table* before,
+                           const Table& now) {
+  if (before != nullptr && before->*script == now.*script)
+    return element_changes(table, before->cluster.get(), now.cluster.get());
+  return now.*script + element_changes(table, nullptr, now.cluster.get());
 }
 
 }  // namespace
@@ -112,18 +145,28 @@ Table no_table(const Settings& settings) {
   return out;
 }
 
-Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded) {
+std::string chain_text(std::string_view name, std::string_view hook, const std::vector<std::string>& rules) {
+  auto out = fmt::format("  chain {} {{\n", name);
+  if (!hook.empty()) out += fmt::format("    type {}; policy accept;\n", hook);
+  for (const auto& rule : rules) out += "    " + rule + "\n";
+  return out + "  }\n";
+}
+
+Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded,
+               const std::shared_ptr<const ClusterPart>& cluster) {
   auto out = no_table(settings);
+  out.cluster = cluster;
+  out.rules = cluster ? cluster->rules : 0;
+  auto body = cluster ? cluster->text : "";
   const auto chain = [&](std::string_view name, std::string_view hook, const RuleTexts& rules) {
-    out.script += fmt::format("  chain {} {{\n", name);
-    if (!hook.empty()) out.script += fmt::format("    type {}; policy accept;\n", hook);
-    for (const auto& rule : rules) out.script += "    " + rule + "\n";
-    out.script += "  }\n";
+    body += chain_text(name, hook, rules);
     out.rules += rules.size();
   };
-  out.script += fmt::format("table inet {} {{\n", settings.table);
-  chain("published", "", published_rules(settings, endpoints));
-  chain("no_router", "", no_router_rules(endpoints));
+  auto published = published_rules(settings, endpoints);
+  if (cluster && cluster->site.port != 0)
+    published.insert(published.begin(), fmt::format("udp dport {} return", cluster->site.port));
+  chain("published", "", published);
+  chain("no_router", "", no_router_rules(endpoints, cluster != nullptr));
   // Ports on 127.0.0.1 need route_localnet on the bridge, which would open the node's loopback to tasks.
   chain("loopback", "filter hook prerouting priority -300",
         {fmt::format(R"(iifname "{}" ip daddr 127.0.0.0/8 drop)", settings.bridge),
@@ -133,9 +176,25 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
         {"ip daddr 127.0.0.0/8 return", "ip6 daddr ::1 return", "jump published"});
   chain("output", "nat hook output priority -101", {"ip6 daddr ::1 return", "jump published"});
   chain("postrouting", "nat hook postrouting priority 99", masquerade_rules(settings));
+  // The copy lacks the last chain, because only one chain can take the mark of NOMAD-ADMIN.
+  if (cluster && cluster->has_groups)
+    out.held_script = fmt::format(
+        "add table inet {0} {{ flags owner; }}\ndelete table inet {0}\ntable inet {0} {{\n  flags "
+        "owner\n{1}}}\n",
+        held_table(settings), body);
   chain("forward", "filter hook forward priority 5", forward_rules(settings, guarded));
-  out.script += "}\n";
+  out.script += fmt::format("table inet {} {{\n{}}}\n", settings.table, body);
   return out;
+}
+
+std::string table_changes(const Settings& settings, const Table* before, const Table& now) {
+  return script_changes(settings.table, &Table::script, before, now);
+}
+
+std::string held_table(const Settings& settings) { return settings.table + "-held"; }
+
+std::string held_table_changes(const Settings& settings, const Table* before, const Table& now) {
+  return script_changes(held_table(settings), &Table::held_script, before, now);
 }
 
 }  // namespace core::client::firewall

@@ -5,7 +5,10 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/fields.h"
@@ -50,13 +53,15 @@ struct Endpoint {
   enum class Origin : std::uint8_t {
     bridge,
     inherited,  // on the bridge, with rules that the CNI plugins of release 0.3 made
-    plugins     // in a network of the operator, whose plugins publish its ports
+    plugins,    // in a network of the operator, whose plugins publish its ports
+    cluster     // cluster_rules.h
   };
   std::string id;
   Origin origin = Origin::bridge;
   ByFamily<std::string> address = {};
   std::vector<PortMapping> ports = {};
-  bool on_bridge() const { return origin != Origin::plugins; }
+  bool on_bridge() const { return origin == Origin::bridge || origin == Origin::inherited; }
+  bool needs_table() const { return origin != Origin::plugins; }
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 
@@ -76,15 +81,33 @@ inline constexpr std::uint32_t kInterfaceGroup = 4646;
 // Set on a packet that a rule of the operator in the iptables chain NOMAD-ADMIN has accepted.
 inline constexpr std::uint32_t kAdmittedMark = 0x1000;
 
+// By the name of a set or a map, then by key. The values of a set are empty.
+using Elements = std::map<std::string, std::map<std::string, std::string>>;
+struct ClusterPart;
+
 struct Table {
-  std::string script;     // for `nft -f`; replaces the table in one transaction
+  std::string script;     // for `nft -f`; replaces the table in one transaction, with empty sets
   std::size_t rules = 0;  // in all its chains
+  std::shared_ptr<const ClusterPart> cluster = {};
+  std::string held_script = {};  // likewise for held_table(); empty if none is needed
   friend bool operator==(const Table&, const Table&) = default;
 };
 // `endpoints`: newest first, because the first one gets a port that two have. `guarded`: forwarding is on
 // only for the sake of tasks, so the node must not route between its other networks.
-Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded);
+Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints, ByFamily<bool> guarded,
+               const std::shared_ptr<const ClusterPart>& cluster = {});
 // The script that removes the table.
 Table no_table(const Settings& settings);
+// The commands that turn `before` into `now`: only changes of elements, if that is possible. `before` is null
+// if the kernel may have anything. Empty: nothing is to do.
+std::string table_changes(const Settings& settings, const Table* before, const Table& now);
+
+// A copy of the table that only its maker can change, and that ends with its maker. So `nft flush ruleset`
+// neither opens the cluster network nor interrupts a connection, until the table is restored.
+std::string held_table(const Settings& settings);
+std::string held_table_changes(const Settings& settings, const Table* before, const Table& now);
+
+// `hook` is empty for a chain to which others jump.
+std::string chain_text(std::string_view name, std::string_view hook, const std::vector<std::string>& rules);
 
 }  // namespace core::client::firewall

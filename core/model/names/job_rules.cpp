@@ -35,7 +35,9 @@ void check_allow_blocks(const std::vector<Allow>& blocks, Faults& faults) {
     return faults.add(fmt::format("a network can have at most {} allow blocks", limits::kAllowBlocksMax));
   for (const auto& allow : blocks) {
     if (allow == Allow{}) faults.add("an allow block needs one of namespace, job, group and ports");
-    if (!allow.ns.empty() && !allow.group.empty() && allow.job.empty())
+    if (allow.ns == "*" && !(allow.job.empty() && allow.group.empty()))
+      faults.add("an allow block for all namespaces cannot name a job or a group");
+    else if (!allow.ns.empty() && !allow.group.empty() && allow.job.empty())
       faults.add("an allow block with a namespace and the group " + quoted(allow.group) + " needs a job");
     for (const auto* name : {&allow.ns, &allow.job, &allow.group})
       if ((name->find('*') != std::string::npos && (name != &allow.ns || allow.ns != "*")) ||

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/networks/cluster_link.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+// The kernel's headers must follow those of the C library.
+#include <linux/if_link.h>
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <linux/veth.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <set>
+
+#include "agent/client/networks/name_space.h"
+#include "agent/client/networks/wiring.h"
+#include "agent/client/posix.h"
+
+namespace agent::client {
+namespace {
+
+// A connection whose last answer is older than this waits in a pool.
+constexpr std::uint32_t kQuietMilliseconds = 2000;
+
+core::Status make_routed_pair(netlink::Socket& host, const ClusterJoin& how, const std::string& outside,
+                              const std::string& ip, const std::string& name_space) {
+  const posix::Descriptor space(::open(name_space.c_str(), O_RDONLY | O_CLOEXEC));
+  if (space.number() < 0) return posix::failure("open " + name_space);
+  auto create = wiring::link_request(RTM_NEWLINK, wiring::kCreate, outside, true);
+  const auto put_side = [&](const std::string& address) {
+    create.put(IFLA_ADDRESS, wiring::mac_for(address))
+        .put_u32(IFLA_NUM_TX_QUEUES, 1)
+        .put_u32(IFLA_NUM_RX_QUEUES, 1);
+    if (how.link.mtu > 0) create.put_u32(IFLA_MTU, static_cast<std::uint32_t>(how.link.mtu));
+  };
+  put_side(core::model::ipv4_text(how.link.address()));
+  create.put_u32(IFLA_GROUP, core::client::firewall::kClusterInterfaceGroup);
+  create.open(IFLA_LINKINFO).put_text(IFLA_INFO_KIND, "veth").open(IFLA_INFO_DATA);
+  create.open(VETH_INFO_PEER, netlink::bytes_of(wiring::link_header(false)))
+      .put_text(IFLA_IFNAME, wiring::kInsideLink);
+  put_side(ip);
+  create.put_u32(IFLA_NET_NS_FD, static_cast<std::uint32_t>(space.number()));
+  return host.ask(create.close().close().close(), "create the veth pair " + outside);
+}
+
+// `to` empty: the default route. `via` empty: the address is on the link.
+core::Status add_link_route(netlink::Socket& socket, std::uint32_t link, const std::string& to,
+                            const std::string& via) {
+  rtmsg header{};
+  header.rtm_family = AF_INET;
+  header.rtm_dst_len = to.empty() ? 0 : 32;
+  header.rtm_table = RT_TABLE_MAIN;
+  header.rtm_protocol = RTPROT_BOOT;
+  header.rtm_type = RTN_UNICAST;
+  header.rtm_scope = via.empty() ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
+  netlink::Request request(RTM_NEWROUTE, wiring::kCreate, netlink::bytes_of(header));
+  request.put_u32(RTA_OIF, link);
+  if (!to.empty()) request.put(RTA_DST, netlink::address_bytes(to));
+  if (!via.empty()) request.put(RTA_GATEWAY, netlink::address_bytes(via));
+  return socket.ask(request, to.empty() ? "add the default route" : "add the route to " + to);
+}
+
+bool has_loopback_peer(const inet_diag_msg& socket) {
+  const auto* peer = socket.id.idiag_dst;
+  if (socket.idiag_family == AF_INET) return ntohl(peer[0]) >> 24 == IN_LOOPBACKNET;
+  return peer[0] == 0 && peer[1] == 0 &&
+         (peer[2] == 0 ? ntohl(peer[3]) == 1 : ntohl(peer[3]) >> 24 == IN_LOOPBACKNET);
+}
+
+}  // namespace
+
+core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::string& id,
+                                           const std::string& name_space) {
+  const auto subnet = addresses::parse_network(how.link.subnet.text());
+  if (!how.link.has_subnet || !subnet) return core::Error{core::Errc::unavailable, how.link.why};
+  TRY(auto host, netlink::Socket::open(NETLINK_ROUTE));
+  TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
+  TRY(posix::make_directories(how.leases, 0700));
+  TRY(const auto ip, wiring::lease_address(how.leases, *subnet, id));
+  const auto gateway = core::model::ipv4_text(how.link.address());
+  const auto outside = fmt::format("{}{:08x}", core::client::firewall::kClusterDevicePrefix,
+                                   core::model::ipv4_from_text(ip).value_or(0));
+  TRY(make_routed_pair(host, how, outside, ip, name_space));
+  wiring::set_ipv6_option(outside, "disable_ipv6", "1");
+  if (how.from_loopback)
+    TRY(posix::write_file("/proc/sys/net/ipv4/conf/" + outside + "/route_localnet", "1"));
+  auto raise = wiring::link_request(RTM_NEWLINK, 0, wiring::kInsideLink, true);
+  TRY(inside.ask(raise, "bring up eth0"));
+  TRY(const auto inner, wiring::find_link(inside, wiring::kInsideLink));
+  TRY(wiring::change_address(inside, RTM_NEWADDR, inner.index, ip, 32));
+  TRY(add_link_route(inside, inner.index, gateway, ""));
+  TRY(add_link_route(inside, inner.index, "", gateway));
+  TRY(const auto outer, wiring::find_link(host, outside));
+  TRY(wiring::change_address(host, RTM_NEWADDR, outer.index, gateway, 32));
+  TRY(add_link_route(host, outer.index, ip, ""));
+  return core::json::Raw{
+      fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}","sandbox":{}}}],)"
+                  R"("ips":[{{"version":"4","interface":1,"address":"{}/32","gateway":"{}"}}]}})",
+                  outside, wiring::kInsideLink, core::to_json(name_space), ip, gateway)};
+}
+
+// The pair goes before the address, because a process that is left can keep the namespace.
+core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space) {
+  if (is_name_space(name_space)) {
+    TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
+    auto request = wiring::link_request(RTM_DELLINK, 0, wiring::kInsideLink);
+    TRY(inside.ask(request, "remove the veth pair", ENODEV));
+  }
+  return wiring::release_addresses(leases, id);
+}
+
+core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space) {
+  TRY(auto socket, netlink::Socket::open(NETLINK_SOCK_DIAG, name_space));
+  std::set<std::uint16_t> listening, in_use;
+  const auto note = [&](std::string_view header, const netlink::Attributes& attributes) {
+    inet_diag_msg one{};
+    std::memcpy(&one, header.data(), sizeof one);
+    tcp_info info{};
+    const auto bytes = attributes.bytes(INET_DIAG_INFO);
+    bytes.copy(reinterpret_cast<char*>(&info), sizeof info);
+    if (one.idiag_state == TCP_LISTEN)
+      listening.insert(one.id.idiag_sport);
+    else if (!has_loopback_peer(one) &&
+             (info.tcpi_last_data_recv < info.tcpi_last_data_sent ||
+              info.tcpi_last_data_sent < kQuietMilliseconds || one.idiag_wqueue > 0))
+      in_use.insert(one.id.idiag_sport);
+  };
+  for (const int family : {AF_INET, AF_INET6}) {
+    inet_diag_req_v2 asked{};
+    asked.sdiag_family = static_cast<std::uint8_t>(family);
+    asked.sdiag_protocol = IPPROTO_TCP;
+    asked.idiag_ext = 1 << (INET_DIAG_INFO - 1);
+    asked.idiag_states = 1 << TCP_LISTEN | 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT;
+    std::string header(netlink::bytes_of(asked));
+    header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
+    netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
+    TRY(socket.ask(request, "list the sockets of a group", 0, note));
+  }
+  return core::client::names::Names::Use{
+      !listening.empty(),
+      std::ranges::any_of(in_use, [&](std::uint16_t port) { return listening.contains(port); })};
+}
+
+}  // namespace agent::client

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MPL-2.0
+// Joins a network namespace to the cluster network: a veth pair, an address of the node's subnet, and a route
+// to it. The node's own address is the gateway on each pair. Blocking.
+#pragma once
+
+#include <string>
+
+#include "core/base/json.h"
+#include "core/client/mesh/link.h"
+#include "core/client/names/names.h"
+
+namespace agent::client {
+
+struct ClusterJoin {
+  std::string leases;  // a directory
+  core::client::mesh::Link link;
+  bool from_loopback = false;  // connections to the node's 127.0.0.1 may be forwarded to it
+};
+// Returns what a CNI plugin would. After an error, leave_cluster() removes what was made.
+core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::string& id,
+                                           const std::string& name_space);
+// No error if parts are gone already.
+core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space);
+
+// Reads the TCP sockets of the namespace.
+core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space);
+
+}  // namespace agent::client

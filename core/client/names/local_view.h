@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the cluster network is like for the groups of one node. Pure functions.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/client/firewall/cluster_rules.h"
+#include "core/client/names/catalogue.h"
+
+namespace core::client::names {
+
+// A group of this node that has an address. The node knows it better than the servers do.
+struct LocalGroup {
+  model::AllocPtr alloc;
+  Catalogue::Member as;
+};
+using LocalGroups = std::map<AllocId, LocalGroup>;
+
+// Fills in all but `site`, `dns_port` and `open_ports`. REQUIRES: `site` is set.
+void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules);
+// The ports that the allocation has on the node, as in ClusterRules::open_ports.
+std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);
+
+// `SERVICE.NAMESPACE.internal` is a service of any namespace.
+inline constexpr std::string_view kNamespaceDomain = ".internal";
+// A group of the asker's job comes first, then the names of its segments, then a service of its namespace.
+std::optional<model::Ipv4> resolve(const Catalogue& catalogue, const model::Allocation& asker,
+                                   std::string_view name);
+// Whether the agent answers other names too. If it refuses, a resolver asks the job's own servers.
+bool resolves_outside(const model::Allocation& asker);
+// The first of the short names that resolve() knows, as lines of /etc/hosts.
+std::string hosts_lines(const Catalogue& catalogue, const model::Allocation& asker);
+
+}  // namespace core::client::names

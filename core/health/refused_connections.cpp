@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/refused_connections.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/limits.h"
+#include "core/model/names/member.h"
+
+namespace core::health {
+namespace {
+
+constexpr Duration kEndedRecently = 10min;
+
+std::optional<model::ClusterPresence> presence_of(const model::Allocation& alloc) {
+  if (model::cluster_network_of(alloc) == nullptr) return std::nullopt;
+  const auto tasks = alloc.task_states.unpack();
+  const auto* presence = model::presence_in(tasks);
+  return presence == nullptr ? std::nullopt : std::optional(*presence);
+}
+
+}  // namespace
+
+std::vector<Lead> refused_connections(const model::StateView& view, const model::Job& job, WallTime now) {
+  std::vector<Lead> out;
+  const auto add = [&](std::string text, WallTime time) {
+    if (out.size() < limits::kHealthCausesMax && std::ranges::find(out, text, &Lead::text) == out.end())
+      out.push_back({LeadKind::connection, std::move(text), {time}});
+  };
+  std::set<std::string> ended;  // before their node could report a refusal; only the receiver knows of it
+  for (const auto& alloc : view.allocs_of(key(job))) {
+    if (alloc->client_terminal() && now - alloc->modify_time > kEndedRecently) continue;
+    const auto presence = presence_of(*alloc);
+    if (!presence) continue;
+    for (const auto& refusal : presence->refusals)
+      add("group " + alloc->task_group + ": " + refusal.text, refusal.time);
+    if (alloc->client_terminal() && presence->refusals.empty() && !presence->address.empty() &&
+        (alloc->client_status == model::ClientStatus::failed || job.ends()))
+      ended.insert(presence->address);
+  }
+  if (ended.empty()) return out;
+  view.each_node([&](const model::NodePtr& node) {
+    for (const auto& alloc : view.allocs_on(node->id))
+      if (const auto presence = alloc->client_terminal() ? std::nullopt : presence_of(*alloc))
+        for (const auto& refusal : presence->refusals)
+          if (ended.contains(refusal.from))
+            add((alloc->ns == job.ns ? "group " + alloc->task_group + " of job " + alloc->job_id.text
+                                     : presence->address + " in namespace " + alloc->ns) +
+                    ": " + refusal.text,
+                refusal.time);
+  });
+  return out;
+}
+
+}  // namespace core::health

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MPL-2.0
+// The instances in the cluster network, and the names that lead to them.
+//
+// A name has a key: its scope (a job, a segment or a namespace), and the name in lower case. The leader gives
+// each key an address from the range of services, and stores it as a record. Each node translates that
+// address to one of the name's members.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/model/alloc/alloc.h"
+#include "core/model/network/ipv4.h"
+#include "core/model/record.h"
+
+namespace core::model {
+
+// Null unless the group has mode "cluster". That of the job, since changes in place reach only the job.
+const NetworkResource* cluster_network_of(const TaskGroup& group);
+const NetworkResource* cluster_network_of(const Allocation& alloc);
+
+// Each ends with '/', and none is the beginning of another.
+std::string job_scope(const JobKey& job);
+std::string segment_scope(const JobKey& job, const Segment& segment);
+std::string service_scope(std::string_view ns);
+inline constexpr std::string_view kServiceScopes = "s/";  // begins that of each namespace
+std::string name_key(const std::string& scope, std::string_view name);
+// The keys that are known before the job runs, in order.
+std::vector<std::string> name_keys(const Job& job);
+
+Record address_record(const std::string& key, Ipv4 address);
+std::optional<Ipv4> address_in(const Record& record);
+
+// New connections go to the best members of a name. They wait if those are `coming`, and are refused if those
+// are `down`.
+enum class Readiness : std::uint8_t {
+  down,
+  coming,   // it starts, or it stops and may be replaced
+  running,  // its checks do not pass; only for names of groups, so that peers can find each other before that
+  ready
+};
+constexpr std::array<std::string_view, 4> words(Readiness) { return {"down", "coming", "running", "ready"}; }
+
+struct NetworkMember {
+  struct Name {
+    std::string key;
+    Readiness readiness = Readiness::down;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("Key", &Name::key);
+      visit("Readiness", &Name::readiness);
+    }
+    friend bool operator==(const Name&, const Name&) = default;
+  };
+  AllocId alloc;
+  std::string ns, job, parent, group;
+  Ipv4 address = 0;                        // 0: it has none yet
+  Index placed = {};                       // of two members with one address, the later has it
+  std::vector<std::string> segments = {};  // their scopes
+  std::vector<Name> names = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("AllocID", &NetworkMember::alloc);
+    visit("Namespace", &NetworkMember::ns);
+    visit("JobID", &NetworkMember::job);
+    visit("ParentID", &NetworkMember::parent);
+    visit("Group", &NetworkMember::group);
+    visit("Address", &NetworkMember::address);
+    visit("Placed", &NetworkMember::placed);
+    visit("Segments", &NetworkMember::segments);
+    visit("Names", &NetworkMember::names);
+  }
+  friend bool operator==(const NetworkMember&, const NetworkMember&) = default;
+};
+
+// By what the servers know. Unset if the allocation is in another network or has ended.
+std::optional<NetworkMember> member_of(const Allocation& alloc);
+// By what its node knows. REQUIRES: cluster_network_of(alloc).
+NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping);
+
+}  // namespace core::model
