@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "agent/client/names/names_role.h"
 #include "agent/client/networks/bridge.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
@@ -120,13 +121,19 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
 core::Status Agent::start_dns() {
   const bool for_tasks = client_ && config_.dns.tasks.value_or(true) && config_.dns.forward.value_or(true);
   const bool enabled = config_.dns.enabled;
-  if (!enabled && !(for_tasks && ::geteuid() == 0 && client::tasks_need_forwarder()))
-    return core::ok_status();
+  const bool for_bridges = for_tasks && (enabled || (::geteuid() == 0 && client::tasks_need_forwarder()));
+  if (!enabled && !client_) return core::ok_status();
   const auto bridge = config_.client.bridge_network_name.empty() ? client::BridgeOptions().name
                                                                  : config_.client.bridge_network_name;
-  const dns::DnsRole::Machine machine{client::node_name_servers, [bridge](const std::string& ip) {
-                                        return client::is_task_address(ip, bridge);
-                                      }};
+  dns::DnsRole::Machine machine{
+      client::node_name_servers,
+      [bridge](const std::string& ip) { return client::is_task_address(ip, bridge); },
+      {},
+      {}};
+  if (client_) {
+    machine.is_group = std::bind_front(&client::NamesRole::is_group, &client_->names());
+    machine.answer = std::bind_front(&client::NamesRole::answer, &client_->names());
+  }
   const core::Rng rng(net::secure::random_seed());
   auto started = enabled
                      ? dns::DnsRole::start(loop_, config_.dns,
@@ -134,7 +141,8 @@ core::Status Agent::start_dns() {
                      : dns::DnsRole::forward_only(loop_, config_.dns, rng, machine);
   if (!started.ok()) return core::within("failed to start DNS listener", std::move(started).error());
   dns_ = std::move(*started);
-  if (!for_tasks) return core::ok_status();
+  if (client_) client_->names().serve_dns_with(std::bind_front(&dns::DnsRole::serve_groups, dns_.get()));
+  if (!for_bridges) return core::ok_status();
   auto served = client::add_task_dns_address();
   if (served.ok()) served = dns_->serve_tasks({client::kTaskDnsAddress, 53});
   if (served.ok()) client_->serve_dns(client::kTaskDnsAddress);

@@ -18,6 +18,7 @@
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/images/depot_role.h"
 #include "agent/client/logs/forwarding.h"
+#include "agent/client/names/names_role.h"
 #include "agent/client/networks/network_options.h"
 #include "agent/client/orphans.h"
 #include "agent/client/prefetcher.h"
@@ -41,8 +42,8 @@ bool option(const config::Config& config, const char* key) {
 }
 
 // Parses a comma-separated list of names. Unset if there is no such option.
-std::optional<std::set<std::string>> names(const config::Config& config,
-                                           std::initializer_list<const char*> keys) {
+std::optional<std::set<std::string>> listed_names(const config::Config& config,
+                                                  std::initializer_list<const char*> keys) {
   for (const char* key : keys) {
     const auto it = config.client.options.find(key);
     if (it == config.client.options.end()) continue;
@@ -226,7 +227,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.alloc_root = config.client.alloc_dir;
   options.control_root = config.client.state_dir + "/tasks";
   options.client = rules_of(config.client);
-  options.env_denied = names(config, {"env.denylist", "env.blacklist"});
+  options.env_denied = listed_names(config, {"env.denylist", "env.blacklist"});
   options.networks = role->networks_;
   options.images = &role->containers_->images();
   role->depot_ = std::make_shared<images::DepotRole>(loop, config.client.state_dir + "/pushed", *role->link_,
@@ -320,6 +321,14 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
   watch_ = std::make_unique<NodeWatch>(loop_, *driver_, config.client, log_);
+  const auto hosts_files = [this](const core::client::TaskId& task) -> std::vector<std::string> {
+    return {containers_->containers().hosts_file(task),
+            driver_->directory(task.alloc).dirs_of(task.task).control + "/hosts"};
+  };
+  names_ = std::make_shared<NamesRole>(
+      loop_, NamesRole::Options{config.client.state_dir, networks_, tunnels_->link(), hosts_files}, *driver_,
+      *link_, log_.named("names"));
+  tunnels_->follow([this](const core::client::mesh::Link& link) { names_->set_link(link); });
   firewall_->begin([this](const std::optional<core::model::Condition>& fault) {
     driver_->change_node([&](core::model::Node& node) {
       return core::model::set_condition(node.conditions, core::model::ConditionKind::firewall, fault);

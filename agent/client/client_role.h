@@ -39,6 +39,7 @@
 
 namespace agent::client {
 
+class NamesRole;
 class LogForwarding;
 
 class ClientRole {
@@ -69,6 +70,7 @@ class ClientRole {
   void on_tunnel(ServerLink::OnTunnel serve) { link_->on_tunnel(std::move(serve)); }
   LocalNode& node() { return *driver_; }
   NodeWatch& watch() { return *watch_; }
+  NamesRole& names() { return *names_; }
   // Who answers when tasks connect to the socket of the task API.
   void on_task_connection(TaskSockets::OnConnection answer) { sockets_->on_connection(std::move(answer)); }
   std::vector<std::string> servers() const;
@@ -175,6 +177,7 @@ class ClientRole {
   std::unique_ptr<TaskCounters> task_counters_;
   std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;
+  std::shared_ptr<NamesRole> names_;
   std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 

@@ -56,6 +56,7 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
   FingerprintOptions options;
   options.alloc_dir = client.alloc_dir;
   options.network_interface = client.network_interface;
+  options.service_address = client.service_address;
   options.network_speed = client.network_speed;
   options.cpu_total_compute = client.cpu_total_compute;
   options.memory_total_mb = client.memory_total_mb;

@@ -90,6 +90,7 @@ class NodeDriver final : public LocalNode {
   void use_name_servers(NetworkManager::NameServers servers) {
     networks_.use_name_servers(std::move(servers));
   }
+  void use_cluster(NetworkManager::ClusterGate gate) { networks_.use_cluster(std::move(gate)); }
   // Sets the source of check results.
   void know_checks(std::function<core::model::CheckResults(const core::AllocId&)> checks) {
     checks_ = std::move(checks);

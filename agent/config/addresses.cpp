@@ -75,6 +75,11 @@ Status resolve_addresses(Config& c, const std::function<addresses::Host()>& host
     if (own->starts_with(':')) own->insert(0, "127.0.0.1");
   TRY(resolver.resolve("bind_addr", c.bind_addr));
   TRY(resolver.resolve("client.network_interface", c.client.network_interface));
+  TRY(resolver.resolve("client.service_address", c.client.service_address));
+  if (const auto& ip = c.client.service_address;
+      !ip.empty() && (!net::uv::is_ip(ip) || ip == "0.0.0.0" || ip == "::"))
+    return core::invalid("client.service_address " + core::quoted(ip) +
+                         " must be an IP address, as in 10.0.0.7");
   struct One {
     const char* service;
     std::string Addresses::*address;

@@ -126,6 +126,7 @@ struct Client {
   bool enabled = false;
   std::string state_dir, alloc_dir, host_volumes_dir, host_volume_plugin_dir;
   std::string node_id, node_class, node_pool, network_interface;
+  std::string service_address;  // not in Nomad
   Texts servers;
   bool remember_servers = false;  // not in Nomad
   TextMap options, meta, chroot_env;
@@ -171,6 +172,7 @@ struct Client {
     visit("Meta", &Client::meta);
     visit("ChrootEnv", &Client::chroot_env);
     visit("NetworkInterface", &Client::network_interface);
+    visit("ServiceAddress", &Client::service_address);
     visit("NetworkSpeed", &Client::network_speed);
     visit("CpuCompute", &Client::cpu_total_compute);
     visit("MemoryMB", &Client::memory_total_mb);

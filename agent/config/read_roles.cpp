@@ -123,6 +123,7 @@ void read_reserved(BodyReader& in, Reserved& out, Texts& notes) {
 
 void read_limits_of_node(BodyReader& in, Client& out, Texts& notes) {
   in.attribute("network_interface", out.network_interface);
+  in.attribute("service_address", out.service_address);
   in.attribute("network_speed", out.network_speed);
   in.attribute("cpu_total_compute", out.cpu_total_compute);
   in.attribute("memory_total_mb", out.memory_total_mb);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/server/images/image_service.h"
+#include "agent/server/queries/names_fetch.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"
@@ -60,6 +61,11 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::kMethodOf<cs::FetchHostVolumes>) return fetch_host_volumes(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchAttachments>) return fetch_attachments(body, std::move(done));
   if (is_image_request(method)) return answer_image_request(driver_, queries_, method, body, std::move(done));
+  if (method == cs::kMethodOf<core::model::FetchNames>) {
+    const auto asked = decode_body<core::model::FetchNames>(body);
+    if (!asked.ok()) return done(asked.error());
+    return fetch_names(loop_, driver_, *asked, loop_.now() + core::model::kNamesWait, done);
+  }
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
   if (auto* registration = command->get_if<cs::RegisterNode>())

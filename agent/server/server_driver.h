@@ -148,6 +148,7 @@ class ServerDriver {
   const std::shared_ptr<const core::model::StateView>& view() const { return server_.view(); }
   const core::model::SchedulerConfig& scheduler_config() const { return server_.scheduler_config(); }
   const core::server::ServerLevels& levels() const { return server_.levels(); }
+  const core::server::NameDirectory& names() const { return server_.names(); }
   core::raft::StatusReport status() const { return server_.status(); }
   const std::optional<core::ServerId>& leader() const { return leader_; }
   // There is a leader that can serve requests: this server, after taking over, or another one.

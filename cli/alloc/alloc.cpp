@@ -72,11 +72,17 @@ std::string addresses(const core::model::Resources& resources) {
 
 void show_group_ports(const Call& call, const Allocation& alloc) {
   std::vector<Row> rows{{"Label", "Dynamic", "Address"}};
+  const auto tasks = alloc.task_states.unpack();
+  const auto* presence = core::model::presence_in(tasks);
+  const auto own = presence == nullptr ? std::string() : presence->address;
+  if (!own.empty()) rows.push_back({"(group)", "yes", own});
   for (const auto& network : alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
-        auto address = network.ip + ":" + host_ports_text(port);
+        auto address = (port.host_ip.empty() ? network.ip : port.host_ip) + ":" + host_ports_text(port);
         if (port.to > 0) address += " -> " + std::to_string(port.to);
+        if (!network.publishes(port))
+          address = own + ":" + std::to_string(port.to > 0 ? port.to : port.value) + " (not published)";
         rows.push_back({"*" + port.label, "yes", std::move(address)});
       }
   if (rows.size() == 1) return;

@@ -120,6 +120,11 @@ std::string client_block(const Machine& machine) {
   if (!machine.interface.empty())
     out += "\n  # The ports of tasks are opened on this interface.\n  network_interface = " +
            literal(machine.interface) + "\n";
+  if (!machine.ip.starts_with("127."))
+    out +=
+        "\n  # Services outside the cluster network are registered under this address.\n  service_address "
+        "= " +
+        literal(machine.ip) + "\n";
   return out +
          "}\n\n# Tasks find each other as <name>.service.nomad.\ndns {\n  enabled = true\n  port    = " +
          std::to_string(machine.dns_port()) + "\n}\n";

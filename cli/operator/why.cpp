@@ -123,6 +123,8 @@ std::string lead_line(const Call& call, const std::string& ns, const Lead& lead)
   switch (lead.kind) {
     case LeadKind::dependency:
       return "Dependency: " + lead.text + when;
+    case LeadKind::connection:
+      return "Refused connection: " + lead.text + when;
     case LeadKind::change:
       return "Just before: " + lead.text + when;
     case LeadKind::last_crash:

@@ -2,6 +2,7 @@
 // Allocations as the API shows them: resources in the old form (Resources, TaskResources,
 // SharedResources) and in the new one (AllocatedResources).
 #include "core/api/v0/task_event.h"
+#include "core/model/names/member.h"
 
 namespace core::model {
 namespace {
@@ -74,8 +75,9 @@ void write_ports(json::Writer& w, const std::vector<NetworkResource>& networks) 
   if (networks.empty()) return w.null();
   w.begin_array();
   for (const auto& network : networks) {
-    for (const auto& port : network.reserved_ports) write_port(w, port, network.ip);
-    for (const auto& port : network.dynamic_ports) write_port(w, port, network.ip);
+    for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+      for (const auto& port : *ports)
+        if (network.publishes(port)) write_port(w, port, port.host_ip.empty() ? network.ip : port.host_ip);
   }
   w.end_array();
 }
@@ -118,10 +120,17 @@ void write_allocated(json::Writer& w, const Allocation& alloc) {
   w.end_object();
 }
 
-// An allocation in the network of its node has no addresses of its own. Of others only the node knows them.
+// An allocation in the network of its node has no addresses of its own. Of others only the node knows them,
+// except in the cluster network.
 void write_network_status(json::Writer& w, const Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return;
+  if (const auto tasks = cluster_network_of(alloc) != nullptr ? alloc.task_states.unpack() : TaskStates();
+      const auto* presence = presence_in(tasks)) {
+    w.key("NetworkStatus");
+    return w.raw(R"({"InterfaceName":"eth0","Address":)" + to_json(presence->address) +
+                 R"(,"AddressIPv6":"","DNS":null})");
+  }
   for (const auto& network : group->networks)
     if (!network.is_host()) return;
   w.key("NetworkStatus");

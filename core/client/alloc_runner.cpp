@@ -106,7 +106,7 @@ void AllocRunner::resume_stop(Now now) {
   if (placed != nullptr && !in_a_hurry() &&
       any([](const Member& m) { return m.runner.phase() == Phase::attaching; }) &&
       !any([](const Member& m) { return m.runner.stopped(); }))
-    stop_from_ = now.at + placed->shutdown_delay.value_or(0s);
+    stop_from_ = now.at + stop_delay();
 }
 
 void AllocRunner::begin(Now now, std::vector<Action>& then) {
@@ -195,8 +195,7 @@ void AllocRunner::stop(Now now, std::vector<Action>& then) {
     stop_wanted_ = true;
     const auto* placed = group();
     const bool running = any([](const Member& m) { return m.runner.has_process(); });
-    if (placed != nullptr && running)
-      stop_from_ = now.at + (in_a_hurry() ? 0s : placed->shutdown_delay.value_or(0s));
+    if (placed != nullptr && running) stop_from_ = now.at + (in_a_hurry() ? 0s : stop_delay());
   }
   settle(now, then);
 }
@@ -255,6 +254,7 @@ TaskRunner* AllocRunner::first_task() {
 // The checks of an allocation that ends stay as they last were: they may say why it does.
 void AllocRunner::on_checks(const ChecksReported& in) {
   if (ending() || done()) return;
+  report_services(in.services);
   for (auto& [name, member] : tasks_) {
     std::vector<model::UnpassedCheck> checks;
     for (const auto& [owner, some] : in.checks)

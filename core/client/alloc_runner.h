@@ -94,6 +94,7 @@ class AllocRunner {
   }
   void on_checks(bool good, Now now, bool failed_start = false);
   void on_checks(const ChecksReported& in);
+  void on_network(const NetworkReported& in, Now now, std::vector<Action>& then);
   void on_prefetched(const PrefetchEnded& in, Now now);
   void wake(Now now, std::vector<Action>& then);
   std::optional<Instant> next_deadline() const;
@@ -142,6 +143,9 @@ class AllocRunner {
   TaskRunner::Spec spec_of(const model::Task& task) const;
   const model::TaskGroup* group() const;
   void resume_stop(Now now);
+  // names/client_network.cpp
+  void report_services(const std::vector<std::string>& names);
+  Duration stop_delay() const;
   void fail_all(std::string_view error, Now now);
 
   static void hand(Member& m, const TaskStarted& in, Now now, std::vector<Action>& then) {
@@ -194,6 +198,7 @@ class AllocRunner {
   bool anew_ = false;                 // begin_anew() waits for the end of the tasks that run
   bool released_ = false;             // ReleaseAlloc was ordered
   std::optional<Instant> stop_from_;  // the end of the group's shutdown delay, while it lasts
+  bool drained_ = false;              // NetworkReported::drained
   Health health_;
   std::optional<Instant> prefetch_at_;
   int prefetch_failures_ = 0;

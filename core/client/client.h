@@ -71,6 +71,7 @@ class Client {
   void on(const AllocRemoved& in, Now now, Output& out);
   void on(const ChecksJudged& in, Now now, Output& out);
   void on(const ChecksReported& in, Now now, Output& out);
+  void on(const NetworkReported& in, Now now, Output& out);
   void on(const PrefetchEnded& in, Now now, Output& out);
   void on(const DiskMeasured& in, Now now, Output& out);
   void on(const DiskChanged& in, Now now, Output& out);

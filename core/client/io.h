@@ -168,6 +168,15 @@ struct ChecksJudged {
 struct ChecksReported {
   AllocId alloc;
   std::map<std::string, std::vector<model::UnpassedCheck>> checks;
+  std::vector<std::string> services = {};  // the registered ones, for a group in the cluster network
+};
+// Of a group in the cluster network (names/names.h); sent when it changes.
+struct NetworkReported {
+  AllocId alloc;
+  std::string address;
+  std::vector<model::Refusal> refusals = {};
+  bool drained = false;  // it stops, and no request to it is in progress
+  friend bool operator==(const NetworkReported&, const NetworkReported&) = default;
 };
 struct TemplateChanged {
   TaskId task;
@@ -227,9 +236,9 @@ using Input =
     std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged, Assigned,
                  WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed, AllocPrepared, AllocRemoved,
                  TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
-                 TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
-                 DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked,
-                 MountsChanged, MachineRemoved, ConditionChanged>;
+                 TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, NetworkReported, TemplateChanged,
+                 PrefetchEnded, DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked,
+                 LeaveAsked, MountsChanged, MachineRemoved, ConditionChanged>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 

@@ -18,6 +18,15 @@ bool is_end(const model::AllocClientUpdate& update) {
          update.client_status == model::ClientStatus::failed;
 }
 
+// What decides where other nodes send new connections.
+bool same_readiness(const model::TaskState& a, const model::TaskState& b) {
+  const auto part = [](const model::TaskState& task) {
+    return task.network ? std::pair(task.network->address, task.network->services)
+                        : std::pair<std::string, std::vector<std::string>>();
+  };
+  return a.state == b.state && a.checks == b.checks && part(a) == part(b);
+}
+
 }  // namespace
 
 void Reports::put(model::AllocClientUpdate update, Now now) {
@@ -37,10 +46,16 @@ void Reports::put(model::AllocClientUpdate update, Now now) {
   waiting_.insert_or_assign(id, std::move(update));
 }
 
-// Does the update have a new health? Its deployment waits for that.
+// Does the update have a new health? Its deployment waits for that, as the cluster network does for
+// readiness.
 bool Reports::is_news(const model::AllocClientUpdate& update) const {
-  if (!update.health.healthy) return false;
   const auto told = known_.find(update.id);
+  if (model::presence_in(update.task_states) != nullptr &&
+      (told == known_.end() ||
+       !std::ranges::equal(update.task_states, told->second.task_states,
+                           [](const auto& a, const auto& b) { return same_readiness(a.second, b.second); })))
+    return true;
+  if (!update.health.healthy) return false;
   return told == known_.end() || told->second.health.healthy != update.health.healthy;
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/health/refused_connections.h"
 #include "core/health/unreachable.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
@@ -257,6 +258,7 @@ Verdict explain(const model::StateView& view, const model::Job& job, WallTime no
   if (const auto record = out.problem ? view.record({model::RecordKind::problem, out.problem->id}) : nullptr)
     if (const auto* listed = model::contents_of<Problem>(*record)) out.problem->since = listed->since;
   LeadSearch(view, job, out, now).run();
+  for (auto& lead : refused_connections(view, job, now)) out.leads.push_back(std::move(lead));
   return out;
 }
 

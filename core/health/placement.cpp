@@ -6,10 +6,28 @@
 
 #include <algorithm>
 
+#include "core/model/names/member.h"
+#include "core/model/network/cluster_network.h"
 #include "core/model/node/node.h"
+#include "core/sched/feasible/feasible.h"
 
 namespace core::health {
 namespace {
+
+std::string cluster_network_fault(const model::StateView& view) {
+  const auto network = model::ClusterNetwork::of(view);
+  if (!network.enabled) return "; the cluster network is off; to switch it on: nomad network enable";
+  std::string out;
+  view.each_node([&](const model::NodePtr& node) {
+    if (!out.empty() || node->away() || sched::has_network_mode(*node, to_word(model::NetworkMode::cluster)))
+      return;
+    out =
+        "; node " + node->name + " is not in the cluster network: " +
+        (model::in_cluster_network(*node) ? "it needs an agent that is root, and the Debian package nftables"
+                                          : model::why_outside_network(*node, network));
+  });
+  return out;
+}
 
 constexpr std::pair<std::string_view, std::string_view> kDriverPackages[] = {{"docker", "docker.io, or crun"},
                                                                              {"oci", "crun"},
@@ -56,6 +74,8 @@ std::string unplaced_text(const model::StateView& view, const model::Job& job, c
     out += "; a transparent proxy needs the plugin consul-cni";
   else if (bridge && filtered("missing network"))
     out += "; bridge networks need an agent that is root, and the Debian package nftables";
+  else if (model::cluster_network_of(group) != nullptr && filtered("missing network"))
+    out += cluster_network_fault(view);
   else if (filtered("plugins.cni.version"))
     out += "; CNI plugins are in the Debian package containernetworking-plugins";
   return out;

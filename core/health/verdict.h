@@ -36,9 +36,9 @@ struct Cause {
 };
 
 // One step beyond the causes: core/health/leads.h.
-enum class LeadKind : std::uint8_t { dependency, change, last_crash, next_attempt };
-constexpr std::array<std::string_view, 4> words(LeadKind) {
-  return {"dependency", "change", "last_crash", "next_attempt"};
+enum class LeadKind : std::uint8_t { dependency, change, last_crash, next_attempt, connection };
+constexpr std::array<std::string_view, 5> words(LeadKind) {
+  return {"dependency", "change", "last_crash", "next_attempt", "connection"};
 }
 struct Lead {
   LeadKind kind = LeadKind::dependency;

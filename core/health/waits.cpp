@@ -98,7 +98,8 @@ Findings judge_firewall(const model::StateView& view, const model::Allocation& a
   const auto* group = alloc.job && !alloc.terminal() ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return out;
   const bool bridged =
-      (!group->networks.empty() && group->networks.front().mode == model::NetworkMode::bridge) ||
+      (!group->networks.empty() &&
+       group->networks.front().mode.is(model::NetworkMode::bridge, model::NetworkMode::cluster)) ||
       std::ranges::any_of(group->tasks,
                           [](const model::Task& task) { return model::is_container_driver(task.driver); });
   const auto node = bridged ? view.node(alloc.node_id) : nullptr;

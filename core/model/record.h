@@ -39,15 +39,15 @@ enum class RecordKind : std::uint8_t {
   job_health,         // named "NAMESPACE/JOB", from kLevel3 on: core/model/alloc/job_health.h
   job_attachments,    // named "NAMESPACE/JOB", from kLevel4 on: core/model/job/derived/stored_attachments.h
   volume_backups,     // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/backups.h
+  name_address,       // from kLevel4 on: core/model/names/member.h
   problem             // from kLevel4 on: core/health/problem.h
 };
-constexpr std::array<std::string_view, 21> words(RecordKind) {
-  return {"namespace",        "node_pool",      "acl_policy",       "acl_role",
-          "acl_token",        "acl_secret",     "acl_bootstrap",    "csi_volume",
-          "csi_listing",      "autopilot",      "scheduler_config", "acl_auth_method",
-          "acl_binding_rule", "scaling_events", "host_volume",      "host_volume_claim",
-          "cluster",          "job_health",     "job_attachments",  "volume_backups",
-          "problem"};
+constexpr std::array<std::string_view, 22> words(RecordKind) {
+  return {"namespace",         "node_pool",       "acl_policy",       "acl_role",        "acl_token",
+          "acl_secret",        "acl_bootstrap",   "csi_volume",       "csi_listing",     "autopilot",
+          "scheduler_config",  "acl_auth_method", "acl_binding_rule", "scaling_events",  "host_volume",
+          "host_volume_claim", "cluster",         "job_health",       "job_attachments", "volume_backups",
+          "name_address",      "problem"};
 }
 
 struct RecordKey {

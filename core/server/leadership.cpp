@@ -226,6 +226,15 @@ void release_csi_claims(State& s) {
   if (!event.released.empty()) propose(s, std::move(event));
 }
 
+void address_names(State& s) {
+  auto& addresses = s.duties->name_addresses;
+  const bool starved = addresses.starved() > 0;
+  auto event = addresses.advance(s.names, s.now);
+  if (!starved && addresses.starved() > 0)
+    LOG(s.log, error, "the cluster network has no free address for the names of new groups and services");
+  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
+}
+
 void raise_level(State& s) {
   const auto level = s.levels.raise();
   if (!level || s.now < s.duties->raise_level_at) return;
@@ -277,6 +286,7 @@ void begin_duties(State& s) {
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
   duties.roll_call.rebuild(*s.view, s.now);
+  duties.name_addresses.rebuild(s.names, *s.view, s.now);
   s.alerts.rebuild();
 }
 
@@ -363,6 +373,7 @@ void advance_duties(State& s) {
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
   advance_problems(s);
   release_csi_claims(s);
+  address_names(s);
   if (auto peers = duties.subnets.advance(*s.view, s.now)) propose(s, std::move(*peers));
   if (auto called = duties.roll_call.advance(*s.view, s.now)) propose(s, std::move(*called));
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
@@ -392,6 +403,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
   next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
   next = earlier(next, duties.problems.next_deadline());
+  next = earlier(next, duties.name_addresses.next_deadline());
   next = earlier(next, duties.images.next_deadline());
   next = earlier(next, duties.subnets.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);

@@ -165,6 +165,13 @@ void wake_waiting(State& s, const std::vector<model::Change>& changes) {
     }
 }
 
+void follow_names(State& s, const Applied& input, Output& out) {
+  if (input.replaced) return s.names.rebuild(*s.view);
+  if (s.names.follow(input.changes, *s.view))
+    for (const auto ticket : s.reads.take_watching({Topic::names, {}})) out.woken.push_back(ticket);
+  if (s.duties) s.duties->name_addresses.follow(s.names, *s.view, s.now);
+}
+
 void answer_barriers(State& s, Output& out) {
   for (const auto ticket : s.reads.take_applied(s.applied)) {
     Answer answer;
@@ -201,6 +208,7 @@ void on_applied(State& s, Applied input, Output& out) {
   answer_barriers(s, out);
   const auto woken = input.replaced ? s.reads.take_all() : s.reads.take_woken(input.changes);
   out.woken.insert(out.woken.end(), woken.begin(), woken.end());
+  follow_names(s, input, out);
   // The duties may refer to objects that the restore removed, so they are rebuilt.
   if (s.duties && input.replaced) {
     renew_duties(s);

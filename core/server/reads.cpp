@@ -178,6 +178,14 @@ std::vector<Ticket> Reads::take_woken(const std::vector<model::Change>& changes)
   return {woken.begin(), woken.end()};
 }
 
+std::vector<Ticket> Reads::take_watching(const WatchKey& key) {
+  const auto found = watches_.find(key);
+  if (found == watches_.end()) return {};
+  std::vector<Ticket> woken(found->second.begin(), found->second.end());
+  for (const auto ticket : woken) forget(ticket);
+  return woken;
+}
+
 std::vector<Ticket> Reads::take_expired(Instant now) {
   auto due = deadlines_.take_due(now);
   for (const auto ticket : due) forget(ticket);

@@ -31,6 +31,8 @@ class Reads {
   // Watches that these changes wake, in ticket order. Each fires once.
   std::vector<Ticket> take_woken(const std::vector<model::Change>& changes);
   std::vector<Ticket> take_expired(Instant now);
+  // For a key that no change touches by itself.
+  std::vector<Ticket> take_watching(const WatchKey& key);
   std::optional<Instant> next_deadline() const { return deadlines_.next(); }
   // All watches, woken early because the state was replaced or leadership was lost.
   std::vector<Ticket> take_all();

@@ -65,10 +65,13 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
                          .now = {},
                          .wall = {}});
   state_->backups = BackupDuty(state_->config.backups);
+  state_->names.rebuild(*state_->view);
   read_settings(*state_);
 }
 
 Server::~Server() = default;
+
+const NameDirectory& Server::names() const { return state_->names; }
 
 Output Server::step(Input input, Instant now, WallTime wall) {
   auto& s = *state_;

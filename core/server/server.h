@@ -59,6 +59,7 @@ struct Config {
   std::string name = {};  // of its agent
 };
 
+class NameDirectory;
 class ServerLevels;
 struct State;
 
@@ -84,6 +85,7 @@ class Server {
   const model::SchedulerConfig& scheduler_config() const;
   model::BackupStatus backup_status() const;
   const ServerLevels& levels() const;
+  const NameDirectory& names() const;
 
   struct DutyCounts {  // for telemetry; zero unless we lead
     std::size_t evals_ready = 0, evals_unacked = 0, evals_blocked = 0, evals_waiting = 0, evals_held_back = 0,

@@ -29,6 +29,7 @@
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
 #include "core/server/mesh/subnets.h"
+#include "core/server/names/name_addresses.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/removal/removals.h"
@@ -70,6 +71,7 @@ struct Duties {
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
+  NameAddresses name_addresses = {};
   ImageUpkeep images = {};
   leader::ProblemTracker problems = {};
   Instant began{};
@@ -107,6 +109,7 @@ struct State {
   bool restoring = false;
   Instant now;
   WallTime wall;
+  NameDirectory names = {};
   BackupDuty backups = {};  // not among the duties: any server makes a backup on request
   AlertDuty alerts = {};    // likewise: any server announces that there is no leader
 };

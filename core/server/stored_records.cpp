@@ -93,6 +93,7 @@ std::any contents_by_kind(const model::Record& record) {
       if (record.name.starts_with(health::kLedgerRecords)) return contents_as<health::Ledger>(record);
       if (record.name.starts_with(health::kSilenceRecords)) return contents_as<health::Silence>(record);
       return {};
+    case name_address:   // only core/server/names reads it, once
     case acl_bootstrap:  // only its existence and index count
       return {};
   }

@@ -35,6 +35,7 @@ enum class Topic : std::uint8_t {
   variables,
   variable,  // by namespace and path, likewise
   root_keys,
+  names,    // of the cluster network: core/server/names/directory.h
   health,   // the stored verdict on any job
   statuses  // any change to a job or an allocation
 };

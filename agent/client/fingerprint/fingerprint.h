@@ -26,6 +26,7 @@ struct FingerprintOptions {
   std::string version, revision;                            // of this agent
   std::string advertise_address;                            // its HTTP address
   std::string nvidia_smi = "nvidia-smi";                    // program name or path
+  std::string service_address = {};                         // the node takes it if its interface has it
 };
 
 struct Fingerprint {

@@ -24,6 +24,11 @@ std::optional<net::uv::OwnAddress> own_network(const FingerprintOptions& options
   auto all = net::uv::interfaces();
   if (!options.network_interface.empty())
     std::erase_if(all, [&](const auto& interface) { return interface.name != options.network_interface; });
+  for (auto interface : all) {
+    std::erase_if(interface.addresses, [&](const auto& one) { return one.ip != options.service_address; });
+    if (interface.addresses.empty()) continue;
+    if (auto named = net::uv::best_address({interface}, net::uv::routes(options.root), true)) return named;
+  }
   return net::uv::best_address(all, net::uv::routes(options.root), true);
 }
 
@@ -38,6 +43,7 @@ void fingerprint_network(const FingerprintOptions& options, Fingerprint& out) {
   network.mbits = speed_of(options, chosen->interface);
   out.resources.networks = {network};
   out.attributes["unique.network.ip-address"] = chosen->ip;
+  if (!options.service_address.empty()) out.attributes[kServiceAddressAttribute] = options.service_address;
 }
 
 bool renew_network(const FingerprintOptions& options, core::model::Node& node) {

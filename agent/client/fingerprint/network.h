@@ -16,4 +16,6 @@ std::optional<net::uv::OwnAddress> own_network(const FingerprintOptions& options
 // Updates the node with the result of fingerprint_network(). Returns true if the node changed.
 bool renew_network(const FingerprintOptions& options, core::model::Node& node);
 
+inline constexpr const char* kServiceAddressAttribute = "unique.network.service-address";
+
 }  // namespace agent::client

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/services/service_driver.h"
+#include "agent/client/fingerprint/network.h"
 
 #include <utility>
 
@@ -45,7 +46,8 @@ void ServiceDriver::observe_alloc(const core::AllocId& alloc, const core::client
             return node_.address({alloc, task});
           },
       .group_address = group ? group->ip : "",
-      .group_ipv6 = group ? group->ipv6 : ""};
+      .group_ipv6 = group ? group->ipv6 : "",
+      .advertised = std::string(node_.node().attributes.find(kServiceAddressAttribute).value_or(""))};
   machine_.tell(AllocObserved{alloc, observe(runner, node)});
 }
 

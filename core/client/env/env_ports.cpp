@@ -41,9 +41,18 @@ void add_group(const model::NetworkResource& network, const GroupAddress& group,
   add_own(network, env);
   each_port(network, [&](const model::Port& port) {
     const auto inside = port.to > 0 ? port.to : port.value;
+    if (!network.publishes(port)) {
+      const auto label = clean_name(port.label);
+      env["NOMAD_IP_" + label] = env["NOMAD_IPv4_" + label] = group.ip;
+      env["NOMAD_ADDR_" + label] = address(std::string(group.ip), inside);
+      env.erase("NOMAD_IPv6_" + label);
+      env.erase("NOMAD_HOST_PORT_" + label);
+    }
     for (const auto& label : {clean_name(port.label), port.label}) {
-      env["NOMAD_HOST_IP_" + label] = network.ip;
-      env["NOMAD_HOST_ADDR_" + label] = address(network.ip, port.value);
+      if (network.publishes(port)) {
+        env["NOMAD_HOST_IP_" + label] = network.ip;
+        env["NOMAD_HOST_ADDR_" + label] = address(network.ip, port.value);
+      }
       env["NOMAD_ALLOC_PORT_" + label] = std::to_string(inside);
       if (group.ip.empty()) continue;
       env["NOMAD_ALLOC_INTERFACE_" + label] = group.interface;

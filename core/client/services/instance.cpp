@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
+#include "core/model/names/member.h"
 
 namespace core::client::services {
 namespace {
@@ -87,8 +88,12 @@ Result<Place> on_group(const std::string& ip, const std::string& label, const So
   return Place{ip, number};
 }
 
+bool in_cluster_network(const Source& from) { return model::cluster_network_of(from.alloc) != nullptr; }
+
 Result<Place> place(const Keyword<model::AddressMode>& mode, const std::string& label, const Source& from) {
   if (mode == model::AddressMode::driver) return on_task(label, from);
+  if (in_cluster_network(from) && (mode.empty() || mode == model::AddressMode::automatic))
+    return on_group(from.places.group, label, from);
   if (mode == model::AddressMode::alloc) return on_group(from.places.group, label, from);
   if (mode == model::AddressMode::alloc_ipv6) {
     if (from.places.group_ipv6.empty())
@@ -134,8 +139,8 @@ Result<Place> target(const model::ServiceCheck& check, const model::Service& ser
                      const std::string& service_port, const Source& from) {
   const auto& label = check.port_label.empty() ? service_port : check.port_label;
   if (check.address_mode.empty() && !service.address.empty()) return place_of(service, label, from);
-  TRY(auto out,
-      place(check.address_mode.empty() ? model::AddressMode::host : check.address_mode, label, from));
+  const bool on_node = check.address_mode.empty() && !in_cluster_network(from);
+  TRY(auto out, place(on_node ? model::AddressMode::host : check.address_mode, label, from));
   if (out.ip.empty()) out.ip = "127.0.0.1";
   return out;
 }
@@ -200,6 +205,9 @@ Result<Instance> instance(const model::Service& service, const Source& from) {
                .weights = service.weights.value_or(model::ServiceWeights{}),
                .enable_tag_override = service.enable_tag_override,
                .checks = {}};
+  if (!from.places.advertised.empty() && service.address.empty() &&
+      (at.ip.empty() || at.ip == from.places.node))
+    out.address = from.places.advertised;
   for (const auto& check : service.checks) {
     TRY(auto made, check_of(check, service, out, label, from));
     out.checks.push_back(std::move(made));

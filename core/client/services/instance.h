@@ -47,6 +47,7 @@ struct Places {
   std::optional<TaskAddress> task;  // the task's own address
   std::string group;                // address in the group's network namespace
   std::string group_ipv6 = {};
+  std::string advertised = {};  // stands for `node` in registrations; empty: none does
 };
 
 struct Source {                                          // references are valid only during the call

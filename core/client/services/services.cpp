@@ -7,6 +7,7 @@
 
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
+#include "core/model/names/member.h"
 
 namespace core::client::services {
 namespace {
@@ -166,7 +167,10 @@ void Services::report_checks(const AllocId& id) {
   const bool same = alloc.reported_checks ? *alloc.reported_checks == report.checks
                                           : report.checks.empty() && alloc.state.reported_checks.empty();
   alloc.reported_checks = report.checks;
-  if (!same) out_.to_client.push_back(std::move(report));
+  if (model::cluster_network_of(*alloc.state.alloc) != nullptr)
+    for (const auto& instance : alloc.state.wanted.instances) report.services.push_back(instance.name);
+  const bool same_services = std::exchange(alloc.reported_services, report.services) == report.services;
+  if (!same || !same_services) out_.to_client.push_back(std::move(report));
 }
 
 // Each error is reported once for an allocation.

@@ -55,6 +55,7 @@ class Services {
     std::optional<bool> reported_good = {};
     std::set<std::string> reported_errors = {};
     std::optional<decltype(ChecksReported::checks)> reported_checks = {};
+    std::vector<std::string> reported_services = {};
   };
 
   void on(const AllocObserved& in);

@@ -56,7 +56,8 @@ Wanted wanted(const AllocRunner& runner, const Surroundings& node) {
          .places = {.node = node.node_address,
                     .task = task.empty() ? std::nullopt : node.task_address(task),
                     .group = node.group_address,
-                    .group_ipv6 = node.group_ipv6},
+                    .group_ipv6 = node.group_ipv6,
+                    .advertised = node.advertised},
          .canary = alloc.is_canary()},
         out);
   };

@@ -34,6 +34,7 @@ struct Surroundings {
   std::function<TaskEnv(const std::string& task)> env;
   std::function<std::optional<TaskAddress>(const std::string& task)> task_address;
   std::string group_address = {}, group_ipv6 = {};
+  std::string advertised = {};  // see Places
 };
 
 Wanted wanted(const AllocRunner& runner, const Surroundings& node);

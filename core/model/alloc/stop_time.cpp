@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/limits/cluster_names.h"
 #include "core/model/alloc/absence.h"
 
 namespace core::model {
@@ -20,7 +21,7 @@ StopTurn stop_turn(const Task& task) {
 Duration summable(Duration time) { return std::clamp<Duration>(time, 0s, 24h * 365); }
 
 Duration time_before(const TaskGroup& group, StopTurn turn) {
-  auto sum = summable(group.shutdown_delay.value_or(0s));
+  auto sum = summable(longest_stop_delay(group));
   for (const auto earlier : {StopTurn::leader, StopTurn::others, StopTurn::sidecars}) {
     Duration longest{};
     for (const auto& task : group.tasks)
@@ -44,6 +45,12 @@ std::optional<Duration> time_to_end_unheard(const Allocation& alloc) {
   const auto after = absence(alloc).stop_after;
   if (!after || *after <= Duration::zero()) return std::nullopt;
   return std::min(*after, kForEver) + stop_time(*alloc.job->group(alloc.task_group));
+}
+
+Duration longest_stop_delay(const TaskGroup& group) {
+  const bool drains =
+      !group.networks.empty() && group.networks.front().in_cluster() && group.shutdown_delay != 0s;
+  return std::max<Duration>(group.shutdown_delay.value_or(0s), drains ? limits::kDrainMax : 0s);
 }
 
 }  // namespace core::model

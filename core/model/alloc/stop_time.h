@@ -16,5 +16,8 @@ Duration signal_delay(const TaskGroup& group, const Task& task);
 Duration stop_time(const TaskGroup& group);
 // With stop_on_client_after: the time from when the allocation's node is down until all its tasks have ended.
 std::optional<Duration> time_to_end_unheard(const Allocation& alloc);
+// The pause before its first task is stopped: its shutdown_delay, or longer while it is drained in the
+// cluster network.
+Duration longest_stop_delay(const TaskGroup& group);
 
 }  // namespace core::model

@@ -92,12 +92,14 @@ struct Prefetched {
 
 // Connections of a group in the cluster network that a rule has refused.
 struct Refusal {
-  WallTime time;     // of the first
-  std::string text;  // a clause that names both ends, the port and the rule
+  WallTime time;          // of the first
+  std::string text;       // a clause that names both ends, the port and the rule
+  std::string from = {};  // the address of the first sender, if they came to this group
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Time", &Refusal::time);
     visit("Text", &Refusal::text);
+    visit("From", &Refusal::from);
   }
   friend bool operator==(const Refusal&, const Refusal&) = default;
 };

@@ -111,6 +111,7 @@ class LevelWalk {
     if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);
     if (record.kind == RecordKind::job_health) need(kLevel3, "the health of jobs");
     if (record.kind == RecordKind::problem) need(kLevel4, "the list of problems");
+    if (record.kind == RecordKind::name_address) need(kLevel4, "the addresses of names");
   }
 
   NeededLevel needed_;

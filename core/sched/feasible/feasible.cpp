@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/job/containers.h"
+#include "core/model/network/cluster_network.h"
 #include "core/model/node/host_networks.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/rules/text.h"
@@ -51,6 +52,9 @@ bool has_driver(const model::Node& node, const std::string& driver) {
 }
 
 bool has_network_mode(const model::Node& node, std::string_view mode) {
+  // Both need the same of the node's firewall.
+  if (mode == to_word(model::NetworkMode::cluster))
+    return model::in_cluster_network(node) && has_network_mode(node, to_word(model::NetworkMode::bridge));
   auto modes = node.attributes.find("network.modes").value_or("");
   while (!modes.empty()) {
     const auto one = modes.substr(0, modes.find(','));

@@ -9,6 +9,7 @@
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
 #include "core/server/commands/members.h"
+#include "core/server/names/directory.h"
 #include "core/server/proposals.h"
 
 namespace core::server {
@@ -295,6 +296,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
     model::trim_report(reported, *alloc);
+    check_presence(reported.task_states, *alloc, s.view);
     date_task_conditions(reported, *alloc, s);
     if (has_level_4)
       model::measure_lag(reported.task_states, alloc->task_states, s.now);

@@ -98,6 +98,7 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::job_attachments:
     case RecordKind::volume_backups:
     case RecordKind::job_health:
+    case RecordKind::name_address:
     case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
@@ -174,6 +175,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::job_attachments:
     case RecordKind::volume_backups:
     case RecordKind::job_health:
+    case RecordKind::name_address:
     case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "core/model/images/node_api.h"
+#include "core/model/names/update.h"
 #include "core/model/network/peer_news.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
@@ -201,6 +202,9 @@ template <>
 inline constexpr std::uint16_t kMethodOf<CancelCaRotation> = 133;
 template <>
 inline constexpr std::uint16_t kMethodOf<CompleteCaStep> = 134;
+// Names in the cluster network.
+template <>
+inline constexpr std::uint16_t kMethodOf<model::FetchNames> = 165;
 // Backups.
 template <>
 inline constexpr std::uint16_t kMethodOf<NoteBackup> = 120;

@@ -14,6 +14,7 @@ constexpr RpcRequest rpc_request(Caller caller) {
 }
 
 constexpr RpcRequest kRpcRequests[] = {
+    rpc_request<model::FetchNames>(Caller::node),
     rpc_request<AskStatus>(Caller::anyone),
     rpc_request<FetchAttachments>(Caller::node),
     rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret

@@ -51,6 +51,7 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
     case RecordKind::job_attachments:
     case RecordKind::volume_backups:
     case RecordKind::job_health:
+    case RecordKind::name_address:
     case RecordKind::problem:
     case RecordKind::scheduler_config:
     case RecordKind::scaling_events:  // core/server/queries/job_scale.cpp

@@ -69,6 +69,9 @@ class Containers {
   std::vector<std::string> ids() const;
   std::optional<Record> record(const std::string& id) const;
   bool is_running(const std::string& id) const;
+  std::string hosts_file(const core::client::TaskId& task) const {
+    return directory(id_of(task)) + "/etc/hosts";
+  }
 
  private:
   std::string directory(const std::string& id) const { return state_dir_ + "/containers/" + id; }
