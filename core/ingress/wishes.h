@@ -14,7 +14,7 @@ namespace core::ingress {
 
 // Where a service is reached from outside.
 struct Entry {
-  std::string host = {}, path = {};  // no host: a TCP port, or a rule for any host
+  std::string host = {}, path = {};  // no host: a TCP port
   bool https = false;
   std::int64_t tcp_port = 0;
   template <class Visit>
@@ -32,6 +32,7 @@ struct Wishes {
   std::map<std::string, bool> hosts;  // each with whether the proxies need a certificate for it
   std::set<std::int64_t> tcp_ports;
   std::vector<std::string> faults;  // tags that the ingress does not accept, each with the reason
+  bool incomplete = false;          // some tags have variables, and are left out
 };
 
 enum class WithTags : bool { no, yes };

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: MPL-2.0
+// The limits of the ingress.
+#pragma once
+
+#include "core/base/limits.h"
+
+namespace core::limits {
+
+/// # Ingress
+
+/// Hosts of one job; TCP ports of one job
+inline constexpr size_t kIngressHostsMax = 100, kIngressJobPortsMax = 16;
+/// TCP ports of the cluster's ingress
+inline constexpr size_t kIngressPortsMax = 64;  // each has a proxy on every node
+/// Certificates of the ingress
+inline constexpr size_t kIngressCertificatesMax = 1000;  // each is a blocking query of every proxy's node
+/// Routers in the Traefik tags of one service; middlewares of one router, with those of its chains
+inline constexpr size_t kIngressRoutersMax = 32, kIngressMiddlewaresMax = 32;
+/// One Traefik tag
+inline constexpr size_t kIngressTagBytesMax = 8 * kKiB;
+/// Nesting in the rule of a Traefik router
+inline constexpr size_t kIngressRuleDepthMax = 16;
+/// Failed orders of one certificate in an hour
+inline constexpr size_t kFailedOrdersPerHourMax = 4;  // Let's Encrypt allows 5
+/// Orders of certificates in three hours; at a time
+inline constexpr size_t kOrdersInThreeHoursMax = 250, kOrdersAtOnceMax = 4;  // Let's Encrypt allows 300
+/// Time for one order of a certificate
+inline constexpr Duration kOrderTimeMax = 20min;  // DNS providers may take several minutes
+/// `secrets` directory of a proxy, which holds the routes and certificates
+inline constexpr size_t kProxySecretsBytesMax = 32 * kMiB;
+
+}  // namespace core::limits

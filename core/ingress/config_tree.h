@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MPL-2.0
+// A configuration for Traefik's file provider, built from keys with dots.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace core::ingress {
+
+// Traefik refuses an empty section, so a section exists only through its values, or through switch_on().
+class ConfigTree {
+ public:
+  void set(const std::string& key, const std::string& text);
+  void set(const std::string& key, const std::vector<std::string>& texts);  // nothing if it is empty
+  // A list of objects with one member each.
+  void set_each(const std::string& key, const char* member, const std::vector<std::string>& texts);
+  void switch_on(const std::string& section);
+  // JSON. Traefik executes the file as a template, so it has no "{{".
+  std::string text() const;
+
+ private:
+  std::map<std::string, std::string> values_;  // as JSON
+};
+
+}  // namespace core::ingress
