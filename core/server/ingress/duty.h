@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MPL-2.0
+// The leader's duty for the ingress. It gives jobs their hosts and ports, keeps the proxies' jobs registered,
+// and orders certificates:
+//
+//   wanted or due ─> order stored ─> job of lego placed ─> released ─> the node reports ─> job purged
+//
+// Each step follows from the state, so a new leader goes on wherever the last one has stopped.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "core/base/log.h"
+#include "core/ingress/backends.h"
+#include "core/model/log/change.h"
+#include "core/server/commands/commands.h"
+
+namespace core::server {
+
+class IngressDuty {
+ public:
+  void rebuild(const model::StateView& view, Instant now);
+  // True if the change may begin or end a problem.
+  bool on_change(const model::Change& change, Instant now);
+  bool due(Instant now) const { return look_at_ && *look_at_ <= now; }
+  // The events to propose. What has no effect is proposed again.
+  std::vector<model::Event> advance(Setting& s, const Logger& log, Instant now);
+  std::optional<Instant> next_deadline() const { return look_at_; }
+
+ private:
+  struct Round;
+
+  void on_job(const model::JobKey& job, bool asks, bool exists, Instant now);
+  void wake_at(Instant at);
+  void settle_claims(Round& round);
+  void follow_order(Round& round, const ingress::Certificate& certificate);
+  void begin_orders(Round& round);
+  void keep_jobs(Round& round);
+  bool may_ask(const JobId& job, Instant now);
+
+  std::set<model::JobKey> asking_;        // jobs that ask for ingress, or have a claim
+  std::set<model::JobKey> changed_;       // those whose claim may be outdated
+  std::set<JobId> own_jobs_;              // in the ingress's namespace
+  std::map<JobId, Instant> asked_;        // registrations and purges under way, with the time to repeat them
+  std::map<JobId, Instant> placed_;       // when the lego of an order was first seen on a node
+  std::optional<Instant> writing_until_;  // one write of records is under way at a time
+  std::optional<Instant> look_at_;
+};
+
+}  // namespace core::server
