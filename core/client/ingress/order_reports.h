@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function that gets the outcome of each run of lego to the servers. A certificate that is lost on
+// the way counts against the CA's limit on duplicates, so a report is repeated until the servers have it, or
+// have given the order up. After a restart of the agent it is sent again, which does no harm.
+#pragma once
+
+#include <map>
+#include <variant>
+
+#include "core/base/backoff.h"
+#include "core/base/calls.h"
+#include "core/base/id.h"
+
+namespace core::client {
+
+class OrderReports {
+ public:
+  // Reads what lego has left in the allocation's directory, and sends it. Answered by Unit.
+  struct Send {
+    AllocId alloc;
+  };
+  using Request = std::variant<Send>;
+  using Replied = Reply<std::variant<Unit>>;
+
+  enum class Stage { running, ended, unwanted };  // unwanted: stopped by the servers, or removed
+  struct Seen {
+    AllocId alloc;
+    Stage stage = Stage::running;
+  };
+  struct Wake {};
+  using Input = std::variant<Seen, Replied, Wake>;
+  using Output = Calls<Request>;
+  struct Now {
+    Instant at;
+    WallTime wall;
+  };
+
+  OrderReports() : waits_(outbox_) {}
+  OrderReports(const OrderReports&) = delete;
+  OrderReports& operator=(const OrderReports&) = delete;
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+  bool knows(const AllocId& alloc) const { return ended_.contains(alloc); }
+
+ private:
+  Outbox<Request> outbox_;
+  Waits<AllocId, Request> waits_;
+  std::map<AllocId, Backoff> ended_;  // also those that were sent
+};
+
+}  // namespace core::client
