@@ -40,7 +40,7 @@ model::Task task_of(const char* name, const Program& program, const char* image,
   out.resources.emplace();
   out.resources->cpu = 100;
   out.resources->memory_mb = memory_mb;
-  out.log_config = model::LogConfig{.max_files = 2, .max_file_size_mb = 5};
+  out.log_config = model::LogConfig{2, 5};  // files and MB: they must fit the small disk
   return out;
 }
 

@@ -16,11 +16,11 @@ constexpr Duration kOrderPauses[] = {1min, 5min, 15min, 45min, 2h, 4h};
 constexpr Duration kOrderWindow = 3h, kFailureWindow = 1h;
 // Against a CA whose certificates are due for renewal at once.
 constexpr Duration kOrdersApart = 10s;
-constexpr std::size_t kTimesKept = 16, kCauseShown = 600;
+constexpr std::size_t kRecentTimes = 16, kCauseShown = 600;
 
 void note_time(std::vector<Timestamp>& times, WallTime now) {
   times.push_back({now});
-  if (times.size() > kTimesKept) times.erase(times.begin());
+  if (times.size() > kRecentTimes) times.erase(times.begin());
 }
 
 // What follows the mark, up to one of the characters `ends`.

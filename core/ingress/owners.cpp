@@ -50,22 +50,22 @@ Claim Owners::grant(const model::JobKey& job, const Wishes& wishes) {
   std::size_t seen = 0;
   for (const auto& [host, secure] : wishes.hosts) {
     if (++seen > limits::kIngressHostsMax) {
-      out.refused[host] = over_limit(limits::kIngressHostsMax, "hosts in a job");
+      out.withheld[host] = over_limit(limits::kIngressHostsMax, "hosts in a job");
       break;
     }
     if (is_foreign(host, job.ns))
-      out.refused[host] = kForeign;
+      out.withheld[host] = kForeign;
     else
       out.hosts[host] = secure;
   }
   seen = 0;
   for (const auto port : wishes.tcp_ports) {
     if (++seen > limits::kIngressJobPortsMax) {
-      out.refused[port_name(port)] = over_limit(limits::kIngressJobPortsMax, "ports in a job");
+      out.withheld[port_name(port)] = over_limit(limits::kIngressJobPortsMax, "ports in a job");
       break;
     }
     if (auto why = port_refusal(port, job.ns); !why.empty()) {
-      out.refused[port_name(port)] = std::move(why);
+      out.withheld[port_name(port)] = std::move(why);
       continue;
     }
     out.tcp_ports.push_back(port);
@@ -120,9 +120,9 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
       owners.grant(model::key(*other), *asked);
   });
   const auto claim = owners.grant(model::key(job), wishes);
-  if (!claim.refused.empty())
+  if (!claim.withheld.empty())
     return Error{Errc::rejected,
-                 "ingress: " + claim.refused.begin()->first + " " + claim.refused.begin()->second};
+                 "ingress: " + claim.withheld.begin()->first + " " + claim.withheld.begin()->second};
   for (const auto& fault : claim.faults)
     warnings.push_back("The ingress leaves out what has this tag: " + fault);
   if (!book.settings.enabled && !wishes.entries.empty())

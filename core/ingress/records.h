@@ -68,7 +68,7 @@ struct Claim {
   model::JobKey job = {};
   std::map<std::string, bool> hosts = {};  // as in Wishes
   std::vector<std::int64_t> tcp_ports = {};
-  std::map<std::string, std::string> refused = {};  // hosts and port_name()s, each with the reason
+  std::map<std::string, std::string> withheld = {};  // hosts and port_name()s, each with the reason
   std::vector<Entry> entries = {};
   std::vector<std::string> faults = {};
   template <class Visit>
@@ -76,7 +76,7 @@ struct Claim {
     visit("Job", &Claim::job);
     visit("Hosts", &Claim::hosts);
     visit("TCPPorts", &Claim::tcp_ports);
-    visit("Refused", &Claim::refused);
+    visit("Withheld", &Claim::withheld);
     visit("Entries", &Claim::entries);
     visit("Faults", &Claim::faults);
   }

@@ -42,7 +42,7 @@ CertificateReport ordered_report(const Book& book, const std::string& host, cons
 
 std::string trouble_of(const Book& book, const Claim& claim, const Entry& entry, WallTime now) {
   const auto name = entry.tcp_port != 0 ? port_name(entry.tcp_port) : entry.host;
-  if (const auto refused = claim.refused.find(name); refused != claim.refused.end())
+  if (const auto refused = claim.withheld.find(name); refused != claim.withheld.end())
     return name + " " + refused->second;
   if (!book.settings.enabled) return "the ingress is off: nomad ingress enable -email ADDRESS";
   const auto host = claim.hosts.find(entry.host);
@@ -139,7 +139,7 @@ std::vector<health::Suspicion> problems_of(const model::StateView& view, WallTim
   add_order_problems(book, now, out);
   add_own_problems(book, now, out);
   for (const auto& [job, claim] : book.claims)
-    for (const auto& [name, why] : claim.refused)
+    for (const auto& [name, why] : claim.withheld)
       out.push_back(certificate_problem(
           name, CauseKind::host_refused, false, "the ingress does not serve " + name + " for a job",
           "job " + quoted(job.id.text) + " in namespace " + quoted(job.ns) + " asks for it, but it " + why,

@@ -147,7 +147,7 @@ bool IngressDuty::on_change(const model::Change& change, Instant now) {
 void IngressDuty::settle_claims(Round& round) {
   const auto& view = round.s.view;
   for (const auto& [job, claim] : round.book.claims)
-    if (!claim.refused.empty()) changed_.insert(job);
+    if (!claim.withheld.empty()) changed_.insert(job);
   if (changed_.empty()) return;
   std::vector<std::pair<Index, model::JobKey>> by_age;
   for (const auto& key : changed_) {
