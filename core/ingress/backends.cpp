@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/text/integer.h"
 #include "core/ingress/jobs.h"
 #include "core/model/network/peer.h"
 
@@ -46,8 +47,9 @@ std::vector<HeldPort> ports_held(const model::Allocation& alloc) {
 
 // How the services that the instance may stem from get their address.
 struct Addressing {
-  bool named = false;  // by the job's author
-  bool own = true;     // all ports there are the allocation's
+  bool named = false;    // by the job's author
+  bool labelled = true;  // the port is one of the allocation's, and no number of the author's choice
+  bool own = true;       // all ports there are the allocation's
 };
 Addressing addressing_of(const Instance& instance, const model::TaskGroup& group) {
   using model::AddressMode;
@@ -57,6 +59,8 @@ Addressing addressing_of(const Instance& instance, const model::TaskGroup& group
     if (service.name != instance.service->service_name && service.name.find("${") == std::string::npos)
       return;
     out.named |= !service.address.empty();
+    out.labelled &=
+        !parse_integer<int>(service.port_label) && service.port_label.find("${") == std::string::npos;
     out.own &= service.address_mode.is(AddressMode::driver, AddressMode::alloc, AddressMode::alloc_ipv6) ||
                (in_cluster && service.address_mode != AddressMode::host);
   });
@@ -94,7 +98,7 @@ std::optional<std::string> address_of(const Instance& instance, std::int64_t por
   if (group == nullptr) return std::nullopt;
   const auto addressing = addressing_of(instance, *group);
   if (port == 0) port = service.port;
-  if (!addressing.named && (addressing.own || port == service.port))
+  if (!addressing.named && (addressing.own || (addressing.labelled && port == service.port)))
     return host_and_port(service.address, port);
   for (const auto& held : ports_held(alloc))
     if ((held.port.value == port || held.port.to == port) &&

@@ -3,6 +3,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/base/text/integer.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
 
@@ -37,10 +38,16 @@ void check_ingress_block(const Ingress& block, Faults& faults) {
 
 }  // namespace
 
-void check_ingress(const Service& service, Faults& faults) {
+void check_ingress(const Service& service, const TaskGroup& group, Faults& faults) {
   if (service.ingress.empty()) return;
   if (service.provider == kConsul) faults.add("ingress needs provider \"nomad\"");
   if (service.port_label.empty()) faults.add("ingress needs the service's port");
+  const bool has_own_address =
+      service.address_mode.is(AddressMode::driver, AddressMode::alloc, AddressMode::alloc_ipv6) ||
+      (!group.networks.empty() && group.networks.front().in_cluster() &&
+       service.address_mode != AddressMode::host);
+  if (!has_own_address && parse_integer<int>(service.port_label))
+    faults.add("ingress needs the label of a port block as the service's port, or network mode \"cluster\"");
   if (!service.address.empty()) faults.add("ingress cannot be combined with the service's address");
   if ((service.name + service.port_label).find("${") != std::string::npos)
     faults.add("ingress needs a service whose name and port have no variable of the node or the task");
