@@ -36,6 +36,9 @@ Commands history_commands();
 Commands image_commands();
 Commands registry_commands();
 Commands why_commands();
+Commands ingress_certificate_commands();
+Commands ingress_enable_commands();
+Commands ingress_status_commands();
 Commands job_action_commands();
 Commands job_bisect_commands();
 Commands job_change_commands();
@@ -114,6 +117,9 @@ const Commands& commands() {
                              image_commands,
                              registry_commands,
                              why_commands,
+                             ingress_certificate_commands,
+                             ingress_enable_commands,
+                             ingress_status_commands,
                              job_action_commands,
                              job_bisect_commands,
                              job_change_commands,

@@ -27,6 +27,7 @@ constexpr std::array kGroups{
     Group{"deployment", "Shows, promotes, pauses and fails deployments"},
     Group{"eval", "Shows evaluations"},
     Group{"image", "Pushes container images to the cluster"},
+    Group{"ingress", "Serves HTTPS for the hosts of services"},
     Group{"job", "Registers, shows and stops jobs"},
     Group{"namespace", "Creates, deletes and shows namespaces"},
     Group{"network", "Switches the private network between tasks, and shows its nodes"},

@@ -17,6 +17,7 @@
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/images/depot_role.h"
+#include "agent/client/ingress/order_reporter.h"
 #include "agent/client/logs/forwarding.h"
 #include "agent/client/names/names_role.h"
 #include "agent/client/networks/network_options.h"
@@ -320,6 +321,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   mesh_ = std::make_unique<services::MeshSockets>(
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
+  order_reporter_ = std::make_shared<OrderReporter>(loop_, *driver_, *gateway_);
   watch_ = std::make_unique<NodeWatch>(loop_, *driver_, config.client, log_);
   const auto hosts_files = [this](const core::client::TaskId& task) -> std::vector<std::string> {
     return {containers_->containers().hosts_file(task),

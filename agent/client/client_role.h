@@ -41,6 +41,7 @@ namespace agent::client {
 
 class NamesRole;
 class LogForwarding;
+class OrderReporter;
 
 class ClientRole {
  public:
@@ -178,6 +179,7 @@ class ClientRole {
   std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;
   std::shared_ptr<NamesRole> names_;
+  std::shared_ptr<OrderReporter> order_reporter_;
   std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 

@@ -81,7 +81,7 @@ void NodeDriver::set_up(const AllocSetup::Request& request, const net::uv::Done<
 void NodeDriver::write_directories(const AllocSetup::Request& request,
                                    const net::uv::Done<core::Unit>& done) {
   std::vector<std::string> tasks;
-  Guests guests;
+  Guests guests{.proxy = request.alloc->ns == core::model::kIngressNamespace};
   if (const auto* group = cc::group_of(*request.alloc))
     for (const auto& task : group->tasks) {
       tasks.push_back(task.name);

@@ -108,6 +108,7 @@ constexpr Route kRoutes[] = {
      "follow since until tail grep before after type group task from_index kept node", For::server},
     {"/v1/job/:job/usage", kGet, Right::read_job, job_usage, "since until all_nodes", For::server},
     {"/v1/job/:job/services", kGet, Right::read_job, job<cs::ListJobServices>, kFiltered},
+    {"/v1/job/:job/ingress", kGet, Right::read_job, job_ingress, "", For::server},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions, "filter"},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
      "action task allocID group command tty ws_handshake", For::node},
@@ -283,6 +284,15 @@ constexpr Route kRoutes[] = {
     {"/v1/agent/keyring/use", kWrite, Right::cluster_key, change_keys, "", For::agent},
     {"/v1/agent/keyring/remove", kWrite, Right::cluster_key, change_keys, "", For::agent},
     {"/v1/agent/keyring/:operation", kAny, Right::none, not_there, "", For::agent},
+
+    {"/v1/ingress", kGet, Right::own, read_ingress, "", For::server},
+    {"/v1/ingress", kWrite, Right::management, enable_ingress, "", For::server},
+    {"/v1/ingress", kDelete, Right::management, disable_ingress, "", For::server},
+    {"/v1/ingress/certificates", kWrite, Right::management, add_ingress_certificate, "", For::server},
+    {"/v1/ingress/certificate/:host/retry", kWrite, Right::operator_write, retry_ingress_certificate, "",
+     For::server},
+    {"/v1/ingress/certificate/:host", kDelete, Right::management, remove_ingress_certificate, "",
+     For::server},
 
     {"/v1/problems", kGet, Right::own, list_problems, "", For::server},
     {"/v1/alerts", kGet, Right::operator_read, list_alerts, "", For::server},

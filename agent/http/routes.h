@@ -171,6 +171,14 @@ void list_allocations(const Call& call);
 core::Status stop_allocation(const Call& call);
 // agent/http/operator/metrics.cpp
 void metrics(const Call& call);
+// agent/http/ingress/ingress.cpp
+core::Status read_ingress(const Call& call);
+void job_ingress(const Call& call);
+core::Status enable_ingress(const Call& call);
+void disable_ingress(const Call& call);
+core::Status add_ingress_certificate(const Call& call);
+void remove_ingress_certificate(const Call& call);
+void retry_ingress_certificate(const Call& call);
 // agent/http/jobs/services.cpp
 void service(const Call& call);
 void delete_service(const Call& call);

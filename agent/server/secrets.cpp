@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/server/keys/ingress_secrets.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
@@ -188,6 +189,12 @@ void Secrets::first_key_made(const core::Result<Active>& key) {
 }
 
 void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
+  if (has_ingress_secrets(command))
+    return when_ready(lifetime_.guard([this, command, done](const core::Status& ready) {
+      if (!ready.ok()) return done(ready.error());
+      done(with_sealed_secrets(command,
+                               [this](const auto& key, core::ByteView plain) { return seal(key, plain); }));
+    }));
   if (auto* set = command.get_if<core::server::SetVariable>())
     return seal_items(std::move(*set), std::move(done));
   make_key(std::move(command).as<core::server::AddRootKey>(), std::move(done));

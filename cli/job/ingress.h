@@ -12,6 +12,7 @@ inline constexpr std::string_view kIngressJob =
 #   tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=Host(`shop.example.com`)"]
 #
 # Give their groups `shutdown_delay = "5s"`: Traefik then learns that an instance leaves before it stops.
+# `nomad ingress enable` needs no job file, and also gets certificates.
 job "ingress" {
   type = "system"
 
@@ -27,33 +28,25 @@ job "ingress" {
       config {
         image        = "traefik:v3"
         network_mode = "host"
-        args         = ["--configFile=${NOMAD_TASK_DIR}/traefik.yml"]
+
+        args = [
+          "--global.checkNewVersion=false",
+          "--global.sendAnonymousUsage=false",
+          "--entryPoints.web.address=:${NOMAD_PORT_http}",
+          "--entryPoints.web.http.middlewares=retry@file",
+          "--entryPoints.websecure.address=:${NOMAD_PORT_https}",
+          "--entryPoints.websecure.http.middlewares=retry@file",
+          "--entryPoints.websecure.http.tls=true",
+          "--providers.providersThrottleDuration=200ms",
+          "--providers.file.filename=${NOMAD_TASK_DIR}/dynamic.yml",
+          "--providers.nomad.exposedByDefault=false",
+          "--providers.nomad.refreshInterval=1s",
+          "--providers.nomad.endpoint.address=unix://${NOMAD_SECRETS_DIR}/api.sock",
+        ]
       }
 
       # Traefik reads the services through the task's own socket, with the rights of its policy.
       identity { env = true }
-
-      template {
-        destination = "local/traefik.yml"
-        data        = <<-EOT
-          entryPoints:
-            web:
-              address: ':{{ env "NOMAD_PORT_http" }}'
-              http: { middlewares: [retry@file] }
-            websecure:
-              address: ':{{ env "NOMAD_PORT_https" }}'
-              http: { middlewares: [retry@file], tls: {} }
-          providers:
-            providersThrottleDuration: 200ms
-            file:
-              filename: '{{ env "NOMAD_TASK_DIR" }}/dynamic.yml'
-            nomad:
-              exposedByDefault: false
-              refreshInterval: 1s
-              endpoint:
-                address: 'unix://{{ env "NOMAD_SECRETS_DIR" }}/api.sock'
-        EOT
-      }
 
       # An instance that does not listen yet is passed over. Certificates belong here too, under `tls`;
       # until then Traefik signs one itself.

@@ -5,6 +5,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "cli/common/job_urls.h"
 #include "cli/common/web_page.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/run_wait.h"
@@ -118,8 +119,9 @@ core::Result<int> run_job(Call& call) {
     if (code != 0) return code;
   }
   if (!eval.empty()) TRY(check_not_failed(call, job, reply->body.root()));
+  if (!follows) call.out("Job registration successful");
+  for (const auto& url : job_urls(call, checked)) call.out("URL: " + url);
   if (follows) return 0;
-  call.out("Job registration successful");
   if (!eval.empty()) call.out("Evaluation ID: " + eval);
   if (checked.periodic && !checked.parameterized)
     call.out("Approximate next launch time: " + next_launch_text(checked, call.context.now()));

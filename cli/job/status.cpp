@@ -7,6 +7,7 @@
 #include "cli/common/alloc_stub.h"
 #include "cli/common/deployment_text.h"
 #include "cli/common/job_health.h"
+#include "cli/common/job_urls.h"
 #include "cli/common/monitor.h"
 #include "cli/common/waiting_text.h"
 #include "cli/common/web_page.h"
@@ -114,6 +115,8 @@ void show_job(const Call& call, const Job& job) {
     lines.emplace_back("Health", health_line(*health, call.context.now()));
     if (needs_attention(health->health)) lines.emplace_back("More", "nomad why " + job.id.text);
   }
+  if (!old)
+    for (auto& url : job_urls(call, job)) lines.emplace_back("URL", std::move(url));
   call.out(call.key_values(lines));
 }
 

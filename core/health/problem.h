@@ -65,9 +65,11 @@ enum class CauseKind : std::uint8_t {
   backup_lost,
   backup_on_one_disk,
   certificate_expiring,
+  certificate_unavailable,
+  host_refused,
   webhook_refuses
 };
-constexpr std::array<std::string_view, 44> words(CauseKind) {
+constexpr std::array<std::string_view, 46> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -112,6 +114,8 @@ constexpr std::array<std::string_view, 44> words(CauseKind) {
           "backup_lost",
           "backup_on_one_disk",
           "certificate_expiring",
+          "certificate_unavailable",
+          "host_refused",
           "webhook_refuses"};
 }
 static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::webhook_refuses) + 1);

@@ -2,6 +2,7 @@
 // Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
 #include <algorithm>
 
+#include "core/ingress/report.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/state.h"
 
@@ -57,8 +58,9 @@ void look_at_certificates(State& s) {
   const auto life = own.certificate_expires.at - own.certificate_issued.at;
   const auto next =
       life > Duration::zero() ? std::clamp(life / 50, kServerLooksApart, kQuietLooksApart) : kQuietLooksApart;
-  s.duties->problems.report(ProblemPart::certificates, certificate_problems(*s.view, own, s.wall), next,
-                            s.now, s.wall);
+  auto found = certificate_problems(*s.view, own, s.wall);
+  for (auto& one : ingress::problems_of(*s.view, s.wall)) found.push_back(std::move(one));
+  s.duties->problems.report(ProblemPart::certificates, std::move(found), next, s.now, s.wall);
 }
 
 void propose_records(State& s, model::RecordsChanged event) {

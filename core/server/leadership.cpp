@@ -235,6 +235,12 @@ void address_names(State& s) {
   if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
 }
 
+void advance_ingress(State& s) {
+  if (!s.duties->ingress.due(s.now)) return;
+  auto context = setting(s);
+  for (auto& event : s.duties->ingress.advance(context, s.log, s.now)) propose(s, std::move(event));
+}
+
 void raise_level(State& s) {
   const auto level = s.levels.raise();
   if (!level || s.now < s.duties->raise_level_at) return;
@@ -282,6 +288,7 @@ void begin_duties(State& s) {
   duties.removals.rebuild(*s.view, s.now);
   duties.images.rebuild(*s.view, s.now);
   duties.subnets.rebuild(*s.view, s.config.network_range, s.now);
+  duties.ingress.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -369,6 +376,7 @@ void advance_duties(State& s) {
   advance_drains(s);
   advance_deployments(s);
   launch_periodic(s);
+  advance_ingress(s);
   for (auto& event : duties.images.advance(*s.view, s.now)) propose(s, std::move(event));
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
   advance_problems(s);
@@ -406,6 +414,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, duties.name_addresses.next_deadline());
   next = earlier(next, duties.images.next_deadline());
   next = earlier(next, duties.subnets.next_deadline());
+  next = earlier(next, duties.ingress.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

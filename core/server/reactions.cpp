@@ -226,6 +226,8 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->removals.on_change(change, s.now);
       s.duties->images.on_change(change, s.now);
       s.duties->subnets.on_change(change, s.now);
+      if (s.duties->ingress.on_change(change, s.now))
+        s.duties->problems.look_at(leader::ProblemTracker::Part::certificates, s.now + 500ms);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
       if (!s.duties->csi_claims.on_change(change, s.now)) continue;

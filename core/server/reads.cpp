@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/ingress/records.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"
@@ -19,7 +20,10 @@ struct Touch {
   const Topics& topics;
   std::vector<WatchKey>& out;
 
-  void operator()(const model::JobChanged& c) const { job(key(*c.job)); }
+  void operator()(const model::JobChanged& c) const {
+    job(key(*c.job));
+    routed(c.job);
+  }
   void operator()(const model::JobRemoved& c) const { job(c.job); }
   void operator()(const model::NodeChanged& c) const { node(c.node->id); }
   void operator()(const model::NodeRemoved& c) const { node(c.node); }
@@ -29,6 +33,7 @@ struct Touch {
     alloc(c.alloc->id, c.alloc->node_id, c.alloc->job_key());
     if (c.server_side) add(Topic::assignment, c.alloc->node_id.text);
     add(Topic::eval_allocs, c.alloc->eval_id.text);
+    routed(c.alloc->job);
     if (!c.alloc->deployment_id->empty()) add(Topic::deployment_allocs, c.alloc->deployment_id->text);
   }
   void operator()(const model::AllocRemoved& c) const {
@@ -59,6 +64,11 @@ struct Touch {
     if (wanted(topic)) out.push_back({topic, watch_id(job)});
   }
 
+  void routed(const model::JobPtr& job) const {
+    if (wanted(Topic::ingress) && job &&
+        (job->ns == model::kIngressNamespace || ingress::asks_for_ingress(*job)))
+      add(Topic::ingress);
+  }
   void deployment(const model::Deployment& d) const {
     add(Topic::deployments);
     add(Topic::deployment, d.id.text);
@@ -67,6 +77,7 @@ struct Touch {
   // A node is told of its host volumes with its allocations. How a job was scaled is told with its counts.
   void record(const model::Record& r) const {
     add(Topic::records);
+    if (ingress::is_ingress_record(r)) add(Topic::ingress);
     if (r.kind == model::RecordKind::problem) add(Topic::health);
     if (const auto* health = model::contents_of<model::JobHealth>(r)) {
       add(Topic::health);
@@ -84,6 +95,8 @@ struct Touch {
   }
   void service(const model::ServiceRegistration& s) const {
     add(Topic::services);
+    if (wanted(Topic::ingress) && (s.meta.contains(model::kIngressMeta) || model::enables_traefik(s.tags)))
+      add(Topic::ingress);
     add(Topic::service, model::JobKey{s.ns, JobId{s.service_name}});
     add(Topic::service, model::JobKey{"*", JobId{s.service_name}});
   }

@@ -28,6 +28,7 @@
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
+#include "core/server/ingress/duty.h"
 #include "core/server/mesh/subnets.h"
 #include "core/server/names/name_addresses.h"
 #include "core/server/proposals.h"
@@ -66,6 +67,7 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   Removals removals = {};
+  IngressDuty ingress = {};
   Subnets subnets = {};
   std::optional<Instant> rebalance_at = {};
   CaRotator ca_rotator = {};

@@ -3,6 +3,7 @@
 
 #include "core/health/alerts.h"
 #include "core/health/problem.h"
+#include "core/ingress/records.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"
@@ -74,6 +75,7 @@ std::any contents_by_kind(const model::Record& record) {
       return record.name.starts_with(model::kOneTimePrefix) ? contents_as<model::AclOneTime>(record)
                                                             : contents_as<model::AclSecret>(record);
     case cluster:
+      if (ingress::is_ingress_record(record)) return ingress::contents_of_record(record);
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
       if (key(record) == model::kCaRotationRecord) return contents_as<model::CaRotation>(record);
       if (record.name.starts_with(model::kCaProgressRecords)) return contents_as<model::CaProgress>(record);

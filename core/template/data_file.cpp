@@ -147,6 +147,7 @@ Value DataFile::answer(const Need& need) const {
       for (const auto& one : instances_) out[one.name].insert(one.tags.begin(), one.tags.end());
       return catalog(out);
     }
+    case Need::Source::ingress:
     case Need::Source::ca_leaf:
     case Need::Source::ca_roots:
       return Value();

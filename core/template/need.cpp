@@ -36,6 +36,8 @@ std::string to_text(const Need& need) {
       return "nomad.services";
     case Need::Source::nomad_service:
       return "nomad.service(" + need.path + ")";
+    case Need::Source::ingress:
+      return "nomad.ingress(" + need.path + ")";
     case Need::Source::connect:
       return "health.connect(" + need.path + at + ")";
     case Need::Source::ca_leaf:

@@ -30,7 +30,8 @@ struct Need {
     nomad_service,
     connect,  // the instances of a service in the mesh
     ca_leaf,
-    ca_roots
+    ca_roots,
+    ingress
   };
   Source source = Source::key;
   std::string path = {};               // key, prefix, name of a service or node, path of a secret

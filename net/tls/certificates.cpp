@@ -171,6 +171,14 @@ std::string make_key() {
   return private_pem(key.get());
 }
 
+std::string make_sec1_key() {
+  const OwnedKey key(EVP_EC_gen("P-256"));
+  ASSERT(key != nullptr);
+  const OwnedBio out(BIO_new(BIO_s_mem()));
+  PEM_write_bio_PrivateKey_traditional(out.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr);
+  return written(out.get());
+}
+
 core::Result<std::string> public_key_of(const std::string& key) {
   TRY(const auto parsed, key.starts_with("-----BEGIN PUBLIC") ? public_key_in(key) : key_in(key));
   const OwnedBio out(BIO_new(BIO_s_mem()));

@@ -22,6 +22,8 @@ struct Certificate {
 core::Result<std::string> read_pem(const std::string& path);
 // In PEM format.
 std::string make_key();
+// The same as an "EC PRIVATE KEY" (SEC 1), for programs that read no PKCS #8.
+std::string make_sec1_key();
 // Of a private or a public key in PEM format.
 core::Result<std::string> public_key_of(const std::string& key);
 

@@ -18,6 +18,7 @@
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "agent/client/users.h"
+#include "core/base/limits/ingress.h"
 
 namespace agent::client {
 namespace {
@@ -61,9 +62,11 @@ bool has_secrets_mounted(int alloc, const std::string& task) {
 
 // Mounts a tmpfs for secrets, so that they are not written to disk. Most containers do not allow mounts;
 // there they are stored on disk.
-Status mount_secrets(int alloc, const std::string& path) {
+Status mount_secrets(int alloc, const std::string& path, Guests guests) {
   if (::geteuid() != 0) return core::ok_status();
-  const auto mounted = mount_memory(alloc, path, MS_NOEXEC | MS_NOSUID | MS_NODEV, kSecretsOptions);
+  const auto large = "size=" + std::to_string(core::limits::kProxySecretsBytesMax) + ",mode=0777";
+  const auto mounted = mount_memory(alloc, path, MS_NOEXEC | MS_NOSUID | MS_NODEV,
+                                    guests.proxy ? large.c_str() : kSecretsOptions);
   return !mounted.ok() && mounted.error().code == Errc::permission ? core::ok_status() : mounted;
 }
 
@@ -167,12 +170,13 @@ Status AllocDir::build(const std::vector<std::string>& tasks, Guests guests) con
     TRY(make_open(alloc.number(), name, 0777, owner));
   }
   for (const auto& task : tasks) {
-    TRY(build_task(alloc.number(), task, owner));
+    TRY(build_task(alloc.number(), task, owner, guests));
   }
   return core::ok_status();
 }
 
-Status AllocDir::build_task(int alloc, const std::string& task, const std::optional<Identity>& owner) const {
+Status AllocDir::build_task(int alloc, const std::string& task, const std::optional<Identity>& owner,
+                            Guests guests) const {
   if (task.empty() || task == "." || task == ".." || task == kShared ||
       task.find_first_of(std::string_view("/\0", 2)) != std::string::npos)
     return Error{Errc::invalid, "task name \"" + task + "\" is not usable as the name of a directory"};
@@ -182,7 +186,7 @@ Status AllocDir::build_task(int alloc, const std::string& task, const std::optio
   // If an earlier agent has mounted it already, its owner is set.
   if (has_secrets_mounted(alloc, task)) return core::ok_status();
   TRY(make_open(alloc, task + "/secrets", 0777, owner));
-  return mount_secrets(alloc, task + "/secrets");
+  return mount_secrets(alloc, task + "/secrets", guests);
 }
 
 Status AllocDir::inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const {

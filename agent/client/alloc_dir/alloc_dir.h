@@ -34,6 +34,7 @@ struct FileInfo {
 struct Guests {
   bool containers = false;
   bool other_users = false;  // of the node, outside of a root of their own
+  bool proxy = false;        // of the ingress: its secrets need more room
 };
 
 class AllocDir {
@@ -67,7 +68,8 @@ class AllocDir {
 
  private:
   core::Status unmount() const;
-  core::Status build_task(int alloc, const std::string& task, const std::optional<Identity>& owner) const;
+  core::Status build_task(int alloc, const std::string& task, const std::optional<Identity>& owner,
+                          Guests guests) const;
   core::Result<net::uv::Descriptor> find(std::string_view path, paths::Links links) const;
 
   std::string path_;

@@ -38,6 +38,8 @@ std::optional<core::server::QueryRequest> request_for(const Need& need) {
       return core::server::GetVariable{need.path};
     case Need::Source::variables:
       return core::server::ListVariables{};
+    case Need::Source::ingress:
+      return core::server::GetIngressPart{need.path};
     default:
       return std::nullopt;
   }
@@ -77,6 +79,11 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
     TRY(const auto document, core::json::parse(*answered));
     TRY(core::decode(document.root(), variable));
     return core::tmpl::variable(facts_of(variable), variable.items);
+  }
+  if (need.source == Need::Source::ingress) {
+    if (answered == nullptr) return Value();
+    TRY(auto text, core::from_json<std::string>(*answered, {.bytes = answered->size()}));
+    return Value(std::move(text));
   }
   const std::string_view json = answered == nullptr ? "[]" : std::string_view(*answered);
   if (need.source == Need::Source::variables) {

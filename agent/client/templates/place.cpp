@@ -76,7 +76,8 @@ core::Result<bool> write_to(const Place& place, std::string_view text, const Own
   TRY(const auto root, paths::open_root(place.root));
   const auto [parent, name] = paths::split_last(place.path);
   TRY(const auto directory,
-      paths::make_directory(root.number(), parent, {.mode = 0755, .uid = {}, .gid = {}}));
+      paths::make_directory(root.number(), parent,
+                            {.mode = (owner.mode & S_IWOTH) != 0 ? 0777U : 0755U, .uid = {}, .gid = {}}));
   bool same = false;
   if (const auto file = paths::open_file(directory.number(), name, O_RDONLY); file.ok()) {
     const auto old = paths::read_all(file->number(), text.size(), name);

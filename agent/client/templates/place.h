@@ -22,8 +22,9 @@ core::Result<Place> place_of(std::string_view path, const TaskDirs& dirs);
 core::Result<std::string> read_from(const Place& place);
 core::Result<core::WallTime> written_at(const Place& place);
 
-// Writes the file atomically and creates missing directories. Returns true if the text changed. Mode and
-// owner are set in any case, but no set-user-id or set-group-id bit.
+// Writes the file atomically and creates missing directories, which everyone may write to if that holds for
+// the file. Returns true if the text changed. Mode and owner are set in any case, but no set-user-id or
+// set-group-id bit.
 core::Result<bool> write_to(const Place& place, std::string_view text, const Owner& owner);
 
 }  // namespace agent::client

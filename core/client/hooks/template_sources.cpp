@@ -20,7 +20,8 @@ bool is_variable(const tmpl::Need& need) {
 }
 
 bool is_in_consul(const tmpl::Need& need) {
-  return !is_variable(need) && need.source != Source::nomad_service && need.source != Source::nomad_services;
+  return !is_variable(need) && need.source != Source::nomad_service &&
+         need.source != Source::nomad_services && need.source != Source::ingress;
 }
 
 }  // namespace
@@ -41,7 +42,8 @@ std::optional<tmpl::Need> TemplateSources::resolve(const TaskId& task, const mod
     return need;
   }
   if (need.space.empty()) need.space = alloc.ns;
-  if (const auto reader = model::workload_of(alloc, task.task); is_variable(need))
+  if (const auto reader = model::workload_of(alloc, task.task);
+      is_variable(need) || need.source == Source::ingress)
     need.reader = {reader.ns, reader.job, reader.group, reader.task};
   return need;
 }
@@ -162,7 +164,7 @@ void TemplateSources::on_failure(const tmpl::Need& need, Watch& watch, const Err
   waits_.until(need, context_.retry_at(watch.retry));
   if (watch.retry.failures() == 1) log_failed_query(context_.log, need, error);
   if (is_in_consul(need)) set_failure(watch, error);
-  const bool denied = is_variable(need) && error.code == Errc::denied;
+  const bool denied = (is_variable(need) || need.source == Source::ingress) && error.code == Errc::denied;
   if (!std::exchange(watch.denied, denied) && denied) announce(watch);
 }
 

@@ -208,6 +208,7 @@ Result<Instance> instance(const model::Service& service, const Source& from) {
   if (!from.places.advertised.empty() && service.address.empty() &&
       (at.ip.empty() || at.ip == from.places.node))
     out.address = from.places.advertised;
+  if (!service.ingress.empty()) out.meta[model::kIngressMeta] = "true";
   for (const auto& check : service.checks) {
     TRY(auto made, check_of(check, service, out, label, from));
     out.checks.push_back(std::move(made));

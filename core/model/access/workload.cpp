@@ -15,6 +15,10 @@ bool Workload::includes(const Workload& one) const {
 }
 
 bool Workload::owns_variable(std::string_view path) const {
+  // The jobs of core/ingress/jobs.h.
+  if (ns == kIngressNamespace && ((job == "proxy" && path.starts_with("certificates/")) ||
+                                  (job.starts_with("certificate-") && path.starts_with("acme/"))))
+    return true;
   const std::string all = "nomad/jobs", of_job = all + "/" + job, of_group = of_job + "/" + group;
   return path == all || path == of_job || path == of_group || path == of_group + "/" + task;
 }

@@ -35,7 +35,7 @@ void check_services(const std::vector<Service>& services, const TaskGroup& group
 void check_providers(const TaskGroup& group, Faults& faults);
 // core/model/validation/identity.cpp
 void check_service_identity(const Service& service, Faults& faults);
-void check_ingress(const Service& service, Faults& faults);
+void check_ingress(const Service& service, const TaskGroup& group, Faults& faults);
 void check_identities(const Task& task, Faults& faults);
 // core/model/validation/connect.cpp; `task` as above
 void check_connect(const Service& service, const TaskGroup& group, const std::string& task, Faults& faults);

@@ -431,6 +431,23 @@ struct CsiVolumesChanged {
   }
 };
 
+// Changes records and variables of the ingress together, so that no certificate is stored without its key.
+// The conditions of `records` decide whether anything happens.
+struct IngressChanged {
+  static constexpr std::uint16_t kType = 170;
+  static constexpr FeatureLevel kSince = kLevel4;
+  static constexpr const char* kName = "IngressChanged";
+  RecordsChanged records;
+  std::vector<VariableSet> variables;
+  std::vector<VariableKey> removed_variables;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Change", &IngressChanged::records);
+    visit("Variables", &IngressChanged::variables);
+    visit("RemovedVariables", &IngressChanged::removed_variables);
+  }
+};
+
 struct EventKinds
     : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
             NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
@@ -441,7 +458,8 @@ struct EventKinds
             VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted,
             TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound,
             DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed, RemovalStarted,
-            RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept> {};
+            RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept, IngressChanged> {
+};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

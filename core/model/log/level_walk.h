@@ -93,6 +93,8 @@ class LevelWalk {
     if (network.in_cluster()) need(kLevel4, "network mode " + quoted(network.mode));
   }
   void values(const Task& task) {
+    for (const auto& file : task.templates)
+      if (file.data.find("nomadIngress") != std::string::npos) need(kLevel4, "nomadIngress");
     if (task.consul.given()) need(kLevel3, "consul in a task");  // also an empty block
     for (const auto& file : task.templates)
       if (file.data.find("nomadServicePassing") != std::string::npos) need(kLevel3, "nomadServicePassing");

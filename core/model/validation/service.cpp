@@ -75,7 +75,7 @@ class ServiceRules {
     check_on_update(s.on_update, faults);
     check_connect(s, group_, task_, faults);
     check_service_identity(s, faults);
-    check_ingress(s, faults);
+    check_ingress(s, group_, faults);
     if (!s.task_name.empty() && !has_task(s.task_name))
       faults.add("task " + quoted(s.task_name) + " of service " + quoted(s.name) + " does not exist");
     for (const auto& check : s.checks) {

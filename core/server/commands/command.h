@@ -17,6 +17,7 @@
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
 #include "core/server/commands/image_commands.h"
+#include "core/server/commands/ingress_commands.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/member_commands.h"
 #include "core/server/commands/network_command.h"
@@ -263,7 +264,7 @@ struct CommandKinds
             ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
             StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
-            SwitchNetwork> {};
+            SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -89,6 +89,9 @@ Result<Prepared> prepare(const RemoveRootKey& command, Setting& s);
 Result<Prepared> prepare(const RotateCa& command, Setting& s);
 Result<Prepared> prepare(const CancelCaRotation& command, Setting& s);
 Result<Prepared> prepare(const CompleteCaStep& command, Setting& s);
+Result<Prepared> prepare(ConfigureIngress&& command, Setting& s);  // these three: core/server/ingress
+Result<Prepared> prepare(ChangeCertificate&& command, Setting& s);
+Result<Prepared> prepare(ReportOrder&& command, Setting& s);
 Result<Prepared> prepare(ChangeCsiVolume&& command, Setting& s);
 Result<Prepared> prepare(const ClaimCsiVolume& command, Setting& s);
 Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
+#include "core/ingress/owners.h"
 #include "core/model/alloc/job_eval.h"
 #include "core/model/images/pinning.h"
 #include "core/model/job/after.h"
@@ -137,6 +138,10 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
     answer.warnings = unused_limits(job);
   if (!command.reverts && !event.scaling)
     for (auto& warning : model::pin_images(job, s.view)) answer.warnings.push_back(std::move(warning));
+  if (!job.stop) {
+    TRY(const auto of_ingress, ingress::check_job(job, s.view));
+    answer.warnings.insert(answer.warnings.end(), of_ingress.begin(), of_ingress.end());
+  }
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);

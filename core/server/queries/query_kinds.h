@@ -247,6 +247,23 @@ struct ListJobServices {
   std::string id = {};
 };
 
+// The state of the ingress (core/ingress/report.h), or of one job in it.
+struct GetIngress {
+  static constexpr QueryInfo kInfo{"ingress", "ingress.status", ReadFrom::view, Topic::ingress};
+  std::string job = {};
+  WallTime now = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobID", &GetIngress::job);
+    visit("Now", &GetIngress::now);
+  }
+};
+// A text for the templates of the ingress's own jobs (core/ingress/jobs.h), as a JSON string.
+struct GetIngressPart {
+  static constexpr QueryInfo kInfo{"ingress-part", "ingress.part", ReadFrom::view, Topic::ingress};
+  std::string id = {};
+};
+
 // ---- records, variables and keys -----------------------------------------------------------------
 
 struct ListRecords {
@@ -417,7 +434,7 @@ struct QueryKinds
             ListRootKeys, ListPublicKeys, ListCsiVolumes, GetCsiVolume, ListCsiPlugins, GetCsiPlugin,
             GetCsiListing, GetJobSubmission, GetJobScale, ListHostVolumes, GetHostVolume, ListVolumeClaims,
             Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage, GetJobHealth, ListJobHealth,
-            ListJobNodes, ListProblems> {};
+            ListJobNodes, ListProblems, GetIngress, GetIngressPart> {};
 using QueryRequest = OneOf<QueryKinds>;
 
 // The objects whose ids may be abbreviated in the API's paths.

@@ -87,7 +87,11 @@ Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView&
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const GetService& request, const Query& query) {
   auto all = view.services_named(query.ns, request.id);
-  if (request.passing) std::erase_if(all, [&](const auto& one) { return is_failing(*one, view); });
+  const auto fails = [&](const auto& one) { return is_failing(*one, view); };
+  // Traefik's provider for Nomad can neither ask for passing instances nor read `Failing`. It is known by its
+  // filter, and answered as DNS is.
+  const bool for_traefik = query.filter == R"(Tags contains "traefik.enable=true")";
+  if (request.passing || (for_traefik && !std::ranges::all_of(all, fails))) std::erase_if(all, fails);
   return page_of_instances(std::move(all), view, query, request.choose);
 }
 

@@ -167,6 +167,13 @@ template <>
 inline constexpr std::uint16_t kMethodOf<RemoveSilence> = 107;
 template <>
 inline constexpr std::uint16_t kMethodOf<StoreLedger> = 108;
+// The ingress.
+template <>
+inline constexpr std::uint16_t kMethodOf<ConfigureIngress> = 170;
+template <>
+inline constexpr std::uint16_t kMethodOf<ChangeCertificate> = 171;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportOrder> = 172;
 // Removal of machines.
 template <>
 inline constexpr std::uint16_t kMethodOf<RemoveMachine> = 110;

@@ -32,6 +32,7 @@ constexpr RpcRequest kRpcRequests[] = {
     rpc_request<FetchHostVolumes>(Caller::node),
     rpc_request<ReportHostVolume>(Caller::node),
     rpc_request<TakeTurn>(Caller::node),
+    rpc_request<ReportOrder>(Caller::node),
     rpc_request<Query>(Caller::by_query),
     rpc_request<RegisterJob>(Caller::none),
     rpc_request<DeregisterJob>(Caller::none),
@@ -87,11 +88,12 @@ bool completes_id(const Query& query, const std::string& member) {
 // Services are for templates and DNS, variables for templates. A node reads nodes and allocations to pass on
 // requests to /v1/client, and to follow its own drain.
 using NodeQueries = Kinds<ResolveToken, GetService, ListServices, ListPublicKeys, GetNode, GetAlloc,
-                          ListNodes, ListAllocs, GetVariable, ListVariables, GetJob>;
+                          ListNodes, ListAllocs, GetVariable, ListVariables, GetJob, GetIngressPart>;
 
 bool is_needed_by_node(const Query& query) {
   if (query.is<ListNodes>()) return completes_id(query, "Name");
   if (query.is<ListAllocs>()) return completes_id(query, "Namespace");
+  if (query.is<GetIngressPart>()) return query.sender.task.ns == model::kIngressNamespace;
   if (asks_for_variables(query))
     return !query.sender.task.task.empty() && query.filter.empty() && query.per_page == 0;
   return is_node_query(query.info().name);
@@ -172,7 +174,8 @@ Status check_query(const model::StateView& view, const Query& query) {
       !is_asked_to_prefetch(view, query.sender.node, {query.ns, JobId{std::string(query.id())}}))
     return refused;
   // Not a refusal: this server may be behind the one that has told the node of the task.
-  if (asks_for_variables(query) && !runs_on(view, query.sender.task, query.sender.node))
+  if ((asks_for_variables(query) || query.is<GetIngressPart>()) &&
+      !runs_on(view, query.sender.task, query.sender.node))
     return Error{Errc::not_found, "no such task is known to run on the node"};
   return Unit{};
 }

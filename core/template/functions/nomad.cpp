@@ -52,6 +52,12 @@ Result<Value> nomad_services(Args, Context& context) {
   return value == nullptr ? Value(Value::List(), type::kSnippets) : *value;
 }
 
+// A text for the jobs of the ingress. Waits until there is one.
+Result<Value> nomad_ingress(Args args, Context& context) {
+  const auto* value = context.ask({.source = Need::Source::ingress, .path = text_at(args, 0)}, true);
+  return value == nullptr ? Value(std::string()) : *value;
+}
+
 // Chooses `count` instances by a hash: always the same ones for one key, and others for other keys.
 Value chosen(const Value::List& all, std::int64_t count, const std::string& key) {
   std::vector<std::pair<std::string, const Value*>> hashed;
@@ -130,13 +136,11 @@ Result<Value> parent(Args args, Context& context) {
   return Value(std::move(out), type::kAny);
 }
 
-constexpr Function kNomadFunctions[] = {{"nomadVar", "s", variable},
-                                        {"nomadVarExists", "s", variable_exists},
-                                        {"nomadVarList", "s*", variables},
-                                        {"nomadVarListSafe", "s*", variables_there},
-                                        {"nomadServices", "", nomad_services},
-                                        {"nomadService", "a*", nomad_service},
-                                        {"nomadServicePassing", "a*", nomad_service_passing}};
+constexpr Function kNomadFunctions[] = {
+    {"nomadVar", "s", variable},           {"nomadVarExists", "s", variable_exists},
+    {"nomadVarList", "s*", variables},     {"nomadVarListSafe", "s*", variables_there},
+    {"nomadIngress", "s", nomad_ingress},  {"nomadServices", "", nomad_services},
+    {"nomadService", "a*", nomad_service}, {"nomadServicePassing", "a*", nomad_service_passing}};
 constexpr Function kVariableMethods[] = {
     {"Items", "", items}, {"ItemsMap", "", items}, {"Metadata", "", metadata}, {"Parent", "", parent},
     {"Keys", "", keys},   {"Values", "", values},  {"Tuples", "", tuples}};

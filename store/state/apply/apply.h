@@ -79,6 +79,8 @@ Status apply(model::VariableLocked event, Draft& draft, Applied& applied);
 Status apply(model::VariableUnlocked event, Draft& draft, Applied& applied);
 Status apply(model::RootKeyAdded event, Draft& draft, Applied& applied);
 Status apply(model::RootKeyRemoved event, Draft& draft, Applied& applied);
+// ingress.cpp
+Status apply(model::IngressChanged event, Draft& draft, Applied& applied);
 // csi.cpp
 Status apply(model::CsiVolumesChanged event, Draft& draft, Applied& applied);
 // host_volumes.cpp
