@@ -186,6 +186,18 @@ Status Loader::extend(Node& services, const std::string& name, const Scope& scop
   return ok_status();
 }
 
+Status Loader::apply_overrides(Node& model) {
+  if (options_.overrides.children.empty()) return ok_status();
+  auto services = options_.overrides;
+  for (const auto& service : services.children)
+    if (model["services"].find(service.key) == nullptr) return invalid("no such service: " + service.key);
+  const auto& rule = *file_rule().member("services");
+  TRY(to_long_form(services, rule, "services", reading_));
+  merge(*model.find("services"), std::move(services), rule);
+  drop_tags(model);
+  return ok_status();
+}
+
 Result<Node> Loader::load(const std::vector<std::string>& paths, const std::string& directory,
                           const Variables& variables, const Mention& mention) {
   auto model = Node::of(Node::Kind::map, "", {std::make_shared<const std::string>(shown(paths.front()))});
@@ -203,6 +215,7 @@ Result<Node> Loader::load(const std::vector<std::string>& paths, const std::stri
     }
     including_.pop_back();
   }
+  if (!mention.place.file) TRY(apply_overrides(model));
   TRY(check_complete(model, file_rule(), ""));
   add_defaults(model);
   if (options_.resolve_paths || mention.place.file) resolve_paths(model, directory, home());

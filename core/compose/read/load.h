@@ -45,6 +45,7 @@ class Loader {
   Result<Node> included(const Node& entry, const std::string& path, const Scope& scope);
   Status extend(Node& services, const std::string& name, const Scope& scope);
   Result<Node> base_in_file(const Node& extends, const std::string& path, const Scope& scope);
+  Status apply_overrides(Node& model);
   std::string home() const;
 
   const ReadOptions& options_;

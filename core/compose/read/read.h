@@ -28,6 +28,9 @@ struct ReadOptions {
   std::vector<std::string> services = {};
   enum class Keep : std::uint8_t { all, named_and_needed, named } keep = Keep::all;
 
+  // Services as a file would have them, which are laid on those of the files. They are not interpolated.
+  Node overrides = {};
+
   // Steps that `config` can leave out. Such a project is only good for printing.
   bool interpolate = true, normalize = true, resolve_paths = true, resolve_env_files = true, check = true;
   bool all_resources = false;  // keep the networks, volumes, secrets and configs that no service uses

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MPL-2.0
+// Docker Compose takes flags before the command and between its arguments, and has one-letter flags that can
+// be joined, as in `-dit` and `-n5`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace cli::compose {
+
+// A command line of `nomad compose` in the form of the other commands: the command, its flags with their long
+// names, "--", and its arguments. Any other command line is returned as it is.
+std::vector<std::string> usual_arguments(const std::vector<std::string>& typed);
+
+}  // namespace cli::compose

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/compose/ps.h"
+
+#include <algorithm>
+#include <array>
+
+#include "cli/compose/commands.h"
+#include "core/base/text/ascii.h"
+#include "core/template/template.h"
+
+namespace cli::compose {
+namespace {
+
+constexpr std::array<std::string_view, 4> kStateWords{"created", "running", "restarting", "exited"};
+
+struct Publisher {
+  std::string address, protocol;
+  std::int64_t target = 0, published = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("URL", &Publisher::address);
+    visit("TargetPort", &Publisher::target);
+    visit("PublishedPort", &Publisher::published);
+    visit("Protocol", &Publisher::protocol);
+  }
+};
+
+// With the names of Docker Compose, and the node.
+struct Listed {
+  std::string id, name, image, project, service, state, health, status, ports, node;
+  std::int64_t exit_code = 0;
+  std::vector<Publisher> publishers;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &Listed::id);
+    visit("Name", &Listed::name);
+    visit("Names", &Listed::name);
+    visit("Image", &Listed::image);
+    visit("Project", &Listed::project);
+    visit("Service", &Listed::service);
+    visit("State", &Listed::state);
+    visit("Health", &Listed::health);
+    visit("Status", &Listed::status);
+    visit("ExitCode", &Listed::exit_code);
+    visit("Ports", &Listed::ports);
+    visit("Publishers", &Listed::publishers);
+    visit("Node", &Listed::node);
+  }
+};
+
+struct ImageOption {
+  std::string image;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("image", &ImageOption::image);
+  }
+};
+
+std::string health_word(const core::model::TaskGroup& group, const core::model::Task& task,
+                        const core::model::Allocation& alloc) {
+  const auto checked = [](const auto& services) {
+    return std::any_of(services.begin(), services.end(),
+                       [](const auto& service) { return !service.checks.empty(); });
+  };
+  if (!checked(task.services) && !(task.name == group.name && checked(group.services))) return "";
+  std::string word = "healthy";
+  for (const auto& [name, state] : alloc.task_states.unpack())
+    for (const auto& check : state.checks) {
+      if (!check.pending && (check.has_passed || alloc.is_unhealthy())) return "unhealthy";
+      word = "starting";
+    }
+  return word;
+}
+
+void add_ports(const core::model::Allocation& alloc, Listed& out) {
+  for (const auto& network : alloc.shared->networks) {
+    const auto add = [&](const core::model::Port& port) {
+      const Publisher one{port.host_ip.empty() || port.host_ip == "0.0.0.0" ? network.ip : port.host_ip,
+                          port.protocol.empty() ? "tcp" : port.protocol.text(),
+                          port.to > 0 ? port.to : port.value, port.value};
+      const auto range = [&](std::int64_t first) {
+        return std::to_string(first) + (port.count > 1 ? "-" + std::to_string(first + port.count - 1) : "");
+      };
+      out.ports += (out.ports.empty() ? "" : ", ") + one.address + ":" + range(one.published) + "->" +
+                   range(one.target) + "/" + one.protocol;
+      out.publishers.push_back(one);
+    };
+    for (const auto& port : network.reserved_ports) add(port);
+    for (const auto& port : network.dynamic_ports)
+      if (port.publish) add(port);
+  }
+}
+
+std::string status_text(const Call& call, const Container& container, const Listed& listed) {
+  const auto code = container.exit_code() ? " (" + std::to_string(listed.exit_code) + ")" : "";
+  if (container.state() == Container::State::created) return "Created";
+  if (container.state() == Container::State::restarting) return "Restarting" + code;
+  if (container.state() == Container::State::exited) return "Exited" + code;
+  const auto ago = relative_time(container.task.started_at.at, call.context.now());
+  return "Up " + ago.substr(0, ago.find(' ')) + (listed.health.empty() ? "" : " (" + listed.health + ")");
+}
+
+// The list of allocations has neither the job nor the ports.
+core::Result<Listed> describe(const Call& call, const std::string& project, const Container& container) {
+  TRY(const auto reply,
+      call.get("Error querying allocation", "/v1/allocation/" + path_id(container.alloc.id.text)));
+  TRY(const auto alloc, call.shown<core::model::Allocation>("Error querying allocation", reply.body.root()));
+  core::model::Job job;
+  if (const auto found = reply.body.root().find("Job"); found.present) TRY(decode_shown(found.value, job));
+  Listed out;
+  out.id = alloc.id.text;
+  out.name = alloc.job_id.text == project
+                 ? project + "-" + container.service + "-" + std::to_string(container.number)
+                 : alloc.job_id.text;
+  out.project = project;
+  out.service = container.service;
+  out.node = alloc.node_name;
+  out.state = kStateWords[static_cast<std::size_t>(container.state())];
+  out.exit_code = container.state() == Container::State::running ? 0 : container.exit_code().value_or(0);
+  if (const auto* group = job.group(alloc.task_group))
+    for (const auto& task : group->tasks) {
+      if (task.name != container.service) continue;
+      if (const auto config = core::from_json<ImageOption>(core::to_json(task.config)); config.ok())
+        out.image = config->image;
+      if (container.state() == Container::State::running) out.health = health_word(*group, task, alloc);
+    }
+  if (container.service == alloc.task_group && container.state() != Container::State::exited)
+    add_ports(alloc, out);
+  out.status = status_text(call, container, out);
+  return out;
+}
+
+void print_table(const Call& call, const std::vector<Listed>& all, bool whole_ids) {
+  std::vector<Row> rows{{"NAME", "IMAGE", "SERVICE", "NODE", "ALLOCATION", "STATUS", "PORTS"}};
+  for (const auto& one : all)
+    rows.push_back(
+        {one.name, one.image, one.service, one.node, shown_id(one.id, whole_ids), one.status, one.ports});
+  call.out(call.table(std::move(rows), {"IMAGE", "ALLOCATION", "SERVICE"}, ""));
+}
+
+// "table {{.Name}}\t{{.State}}" aligns the columns.
+core::Status print_with_template(const Call& call, const std::vector<Listed>& all, std::string text) {
+  const bool aligned = text.starts_with("table ");
+  if (aligned) text.erase(0, text.find(' ') + 1);
+  for (auto at = text.find("\\t"); at != std::string::npos; at = text.find("\\t", at))
+    text.replace(at, 2, "\t");
+  const auto parsed = core::tmpl::Template::parse(text, {.error_on_missing_key = true});
+  if (!parsed.ok()) return core::within("Error in -format", parsed.error());
+  auto objects = all;
+  if (aligned)
+    objects.insert(objects.begin(), {"ALLOCATION",
+                                     "NAME",
+                                     "IMAGE",
+                                     "PROJECT",
+                                     "SERVICE",
+                                     "STATE",
+                                     "HEALTH",
+                                     "STATUS",
+                                     "PORTS",
+                                     "NODE",
+                                     0,
+                                     {}});
+  std::vector<Row> rows;
+  for (const auto& one : objects) {
+    TRY(const auto object, core::json::parse(core::to_json(one)));
+    const auto shown = parsed->render({}, {}, core::tmpl::from_json(object.root(), {.api = true}));
+    if (!shown.ok()) return core::within("Error in -format", shown.error());
+    if (!aligned) call.context.ui.raw(shown->text + "\n");
+    auto& row = rows.emplace_back();
+    for (const auto cell : core::ascii::split(shown->text, '\t')) row.emplace_back(cell);
+  }
+  if (aligned) call.out(table(std::move(rows), ""));
+  return core::ok_status();
+}
+
+core::Result<Names> wanted_states(const Call& call) {
+  Names out(call.all("status").begin(), call.all("status").end());
+  for (const auto& filter : call.all("filter")) {
+    if (!filter.starts_with("status=")) return call.misused("-filter takes status=<state>");
+    out.insert(filter.substr(filter.find('=') + 1));
+  }
+  for (const auto& word : out)
+    if (std::count(kStateWords.begin(), kStateWords.end(), word) == 0 && word != "paused" &&
+        word != "removing" && word != "dead")
+      return call.misused("A state is created, running, restarting or exited, not " + core::quoted(word));
+  if (out.empty()) out = {"created", "running", "restarting", call.has("all") ? "exited" : ""};
+  return out;
+}
+
+}  // namespace
+
+core::Status show_containers(const Call& call, const std::string& project) {
+  TRY(const auto containers, containers_of(call, project));
+  std::vector<Listed> all;
+  for (const auto& container : containers) {
+    if (container.alloc.server_terminal()) continue;
+    TRY(auto one, describe(call, project, container));
+    all.push_back(std::move(one));
+  }
+  if (!all.empty()) print_table(call, all, false);
+  return core::ok_status();
+}
+
+core::Result<int> ps(Call& call) {
+  TRY(const auto states, wanted_states(call));
+  TRY(const auto stack, find_stack(call));
+  TRY(check_services(stack, call.words));
+  std::vector<std::string> jobs;
+  if (call.has("all")) {
+    TRY(jobs, one_off_jobs(call, stack.name));
+  }
+  if (stack.job) jobs.insert(jobs.begin(), stack.name);
+  std::vector<Listed> all;
+  for (const auto& job : jobs) {
+    TRY(const auto containers, containers_of(call, job));
+    for (const auto& container : containers) {
+      if (!states.contains(std::string(kStateWords[static_cast<std::size_t>(container.state())])) ||
+          (!call.words.empty() && std::count(call.words.begin(), call.words.end(), container.service) == 0))
+        continue;
+      TRY(auto one, describe(call, stack.name, container));
+      all.push_back(std::move(one));
+    }
+  }
+  const auto format = call.text("format");
+  Names printed;
+  if (call.has("quiet") || call.has("services")) {
+    for (const auto& one : all)
+      if (const auto& word = call.has("quiet") ? one.id : one.service; printed.insert(word).second)
+        call.out(word);
+  } else if (format == "json") {
+    for (const auto& one : all) call.out(core::to_json(one));
+  } else if (format.empty() || format == "table" || format == "pretty") {
+    print_table(call, all, call.has("no-trunc"));
+  } else {
+    TRY(print_with_template(call, all, format));
+  }
+  return 0;
+}
+
+}  // namespace cli::compose

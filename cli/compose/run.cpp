@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: MPL-2.0
+// `compose exec` and `compose run`.
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "cli/alloc/remote_command.h"
+#include "cli/common/alloc_files.h"
+#include "cli/common/job_health.h"
+#include "cli/common/progress.h"
+#include "cli/compose/up.h"
+#include "core/base/rng.h"
+#include "core/compose/read/scalars.h"
+#include "core/model/alloc/task_end.h"
+#include "net/secure/keys.h"
+
+namespace cli::compose {
+namespace {
+
+using Texts = std::vector<std::string>;
+using core::compose::Node;
+
+// How long `run` waits for the first bytes of a pipe, before it takes the pipe for one that nobody writes to.
+constexpr int kFirstInputMs = 1000;
+
+volatile std::sig_atomic_t interrupted_by = 0;
+
+// The first signal lets `run` stop its job. A second one ends this process.
+void note_interruptions() {
+  struct sigaction action {};
+  action.sa_handler = [](int number) { interrupted_by = number; };
+  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) ::sigaction(number, &action, nullptr);
+}
+
+bool wants_terminal(const Call& call) {
+  if (call.has("no-tty") || call.has("no-TTY") || (call.given("tty") && !call.has("tty"))) return false;
+  return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
+}
+
+bool wants_input(const Call& call) {
+  if (call.has("detach")) return false;
+  if (call.given("interactive")) return call.has("interactive");
+  if (::isatty(STDIN_FILENO) != 0) return true;
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  int waiting = 0;
+  return ::poll(&input, 1, kFirstInputMs) > 0 && ::ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 &&
+         waiting > 0;
+}
+
+core::Result<int> run_in_container(const Call& call, const Container& container, const Texts& words,
+                                   Api::Parameters parameters) {
+  const bool terminal = wants_terminal(call);
+  parameters.insert(
+      parameters.end(),
+      {{"task", container.service}, {"tty", terminal ? "true" : "false"}, {"command", core::to_json(words)}});
+  const RemoteCommand command{.path = "/v1/client/allocation/" + path_id(container.alloc.id.text) + "/exec",
+                              .parameters = std::move(parameters),
+                              .input = !call.given("interactive") || call.has("interactive"),
+                              .terminal = terminal};
+  int code = 0;
+  auto status = on_node(call.api, container.alloc.node_id, [&](const Api& agent) -> core::Status {
+    TRY(code, run_remotely(agent, command, call.context.ui));
+    return core::ok_status();
+  });
+  if (!status.ok()) return core::within("Error running the command", std::move(status).error());
+  return code;
+}
+
+Node typed_list(const Texts& texts, core::compose::Source source = core::compose::Source::file) {
+  auto out = typed_value(Node::Kind::list);
+  for (const auto& text : texts)
+    out.children.emplace_back(typed_value(Node::Kind::string, text)).source = source;
+  return out;
+}
+
+// The flags of `run`, as a file would write them in the service.
+Node flags_as_service(const Call& call, const std::string& directory) {
+  auto out = typed_value(Node::Kind::map);
+  for (const auto& [flag, key] :
+       {std::pair{"user", "user"}, {"workdir", "working_dir"}, {"entrypoint", "entrypoint"}})
+    if (call.has(flag)) out.set_text(key, call.text(flag));
+  for (const auto& [flag, key] :
+       {std::pair{"label", "labels"}, {"cap-add", "cap_add"}, {"cap-drop", "cap_drop"}})
+    if (call.has(flag)) out.set(key, typed_list(call.all(flag)));
+  if (call.has("env")) out.set("environment", typed_list(call.all("env"), core::compose::Source::shell));
+  if (call.words.size() > 1 || call.has("entrypoint"))
+    out.set("command", typed_list({call.words.begin() + 1, call.words.end()}));
+  if (!call.has("service-ports")) out.set("ports", typed_list(call.all("publish"))).tag = Node::Tag::override;
+  // These paths begin in the working directory, and not in the project's.
+  auto mounts = call.all("volume"), env_files = call.all("env-from-file");
+  for (auto& mount : mounts)
+    if (mount.starts_with('.'))
+      mount = core::compose::joined_path(directory, mount.substr(0, mount.find(':'))) +
+              mount.substr(std::min(mount.find(':'), mount.size()));
+  for (auto& file : env_files) file = core::compose::joined_path(directory, file);
+  if (!mounts.empty()) out.set("volumes", typed_list(mounts));
+  if (!env_files.empty()) out.set("env_file", typed_list(env_files));
+  return out;
+}
+
+// A container has no way to take input, but a further command in it has. So the container only waits, and its
+// own command becomes such a further one.
+struct HeldCommand {
+  Texts words;
+  bool after_image_entrypoint = false;
+};
+HeldCommand hold_container(Node& service) {
+  HeldCommand out{.words = {}, .after_image_entrypoint = service["entrypoint"].is_null()};
+  for (const auto* key : {"entrypoint", "command"})
+    for (const auto& word : service[key].children) out.words.push_back(word.text);
+  service.set("entrypoint", typed_list({"sleep"}));
+  service.set("command", typed_list({"2147483647"}));
+  service.set_text("stop_signal", "SIGKILL");
+  return out;
+}
+
+// Sends progress to stderr, so that stdout has only the command's output.
+class ProgressUi final : public Ui {
+ public:
+  ProgressUi(Ui& ui, bool quiet) : ui_(ui), quiet_(quiet) {}
+  void out(std::string_view line) override {
+    if (!quiet_) ui_.err(line);
+  }
+  void err(std::string_view line) override { ui_.err(line); }
+  std::optional<std::string> ask(std::string_view question) override { return ui_.ask(question); }
+  bool raw(std::string_view bytes) override { return quiet_ || ui_.raw_err(bytes); }
+  bool raw_err(std::string_view bytes) override { return ui_.raw_err(bytes); }
+
+ private:
+  Ui& ui_;
+  bool quiet_;
+};
+
+// Starts those that do not run yet. Returns the exit code.
+core::Result<int> start_dependencies(const Call& call, core::compose::ReadOptions options,
+                                     const project::LocalFiles& files, const project::Builds& builds) {
+  options.keep = core::compose::ReadOptions::Keep::named_and_needed;
+  TRY(const auto read, core::compose::read_project(options, files));
+  options.services.clear();
+  for (const auto& dependency : read.root["services"][call.word(0)]["depends_on"].children)
+    options.services.push_back(dependency.key);
+  if (options.services.empty()) return 0;
+  options.overrides.take(call.word(0));
+  ProgressUi ui(call.context.ui, call.has("quiet"));
+  const Context context{.ui = ui, .env = call.context.env, .now = call.context.now};
+  Call inner(context, call.spec, call.spelling, false);
+  TRY(inner.parse({call.word(0)}));
+  inner.api = call.api;
+  TRY(const auto done, roll_out(inner, std::move(options), files, {.builds = builds, .keep_running = true}));
+  return done.code;
+}
+
+// The job of one `compose run`.
+class OneOffRun {
+ public:
+  OneOffRun(const Call& call, std::string id) : call_(call), id_(std::move(id)) {}
+
+  // Copies the output as it is, up to the container's end.
+  core::Result<int> follow() {
+    TRY(await([&] { return container_->state() == Container::State::exited; }));
+    if (interrupted_by != 0) return 128 + interrupted_by;
+    if (const auto code = container_->exit_code()) return *code;
+    return did_not_run("");
+  }
+
+  core::Result<int> converse(const HeldCommand& command) {
+    TRY(await([&] { return container_->state() != Container::State::created; }));
+    if (interrupted_by != 0) return 128 + interrupted_by;
+    if (container_->state() != Container::State::running)
+      return did_not_run(
+          "\nTo pass on standard input, the image needs a `sleep` program. Use --interactive=false if it has "
+          "none.");
+    Api::Parameters parameters;
+    if (command.after_image_entrypoint) parameters.emplace_back("entrypoint", "true");
+    return run_in_container(call_, *container_, command.words, std::move(parameters));
+  }
+
+ private:
+  core::Error did_not_run(std::string_view advice) const {
+    return {core::Errc::rejected,
+            "The container did not run: " + core::model::end_of(container_->task) + std::string(advice)};
+  }
+
+  template <class Reached>
+  core::Status await(Reached reached) {
+    return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+      if (interrupted_by != 0) return true;
+      TRY(auto containers, containers_of(call_, id_));
+      if (containers.empty()) {
+        TRY(explain_wait());
+        return false;
+      }
+      container_ = std::move(containers.front());
+      if (container_->has_started()) {
+        TRY(copy_output(false));
+        TRY(copy_output(true));
+      }
+      return reached();
+    });
+  }
+
+  core::Status explain_wait() {
+    TRY(const auto job, registered_job(call_, id_));
+    if (!job || job->stop) return core::Error{core::Errc::rejected, "The job " + id_ + " was stopped"};
+    const auto health = health_of(call_.api, {call_.api.name_space(), {id_}});
+    if (health && health->health == core::model::Health::blocked &&
+        std::exchange(told_, health->reason) != health->reason)
+      call_.err("==> " + health->reason);
+    return core::ok_status();
+  }
+
+  core::Status copy_output(bool errors) {
+    auto& offset = errors ? errors_read_ : output_read_;
+    auto status =
+        call_.api.stream("/v1/client/fs/logs/" + path_id(container_->alloc.id.text),
+                         {{"task", container_->service},
+                          {"type", errors ? "stderr" : "stdout"},
+                          {"origin", "start"},
+                          {"offset", std::to_string(offset)},
+                          {"plain", "true"}},
+                         [&](std::string_view bytes) {
+                           offset += bytes.size();
+                           return errors ? call_.context.ui.raw_err(bytes) : call_.context.ui.raw(bytes);
+                         });
+    if (status.ok() || status.error().code == core::Errc::not_found) return core::ok_status();
+    return core::within("Error reading the output of job " + id_, std::move(status).error());
+  }
+
+  const Call& call_;
+  std::string id_, told_;
+  std::optional<Container> container_;
+  std::size_t output_read_ = 0, errors_read_ = 0;
+};
+
+std::string one_off_id(const Call& call, const std::string& project) {
+  core::Rng rng(net::secure::random_seed());
+  return one_off_prefix(project) + (call.has("name")
+                                        ? call.text("name")
+                                        : call.word(0) + "-" + std::to_string(100000 + rng.below(900000)));
+}
+
+}  // namespace
+
+core::Result<int> exec(Call& call) {
+  TRY(const auto stack, find_stack(call));
+  TRY(check_services(stack, {call.word(0)}));
+  Api::Parameters parameters;
+  for (const auto* flag : {"user", "workdir"})
+    if (call.has(flag)) parameters.emplace_back(flag, call.text(flag));
+  Texts variables;
+  for (const auto& text : call.all("env"))
+    variables.push_back(text.find('=') != std::string::npos ? text
+                                                            : text + "=" + call.context.env(text.c_str()));
+  if (!variables.empty()) parameters.emplace_back("env", core::to_json(variables));
+  TRY(const auto containers, containers_of(call, stack.name));
+  for (const bool leaving : {false, true})
+    for (const auto& container : containers)
+      if (container.service == call.word(0) && container.state() == Container::State::running &&
+          container.alloc.server_terminal() == leaving &&
+          call.number("index", container.number) == container.number)
+        return run_in_container(call, container, {call.words.begin() + 1, call.words.end()},
+                                std::move(parameters));
+  return core::Error{core::Errc::not_found,
+                     "service " + core::quoted(call.word(0)) + " is not running" +
+                         (call.has("index") ? " a container with the number " + call.text("index") : "")};
+}
+
+core::Result<int> run(Call& call) {
+  if (call.has("service-ports") && call.has("publish"))
+    return call.misused("-service-ports and -publish cannot be used together");
+  const project::LocalFiles files;
+  TRY(auto options, read_options(call));
+  options.services = {call.word(0)};
+  options.keep = core::compose::ReadOptions::Keep::named;
+  options.overrides.set(call.word(0), flags_as_service(call, options.working_directory));
+  TRY(auto builds, read_build_flags(call, options, files));
+  builds.quiet = builds.quiet || call.has("quiet");
+  TRY(auto read, core::compose::read_project(options, files));
+  std::optional<HeldCommand> held;
+  if (wants_input(call)) held = hold_container(*read.root.find("services")->find(call.word(0)));
+  const auto id = one_off_id(call, read.name);
+  TRY(auto translation,
+      project::job_of(call, read, true, core::compose::OneOff{call.word(0), id, call.has("use-aliases")}));
+  const auto file = project::as_job_file(call, std::move(translation));
+  print_warnings(call, file.warnings);
+  TRY(project::provide_images(call, read, builds));
+  if (!call.has("no-deps")) {
+    TRY(const int code, start_dependencies(call, options, files, builds));
+    if (code != 0) return code;
+  }
+  TRY(check_placement(call, read, file));
+  note_interruptions();
+  TRY(submit(call, file, {}));
+  if (call.has("detach")) {
+    if (call.has("rm"))
+      call.err("Warning: with -detach the job stays until 'nomad compose down', or until garbage collection");
+    return call.out(id), 0;
+  }
+  OneOffRun running(call, id);
+  auto code = held ? running.converse(*held) : running.follow();
+  if (held || interrupted_by != 0) TRY(stop_job(call, id));
+  if (call.has("rm") && code.ok()) TRY(purge_job(call, id));
+  return code;
+}
+
+}  // namespace cli::compose

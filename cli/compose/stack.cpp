@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/compose/stack.h"
+
+#include <algorithm>
+
+#include "cli/common/progress.h"
+#include "cli/compose/commands.h"
+#include "core/base/text/integer.h"
+#include "core/model/alloc/eval.h"
+
+namespace cli::compose {
+namespace {
+
+struct ListedJob {
+  std::string id;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &ListedJob::id);
+  }
+};
+
+core::Result<std::vector<core::model::Allocation>> allocations_of(const Call& call, const std::string& job) {
+  return call.read<std::vector<core::model::Allocation>>("Error querying allocations",
+                                                         "/v1/job/" + path_id(job) + "/allocations");
+}
+
+}  // namespace
+
+std::int64_t number_in(std::string_view name) {
+  const auto digits = name.substr(name.rfind('[') + 1);
+  return core::parse_integer<std::int64_t>(digits.substr(0, digits.find(']'))).value_or(0) + 1;
+}
+
+Names services_of(const core::model::Job& job) {
+  Names out;
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks) out.insert(task.name);
+  return out;
+}
+
+core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id) {
+  const auto reply = call.get("Error querying job", "/v1/job/" + path_id(id));
+  if (!reply.ok() && reply.error().code == core::Errc::not_found) return std::optional<core::model::Job>();
+  if (!reply.ok()) return reply.error();
+  TRY(auto job, core::model::job_from_api(reply->body.root()));
+  return std::optional(std::move(job));
+}
+
+bool is_project_job(const core::model::Job& job) { return job.meta.contains(core::compose::kProjectMeta); }
+
+core::Error foreign_job(const std::string& name) {
+  return {core::Errc::conflict,
+          "The job " + core::quoted(name) +
+              " was not made of a Compose file. Give the project another name with -p."};
+}
+
+core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std::string& project) {
+  TRY(const auto jobs, call.read<std::vector<ListedJob>>("Error querying jobs", "/v1/jobs",
+                                                         {{"prefix", one_off_prefix(project)}}));
+  std::vector<std::string> out;
+  for (const auto& listed : jobs) {
+    TRY(const auto job, registered_job(call, listed.id));
+    if (job && job->meta.contains(core::compose::kOneOffMeta)) out.push_back(listed.id);
+  }
+  return out;
+}
+
+core::Result<Stack> find_stack(const Call& call) {
+  TRY(auto options, read_options(call));
+  Stack out{.name = options.name, .files = {}, .job = {}};
+  if (options.name.empty() || !options.files.empty()) {
+    options.profiles = {"*"};
+    options.check = options.resolve_env_files = false;
+    auto read = core::compose::read_project(options, project::LocalFiles());
+    out.name = read.ok() ? read->name : call.context.env("COMPOSE_PROJECT_NAME");
+    if (read.ok())
+      out.files = std::move(*read);
+    else if (read.error().code != core::Errc::not_found || out.name.empty())
+      return read.error();
+  }
+  TRY(out.job, registered_job(call, out.name));
+  if (out.job && !is_project_job(*out.job)) return foreign_job(out.name);
+  return out;
+}
+
+core::Status check_services(const Stack& stack, const std::vector<std::string>& names) {
+  auto known = stack.job ? services_of(*stack.job) : Names();
+  if (stack.files)
+    for (const auto& service : stack.files->root["services"].children) known.insert(service.key);
+  for (const auto& name : names)
+    if (!known.contains(name)) return core::invalid("no such service: " + name);
+  return core::ok_status();
+}
+
+Container::State Container::state() const {
+  if (task.state == core::model::TaskStatus::dead || alloc.client_terminal()) return State::exited;
+  if (task.state == core::model::TaskStatus::running) return State::running;
+  return has_started() ? State::restarting : State::created;
+}
+
+std::optional<int> Container::exit_code() const {
+  for (auto event = task.events.rbegin(); event != task.events.rend(); ++event) {
+    const auto detail = [&](const char* key) {
+      const auto found = event->details.find(key);
+      return found == event->details.end() ? 0 : core::parse_integer<int>(found->second).value_or(0);
+    };
+    if (event->details.contains("exit_code"))
+      return (detail("signal") != 0 ? 128 + detail("signal") : detail("exit_code")) & 0xff;
+  }
+  return std::nullopt;
+}
+
+core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job) {
+  TRY(auto allocs, allocations_of(call, job));
+  std::sort(allocs.begin(), allocs.end(),
+            [](const auto& a, const auto& b) { return a.create_index > b.create_index; });
+  std::vector<Container> out;
+  Names newer;
+  for (const auto& alloc : allocs) {
+    const bool superseded = !newer.insert(alloc.name).second;
+    if (alloc.client_terminal() && (superseded || alloc.server_terminal())) continue;
+    auto states = alloc.task_states.unpack();
+    if (states.empty()) states[alloc.task_group];  // its node has not reported yet
+    for (auto& [name, state] : states) out.push_back({alloc, name, number_in(alloc.name), std::move(state)});
+  }
+  std::stable_sort(out.begin(), out.end(), [](const Container& a, const Container& b) {
+    return std::tie(a.service, a.number, a.alloc.node_name) <
+           std::tie(b.service, b.number, b.alloc.node_name);
+  });
+  return out;
+}
+
+core::Status stop_job(const Call& call, const std::string& id) {
+  if (auto reply = call.api.remove("/v1/job/" + path_id(id)); !reply.ok())
+    return core::within("Error stopping job", std::move(reply).error());
+  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+    TRY(const auto allocs, allocations_of(call, id));
+    return std::all_of(allocs.begin(), allocs.end(), [](const core::model::Allocation& alloc) {
+      return alloc.client_terminal() || alloc.client_status == core::model::ClientStatus::unknown;
+    });
+  });
+}
+
+core::Status purge_job(const Call& call, const std::string& id) {
+  auto reply = call.api.remove("/v1/job/" + path_id(id), {{"purge", "true"}});
+  if (!reply.ok()) return core::within("Error deleting job", std::move(reply).error());
+  return core::ok_status();
+}
+
+core::Status replace_allocations(const Call& call, const std::vector<core::AllocId>& allocs) {
+  constexpr auto kFailing = "Error replacing allocation";
+  const auto look = [&](const core::AllocId& id) {
+    return call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + path_id(id.text));
+  };
+  for (const auto& id : allocs) {
+    TRY(const auto reply, call.put(kFailing, "/v1/allocation/" + path_id(id.text) + "/stop", ""));
+    TRY(const auto eval_id, call.evaluation(kFailing, reply));
+    TRY(poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+      TRY(const auto eval,
+          call.read<core::model::Evaluation>(kFailing, "/v1/evaluation/" + path_id(eval_id)));
+      TRY(const auto old, look(id));
+      if (old.next_allocation->empty() && !eval.terminal()) return false;
+      if (old.next_allocation->empty())
+        return core::Error{
+            core::Errc::rejected,
+            "No replacement of " + old.name + " was placed yet; see 'nomad why " + old.job_id.text + "'"};
+      TRY(const auto fresh, look(*old.next_allocation));
+      return fresh.client_status != core::model::ClientStatus::pending;
+    }));
+  }
+  return core::ok_status();
+}
+
+}  // namespace cli::compose

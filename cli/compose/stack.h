@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MPL-2.0
+// A project as the cluster has it: its job, the jobs of `compose run`, and their containers.
+#pragma once
+
+#include <set>
+
+#include "cli/call.h"
+#include "core/compose/read/project.h"
+#include "core/model/alloc/alloc.h"
+
+namespace cli::compose {
+
+using Names = std::set<std::string>;
+
+// Nothing if there is no such job. Its texts are as stored, so that it can be submitted again.
+core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
+Names services_of(const core::model::Job& job);
+bool is_project_job(const core::model::Job& job);
+// The error for a job that has the project's name, and was not made of a Compose file.
+core::Error foreign_job(const std::string& name);
+// The ids of the jobs of `compose run` begin with this. A project's name has no dot.
+inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }
+core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std::string& project);
+
+struct Stack {
+  std::string name;
+  std::optional<core::compose::Project> files;  // unset if only the name was given
+  std::optional<core::model::Job> job;
+};
+// For the commands that act on what runs. They need no files if the project is named.
+core::Result<Stack> find_stack(const Call& call);
+// An error for the first name that neither the job nor the files have.
+core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
+
+// One task of one allocation.
+struct Container {
+  enum class State : std::uint8_t { created, running, restarting, exited };
+
+  core::model::Allocation alloc;
+  std::string service;
+  std::int64_t number = 1;  // among those of the service
+  core::model::TaskState task;
+
+  State state() const;
+  bool has_started() const { return task.started_at.at.set(); }
+  // Of the last run that has ended; 128 plus the number of a signal.
+  std::optional<int> exit_code() const;
+};
+// The number of the containers of an allocation: 3 for the name "shop.web[2]".
+std::int64_t number_in(std::string_view name);
+// Sorted by service and number. Without the allocations that others have replaced.
+core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job);
+
+// Stops the job, and waits until its containers have ended, but for those on nodes that are down.
+core::Status stop_job(const Call& call, const std::string& id);
+core::Status purge_job(const Call& call, const std::string& id);
+// Replaces the allocations, and waits until the others have started.
+core::Status replace_allocations(const Call& call, const std::vector<core::AllocId>& allocs);
+
+inline constexpr core::Duration kPollInterval = std::chrono::milliseconds(200);
+
+}  // namespace cli::compose

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/compose/up.h"
+
+#include <algorithm>
+
+#include "cli/common/log_stream.h"
+#include "cli/compose/logs.h"
+#include "cli/compose/ps.h"
+#include "core/ingress/wishes.h"
+
+namespace cli::compose {
+namespace {
+
+bool aborts(const Call& call) {
+  return call.has("abort-on-container-exit") || call.has("abort-on-container-failure") ||
+         call.has("exit-code-from");
+}
+
+bool attaches(const Call& call) {
+  return aborts(call) || call.has("attach") || call.has("attach-dependencies") || call.has("no-attach");
+}
+
+core::Status read_scale(const Call& call, core::compose::ReadOptions& options) {
+  using Kind = core::compose::Node::Kind;
+  TRY(const auto counts, call.pairs("scale"));
+  for (const auto& [name, count] : counts) {
+    auto& service = options.overrides.set(name, typed_value(Kind::map));
+    service.set("scale", {}).tag = core::compose::Node::Tag::reset;
+    service.set("deploy", typed_value(Kind::map)).set_text("replicas", count);
+  }
+  return core::ok_status();
+}
+
+// Replaces the containers of the services that the update has left in place.
+core::Status recreate(const Call& call, const RolledOut& done, const std::vector<Container>& before) {
+  TRY(const auto after, containers_of(call, done.project));
+  std::vector<core::AllocId> allocs;
+  for (const auto& container : after)
+    if (done.services.contains(container.service) && !container.alloc.server_terminal() &&
+        std::count(allocs.begin(), allocs.end(), container.alloc.id) == 0 &&
+        std::any_of(before.begin(), before.end(),
+                    [&](const Container& old) { return old.alloc.id == container.alloc.id; })) {
+      call.say("==> Recreating " + container.service + "-" + std::to_string(container.number));
+      allocs.push_back(container.alloc.id);
+    }
+  return replace_allocations(call, allocs);
+}
+
+core::Status show_result(const Call& call, const std::string& project) {
+  call.out("");
+  TRY(show_containers(call, project));
+  TRY(const auto job, registered_job(call, project));
+  const auto urls = job ? core::ingress::urls_of(*job) : std::vector<std::string>();
+  if (!urls.empty()) call.out("");
+  for (const auto& url : urls) call.out("URL: " + url);
+  return core::ok_status();
+}
+
+// Prints the services' output until the user ends the command, or until a container's exit ends the project.
+class Attached {
+ public:
+  Attached(const Call& call, const RolledOut& done)
+      : call_(call), done_(done), printer_(call, shown_services(call, done)) {}
+
+  core::Result<int> follow() {
+    Api::Parameters parameters{{"follow", "true"}};
+    if (done_.index.value > 0) parameters.emplace_back("from_index", to_string(done_.index));
+    const auto streamed = stream_job_logs(call_.api, done_.project, std::move(parameters),
+                                          [this](const core::logs::Line& line) { return take(line); });
+    if (!streamed.ok()) return core::within("Error reading logs", streamed.error());
+    TRY(status_);
+    if (!exited_) return aborts(call_) ? 1 : 0;
+    call_.err("==> " + exited_->service + "-" + std::to_string(exited_->number) +
+              " has exited; stopping the project");
+    TRY(stop_job(call_, done_.project));
+    return exited_->exit_code().value_or(1);
+  }
+
+ private:
+  static Names shown_services(const Call& call, const RolledOut& done) {
+    auto out =
+        call.has("attach") ? Names(call.all("attach").begin(), call.all("attach").end()) : done.services;
+    for (const auto& name : call.all("no-attach")) out.erase(name);
+    return out;
+  }
+
+  // The stream goes on up to the heartbeat after the exit, so that the last lines are printed.
+  bool take(const core::logs::Line& line) {
+    if (!printer_.take(line)) return false;
+    if (!aborts(call_) || (exited_ && !line.alloc.empty())) return true;
+    if (exited_) return false;
+    if (call_.context.now() - looked_ < kPollInterval) return true;
+    looked_ = call_.context.now();
+    status_ = look();
+    return status_.ok();
+  }
+
+  core::Status look() {
+    TRY(auto containers, containers_of(call_, done_.project));
+    for (auto& container : containers) {
+      if (container.state() != Container::State::exited || !done_.services.contains(container.service))
+        continue;
+      if (call_.has("exit-code-from")
+              ? container.service == call_.text("exit-code-from") || container.task.failed
+              : call_.has("abort-on-container-exit") || container.exit_code() != 0)
+        exited_ = std::move(container);
+    }
+    return core::ok_status();
+  }
+
+  const Call& call_;
+  const RolledOut& done_;
+  LogPrinter printer_;
+  core::WallTime looked_;
+  core::Status status_ = core::ok_status();
+  std::optional<Container> exited_;
+};
+
+}  // namespace
+
+core::Result<int> up(Call& call) {
+  using Keep = core::compose::ReadOptions::Keep;
+  if (call.has("force-recreate") && call.has("no-recreate"))
+    return call.misused("-force-recreate and -no-recreate cannot be used together");
+  if (attaches(call) && (call.has("detach") || call.has("wait")))
+    return call.misused("-detach and -wait cannot be used with the flags that follow the output");
+  const project::LocalFiles files;
+  TRY(auto options, read_options(call));
+  options.services = call.words;
+  options.keep = call.has("no-deps") ? Keep::named : Keep::named_and_needed;
+  TRY(read_scale(call, options));
+  Rollout how;
+  TRY(how.builds, read_build_flags(call, options, files));
+  how.keep_running = call.has("no-recreate");
+  how.dry_run = call.has("dry-run");
+  if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
+  how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);
+  if (const auto seconds = call.number("wait-timeout", 0); seconds > 0)
+    how.deadline = call.context.now() + std::chrono::seconds(std::min<std::int64_t>(seconds, 1'000'000'000));
+
+  TRY(const auto read, core::compose::read_project(options, files));
+  for (const auto* flag : {"attach", "no-attach", "exit-code-from"})
+    for (const auto& name : call.all(flag))
+      if (read.root["services"].find(name) == nullptr) return core::invalid("no such service: " + name);
+  std::vector<Container> before;
+  if (call.has("force-recreate")) {
+    TRY(before, containers_of(call, read.name));
+  }
+  TRY(const auto done, roll_out(call, std::move(options), files, std::move(how)));
+  if (call.has("dry-run")) return done.code;
+  // A container that fails also fails the deployment, but its exit code is what was asked for.
+  if (done.code == 1 && aborts(call)) return Attached(call, done).follow();
+  if (done.code != 0) return done.code;
+  TRY(recreate(call, done, before));
+  TRY(show_result(call, done.project));
+  return attaches(call) ? Attached(call, done).follow() : core::Result<int>(0);
+}
+
+}  // namespace cli::compose

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MPL-2.0
+// Brings services up, for `compose up`, and for what `compose run` depends on.
+#pragma once
+
+#include "cli/compose/commands.h"
+#include "cli/compose/stack.h"
+
+namespace cli::compose {
+
+struct Rollout {
+  project::Builds builds = {};
+  bool keep_running = false;  // only add services
+  bool dry_run = false;
+  bool until_started = false;  // and not until healthy
+  std::optional<core::WallTime> deadline = {};
+};
+
+struct RolledOut {
+  int code = 0;  // of the command
+  std::string project;
+  Names services;     // those that the options select
+  core::Index index;  // of the job's version, if it is new
+};
+
+// Registers the services that `options` select, and follows their deployment. Other services of the files
+// stay as they are registered.
+core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
+                                 const project::LocalFiles& files, Rollout how);
+
+// What -no-build, -pull and -quiet-build say. -pull overrides the policy of the selected services.
+core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,
+                                               const project::LocalFiles& files);
+
+// Plans the job. An error if it has a service that no node can run.
+core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file);
+// `expected`: the modify index of the registered job, or 0 if there is none.
+core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
+
+}  // namespace cli::compose

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/project/project.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/common/attachments.h"
+#include "cli/image/build.h"
+#include "core/compose/read/print.h"
+#include "core/compose/read/scalars.h"
+
+extern char** environ;
+
+namespace cli::project {
+namespace {
+
+using core::compose::Node;
+using core::compose::Project;
+
+// Each node costs a request. In a larger cluster the plan tells what no node can run.
+constexpr std::size_t kNodesAsked = 50;
+
+struct KnownNode {
+  std::string id, name, status, eligibility;
+  std::map<std::string, std::string> attributes, meta;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &KnownNode::id);
+    visit("Name", &KnownNode::name);
+    visit("Status", &KnownNode::status);
+    visit("SchedulingEligibility", &KnownNode::eligibility);
+    visit("Attributes", &KnownNode::attributes);
+    visit("Meta", &KnownNode::meta);
+  }
+};
+
+struct KnownVolume {
+  std::string name;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &KnownVolume::name);
+  }
+};
+
+// What the token may not read stays unknown.
+core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
+  auto nodes = call.read<std::vector<KnownNode>>("Error querying nodes", "/v1/nodes");
+  if (!nodes.ok() && nodes.error().code == core::Errc::unavailable) return nodes.error();
+  if (nodes.ok())
+    std::erase_if(*nodes, [](const KnownNode& node) {
+      return node.status != "ready" || node.eligibility != "eligible";
+    });
+  if (nodes.ok() && nodes->size() <= kNodesAsked) {
+    facts.nodes.emplace();
+    for (const auto& stub : *nodes) {
+      TRY(auto node, call.read<KnownNode>("Error querying node", "/v1/node/" + path_id(stub.id)));
+      facts.nodes->push_back({node.name, std::move(node.attributes), std::move(node.meta), node.id});
+    }
+  }
+  if (const auto volumes = call.read<std::vector<KnownVolume>>("", "/v1/volumes", {{"type", "host"}});
+      volumes.ok()) {
+    facts.volumes.emplace();
+    for (const auto& volume : *volumes) facts.volumes->insert(volume.name);
+  }
+  return core::ok_status();
+}
+
+image::Build build_of(const Project& project, const Node& service, const Builds& builds) {
+  image::Build out{.name = image_of(project, service),
+                   .json = core::compose::node_json(service["build"]),
+                   .platform = service["platform"].text};
+  for (const auto& secret : project.root["secrets"].children) {
+    if (!secret["file"].is_null()) out.secret_files[secret.key] = secret["file"].text;
+    if (!secret["content"].is_null()) out.secret_values[secret.key] = secret["content"].text;
+  }
+  out.pull = builds.pull;
+  out.quiet = builds.quiet;
+  return out;
+}
+
+core::Status check_builds(const Call& call, const Project& project, const std::vector<const Node*>& services,
+                          const Builds& builds) {
+  std::string refusals;
+  for (const auto* service : services) {
+    const auto& written = (*service)["build"];
+    const auto path = "services." + service->key + ".build";
+    const auto build = build_of(project, *service, builds);
+    if (builds.what == Builds::Do::expect_pushed) {
+      // A service with an `image` of its own may have it in a registry.
+      TRY(const bool pushed,
+          (*service)["image"].is_null() ? image::is_pushed(call, build.name) : core::Result<bool>(true));
+      if (!pushed)
+        return core::compose::fault_at(
+            written.place, path,
+            "the cluster has no image " + build.name + "; leave out --no-build, or use 'nomad image push'");
+      continue;
+    }
+    for (const auto& fault : image::check_build(call, build)) {
+      const auto& at = written[fault.key].is_null() ? written : written[fault.key];
+      const auto text =
+          core::compose::fault_at(at.place, fault.key.empty() ? path : path + "." + fault.key, fault.text)
+              .detail;
+      if (fault.refuses)
+        refusals += text + "\n";
+      else
+        call.err("Warning: " + text);
+    }
+  }
+  return refusals.empty() ? core::ok_status() : core::invalid(refusals);
+}
+
+}  // namespace
+
+LocalFiles::Entry LocalFiles::entry(const std::string& path) const {
+  std::error_code problem;
+  const auto status = std::filesystem::status(path, problem);
+  return !std::filesystem::exists(status)        ? Entry::absent
+         : std::filesystem::is_directory(status) ? Entry::directory
+                                                 : Entry::file;
+}
+
+core::Result<std::string> LocalFiles::read(const std::string& path) const {
+  if (const auto known = read_.find(path); known != read_.end()) return known->second;
+  auto text = read_file(path);
+  // The error of read_file() begins with the path.
+  if (!text.ok()) return core::Error{text.error().code, text.error().detail.substr(path.size() + 2)};
+  return read_[path] = std::move(*text);
+}
+
+core::Result<core::compose::ReadOptions> process_options() {
+  std::error_code problem;
+  core::compose::ReadOptions out{std::filesystem::current_path(problem).string()};
+  if (problem) return core::Error{core::Errc::io, "cannot find the working directory: " + problem.message()};
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (const std::string_view text(*entry); text.find('=') != std::string_view::npos)
+      out.environment.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
+  // The project is named after the folder as the user sees it, which may be a link.
+  if (const auto seen = out.environment.find("PWD"); seen != out.environment.end() &&
+                                                     seen->second.starts_with('/') &&
+                                                     std::filesystem::equivalent(seen->second, ".", problem))
+    out.working_directory = core::compose::cleaned_path(seen->second);
+  return out;
+}
+
+std::string image_of(const Project& project, const Node& service) {
+  return service["image"].text.empty() ? project.name + "-" + service.key : service["image"].text;
+}
+
+core::Result<core::compose::Translation> job_of(const Call& call, const Project& project, bool asks_cluster,
+                                                std::optional<core::compose::OneOff> one_off) {
+  core::compose::Facts facts;
+  facts.ns = call.api.names_namespace() ? call.api.name_space() : call.text("namespace");
+  facts.one_off = std::move(one_off);
+  for (const auto& path : core::compose::local_paths(project))
+    facts.paths.emplace(path, read_attachment(path));
+  if (asks_cluster) TRY(add_cluster_facts(call, facts));
+  TRY(auto out, core::compose::translate(project, facts));
+  out.warnings.insert(out.warnings.begin(), project.warnings.begin(), project.warnings.end());
+  return out;
+}
+
+core::Status provide_images(Call& call, const Project& project, const Builds& builds) {
+  std::vector<const Node*> services;
+  for (const auto& service : project.root["services"].children)
+    if (!service["build"].is_null() &&
+        (service["pull_policy"].text != "always" || service["image"].is_null()) &&
+        (builds.services.empty() ||
+         std::count(builds.services.begin(), builds.services.end(), service.key) > 0))
+      services.push_back(&service);
+  TRY(check_builds(call, project, services, builds));
+  if (builds.what != Builds::Do::build) return core::ok_status();
+  for (const auto* service : services)
+    if (const auto built = image::build_and_push(call, build_of(project, *service, builds)); !built.ok())
+      return core::compose::fault_at((*service)["build"].place, "services." + service->key + ".build",
+                                     built.error().detail);
+  return core::ok_status();
+}
+
+ReadJob as_job_file(const Call& call, core::compose::Translation translation) {
+  ReadJob out;
+  out.job = std::move(translation.job);
+  out.warnings = std::move(translation.warnings);
+  out.submission.source = std::move(translation.text);
+  out.submission.format = "hcl2";
+  out.columns = call.context.columns;
+  out.attached = std::move(translation.attachments);
+  return out;
+}
+
+core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style style) {
+  const auto path = call.word(0);
+  auto given = file_options(call);
+  if (auto text = read_file(path); text.ok()) given.text = std::move(*text);
+  if (!given.text || !core::compose::looks_like_compose(*given.text)) return read_job(path, given, style);
+  if (!given.variables.empty() || !given.variable_files.empty() || given.hcl1)
+    return call.misused(
+        "-var, -var-file and -hcl1 are for job files; a Compose file takes its variables from the "
+        "environment and from .env");
+  TRY(auto options, process_options());
+  options.files = {path};
+  LocalFiles files;
+  files.remember(path == "-" ? path : core::compose::joined_path(options.working_directory, path),
+                 std::move(*given.text));
+  TRY(const auto project, core::compose::read_project(options, files));
+  TRY(auto translation, job_of(call, project, purpose != Purpose::check));
+  if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
+  return as_job_file(call, std::move(translation));
+}
+
+}  // namespace cli::project
