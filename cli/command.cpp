@@ -6,6 +6,7 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
+#include "cli/compose/arguments.h"
 #include "cli/help.h"
 #include "cli/job_reference.h"
 #include "cli/man_page.h"
@@ -199,7 +200,8 @@ std::optional<int> unless_confirmed(const Context& context, std::string_view que
   return 1;
 }
 
-int dispatch(const Context& context, const std::vector<std::string>& arguments) {
+int dispatch(const Context& context, const std::vector<std::string>& typed) {
+  const auto arguments = compose::usual_arguments(typed);
   const auto before_dashes = std::find(arguments.begin(), arguments.end(), "--");
   const auto any = [&](auto asks) { return std::any_of(arguments.begin(), before_dashes, asks); };
   // Behind a command it is a flag of that command: of `job tag apply`, for one.

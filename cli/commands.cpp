@@ -26,6 +26,7 @@ Commands cluster_member_commands();
 Commands cluster_leave_commands();
 Commands cluster_remove_commands();
 Commands cluster_rotate_commands();
+Commands compose_commands();
 Commands context_commands();
 Commands doctor_commands();
 Commands operator_import_commands();
@@ -107,6 +108,7 @@ const Commands& commands() {
                              cluster_remove_commands,
                              cluster_leave_commands,
                              cluster_rotate_commands,
+                             compose_commands,
                              context_commands,
                              doctor_commands,
                              operator_import_commands,

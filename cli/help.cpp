@@ -22,6 +22,7 @@ constexpr std::array kGroups{
     Group{"alert", "Lists, tests and silences alerts"},
     Group{"alloc", "Shows allocations, their files and logs, and stops them"},
     Group{"cluster", "Sets up a secured cluster, and adds and removes machines"},
+    Group{"compose", "Runs Compose files"},
     Group{"config", "Checks configurations"},
     Group{"context", "Stores clusters, and switches between them"},
     Group{"deployment", "Shows, promotes, pauses and fails deployments"},

@@ -21,6 +21,7 @@
 #include "core/client/env/env.h"
 #include "core/client/io.h"
 #include "core/client/task_address.h"
+#include "core/container/exec_changes.h"
 #include "core/model/node/node.h"
 
 namespace net::uv {
@@ -134,6 +135,7 @@ struct InsideCommand {
   std::map<std::string, std::string> env;
   core::Duration timeout{};
   bool from_image = false;  // the image's HEALTHCHECK instead of `words`; only for containers
+  core::container::ExecChanges changes = {};  // likewise
 };
 struct CommandEnd {
   std::int64_t exit_code = 0;  // or 128 plus the signal that ended it

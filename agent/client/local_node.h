@@ -31,6 +31,7 @@ struct RemoteCommand {
   std::vector<std::string> words;
   bool terminal = false;
   std::string from;  // the user, for the log
+  core::container::ExecChanges changes = {};
 };
 
 class LocalNode {

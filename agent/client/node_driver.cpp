@@ -263,8 +263,10 @@ core::Result<std::unique_ptr<CommandSession>> NodeDriver::open_inside(const Remo
   const auto placed = alloc(wanted.task.alloc);
   if (it == tasks_.end() || !placed)
     return core::Error{core::Errc::not_found, "task " + core::quoted(wanted.task.task) + " is not running."};
-  const InsideCommand command{
-      .words = wanted.words, .env = process_env(placed, wanted.task.task).variables(), .timeout = {}};
+  const InsideCommand command{.words = wanted.words,
+                              .env = process_env(placed, wanted.task.task).variables(),
+                              .timeout = {},
+                              .changes = wanted.changes};
   auto session = it->second->open_inside(command, wanted.terminal, std::move(outlets));
   if (session.ok())
     LOG(log_, info, "running a command in a task", {"alloc_id", wanted.task.alloc},

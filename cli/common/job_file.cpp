@@ -128,7 +128,7 @@ core::Result<ReadJob> read_job(const std::string& path, const JobFileOptions& gi
   const auto failed = [&](const Error& error) { return Error{error.code, before + error.detail}; };
   auto options = options_of(given);
   if (!options.ok()) return failed(options.error());
-  const auto text = read_file(path);
+  const auto text = given.text ? core::Result<std::string>(*given.text) : read_file(path);
   if (!text.ok()) return failed(text.error());
   core::Rng rng(net::secure::random_seed());
   options->outside = lend(path, rng);

@@ -19,6 +19,7 @@ struct JobFileOptions {
   std::vector<std::string> variable_files;  // -var-file
   bool strict = true;                       // a variable that the file does not declare is an error
   std::size_t columns = 0;                  // width of the terminal; 0: unlimited
+  std::optional<std::string> text = {};     // of the file, if the caller has read it
 };
 // The flags of all commands that read a job file, and what they say.
 std::vector<Flag> with_file_flags(std::vector<Flag> others);

@@ -12,6 +12,7 @@
 #include "cli/common/job_file.h"
 #include "cli/job/ingress.h"
 #include "cli/job/launch_text.h"
+#include "cli/project/project.h"
 #include "core/model/access/variable.h"
 #include "core/sched/rules/rule_faults.h"
 
@@ -202,7 +203,8 @@ core::Result<int> init(Call& call) {
 }
 
 core::Result<int> validate(Call& call) {
-  TRY(auto file, read_job(call.word(0), file_options(call), call.old ? Style::v0_1_2 : Style::v1_1_0));
+  TRY(auto file,
+      project::read_job_or_project(call, project::Purpose::check, call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto warnings = warning_text(file);
   core::model::canonicalize(file.job, "global");
   auto errors = core::sched::job_faults(file.job);
@@ -243,7 +245,7 @@ Commands job_file_commands() {
             {"path"},
             with_file_flags({unused("vault-token", "secret", "no Vault is asked"),
                              unused("vault-namespace", "name", "no Vault is asked")}),
-            "Reads a job file and checks it by the rules that servers apply.",
+            "Reads a job file or Compose file and checks it by the rules that servers apply.",
             {"validate"},
             {},
             Asks::flags_only},

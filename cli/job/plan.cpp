@@ -10,6 +10,7 @@
 #include "cli/common/waiting_text.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/plan_text.h"
+#include "cli/project/project.h"
 #include "core/model/alloc/eval.h"
 
 namespace cli {
@@ -160,7 +161,7 @@ core::Result<std::optional<core::WallTime>> launches_from(const Call& call, cons
 core::Result<int> plan_job(Call& call) {
   if (call.has("json-output") && call.has("t"))
     return core::invalid("Both -json-output and -t formatting are not allowed");
-  TRY(const auto file, read_job(call.word(0), file_options(call), Style::v1_1_0));
+  TRY(const auto file, project::read_job_or_project(call, project::Purpose::plan, Style::v1_1_0));
   const auto& job = file.job;
   TRY(const auto at, launches_from(call, job));
   if (!job.region.empty() && job.region != "global") call.api.use_region(job.region);
@@ -202,7 +203,8 @@ Commands job_plan_commands() {
                  unused("policy-override", "", "this release has no Sentinel policies"),
                  unused("vault-token", "secret", "the agent's own token is used"),
                  unused("vault-namespace", "name", "the agent's own token is used")}),
-            "Shows how a job file differs from the registered job, and what the scheduler would do. Changes "
+            "Shows how a job file or Compose file differs from the registered job, and what the scheduler "
+            "would do. Changes "
             "nothing.\n\nExit code 0: the job is unchanged, or no allocation is touched; 1: allocations "
             "would change; 255: an error.",
             {},

@@ -9,6 +9,7 @@
 #include "cli/common/web_page.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/run_wait.h"
+#include "cli/project/project.h"
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/alloc/deployment.h"
@@ -83,7 +84,9 @@ core::Status check_not_failed(const Call& call, const core::model::Job& job, cor
 }
 
 core::Result<int> run_job(Call& call) {
-  TRY(const auto file, read_job(call.word(0), file_options(call), call.old ? Style::v0_1_2 : Style::v1_1_0));
+  TRY(const auto file,
+      project::read_job_or_project(call, call.has("output") ? project::Purpose::check : project::Purpose::run,
+                                   call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto& job = file.job;
   if (call.has("output")) {
     TRY(const auto body, core::json::parse("{\"Job\":" + core::model::job_to_api(job) + "}"));
@@ -180,7 +183,8 @@ Commands job_run_commands() {
              unused("consul-namespace", "name", "the agent's own token is used"),
              unused("vault-token", "secret", "the agent's own token is used"),
              unused("vault-namespace", "name", "the agent's own token is used")}),
-        "Registers the job described in a file (HCL or JSON; \"-\" reads standard input), or a new version "
+        "Registers the job described in a file (HCL, JSON or Compose; \"-\" reads standard input), or a new "
+        "version "
         "of it, "
         "and follows the "
         "evaluation that places it.\n\nExit code 0: all placed; 2: some could not be placed; 1: an error, or "

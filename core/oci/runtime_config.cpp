@@ -284,11 +284,26 @@ std::string hosts_file(const container::Network& network, const std::string& ip,
          (dot == std::string::npos ? "" : " " + network.hostname.substr(0, dot)) + "\n";
 }
 
-Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal) {
+Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal,
+                                 const container::ExecChanges& changes, const UserFiles& users) {
   using Members = std::map<std::string, json::Raw>;
   TRY(auto all, from_json<Members>(config, {.bytes = config.size()}));
   TRY(auto process, from_json<Members>(all["process"].text, {.bytes = config.size()}));
   TRY(auto env, from_json<Texts>(process["env"].text, {.bytes = config.size()}));
+  if (!changes.user.empty()) {
+    TRY(const auto user, resolve_user(changes.user, {}, users));
+    json::Writer w;
+    JsonMembers(w).add("uid", user.uid).add("gid", user.gid).add("additionalGids", user.groups);
+    process["user"] = {w.take()};
+    // config_json() has put it last, if the container has none of its own.
+    if (!env.empty() && env.back().starts_with("HOME=")) env.back() = "HOME=" + user.home;
+  }
+  if (!changes.work_dir.empty()) process["cwd"] = {to_json(changes.work_dir)};
+  for (const auto& variable : changes.env) {
+    const auto name = variable.substr(0, variable.find('=') + 1);
+    std::erase_if(env, [&](const std::string& entry) { return entry.starts_with(name); });
+    env.push_back(variable);
+  }
   if (terminal && std::ranges::none_of(env, [](const auto& entry) { return entry.starts_with("TERM="); }))
     env.emplace_back("TERM=xterm");
   process["env"] = {to_json(env)};

@@ -2,6 +2,7 @@
 // Encodes a container's specification as the config.json of an OCI runtime, with Docker's defaults.
 #pragma once
 
+#include "core/container/exec_changes.h"
 #include "core/oci/mounts.h"
 #include "core/oci/users.h"
 
@@ -64,7 +65,8 @@ std::string hosts_file(const container::Network& network, const std::string& ip,
                        const std::string& of_node);
 
 // The process.json for a further command in the container that has this config.json: the same user, rights,
-// limits, directory and environment.
-Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal);
+// limits, directory and environment, but for `changes`. `users` are the container's.
+Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal,
+                                 const container::ExecChanges& changes = {}, const UserFiles& users = {});
 
 }  // namespace core::oci

@@ -27,7 +27,7 @@ may core/acl 'core/(base|model|hcl|acl)/|core/sched/rules/text\.h|core/filter/fi
 may core/template 'core/(base|template)/|core/hcl/functions/(functions|letters|yaml_tree)\.h'
 may core/filter 'core/(base|filter)/|core/sched/rules/regex\.h'
 may core/health 'core/(base|model|health)/|core/sched/rules/text\.h'
-may core/oci 'core/(base|oci)/|core/container/spec\.h'
+may core/oci 'core/(base|oci)/|core/container/(spec|exec_changes)\.h'
 may core/container 'core/(base|model|container)/|core/hcl/diagnostics\.h'
 may core/ingress 'core/(base|model|ingress)/|core/health/problem\.h'
 may core/usage 'core/(base|usage)/'

@@ -269,6 +269,8 @@ core::Result<std::unique_ptr<CommandRun>> Supervised::run_inside(const InsideCom
 core::Result<std::unique_ptr<CommandSession>> Supervised::open_inside(const InsideCommand& command,
                                                                       bool terminal, SessionOutlets outlets) {
   if (over_ || pid_ == 0) return Error{Errc::not_found, "the task is not running"};
+  if (command.changes.any())
+    return Error{Errc::unsupported, "user, workdir, env and entrypoint are only for containers"};
   return InsideSession::start(loop_, {pid_, cgroup_, user_}, command, terminal, std::move(outlets));
 }
 

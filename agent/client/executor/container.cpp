@@ -64,6 +64,15 @@ core::Result<std::string> user_file(int root, const std::string& path) {
   return paths::read_all(file.number(), core::limits::kImageUserFileBytesMax, path);
 }
 
+core::Result<core::oci::UserFiles> running_user_files(const std::string& bundle) {
+  TRY(const auto pid, posix::read_file(bundle + "/pid"));
+  TRY(const auto root, paths::open_root("/proc/" + std::string(core::ascii::trim(pid)) + "/root"));
+  core::oci::UserFiles users;
+  TRY(users.passwd, user_file(root.number(), "/etc/passwd"));
+  TRY(users.group, user_file(root.number(), "/etc/group"));
+  return users;
+}
+
 // An image may have links where the runtime mounts, such as a resolv.conf that leads to systemd's. Programs
 // look for /.dockerenv to learn that they run in a container.
 Status add_usual_files(int root) {
@@ -214,10 +223,13 @@ core::Result<int> await_runtime(const ContainerLaunch& container, int runtime) {
 // Without --process, crun takes only a part of the container's settings, and runtimes differ in which.
 core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool terminal) {
   constexpr std::size_t kBundle = 3;
-  if (words.size() < kBundle + 2) return core::invalid("no command to run in the container was given");
+  if (words.size() < kBundle + 3) return core::invalid("no command to run in the container was given");
   const auto bundle = words[kBundle];
   TRY(const auto config, posix::read_file(bundle + "/config.json"));
-  TRY(const auto text, core::oci::exec_process(config, {words.begin() + kBundle + 1, words.end()}, terminal));
+  TRY(const auto changes, core::from_json<core::container::ExecChanges>(words[kBundle + 1]));
+  TRY(const auto users, changes.user.empty() ? core::oci::UserFiles{} : running_user_files(bundle));
+  TRY(const auto text,
+      core::oci::exec_process(config, {words.begin() + kBundle + 2, words.end()}, terminal, changes, users));
   Descriptor process(::memfd_create("process.json", MFD_CLOEXEC));
   TRY(posix::write_all(process.number(), text, "process.json"));
   words.resize(kBundle);

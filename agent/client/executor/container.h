@@ -20,7 +20,8 @@ struct RuntimeExec {
   posix::Descriptor process;
   std::vector<std::string> words;
 };
-// `words`: RUNTIME --root STATES BUNDLE COMMAND [ARG...]. The bundle has the container's id as its name.
+// `words`: RUNTIME --root STATES BUNDLE CHANGES COMMAND [ARG...]. The bundle has the container's id as its
+// name. CHANGES is a core::container::ExecChanges as JSON.
 core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool terminal);
 
 // The runtime sends a container's terminal to this socket.

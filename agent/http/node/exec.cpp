@@ -42,10 +42,26 @@ core::Result<std::vector<std::string>> words_of(const Request& request) {
   return words;
 }
 
+core::Result<core::container::ExecChanges> changes_of(const Request& request) {
+  core::container::ExecChanges out{.user = std::string(request.query.get("user").value_or("")),
+                                   .work_dir = std::string(request.query.get("workdir").value_or(""))};
+  TRY(out.entrypoint, bool_parameter(request, "entrypoint", false));
+  const auto document = core::json::parse(request.query.get("env").value_or("[]"));
+  const auto is_variable = [](const std::string& text) {
+    return text.find('=') != text.npos && text[0] != '=';
+  };
+  if (!document.ok() || !core::decode(document->root(), out.env).ok() ||
+      !std::ranges::all_of(out.env, is_variable))
+    return core::invalid("env must be a JSON array of strings of the form NAME=value");
+  if (!out.work_dir.empty() && !out.work_dir.starts_with('/'))
+    return core::invalid("workdir must be an absolute path");
+  return out;
+}
+
 std::optional<Refusal> why_not(const client::LocalNode& node, const client::RemoteCommand& command) {
   const auto& name = command.task.task;
   if (name.empty()) return Refusal{400, "must provide task name"};
-  if (command.words.empty() || command.words.front().empty())
+  if (command.words.empty() ? !command.changes.entrypoint : command.words.front().empty())
     return Refusal{400, "command is not present: the request must name the command to run"};
   const auto states = node.task_states(command.task.alloc);
   const auto state = states.find(name);
@@ -71,8 +87,12 @@ bool sees_node(const Group* group, std::string_view task) {
 }
 
 Entitled entitled_to(const Call& call, ExecTarget target) {
-  return [right = call.right(), target = std::move(target)](const Asker& asker) {
+  // Choosing the user is the right of who writes the job.
+  const bool other_user = !call.request().query.get("user").value_or("").empty();
+  return [right = call.right(), target = std::move(target), other_user](const Asker& asker) {
     return may(asker, right, target.ns) &&
+           (asker.free() || !other_user ||
+            asker.identity->rights.may(target.ns, bit(core::acl::Capability::submit_job))) &&
            (asker.free() || !target.sees_node ||
             asker.identity->rights.may(target.ns, bit(core::acl::Capability::alloc_node_exec)));
   };
@@ -80,13 +100,16 @@ Entitled entitled_to(const Call& call, ExecTarget target) {
 
 // The text is the same for both rights, so that it reveals neither the namespace nor the task's driver. It
 // fits into the 123 bytes of a WebSocket's close frame.
-std::string exec_denied(const Asker& asker) {
+std::string exec_denied(const Call& call) {
+  const auto& asker = call.asker();
+  if (call.request().query.get("user"))
+    return permission_denied(asker, "alloc-exec, and submit-job to choose the user").detail;
   return permission_denied(asker, "alloc-exec, and alloc-node-exec for a task without isolation").detail;
 }
 
 void run_here(const Call& call, OwnNode& own, ExecTalk::Options options) {
   if (auto why = why_not(own.node, options.command)) return refuse(call, std::move(*why));
-  if (!options.entitled(call.asker())) return refuse(call, {403, exec_denied(call.asker())});
+  if (!options.entitled(call.asker())) return refuse(call, {403, exec_denied(call)});
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   call.responder().upgrade(std::move(*accepted),
@@ -186,8 +209,7 @@ void run_there(const Call& call, const std::string& alloc) {
     const auto found = core::from_json<RemoteAlloc>(*answer->json, {.bytes = answer->json->size()});
     if (!found.ok()) return refuse(call, {500, found.error().detail});
     const auto entitled = entitled_to(call, target_in(*found, call.request().query.get("task").value_or("")));
-    entitled(call.asker()) ? pass_there(call, alloc, entitled)
-                           : refuse(call, {403, exec_denied(call.asker())});
+    entitled(call.asker()) ? pass_there(call, alloc, entitled) : refuse(call, {403, exec_denied(call)});
   });
 }
 
@@ -215,7 +237,7 @@ core::Result<Words> action_of(const Call& call, const core::model::Allocation& a
 }
 
 // `words_for` gives the command; it is called on the agent that has the allocation.
-void run_in(const core::AllocId& id, const Call& call,
+void run_in(const core::AllocId& id, const Call& call, core::container::ExecChanges changes,
             const std::function<core::Result<Words>(const core::model::Allocation&)>& words_for) {
   const auto& request = call.request();
   const auto terminal = bool_parameter(request, "tty", false);
@@ -236,7 +258,8 @@ void run_in(const core::AllocId& id, const Call& call,
            {.command = {.task = {id, task},
                         .words = std::move(*words),
                         .terminal = *terminal,
-                        .from = std::move(from)},
+                        .from = std::move(from),
+                        .changes = std::move(changes)},
             .asker = call.asker(),
             .entitled = entitled_to(call, {.ns = alloc->ns, .sees_node = sees_node(group, task)})});
 }
@@ -245,7 +268,10 @@ void run_in(const core::AllocId& id, const Call& call,
 
 core::Status exec_in_task(const Call& call) {
   TRY(const auto words, words_of(call.request()));
-  run_in(core::AllocId{call.id()}, call, [&](const core::model::Allocation&) { return words; });
+  auto changes = changes_of(call.request());
+  if (!changes.ok()) return refuse(call, {400, changes.error().detail}), core::ok_status();
+  run_in(core::AllocId{call.id()}, call, std::move(*changes),
+         [&](const core::model::Allocation&) { return words; });
   return core::ok_status();
 }
 
@@ -253,7 +279,7 @@ core::Status exec_in_task(const Call& call) {
 void run_action(const Call& call) {
   const core::AllocId id{std::string(call.request().query.get("allocID").value_or(""))};
   if (id.empty()) return call.fail(400, "must provide an allocation: allocID");
-  run_in(id, call, [&](const core::model::Allocation& alloc) { return action_of(call, alloc); });
+  run_in(id, call, {}, [&](const core::model::Allocation& alloc) { return action_of(call, alloc); });
 }
 
 }  // namespace agent::http

@@ -29,11 +29,27 @@ struct CommandCreated {
   }
 };
 
-struct CommandOrder {
+struct ImageCommand {
+  struct Config {
+    std::vector<std::string> entrypoint, cmd;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("Entrypoint", &Config::entrypoint);
+      visit("Cmd", &Config::cmd);
+    }
+  } config;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Config", &ImageCommand::config);
+  }
+};
+
+struct CommandOrder : core::container::ExecChanges {
   std::vector<std::string> words;
   bool terminal = false, yes = true;
   template <class Visit>
   static void fields(Visit&& visit) {
+    ExecChanges::fields(visit);
     visit("AttachStdin", &CommandOrder::yes);
     visit("AttachStdout", &CommandOrder::yes);
     visit("AttachStderr", &CommandOrder::yes);
@@ -82,7 +98,7 @@ ContainerSession::ContainerSession(net::uv::Loop& loop, Engine& engine, Options 
       options_(std::move(options)),
       outlets_(std::move(outlets)),
       frames_(false, false) {
-  create();
+  options_.changes.entrypoint ? add_entrypoint() : create();
 }
 
 ContainerSession::~ContainerSession() {
@@ -92,18 +108,32 @@ ContainerSession::~ContainerSession() {
   kill_command(engine_, options_.container, id_, kPidTries);
 }
 
+void ContainerSession::add_entrypoint() {
+  call_ = engine_.ask(
+      {.target = "/images/" + options_.image + "/json"}, [this](const core::Result<core::Bytes>& answer) {
+        call_.reset();
+        if (!answer.ok()) return end(answer.error());
+        const auto image = core::from_json<ImageCommand>(*answer);
+        if (!image.ok()) return end(image.error());
+        options_.words =
+            core::container::with_entrypoint(image->config.entrypoint, image->config.cmd, options_.words);
+        create();
+      });
+}
+
 void ContainerSession::create() {
-  call_ = engine_.ask({.method = Method::post,
-                       .target = "/containers/" + options_.container + "/exec",
-                       .body = core::to_json(CommandOrder{options_.words, options_.terminal})},
-                      [this](const core::Result<core::Bytes>& answer) {
-                        call_.reset();
-                        if (!answer.ok()) return end(answer.error());
-                        const auto created = core::from_json<CommandCreated>(*answer);
-                        if (!created.ok()) return end(created.error());
-                        id_ = created->id;
-                        begin();
-                      });
+  call_ =
+      engine_.ask({.method = Method::post,
+                   .target = "/containers/" + options_.container + "/exec",
+                   .body = core::to_json(CommandOrder{options_.changes, options_.words, options_.terminal})},
+                  [this](const core::Result<core::Bytes>& answer) {
+                    call_.reset();
+                    if (!answer.ok()) return end(answer.error());
+                    const auto created = core::from_json<CommandCreated>(*answer);
+                    if (!created.ok()) return end(created.error());
+                    id_ = created->id;
+                    begin();
+                  });
 }
 
 void ContainerSession::begin() {

@@ -26,6 +26,8 @@ class ContainerSession final : public CommandSession {
     std::string container;
     std::vector<std::string> words;
     bool terminal = false;
+    core::container::ExecChanges changes = {};
+    std::string image = {};  // the container's
   };
   // `engine` must stay alive a little longer than the session, until the command was killed.
   ContainerSession(net::uv::Loop& loop, Engine& engine, Options options, SessionOutlets outlets);
@@ -38,6 +40,7 @@ class ContainerSession final : public CommandSession {
   void resume() override;
 
  private:
+  void add_entrypoint();
   void create();
   void begin();
   void on_begun(core::Result<net::http::Switched> begun);

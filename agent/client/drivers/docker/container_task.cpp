@@ -381,7 +381,9 @@ core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const I
   const auto& config = running()->config;
   TRY(const auto words, command.from_image ? command_of(config.healthcheck, config.shell) : command.words);
   return std::unique_ptr<CommandSession>(std::make_unique<ContainerSession>(
-      hub_.loop, hub_.engine, ContainerSession::Options{running()->id, words, terminal}, std::move(outlets)));
+      hub_.loop, hub_.engine,
+      ContainerSession::Options{running()->id, words, terminal, command.changes, running()->image},
+      std::move(outlets)));
 }
 
 ReadUse ContainerTask::use() const {

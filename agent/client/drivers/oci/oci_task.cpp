@@ -221,7 +221,10 @@ core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideC
   InsideCommand exec{hub_.containers().command(record_->runtime), {}};
   exec.words.push_back(hub_.containers().bundle(id_));
   const auto& config = record_->image.config;
-  TRY(const auto words, command.from_image ? command_of(config.healthcheck, config.shell) : command.words);
+  exec.words.push_back(core::to_json(command.changes));
+  TRY(auto words, command.from_image ? command_of(config.healthcheck, config.shell) : command.words);
+  if (command.changes.entrypoint)
+    words = core::container::with_entrypoint(config.entrypoint, config.cmd, words);
   exec.words.insert(exec.words.end(), words.begin(), words.end());
   return InsideSession::start(hub_.loop(), {kOnNode, "", std::nullopt}, exec, terminal, std::move(outlets));
 }
