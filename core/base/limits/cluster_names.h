@@ -12,8 +12,8 @@ namespace core::limits {
 inline constexpr std::size_t kAllowBlocksMax = 64, kAllowPortsMax = 64;
 /// [Segments](networking.md#segments) of a group; its aliases in one; name of a segment or an alias
 inline constexpr std::size_t kSegmentsMax = 32, kAliasesMax = 64, kAliasBytesMax = 253;
-/// [Draining](networking.md#draining) of a stopping instance
-inline constexpr Duration kDrainMax = std::chrono::seconds(10);
+/// [Draining](networking.md#draining) of a stopping instance | from {} to {}
+inline constexpr Duration kDrainMin = 2s, kDrainMax = 10s;
 /// Refused connections that `why` keeps for an allocation
 inline constexpr std::size_t kRefusalsKeptMax = 4;
 /// Names of the cluster in a task's `/etc/hosts`; DNS knows all

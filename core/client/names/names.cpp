@@ -10,8 +10,7 @@ namespace core::client::names {
 namespace {
 
 constexpr Duration kLinkPatience = 60s, kNamesPatience = 3s;
-// Other nodes and proxies have stopped sending new requests by then.
-constexpr Duration kDrainAtLeast = 2s, kDrainLooksApart = 250ms;
+constexpr Duration kDrainLooksApart = 250ms;
 constexpr Duration kRefusalLooksApart = 1s, kRefusalStays = 10min;
 constexpr Duration kDepartedStay = 15s;  // longer than the kernel keeps a refusal
 // The work for a change grows with the catalogue, so the pauses between changes do too.
@@ -233,13 +232,14 @@ void Names::on(const RefusalsRead& in) {
   for (const auto& id : touched) look_at(id, groups_.at(id));
 }
 
-// If the connections cannot be read, the allocation waits until its limit.
+// Other nodes and proxies need a moment to stop sending new requests. If the connections cannot be read, the
+// allocation waits until its limit.
 void Names::on(const UseRead& in) {
   const auto found = groups_.find(in.id);
   if (found == groups_.end() || found->second.drain != Drain::reading || !in.use.ok()) return;
   auto& group = found->second;
   const bool serves = in.use->listens || declares_ports(*group.seen.alloc);
-  const auto earliest = serves ? group.drain_began + kDrainAtLeast : now_.at;
+  const auto earliest = serves ? group.drain_began + limits::kDrainMin : now_.at;
   group.drain = in.use->busy || now_.at < earliest ? Drain::waiting : Drain::done;
   if (group.drain == Drain::waiting) drains_.set(in.id, std::max(earliest, now_.at + kDrainLooksApart));
   look_at(in.id, group);
