@@ -9,7 +9,6 @@
 #include "core/model/names/member.h"
 #include "core/model/network/cluster_network.h"
 #include "core/model/node/node.h"
-#include "core/sched/feasible/feasible.h"
 
 namespace core::health {
 namespace {
@@ -19,8 +18,9 @@ std::string cluster_network_fault(const model::StateView& view) {
   if (!network.enabled) return "; the cluster network is off; to switch it on: nomad network enable";
   std::string out;
   view.each_node([&](const model::NodePtr& node) {
-    if (!out.empty() || node->away() || sched::has_network_mode(*node, to_word(model::NetworkMode::cluster)))
-      return;
+    const bool bridges =
+        node->attributes.find("network.modes").value_or("").find("bridge") != std::string::npos;
+    if (!out.empty() || node->away() || (bridges && model::in_cluster_network(*node))) return;
     out =
         "; node " + node->name + " is not in the cluster network: " +
         (model::in_cluster_network(*node) ? "it needs an agent that is root, and the Debian package nftables"
