@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
+#include "cli/common/job_urls.h"
 #include "cli/common/log_stream.h"
 #include "cli/compose/logs.h"
 #include "cli/compose/ps.h"
-#include "core/ingress/wishes.h"
 
 namespace cli::compose {
 namespace {
@@ -50,7 +50,7 @@ core::Status show_result(const Call& call, const std::string& project) {
   call.out("");
   TRY(show_containers(call, project));
   TRY(const auto job, registered_job(call, project));
-  const auto urls = job ? core::ingress::urls_of(*job) : std::vector<std::string>();
+  const auto urls = job ? job_urls(call, *job) : std::vector<std::string>();
   if (!urls.empty()) call.out("");
   for (const auto& url : urls) call.out("URL: " + url);
   return core::ok_status();
