@@ -159,7 +159,11 @@ void MeshRole::begin(ChangeNode change_node) {
 void MeshRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
   if (!running_ || running_->ending) return;
-  if (std::holds_alternative<cc::MachineRemoved>(input)) running_->driver.tell_soon(cm::Left{});
+  // A clone has the key of its original, whose traffic it would draw to itself.
+  const auto* refused = std::get_if<cc::RegisterFailed>(&input);
+  if (std::holds_alternative<cc::MachineRemoved>(input) ||
+      (refused != nullptr && refused->error.code == core::Errc::in_use))
+    running_->driver.tell_soon(cm::Left{});
   const auto* beat = std::get_if<cc::HeartbeatAnswered>(&input);
   const auto* registered = std::get_if<cc::Registered>(&input);
   const auto* said = beat != nullptr         ? &beat->servers

@@ -98,7 +98,6 @@ void Contact::search(const Facts& facts, Instant now, PeerChange& change, Adjust
 
 // Some networks drop large packets without a notice, and also fragments.
 void Contact::measure(const Facts& facts, Instant now, Adjust& out) {
-  if (!echoes_ && rounds_ == 0) return;
   if (rounds_ > 0 && (largest_echo_ >= facts.mtu || (rounds_ >= kMeasureRounds && now >= measure_at_))) {
     if (largest_echo_ > kSmallProbe) path_mtu_ = largest_echo_ >= facts.mtu ? 0 : largest_echo_;
     rounds_ = 0;

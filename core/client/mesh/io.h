@@ -99,7 +99,7 @@ struct StreamEnded {};
 struct Advertised {
   std::string ip;
 };
-// The servers have removed this machine, or a development agent ends.
+// The servers have removed this machine or refuse it as a clone, or a development agent ends.
 struct Left {};
 struct Wake {};
 using Input = std::variant<Wake, Looked, Done, ServerHeard, model::PeerNews, StreamEnded, Advertised, Left>;

@@ -11,6 +11,8 @@ constexpr Duration kLookSoon = 150ms, kLookEvery = 2s, kLookWithoutDevice = 10s;
 // Looks and saves cost more with each peer.
 constexpr Duration kLookPerPeer = 1ms, kSavePerPeer = 2ms;
 constexpr Duration kSaveRetry = 10s;
+// The kernel interrupts a listing when an interface comes or goes, so one failure means nothing.
+constexpr unsigned kFailuresToReport = 3;
 
 void not_after(std::optional<Instant>& deadline, Instant at) {
   deadline = std::min(deadline.value_or(at), at);
@@ -27,9 +29,9 @@ bool is_tunnel_device(std::string_view name) { return name.starts_with(std::stri
 Tunnels::Tunnels(Identity self, Saved saved, std::optional<Looked> first)
     : self_(std::move(self)), list_(self_.node, std::move(saved)) {
   has_remote_ = !remote_peers().empty();
+  if (list_.range()) look_at_ = Instant{};
   if (first) {
     host_ = first->host;
-    look_at_ = Instant{};
     if (const auto wanted = wanted_device(first->device.has_value()); wanted && is_set_up(*first, *wanted))
       device_address_ = wanted->address;
   }
@@ -166,8 +168,8 @@ void Tunnels::on(const Looked& looked, Instant now, Output& out) {
   const auto wanted = wanted_device(looked.device.has_value());
   const bool works = wanted && is_set_up(looked, *wanted);
   device_address_ = works ? std::optional(wanted->address) : std::nullopt;
-  if (std::exchange(just_set_up_, false) && wanted && !works && set_up_backoff_.failures() > 1)
-    failure_ = "something keeps changing the device " + self_.device;
+  if (std::exchange(just_set_up_, false) && wanted && !works)
+    note_failure("something keeps changing the device " + self_.device);
   if (works) {
     set_up_backoff_.reset();
     set_up_at_ = Instant::min();
@@ -175,14 +177,14 @@ void Tunnels::on(const Looked& looked, Instant now, Output& out) {
     const bool hurries = std::ranges::any_of(contacts_, [](const auto& one) { return one.second.hurries(); });
     not_after(look_at_, now + (hurries ? kLookSoon : kLookEvery) +
                             static_cast<std::int64_t>(contacts_.size()) * kLookPerPeer);
-    if (adjust.peers.empty() && adjust.routes.empty()) failure_.clear();
+    if (adjust.peers.empty() && adjust.routes.empty()) note_success();
     if (!adjust.empty()) begin(Doing::adjusting, std::move(adjust), out);
     return;
   }
   unreachable_.clear();
   if (!looked.device) contacts_.clear();
   if (!wanted) {
-    failure_.clear();
+    note_success();
     if (list_.range()) not_after(look_at_, now + kLookWithoutDevice);
     if (looked.device) begin(Doing::tearing_down, TearDown{}, out);
   } else if (now >= set_up_at_) {
@@ -193,6 +195,15 @@ void Tunnels::on(const Looked& looked, Instant now, Output& out) {
   }
 }
 
+void Tunnels::note_failure(std::string cause) {
+  if (++failures_ >= kFailuresToReport) failure_ = std::move(cause);
+}
+
+void Tunnels::note_success() {
+  failures_ = 0;
+  failure_.clear();
+}
+
 void Tunnels::on(const Done& done, Instant now, Output&) {
   const auto doing = std::exchange(doing_, Doing::nothing);
   if (doing == Doing::saving) {
@@ -200,12 +211,14 @@ void Tunnels::on(const Done& done, Instant now, Output&) {
     return;
   }
   if (!done.status.ok()) {
-    failure_ = done.status.error().detail;
-    if (list_.range()) not_after(look_at_, doing == Doing::setting_up ? set_up_at_ : now + kLookEvery);
+    note_failure(done.status.error().detail);
+    if (list_.range())
+      not_after(look_at_,
+                doing == Doing::setting_up ? set_up_at_ : now + (failure_.empty() ? kLookSoon : kLookEvery));
     return;
   }
   if (doing == Doing::tearing_down) return contacts_.clear();
-  if (doing == Doing::adjusting) failure_.clear();
+  if (doing == Doing::adjusting) note_success();
   just_set_up_ = doing == Doing::setting_up;
   if (just_set_up_) not_after(look_at_, now);
 }

@@ -79,6 +79,8 @@ class Tunnels {
   void on(const StreamEnded&, Instant now, Output& out);
   void on(const Advertised& advertised, Instant now, Output& out);
   void on(const Left&, Instant now, Output& out);
+  void note_failure(std::string cause);
+  void note_success();
   void subscribe(Output& out);
   void begin(Doing doing, Action action, Output& out);
   void do_what_is_due(Instant now, Output& out);
@@ -99,13 +101,14 @@ class Tunnels {
   std::set<NodeId> unreachable_;
   bool has_remote_ = false;
   std::optional<model::Ipv4> device_address_;  // unset: the device does not work
-  std::string failure_;                        // of the last attempt to make it work
+  std::string failure_;                        // why it does not, once that has lasted
+  unsigned failures_ = 0;                      // in a row
   bool current_ = false;                       // the list was confirmed by a server since the start
   Doing doing_ = Doing::nothing;
   bool just_set_up_ = false;
   std::optional<Instant> look_at_, save_at_;
   Instant set_up_at_ = Instant::min(), saved_at_ = Instant::min();
-  Backoff set_up_backoff_{500ms, 15s}, stream_backoff_{200ms, 10s};
+  Backoff set_up_backoff_{100ms, 15s}, stream_backoff_{200ms, 10s};
   Stream stream_ = Stream::unsupported;
   Instant subscribe_at_{};
   bool needs_whole_ = false;

@@ -60,7 +60,14 @@ void Tunnels::publish() {
            .subnet = subnet.value_or(model::Ipv4Range{}),
            .device = self_.device,
            .mtu = tunnel_mtu(host_.value_or(Host{}), self_.advertised)};
-  if (!host_) return;
+  if (!host_) {
+    // Without its key in the registration, the node would be cut off.
+    if (subnet)
+      report_.attributes = {{std::string(model::kPeerKeyAttribute), self_.key},
+                            {std::string(model::kPeerHostAttribute), self_.host},
+                            {std::string(model::kPeerSubnetAttribute), subnet->text()}};
+    return;
+  }
   if ((needs_tunnels() || device_address_) && host_->wireguard != WireGuard::missing) link_.port = self_.port;
 
   const auto fault = obstacle();
