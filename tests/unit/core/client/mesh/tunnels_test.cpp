@@ -5,15 +5,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/health/unreachable.h"
-#include "core/model/access/members.h"
-#include "core/model/cluster/cluster.h"
-#include "core/model/settings/cluster_level.h"
-#include "core/model/settings/epochs.h"
-#include "core/server/commands/commands.h"
-#include "core/server/mesh/peer_feed.h"
-#include "core/server/mesh/subnets.h"
-#include "core/server/stored_records.h"
-#include "tests/support/builders.h"
+#include "tests/support/peer_scene.h"
 #include "tests/support/printers.h"
 #include "tests/support/tunnel_world.h"
 
@@ -24,78 +16,8 @@ namespace mesh = core::client::mesh;
 
 namespace {
 
-// One server, whose writes take no time.
-struct PeerScene {
-  Cluster state;
-  server::Subnets duty;
-  server::PeerFeed feed;
-  std::vector<PeerNews> sent;
-  Instant now{};
-
-  explicit PeerScene(const std::string& range = "10.224.0.0/11") {
-    write({.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
-    duty.rebuild(*view(), range, now);
-    settle();
-  }
-  std::shared_ptr<const StateView> view() { return state.snapshot(); }
-  void apply(std::vector<Fact> facts) {
-    server::Applied applied;
-    for (auto& fact : facts) applied.changes.push_back({state.index().next(), std::move(fact)});
-    state.apply(applied.changes);
-    applied.view = view();
-    for (const auto& change : applied.changes) duty.on_change(change, now);
-    if (auto news = feed.news_of(applied, "c")) sent.push_back(std::move(*news));
-  }
-  // Returns false if a condition does not hold.
-  bool write(const RecordsChanged& change) {
-    const auto before = view();
-    for (const auto& condition : change.only_if)
-      if (const auto stored = before->record(condition.record);
-          (stored ? stored->modify_index : Index{}) != condition.modify_index)
-        return false;
-    std::vector<Fact> facts;
-    for (auto record : change.records) {
-      const auto stored = before->record(key(record));
-      record.modify_index = state.index().next();
-      record.create_index = stored ? stored->create_index : record.modify_index;
-      facts.emplace_back(RecordChanged{server::stored_record(std::move(record))});
-    }
-    for (const auto& name : change.removed) facts.emplace_back(RecordRemoved{before->record(name)});
-    apply(std::move(facts));
-    return true;
-  }
-  void settle() {
-    while (const auto change = duty.advance(*view(), now)) REQUIRE(write(*change));
-  }
-  void put(Node node) { apply({NodeChanged{std::make_shared<const Node>(std::move(node))}}); }
-  void put_member(const std::string& id, const NodeId& node, bool removed) {
-    ClusterMember member;
-    member.id = id;
-    member.node = node;
-    member.removed = removed;
-    write({.only_if = {},
-           .records = {{RecordKind::cluster, member_key(id).name, {to_json(member)}, {}, {}}},
-           .removed = {}});
-  }
-  Result<server::Prepared> prepare(const server::SwitchNetwork& command) {
-    Rng rng{1};
-    UuidSeries ids{1};
-    const auto current = view();
-    server::Setting setting{*current, rng, ids, {}, "global"};
-    return server::prepare(command, setting);
-  }
-};
-
-Node offering(std::size_t number, std::size_t key_number, const std::string& subnet = "") {
-  auto key = sha256(std::to_string(key_number));
-  key.back() = '\0';
-  return test::NodeBuilder(number)
-      .attribute(std::string(kPeerKeyAttribute), to_base64(key))
-      .attribute(std::string(kPeerEndpointsAttribute), "192.0.2.1:4649,x\nremove=true,[2001:DB8::1]:4649")
-      .attribute(std::string(kPeerWireGuardAttribute), "kernel")
-      .attribute(std::string(kPeerSubnetAttribute), subnet)
-      .build();
-}
+using test::peers::offering;
+using test::peers::PeerScene;
 
 struct TunnelScene : PeerScene {
   struct Agent {
