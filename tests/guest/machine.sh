@@ -89,7 +89,7 @@ run() {
   tar -cf "$work/errand" -C "$work/in" .
   truncate -s %512 "$work/errand"
   cp --sparse=always "$folder/disk" "$work/disk"
-  timeout -k 5 "${LIMIT:-1200}" qemu-system-x86_64 -accel "${ACCEL:-tcg,thread=multi}" -cpu max -smp 2 -m 1536 \
+  timeout -k 5 "${LIMIT:-1200}" qemu-system-x86_64 -accel "${ACCEL:-tcg,thread=multi}" -cpu max -smp 2 -m "${MEMORY:-1536}" \
     -nodefaults -display none -kernel "$folder/kernel" -initrd "$folder/initrd" -append "$words" \
     -drive "file=$work/disk,format=raw,if=virtio,cache=unsafe" -drive "file=$work/errand,format=raw,if=virtio,readonly=on" \
     -netdev user,id=lan,restrict=on -device virtio-net-pci,netdev=lan,romfile= -device virtio-rng-pci \

@@ -47,5 +47,8 @@ tests/guest/machine.sh run "$folder/machine" tests/guest/checks.sh "$packages"/{
 passed=$(grep -c '^ok ' "$out")
 failed=$(grep -c '^FAILED ' "$out")
 grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $folder/machine/console"; failed=$((failed + 1)); }
+tests/guest/network.sh "$binary" | tee "$out" | grep -v ' passed, '
+passed=$((passed + $(grep -c '^ok ' "$out")))
+failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]

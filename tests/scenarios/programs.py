@@ -15,6 +15,7 @@ CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chromium',
           'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
+          'wireguard-go': 'wireguard-go', 'wg': 'wireguard-tools', 'iperf3': 'iperf3',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
           'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
           'nft': 'nftables', 'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}

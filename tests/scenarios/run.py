@@ -31,10 +31,11 @@ import removal
 import restoring
 import runner
 import runtimes
+import tunnels
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, habits, firewall, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, container_scripts, habits, firewall, tunnels, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
