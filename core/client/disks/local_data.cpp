@@ -5,6 +5,7 @@
 
 #include "core/client/client.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core::client {
 namespace {
@@ -59,6 +60,21 @@ bool predecessor_has_data(const Client& client, const model::Allocation& alloc) 
 bool falls_back_on_predecessor(const Client& client, const model::Allocation& alloc, const Status& copied) {
   return !copied.ok() && copied.error().code == Errc::not_found &&
          client.alloc(*alloc.previous_allocation) != nullptr;
+}
+
+Status check_host_volumes(const model::Allocation& alloc, const model::Node& node) {
+  const auto* group = group_of(alloc);
+  if (group == nullptr) return ok_status();
+  for (const auto& [label, request] : group->volumes)
+    if (const auto name = model::volume_source_of(request, alloc.name);
+        model::asks_for_host(request) && !node.host_volumes.contains(name))
+      return Error{Errc::not_found, "Host volume " + quoted(name) + " is not ready on this node yet"};
+  return ok_status();
+}
+
+bool lacks_host_volumes(const Client& client, const model::Allocation& alloc, const model::Node& node) {
+  const auto* runner = client.alloc(alloc.id);
+  return runner != nullptr && !runner->begun() && !check_host_volumes(alloc, node).ok();
 }
 
 // A successor is no stray yet if this node has not heard of the restore. An ancestor has newer data if it ran

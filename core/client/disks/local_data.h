@@ -8,6 +8,7 @@
 
 #include "core/base/result.h"
 #include "core/model/alloc/alloc.h"
+#include "core/model/node/node.h"
 
 namespace core::client {
 
@@ -24,6 +25,12 @@ bool is_stray_with_data(const model::Allocation& alloc);
 bool predecessor_has_data(const Client& client, const model::Allocation& alloc);
 // Whether, after this result of a copy, `alloc` takes what its predecessor's directory has, if anything.
 bool falls_back_on_predecessor(const Client& client, const model::Allocation& alloc, const Status& copied);
+
+// Fails while the node does not offer a host volume of the allocation. The servers place it as soon as they
+// have asked for the volume to be created, or have switched it to this node.
+Status check_host_volumes(const model::Allocation& alloc, const model::Node& node);
+// AllocSetup::Prepare::lacks_volumes. One that an earlier agent has begun does not wait.
+bool lacks_host_volumes(const Client& client, const model::Allocation& alloc, const model::Node& node);
 
 struct LocalAlloc {
   model::AllocPtr alloc;
