@@ -2,6 +2,7 @@
 #include "agent/client/migration.h"
 
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <utility>
 
@@ -15,12 +16,17 @@ namespace {
 namespace cs = core::server;
 using core::Errc;
 using core::Error;
-using namespace std::chrono_literals;
 
-constexpr core::Duration kLookAgain = 300ms;
-constexpr core::Duration kPatience = 5s;  // for a node that gives no list; then the servers are asked again
-constexpr core::Duration kPortAnswersWithin = 2s;
+constexpr core::Duration kLocatedWithin = std::chrono::seconds(5);
 constexpr int kUnknownAlloc = 404, kStillRuns = 409;
+
+// Whether a set-user-id program of the other node could give its rights to a user of this one.
+bool is_open_to_users(const AllocDir& dir) {
+  struct stat info {};
+  struct statvfs mount {};
+  if (::stat(dir.path().c_str(), &info) != 0 || ::statvfs(dir.path().c_str(), &mount) != 0) return true;
+  return (info.st_mode & (S_IXGRP | S_IXOTH)) != 0 && (mount.f_flag & ST_NOSUID) == 0;
+}
 
 }  // namespace
 
@@ -30,143 +36,132 @@ Migration::Migration(net::uv::Loop& loop, ServerLink& link, const core::model::N
     : loop_(loop),
       link_(link),
       disk_(disk),
+      node_(node.id),
+      secret_(node.secret_id),
       alloc_(std::move(alloc)),
       dir_(std::move(dir)),
       other_agents_(std::move(other_agents)),
       done_(std::move(done)),
-      patience_(loop.now() + kPatience),
-      http_(loop),
-      retry_(loop, [this] { list(); }) {
-  find(node);
+      steps_(loop, [this](DiskCopy::Output& out) { carry_out(out); }) {
+  steps_.tell_soon(DiskCopy::Begin{});
 }
 
-void Migration::find(const core::model::Node& node) {
-  const cs::FetchAllocs request{
-      .node = node.id, .secret_id = node.secret_id, .allocs = {alloc_->id}, .waits = true};
-  link_.pool().request(
-      link_.servers(), cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(request),
-      {.timeout = kPatience, .repeatable = true},
-      lifetime_.guard([this](const core::Result<core::Bytes>& body) {
-        if (!body.ok()) return end(body.error());
-        auto fetched = core::from_json<cs::DataSources>(*body, {.bytes = core::limits::kFrameBytesMax});
-        if (!fetched.ok()) return end(fetched.error());
-        if (fetched->sources.empty()) {
-          const auto known =
-              core::from_json<cs::FetchedAllocs>(*body, {.bytes = core::limits::kFrameBytesMax});
-          if (known.ok() && !known->allocs.empty())
-            return end_without_data("the previous allocation's node is gone");
-          return end(Error{Errc::unavailable, "the server does not know this allocation yet"});
-        }
-        source_ = std::move(fetched->sources.front());
-        const auto url = net::http::parse_url(source_.address, 4646, net::http::Schemes::http_and_https);
-        if (!url.ok()) return end(url.error());
-        server_ = *url;
-        if (server_.https && !other_agents_)
-          return end(
-              Error{Errc::unsupported,
-                    "the previous allocation's node uses HTTPS, and this agent has no usable tls.ca_file"});
-        list();
-      }));
+void Migration::carry_out(DiskCopy::Output& out) {
+  for (const auto& call : out.calls.started)
+    std::visit([&](const auto& request) { carry_out(call.id, request); }, call.request);
+  if (out.end) done_(*out.end);
 }
 
-void Migration::ask(const std::string& query, net::uv::Done<net::http::Response> done) {
-  net::http::Outgoing request;
-  request.target =
-      "/v1/client/allocation/" + net::http::percent_encode(source_.previous.text) + "/snapshot" + query;
-  request.headers.set(kDataTokenHeader, source_.token);
-  if (server_.https) request.tls = other_agents_;
-  request.connect_anew = through_servers_ && query.empty();  // not on a connection to the port
-  if (through_servers_)
-    request.detour = [this](net::uv::Done<net::uv::Stream> made) {
-      link_.tunnel(source_.node, std::move(made));
-    };
-  else if (query.empty() && !source_.node.empty())
-    request.timeout = kPortAnswersWithin;
-  http_.send(server_.server, std::move(request), lifetime_.guard(std::move(done)));
+void Migration::carry_out(core::CallId call, const DiskCopy::Locate&) {
+  const net::uv::Done<DiskCopy::Located> done = steps_.reply_to<DiskCopy::Replied>(call);
+  const cs::FetchAllocs request{.node = node_, .secret_id = secret_, .allocs = {alloc_->id}, .waits = true};
+  link_.pool().request(link_.servers(), cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(request),
+                       {.timeout = kLocatedWithin, .repeatable = true},
+                       lifetime_.guard([this, done](const core::Result<core::Bytes>& body) {
+                         body.ok() ? done(located(*body)) : done(body.error());
+                       }));
 }
 
-void Migration::list() {
-  ask("", [this](const core::Result<net::http::Response>& answer) { on_list(answer); });
-}
-
-void Migration::again(const Error& why) {
-  if (loop_.now() >= patience_) return end(why);
-  retry_.arm(loop_.now() + kLookAgain);
-}
-
-// The other node's port is tried first, to spare the servers the data. At its address there may be nothing,
-// or some other program.
-void Migration::on_list(const core::Result<net::http::Response>& answer) {
-  const bool reached = answer.ok() && (answer->status == 200 || answer->status == kStillRuns);
-  if (!reached && !source_.node.empty() && !std::exchange(through_servers_, true))
-    return retry_.arm(loop_.now());
-  if (!answer.ok()) return again(answer.error());
-  // Not for ever: after a restore it may stay, and wait for the end of the allocation that asks here.
-  if (answer->status == kStillRuns) return again({Errc::unavailable, "its tasks are still running"});
-  const auto body = answer->body.text();
-  if (answer->status == kUnknownAlloc) return end_without_data("its node no longer has it");
-  if (answer->status != 200) return end(Error{Errc::unavailable, body});
-  auto listed = core::from_json<DataList>(body, {.bytes = body.size() + 1});
-  if (!listed.ok()) return end(listed.error());
-  entries_ = std::move(listed->entries);
-  const auto roots = data_roots(*alloc_);
-  for (const auto& entry : entries_)
-    if (!is_data(roots, entry.path))
-      return end(Error{Errc::denied, entry.path + " is outside the directories that are migrated"});
-  next();
-}
-
-void Migration::next() {
-  if (at_ == entries_.size()) return sync();
-  offset_ = 0;
-  const auto submitted =
-      disk_.submit([dir = dir_, entry = entries_[at_]] { return make_data(dir, entry); },
-                   lifetime_.guard([this](const core::Status& made) { made.ok() ? fetch() : end(made); }));
-  if (!submitted.ok()) end(submitted);
-}
-
-void Migration::fetch() {
-  const auto& entry = entries_[at_];
-  if (!S_ISREG(entry.mode) || offset_ >= entry.size) {
-    ++at_;
-    return next();
+core::Result<core::client::DiskCopy::Located> Migration::located(core::ByteView body) {
+  using enum DiskCopy::Located;
+  TRY(const auto fetched, core::from_json<cs::DataSources>(body, {.bytes = core::limits::kFrameBytesMax}));
+  if (fetched.sources.empty()) {
+    const auto known = core::from_json<cs::FetchedAllocs>(body, {.bytes = core::limits::kFrameBytesMax});
+    return known.ok() && !known->allocs.empty() ? gone : unknown;
   }
-  ask("?path=" + net::http::percent_encode(entry.path) + "&offset=" + std::to_string(offset_),
-      [this](core::Result<net::http::Response> answer) {
-        if (!answer.ok()) return end(answer.error());
-        auto piece = answer->body.text();
-        if (answer->status != 200) return end(Error{Errc::unavailable, piece});
-        if (piece.empty())
-          return end(Error{Errc::corrupt, entries_[at_].path + " was truncated during the migration"});
-        write(std::move(piece));
-      });
+  const auto& source = fetched.sources.front();
+  previous_ = source.previous;
+  TRY(peer_, copy::peer_at(source.node, source.address, source.token, other_agents_));
+  return source.node.empty() ? port_only : with_tunnel;
 }
 
-void Migration::write(core::Bytes piece) {
-  const auto from = std::exchange(offset_, offset_ + piece.size());
-  const auto submitted = disk_.submit(
-      [dir = dir_, path = entries_[at_].path, from, piece = std::move(piece)] {
-        return write_data(dir, path, from, piece);
-      },
-      lifetime_.guard([this](const core::Status& written) { written.ok() ? fetch() : end(written); }));
-  if (!submitted.ok()) end(submitted);
+net::http::Outgoing Migration::request_for(const std::string& query) const {
+  net::http::Outgoing request;
+  request.target = "/v1/client/allocation/" + net::http::percent_encode(previous_.text) + "/snapshot" + query;
+  return request;
+}
+
+void Migration::carry_out(core::CallId call, const DiskCopy::Ask& ask) {
+  const net::uv::Done<DiskCopy::Asked> done = steps_.reply_to<DiskCopy::Replied>(call);
+  auto request = request_for("");
+  request.headers.set(copy::kPassesHeader, "1");
+  if (ask.briefly) request.timeout = copy::PeerPort::kAnswersWithin;
+  loop_.defer([old = port_] {});  // it may still be executing its callback
+  port_ = std::make_shared<copy::PeerPort>(loop_, link_, peer_, ask.through_servers);
+  port_->send(std::move(request),
+              lifetime_.guard([this, done](const core::Result<net::http::Response>& answer) {
+                answer.ok() ? done(asked(*answer)) : done(answer.error());
+              }));
+}
+
+core::Result<core::client::DiskCopy::Asked> Migration::asked(const net::http::Response& answer) {
+  using enum DiskCopy::Asked::Answer;
+  if (answer.status == kStillRuns) return DiskCopy::Asked{running};
+  if (answer.status == kUnknownAlloc) return DiskCopy::Asked{gone};
+  const auto body = answer.body.text();
+  if (answer.status != 200) return DiskCopy::Asked{refused, body};
+  TRY(list_, core::from_json<DataList>(body, {.bytes = body.size() + 1}));
+  return DiskCopy::Asked{ready};
+}
+
+void Migration::carry_out(core::CallId call, const DiskCopy::Fetch& fetch) {
+  fetched_ = steps_.reply_to<DiskCopy::Replied>(call);
+  const auto roots = data_roots(*alloc_);
+  for (const auto& entry : list_.entries)
+    if (!is_data(roots, entry.path))
+      return fetched_(Error{Errc::denied, entry.path + " is outside the directories that are migrated"});
+  if (!list_.in_passes) return next_entry();
+  auto receiver = std::make_shared<copy::TreeReceiver>(copy::Tree{{dir_.path(), ""}, roots}, peer_.token,
+                                                       is_open_to_users(dir_));
+  pass_.emplace(loop_, link_, disk_,
+                copy::TreeCopy::Pass{previous_.text, peer_, fetch.through_servers, true, std::move(receiver)},
+                [this](const core::Result<std::uint64_t>& bytes) {
+                  bytes.ok() ? fetched_(core::Unit{}) : fetched_(bytes.error());
+                });
+}
+
+void Migration::on_disk(std::function<core::Status()> work, std::function<void()> then) {
+  const auto submitted =
+      disk_.submit(std::move(work), lifetime_.guard([this, then = std::move(then)](const core::Status& done) {
+        done.ok() ? then() : fetched_(done);
+      }));
+  if (!submitted.ok()) fetched_(submitted);
 }
 
 // The other node may be switched off as soon as a task has started here.
-void Migration::sync() {
-  const auto submitted = disk_.submit([dir = dir_] { return sync_data(dir); },
-                                      lifetime_.guard([this](const core::Status& synced) { end(synced); }));
-  if (!submitted.ok()) end(submitted);
+void Migration::next_entry() {
+  if (at_ == list_.entries.size())
+    return on_disk([dir = dir_, list = list_] { return finish_data(dir, list); },
+                   [this] { fetched_(core::Unit{}); });
+  offset_ = 0;
+  on_disk([dir = dir_, entry = list_.entries[at_]] { return make_data(dir, entry); },
+          [this] { fetch_piece(); });
 }
 
-// A missing file or connection does not show that the data is gone.
-void Migration::end(core::Status brought) {
-  if (!brought.ok()) brought = Error{Errc::unavailable, brought.error().detail};
-  if (const auto done = std::exchange(done_, nullptr)) done(brought);
+void Migration::fetch_piece() {
+  const auto& entry = list_.entries[at_];
+  if (!S_ISREG(entry.mode) || offset_ >= entry.size) {
+    ++at_;
+    return next_entry();
+  }
+  port_->send(
+      request_for("?path=" + net::http::percent_encode(entry.path) + "&offset=" + std::to_string(offset_)),
+      lifetime_.guard([this](core::Result<net::http::Response> answer) {
+        if (!answer.ok()) return fetched_(answer.error());
+        auto piece = answer->body.text();
+        if (answer->status != 200) return fetched_(Error{Errc::unavailable, piece});
+        if (piece.empty())
+          return fetched_(
+              Error{Errc::corrupt, list_.entries[at_].path + " was truncated during the migration"});
+        write_piece(std::move(piece));
+      }));
 }
 
-void Migration::end_without_data(std::string why) {
-  if (const auto done = std::exchange(done_, nullptr)) done(Error{Errc::not_found, std::move(why)});
+void Migration::write_piece(core::Bytes piece) {
+  const auto from = std::exchange(offset_, offset_ + piece.size());
+  on_disk([dir = dir_, path = list_.entries[at_].path, from,
+           piece = std::move(piece)] { return write_data(dir, path, from, piece); },
+          [this] { fetch_piece(); });
 }
 
 }  // namespace agent::client

@@ -1,24 +1,21 @@
 // SPDX-License-Identifier: MPL-2.0
-// Copies the data of a previous allocation from another node. Asks the servers for the node's address and an
-// access token, waits until the previous allocation has ended, and then copies its files one by one.
-//
-//   source ──> list (again while it still runs) ──> make, fetch, write ... ──> done
-//
-// `done` gets Errc::not_found only if the data or its node is gone. After any other error the caller tries
-// again.
+// Carries out one core::client::DiskCopy: copies the data of a previous allocation from another node. A node
+// of release 0.3 gives a list and then each file in pieces. Later ones serve a pass
+// (host_volumes/copy/wire.h), which also keeps hard links, extended attributes and holes.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "agent/client/alloc_dir/alloc_data.h"
+#include "agent/client/host_volumes/copy/tree_copy.h"
 #include "agent/client/link/server_link.h"
-#include "core/base/log.h"
+#include "core/client/disks/disk_copy.h"
 #include "core/server/rpc/data_source.h"
-#include "net/http/client/client.h"
 #include "net/uv/lifetime.h"
-#include "net/uv/timer.h"
+#include "net/uv/step_driver.h"
 #include "net/uv/worker.h"
 
 namespace agent::client {
@@ -28,39 +25,44 @@ class Migration {
   using Done = std::function<void(const core::Status& brought)>;
 
   // `link` and `disk` must outlive the object. `dir` is the new allocation's directory, already built. `done`
-  // may destroy this object. `other_agents`: for those that speak https.
+  // gets DiskCopy::Output::end, and must not destroy this object. `other_agents`: for those that speak https.
   Migration(net::uv::Loop& loop, ServerLink& link, const core::model::Node& node, net::uv::Worker& disk,
             core::model::AllocPtr alloc, AllocDir dir, net::tls::ContextPtr other_agents, Done done);
 
  private:
-  void find(const core::model::Node& node);
-  void list();
-  void on_list(const core::Result<net::http::Response>& answer);
-  void next();
-  void fetch();
-  void write(core::Bytes piece);
-  void ask(const std::string& query, net::uv::Done<net::http::Response> done);
-  void again(const core::Error& why);
-  void sync();
-  void end(core::Status brought);
-  void end_without_data(std::string why);
+  using DiskCopy = core::client::DiskCopy;
+  void carry_out(DiskCopy::Output& out);
+  void carry_out(core::CallId call, const DiskCopy::Locate&);
+  void carry_out(core::CallId call, const DiskCopy::Ask& ask);
+  void carry_out(core::CallId call, const DiskCopy::Fetch& fetch);
+  core::Result<DiskCopy::Located> located(core::ByteView body);
+  core::Result<DiskCopy::Asked> asked(const net::http::Response& answer);
+  net::http::Outgoing request_for(const std::string& query) const;
+
+  // From a node of release 0.3.
+  void next_entry();
+  void fetch_piece();
+  void write_piece(core::Bytes piece);
+  void on_disk(std::function<core::Status()> work, std::function<void()> then);
 
   net::uv::Loop& loop_;
   ServerLink& link_;
   net::uv::Worker& disk_;
+  core::NodeId node_;
+  std::string secret_;
   core::model::AllocPtr alloc_;
   AllocDir dir_;
   net::tls::ContextPtr other_agents_;
   Done done_;
-  core::server::DataSource source_;
-  net::http::Url server_;
-  bool through_servers_ = false;  // the other node's port did not answer
-  std::vector<DataEntry> entries_;
-  std::size_t at_ = 0;        // position in entries_
+  core::AllocId previous_;
+  copy::Peer peer_;
+  std::shared_ptr<copy::PeerPort> port_;
+  DataList list_;
+  std::size_t at_ = 0;        // position in the list
   std::uint64_t offset_ = 0;  // position in that file
-  core::Instant patience_;
-  net::http::Client http_;
-  net::uv::Timer retry_;
+  net::uv::Done<core::Unit> fetched_;
+  std::optional<copy::TreeCopy> pass_;
+  net::uv::StepDriver<DiskCopy> steps_;
   net::uv::Lifetime lifetime_;
 };
 
