@@ -22,6 +22,9 @@ core::model::HostVolume offered(const MadeVolume& volume) {
 
 core::Result<VolumePlugins::Made> make_and_record(const VolumePlugins& plugins, const VolumeRecords& records,
                                                   MadeVolume volume) {
+  // A copy that has become the volume must never be deleted as a copy.
+  TRY(const auto mark, records.mark(volume.id));
+  if (mark && mark->as != core::client::MarkedAs::leaving) TRY(records.remove_mark(volume.id));
   TRY(auto made, plugins.make(volume));
   volume.host_path = made.path;
   volume.before = {};
@@ -68,10 +71,14 @@ void HostVolumeRole::prepare(core::model::Node& node) {
 
 void HostVolumeRole::serve(NodeDriver& node) {
   node_ = &node;
-  link_.follow_volumes([this](const std::string& stamp) {
-    const bool news = std::exchange(wanted_, stamp) != stamp;
-    if (news || well_) fetch();  // a volume that failed waits for its timer
-  });
+  moves_.emplace(MoveRole::Parts{loop_, link_, node, plugins_, records_, [this]() -> auto& { return worker();
+}
+}  // namespace agent::client
+, log_);
+link_.follow_volumes([this](const std::string& stamp) {
+  const bool news = std::exchange(wanted_, stamp) != stamp;
+  if (news || well_) fetch();  // a volume that failed waits for its timer
+});
 }
 
 void HostVolumeRole::fetch() {
@@ -105,7 +112,8 @@ void HostVolumeRole::fetched(const core::Result<core::server::FetchedHostVolumes
   }
   known_ = wanted_ = answer->stamp;
   well_ = true;
-  forget_others(answer->volumes);
+  forget_others(*answer);
+  moves_->follow(answer->moves);
   for (const auto& one : answer->volumes) {
     const auto state = one.volume.state;
     if (state == MadeVolumeState::pending || state == MadeVolumeState::deleting ||
@@ -122,45 +130,42 @@ bool HostVolumeRole::is_offered(const MadeVolume& volume) const {
   return found != volumes.end() && (found->second.id.empty() || found->second.id == volume.id);
 }
 
-// Volumes that servers no longer list were removed while this node was away. Their data stays.
-void HostVolumeRole::forget_others(const std::vector<Work>& listed) {
+// Volumes that servers no longer list have moved, or were removed while this node was away. Their data stays.
+void HostVolumeRole::forget_others(const core::server::FetchedHostVolumes& listed) {
   std::set<std::string> known, gone;
-  for (const auto& one : listed) known.insert(one.volume.id);
+  for (const auto& one : listed.volumes) known.insert(one.volume.id);
   for (const auto& [name, volume] : node_->node().host_volumes)
     if (!volume.id.empty() && !known.contains(volume.id)) gone.insert(volume.id);
   for (const auto& id : gone) {
-    LOG(log_, warn, "a host volume was removed while this node was away; its data is kept", {"id", id});
+    if (std::ranges::none_of(listed.moves, [&](const auto& order) { return order.move.has_volume(id); }))
+      LOG(log_, warn, "a host volume was removed while this node was away; its data is kept", {"id", id});
     withdraw(id);
   }
 }
 
-// Servers may count an allocation as ended, or not know it yet, while its tasks write to the volume.
-core::Status HostVolumeRole::check_unused(const MadeVolume& volume) const {
-  for (const auto& [id, runner] : node_->runners())
-    if (!runner.done() && runner.alloc()->ns == volume.ns &&
-        core::model::host_volume_request(*runner.alloc(), volume.name) != nullptr)
-      return core::Error{core::Errc::in_use, "allocation " + id.text + " still uses the volume"};
-  return core::ok_status();
+net::uv::Worker& HostVolumeRole::worker() {
+  if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "volumes"});
+  return *worker_;
 }
 
 void HostVolumeRole::work_on_next() {
-  if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "volumes"});
   const auto work = work_.front();
   const bool remove = work.volume.state == MadeVolumeState::deleting;
   if (remove) {
-    if (const auto unused = check_unused(work.volume); !unused.ok()) return removed(work, unused);
+    if (const auto unused = check_volume_unused(*node_, work.volume); !unused.ok())
+      return removed(work, unused);
     withdraw(work.volume.id);  // first, so that no task gets what is being deleted
   }
   const auto submitted =
       remove
-          ? worker_->submit([plugins = plugins_, volume = work.volume] { return plugins.remove(volume); },
+          ? worker().submit([plugins = plugins_, volume = work.volume] { return plugins.remove(volume); },
                             lifetime_.guard([this, work](const core::Status& done) { removed(work, done); }))
-          : worker_->submit([plugins = plugins_, records = records_,
+          : worker().submit([plugins = plugins_, records = records_,
                              volume = work.volume] { return make_and_record(plugins, records, volume); },
                             lifetime_.guard([this, work](const core::Result<VolumePlugins::Made>& done) {
                               made(work, done);
                             }));
-  ASSERT(submitted.ok());  // there is one job at a time
+  if (!submitted.ok()) end(false);
 }
 
 void HostVolumeRole::made(const Work& work, const core::Result<VolumePlugins::Made>& outcome) {

@@ -5,7 +5,8 @@
 //   1. The agent starts: known volumes are made again, since a plugin may have to mount them, and offered.
 //   2. Servers say with the assignments that the node's volumes changed: their list is fetched.
 //   3. One after the other, on a worker: make, write the record, offer, report; or withdraw, delete, report.
-// Failures are reported; work whose report was lost is done again, which is safe.
+// Failures are reported; work whose report was lost is done again, which is safe. Moves, which come with the
+// list, are left to MoveRole.
 #pragma once
 
 #include <deque>
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/client/host_volumes/move_role.h"
 #include "agent/client/host_volumes/volume_plugins.h"
 #include "agent/client/host_volumes/volume_records.h"
 #include "agent/client/link/server_link.h"
@@ -42,8 +44,8 @@ class HostVolumeRole {
   void fetch();
   void fetched(const core::Result<core::server::FetchedHostVolumes>& answer);
   bool is_offered(const core::model::MadeVolume& volume) const;
-  void forget_others(const std::vector<Work>& listed);
-  core::Status check_unused(const core::model::MadeVolume& volume) const;
+  void forget_others(const core::server::FetchedHostVolumes& listed);
+  net::uv::Worker& worker();
   void work_on_next();
   void made(const Work& work, const core::Result<VolumePlugins::Made>& outcome);
   void removed(const Work& work, const core::Status& outcome);
@@ -69,6 +71,7 @@ class HostVolumeRole {
   net::uv::Lifetime lifetime_;
   net::uv::Timer again_;
   std::optional<net::uv::Worker> worker_;  // most nodes never need its thread
+  std::optional<MoveRole> moves_;
 };
 
 }  // namespace agent::client

@@ -231,6 +231,11 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
   return made;
 }
 
+std::string VolumePlugins::existing_folder(const MadeVolume& volume) const {
+  const auto path = places_.volumes + "/" + volume.id;
+  return volume.plugin_id == kMkdir && posix::exists(path) ? path : "";
+}
+
 core::Status VolumePlugins::remove(const MadeVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id.empty()) return core::ok_status();

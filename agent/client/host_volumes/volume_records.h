@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/log.h"
-#include "core/model/volume/made_volume.h"
+#include "core/client/disks/volume_marks.h"
 
 namespace agent::client {
 
@@ -19,6 +19,11 @@ class VolumeRecords {
   std::vector<core::model::MadeVolume> read(core::Logger& log) const;
   core::Status put(const core::model::MadeVolume& volume) const;
   core::Status remove(const std::string& id) const;
+
+  // A volume has at most one mark. Changes are durable.
+  core::Result<std::optional<core::client::VolumeMark>> mark(const std::string& id) const;
+  core::Status put_mark(const std::string& id, const core::client::VolumeMark& mark) const;
+  core::Status remove_mark(const std::string& id) const;
 
  private:
   std::string directory_;

@@ -12,9 +12,11 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/model/volume/backup_policy.h"
 
 namespace core::model {
 
@@ -22,11 +24,13 @@ struct VolumeCreation {
   std::string plugin_id = "mkdir";
   std::map<std::string, std::string> parameters = {};  // for the plugin; mkdir has mode, uid and gid
   bool pinned = false;  // the job uses paths of the volume's node, so the volume is never moved
+  std::optional<BackupPolicy> backup = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("PluginID", &VolumeCreation::plugin_id);
     visit("Parameters", &VolumeCreation::parameters);
     visit("Pinned", &VolumeCreation::pinned);
+    visit("Backup", &VolumeCreation::backup, kOmittedIfUnused);
   }
 };
 

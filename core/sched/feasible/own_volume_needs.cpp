@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/sched/feasible/own_volume_needs.h"
+
+#include <algorithm>
+
+#include "core/model/volume/volume_history.h"
+
+namespace core::sched {
+namespace {
+
+// The history saves the search through all volumes, unless the volume is new.
+std::vector<model::MadeVolume> existing_volumes(const model::StateView& view, const model::Job& job,
+                                                const std::string& name) {
+  std::vector<model::MadeVolume> out;
+  const auto record = view.record(model::volume_history_key(job.ns, model::history_owner(job), name));
+  if (const auto history = record ? model::stored_history(*record) : std::nullopt)
+    for (const auto& id : history->volumes)
+      if (auto volume = model::find_made_volume(view, job.ns, id);
+          volume && model::stands_for_creation(*volume))
+        out.push_back(std::move(*volume));
+  return out.empty() ? model::volumes_named(view, job.ns, name) : out;
+}
+
+}  // namespace
+
+OwnVolumeNeeds::OwnVolumeNeeds(const model::StateView& view, const model::Job& job,
+                               const model::TaskGroup& group, std::string_view instance)
+    : view_(view), job_(job), own_(model::own_volumes(job, group, instance)) {
+  for (const auto& [name, request] : own_.volumes) {
+    existing_[name] =
+        own_.on_each_node ? model::volumes_named(view, job.ns, name) : existing_volumes(view, job, name);
+    if (existing_[name].empty() && !request->per_alloc && !own_.on_each_node) bound_ = own_.groups;
+  }
+  std::int64_t allocs = 0;
+  for (const auto* one : bound_)
+    for (auto left = one->count.value_or(1); left > 0; --left, ++allocs)
+      for (const auto& task : one->tasks)
+        if (task.resources && (!task.lifecycle || task.lifecycle->sidecar))
+          of_bound_ += model::amount(*task.resources);
+  if (allocs < 2 || job.ends()) of_bound_ = {};
+}
+
+bool OwnVolumeNeeds::creates(const std::string& name, const model::Node& node) const {
+  const auto& volumes = existing_.at(name);
+  return own_.on_each_node ? std::ranges::count(volumes, node.id, &model::MadeVolume::node) == 0
+                           : volumes.empty();
+}
+
+bool OwnVolumeNeeds::provides(const std::string& name, const model::Node& node) const {
+  const auto volumes = existing_.find(name);
+  if (volumes == existing_.end()) return false;
+  return creates(name, node) || std::ranges::any_of(volumes->second, [&](const model::MadeVolume& volume) {
+           return volume.node == node.id && model::is_being_created(volume);
+         });
+}
+
+bool OwnVolumeNeeds::has_room(const model::Node& node) const {
+  if (of_bound_ == model::Amount{}) return true;
+  auto used = view_.used_on(node.id);
+  used += of_bound_;
+  if (model::over(used, model::capacity(node)).empty()) return true;
+  for (const auto& alloc : view_.allocs_on(node.id))
+    if (!alloc->terminal() && alloc->job_key() == model::key(job_) &&
+        std::ranges::count(bound_, alloc->task_group, &model::TaskGroup::name) > 0)
+      used -= model::amount(*alloc);
+  return model::over(used, model::capacity(node)).empty();
+}
+
+std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
+  for (const auto& [name, request] : own_.volumes) {
+    if (!creates(name, node)) {
+      if (!bound_.empty() && std::ranges::count(existing_.at(name), node.id, &model::MadeVolume::node) == 0)
+        return "host volume " + name + ", which the job also uses, is on another node";
+      continue;
+    }
+    const auto& plugin = request->create->plugin_id;
+    if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
+      return "missing host volume plugin " + plugin;
+    if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
+  }
+  return has_room(node) ? "" : "no room for all allocations that share a new host volume";
+}
+
+}  // namespace core::sched

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MPL-2.0
+// Plans moves: which volumes must stay together, and which node can take them with the groups that use them.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/rng.h"
+#include "core/model/volume/volume_move.h"
+
+namespace core::server {
+
+// The move of the volume, and of all that a group uses together with it. `target` may be empty.
+// Errc::rejected says why there is none.
+Result<model::VolumeMove> plan_volume_move(const model::StateView& view, const model::MadeVolume& volume,
+                                           const NodeId& target, Rng& rng);
+
+struct NodeMoves {
+  std::vector<model::VolumeMove> moves;        // without those that have begun
+  std::map<std::string, std::string> refused;  // by the volume's id: why it cannot move
+  std::vector<std::string> blocking;  // the same as texts, without the volumes that only system jobs use
+};
+// The moves that take all volumes off a node.
+NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng& rng);
+
+// Whether a move that has begun is still right: jobs and nodes may have changed while it copied.
+Status check_move_fits(const model::StateView& view, const model::VolumeMove& move, Rng& rng);
+
+}  // namespace core::server
