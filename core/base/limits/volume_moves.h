@@ -12,6 +12,8 @@ namespace core::limits {
 inline constexpr size_t kMovedEntriesMax = 5'000'000;
 /// Passes over a volume while its job runs
 inline constexpr unsigned kLivePassesMax = 8;
+/// Time for which a move that has ended is listed | at least {}
+inline constexpr Duration kEndedMoveKept = 24h;
 /// Purged jobs of which the servers remember the volumes
 inline constexpr size_t kPurgedVolumeHistoriesMax = 10'000;
 

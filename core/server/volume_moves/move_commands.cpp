@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/node/advertised.h"
+#include "core/server/rpc/data_source.h"
 #include "core/server/volume_moves/advancing.h"
 #include "core/server/volume_moves/planning.h"
 
@@ -51,6 +53,19 @@ model::VolumeMoveAdvanced after_copy(const model::VolumeMove& move, model::MoveR
 }
 
 }  // namespace
+
+void add_move_orders(const model::StateView& view, const NodeId& node, FetchedHostVolumes& out) {
+  model::each_volume_move(view, [&](const model::VolumeMove& move, Index changed) {
+    if (!move.active() || (move.source != node && move.target != node)) return;
+    out.stamp += move.id + "@" + to_string(changed) + " ";
+    auto& order = out.moves.emplace_back(model::MoveOrder{move});
+    const auto source = view.node(move.source);
+    if (!source || move.target != node || !move.before_switch()) return;
+    order.address = (speaks_https(*source) ? "https://" : "") + source->http_addr;
+    order.token = data_token(source->secret_id, AllocId{move.id});
+    out.stamp += order.address + " ";
+  });
+}
 
 Result<Prepared> prepare(const MoveVolume& command, Setting& s) {
   if (!is_uuid(command.id)) return invalid("the id of a move must be a UUID");

@@ -333,7 +333,7 @@ NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng&
     auto move = planner.plan(load, {});
     for (const auto& one : load.move.volumes) {
       planned.insert(one.id);
-      if (!move.ok()) out.refused[one.id] = move.error().detail;
+      if (!move.ok()) out.stuck[one.id] = move.error().detail;
     }
     if (move.ok())
       out.moves.push_back(std::move(*move));

@@ -17,8 +17,8 @@ Result<model::VolumeMove> plan_volume_move(const model::StateView& view, const m
                                            const NodeId& target, Rng& rng);
 
 struct NodeMoves {
-  std::vector<model::VolumeMove> moves;        // without those that have begun
-  std::map<std::string, std::string> refused;  // by the volume's id: why it cannot move
+  std::vector<model::VolumeMove> moves;      // without those that have begun
+  std::map<std::string, std::string> stuck;  // by the volume's id: why it cannot move
   std::vector<std::string> blocking;  // the same as texts, without the volumes that only system jobs use
 };
 // The moves that take all volumes off a node.

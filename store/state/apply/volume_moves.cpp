@@ -3,6 +3,7 @@
 // at a time, and that no allocation has it when its last pass begins and when it changes its node.
 #include <algorithm>
 
+#include "core/base/limits/volume_moves.h"
 #include "core/model/stored_record.h"
 #include "store/state/apply/apply.h"
 
@@ -12,7 +13,6 @@ namespace {
 using model::MoveStage;
 using model::VolumeMove;
 
-constexpr core::Duration kEndedMoveKept = std::chrono::hours(24);
 constexpr const char* kHeldForMove = "is being moved";
 
 core::Error move_conflict(const std::string& why) { return {core::Errc::conflict, why}; }
@@ -105,7 +105,7 @@ void forget_ended_moves(Draft& draft) {
   std::vector<model::RecordKey> old;
   draft.any_record(model::RecordKind::volume_move, [&](const model::Record& record) {
     const auto move = model::decode_record<VolumeMove>(record);
-    if (move.ok() && !move->active() && draft.time() - move->changed.at > kEndedMoveKept)
+    if (move.ok() && !move->active() && draft.time() - move->changed.at > core::limits::kEndedMoveKept)
       old.push_back(key(record));
     return false;
   });
