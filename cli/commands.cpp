@@ -84,6 +84,7 @@ Commands usage_commands();
 Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
+Commands volume_move_commands();
 Commands volume_snapshot_commands();
 Commands root_keyring_commands();
 Commands version_commands();
@@ -167,6 +168,7 @@ const Commands& commands() {
                              var_commands,
                              var_lock_commands,
                              volume_commands,
+                             volume_move_commands,
                              volume_snapshot_commands,
                              version_commands}) {
       auto some = topic();

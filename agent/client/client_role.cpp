@@ -28,6 +28,7 @@
 #include "agent/client/strays.h"
 #include "agent/discovery/consul_options.h"
 #include "core/base/text/integer.h"
+#include "core/client/disks/disk_offer.h"
 #include "core/client/lease/reboot.h"
 #include "core/model/node/advertised.h"
 #include "core/model/node/instance.h"
@@ -83,19 +84,15 @@ core::logs::KeepRules keep_rules(const config::TaskLogs& settings) {
   return rules;
 }
 
-// What the node's allocations have written is not free, and the servers subtract what they reserve too. So a
-// restarted agent adds that, up to what was free before they came.
-std::int64_t disk_to_offer(std::int64_t free_mb, const core::client::Restored& restored,
-                           store::client_state::ClientDb& db) {
+std::int64_t offer_disk(std::int64_t free_mb, const core::client::Restored& restored,
+                        store::client_state::ClientDb& db) {
   constexpr std::string_view kKey = "disk_mb";
-  std::int64_t reserved_mb = 0;
-  for (const auto& one : restored.allocs)
-    if (!one.alloc->server_terminal()) reserved_mb += one.alloc->shared->disk_mb;
   const auto text = db.value(kKey);
   const auto before = text.ok() && *text ? core::parse_integer<std::int64_t>(**text).value_or(0) : 0;
-  if (!restored.allocs.empty() && before > free_mb) return std::min(before, free_mb + reserved_mb);
-  (void)db.put_value(kKey, std::to_string(free_mb));  // the agent also starts on a full disk
-  return free_mb;
+  const auto offer = core::client::disk_to_offer(free_mb, before, restored);
+  if (offer.remember)
+    (void)db.put_value(kKey, std::to_string(offer.mb));  // the agent also starts on a full disk
+  return offer.mb;
 }
 
 oci::Hub::Options container_options(const config::Config& config, const config::DockerSettings& settings,
@@ -199,7 +196,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   if (const auto last = role->read_state_file(role->state_dir_ + "/" + kInstanceFile);
       last.ok() && *last != role->instance_)
     restored = core::client::after_reboot(std::move(restored));
-  node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
+  node.resources.disk_mb = offer_disk(node.resources.disk_mb, restored, db);
   node.conditions = first_conditions(config.client, node);
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());

@@ -20,6 +20,9 @@
 namespace agent::client {
 
 class KeptLogs;
+namespace copy {
+class CopySource;
+}
 namespace images {
 class DepotRole;
 class ImageStore;
@@ -59,6 +62,8 @@ class LocalNode {
   virtual images::ImageStore* image_store() { return nullptr; }
   // Of pushed images; may be null.
   virtual images::DepotRole* image_depot() { return nullptr; }
+  // Serves volumes and ephemeral disks to other nodes; may be null.
+  virtual copy::CopySource* copy_source() { return nullptr; }
   // Of allocations that were removed; may be null.
   virtual const KeptLogs* kept_logs() const { return nullptr; }
   // The directory that holds the allocations' directories.

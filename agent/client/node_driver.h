@@ -20,6 +20,7 @@
 #include "agent/client/alloc_dir/alloc_volumes.h"
 #include "agent/client/core_shares.h"
 #include "agent/client/driver.h"
+#include "agent/client/host_volumes/copy/copy_source.h"
 #include "agent/client/launch_gate.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"
@@ -128,6 +129,7 @@ class NodeDriver final : public LocalNode {
                                                             SessionOutlets outlets) override;
   images::ImageStore* image_store() override { return options_.images; }
   images::DepotRole* image_depot() override { return options_.depot; }
+  copy::CopySource* copy_source() override { return &copies_; }
   const KeptLogs* kept_logs() const override { return options_.kept_logs.get(); }
   const std::string& alloc_root() const override { return options_.alloc_root; }
   void ask(core::client::Input wish, std::function<void()> done) override;
@@ -137,6 +139,9 @@ class NodeDriver final : public LocalNode {
   const core::client::AllocRunner* runner(const core::AllocId& id) const { return client_.alloc(id); }
   // For work that may wait for a disk and is not urgent.
   net::uv::Worker& slow_worker() { return removals_; }
+  net::tls::ContextPtr other_agents() const {
+    return options_.other_agents ? options_.other_agents() : nullptr;
+  }
   std::size_t allocations() const { return client_.allocs().size(); }
   std::optional<core::Instant> heard_at() const { return client_.heard_at(); }
   // The heartbeat TTL in the last answer of a server.
@@ -211,6 +216,7 @@ class NodeDriver final : public LocalNode {
   std::map<core::client::TaskId, HookEnv> hook_env_;
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
+  copy::CopySource copies_{loop_};
   net::uv::StepDriver<AllocSetup> setup_;
   Prefetcher prefetcher_;
   net::uv::Lifetime lifetime_;

@@ -18,7 +18,8 @@ AllocDir NodeDriver::directory(const core::AllocId& id) const {
 }
 
 void NodeDriver::on(cc::PrepareAlloc& action) {
-  setup_.tell(AllocSetup::Prepare{action, cc::predecessor_has_data(client_, *action.alloc)});
+  setup_.tell(AllocSetup::Prepare{action, cc::predecessor_has_data(client_, *action.alloc),
+                                  cc::lacks_host_volumes(client_, *action.alloc, options_.node)});
 }
 
 void NodeDriver::on(cc::ReleaseAlloc& action) {
@@ -75,6 +76,8 @@ void NodeDriver::set_up(const AllocSetup::Request& request, const net::uv::Done<
       return networks_.connect(request.alloc, options_.node, options_.region, done);
     case AllocSetup::Stage::mounting:
       return mount(request.alloc, done);
+    case AllocSetup::Stage::awaiting:
+      return done(cc::check_host_volumes(*request.alloc, options_.node));
   }
 }
 
@@ -104,8 +107,7 @@ void NodeDriver::write_directories(const AllocSetup::Request& request,
 
 void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
   migrations_[alloc->id] = std::make_unique<Migration>(
-      loop_, link_, options_.node, removals_, alloc, directory(alloc->id),
-      options_.other_agents ? options_.other_agents() : nullptr,
+      loop_, link_, options_.node, removals_, alloc, directory(alloc->id), other_agents(),
       [this, alloc, done](const core::Status& copied) {
         auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
         loop_.defer([over] {});  // the Migration is still executing this callback
@@ -135,6 +137,7 @@ void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<c
 }
 
 void NodeDriver::on(cc::RemoveAlloc& action) {
+  copies_.forget(action.alloc.text);
   struct Removal {
     KeptLogs::View logs;
     core::Status status;

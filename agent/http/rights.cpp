@@ -192,6 +192,7 @@ bool may_mount(const Asker& asker, const core::model::Job& job) {
       if (csi && !(rights.may(job.ns, bit(Capability::csi_mount_volume)) && rights.plugin(Level::read)))
         return false;
       if ((!csi || written) && !rights.volume(volume.source, volume.read_only && !written)) return false;
+      if (volume.create && !may(asker, Right::host_volume_create, job.ns)) return false;
     }
     for (const auto& task : group.tasks)
       if (task.csi_plugin_config.given() && !rights.may(job.ns, bit(Capability::csi_register_plugin)))

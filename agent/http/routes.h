@@ -165,6 +165,7 @@ core::Status node_allocations(const Call& call);
 void evaluate_node(const Call& call);
 void purge_node(const Call& call);
 core::Status drain_node(const Call& call);
+core::Status drain_with_volumes(const Call& call);
 core::Status set_eligibility(const Call& call);
 // agent/http/jobs/allocs.cpp
 void list_allocations(const Call& call);
@@ -212,6 +213,11 @@ core::Status delete_volume_snapshot(const Call& call);
 core::Status list_volume_snapshots(const Call& call);
 core::Status list_plugins(const Call& call);
 void read_plugin(const Call& call);
+// agent/http/volumes/volume_moves.cpp
+core::Status move_host_volume(const Call& call);
+void cancel_volume_move(const Call& call);
+void read_volume_move(const Call& call);
+void list_volume_moves(const Call& call);
 // agent/http/volumes/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
@@ -234,6 +240,7 @@ void restart_tasks(const Call& call);
 core::Status exec_in_task(const Call& call);
 void run_action(const Call& call);
 void alloc_snapshot(const Call& call);
+void serve_copy(const Call& call);  // agent/http/node/client_snapshot.cpp
 void signal_tasks(const Call& call);
 void collect_allocation(const Call& call);
 void client_stats(const Call& call);

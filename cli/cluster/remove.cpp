@@ -10,6 +10,7 @@
 #include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
+#include "cli/volume/move.h"
 #include "core/server/commands/removal_command.h"
 #include "net/http/target.h"
 
@@ -37,9 +38,12 @@ core::Result<std::optional<RemovalPlan>> ask_for_plan(const Api& api, const std:
 }
 
 core::Status check_stranded(const Call& call, const RemovalPlan& plan) {
-  if (plan.stranded.empty()) return core::ok_status();
+  // The volumes that are moved come last.
+  const auto moved =
+      std::ranges::find(plan.stranded, core::server::StrandedKind::move, &core::server::Stranded::kind);
+  if (moved == plan.stranded.begin()) return core::ok_status();
   call.say("The removal of " + plain_word(plan.machine.name) + " strands:");
-  for (const auto& one : plan.stranded) call.say("  - " + plain_word(one.text));
+  for (auto one = plan.stranded.begin(); one != moved; ++one) call.say("  - " + plain_word(one->text));
   const auto lost = std::ranges::find_if(plan.stranded, &core::server::Stranded::needs_force);
   if (lost == plan.stranded.end() || plan.under_way || call.has("force")) return core::ok_status();
   return core::Error{
@@ -70,6 +74,9 @@ core::Status remove_by_leader(Call& call, const RemovalPlan& plan, std::optional
                                deadline ? std::to_string(deadline->count()) : "null", call.has("force"))));
   auto seen_at = call.context.now();
   auto other = plan.other_server;
+  MovesOffNode moves(plan.machine.node.text);
+  const bool has_moves =
+      !plan.stranded.empty() && plan.stranded.back().kind == core::server::StrandedKind::move;
   return poll_progress(kRemovalPollInterval, [&]() -> core::Result<bool> {
     const auto removal = decoded<Removal>(call.api.get("/v1/cluster/removal/" + path_id(id)));
     if (!removal.ok()) {
@@ -81,6 +88,7 @@ core::Status remove_by_leader(Call& call, const RemovalPlan& plan, std::optional
           removal.error());
     }
     seen_at = call.context.now();
+    if (has_moves) moves.show(call);
     if (removal->stage != RemovalStage::stopped) return removal->stage == RemovalStage::done;
     return core::Error{core::Errc::conflict, "the removal has stopped, and the machine is still a member: " +
                                                  plain_word(removal->reason)};
@@ -155,7 +163,8 @@ Commands cluster_remove_commands() {
                 "Stop the tasks that have not moved after this duration; 0 stops them at once. Default: 1h."),
          flag("force", "Remove the machine although data would be lost, or a volume could get two writers.")},
         "Removes a machine, given by its name or by the ID of its node, member or server. First lists the "
-        "volumes and jobs that the removal would strand. The leader then drains the node, removes a server "
+        "volumes and jobs that the removal would strand. The leader then drains the node, moves its host "
+        "volumes, removes a server "
         "from the Raft voters, revokes the certificate and purges the node. The command only follows that "
         "work: it may be interrupted and run again. It fails if the other servers would have no majority."},
        enroll::remove_machine}};

@@ -6,6 +6,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/volume/move.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/node/node.h"
@@ -64,7 +65,9 @@ core::Result<int> tell_end_of_drain(const Call& call, const core::model::Node& n
     return call.err(stamp + "Drain canceled for node " + node.id.text), 1;
   if (last && last->meta.contains(core::model::kLeftBehind)) {
     call.err(stamp + "Drain of node " + node.id.text + " ended before its hand-over, because " +
-             (node.away() ? "the node does not respond" : "its deadline has passed") +
+             (node.away()                ? "the node does not respond"
+              : call.has("move-volumes") ? "a move has failed or its deadline has passed"
+                                         : "its deadline has passed") +
              ". Left on the node: " + last->meta.at(core::model::kLeftBehind));
     return 1;
   }
@@ -111,17 +114,20 @@ core::Result<int> watch_drain(const Call& call, const std::string& id) {
   constexpr auto kFailing = "Error monitoring node";
   std::uint64_t index = 0;
   std::set<core::AllocId> told;
+  MovesOffNode moves(id);
   for (;;) {
     Api::Parameters wait;
     if (index > 0) wait = {{"index", std::to_string(index)}, {"wait", "5s"}};
     TRY(const auto reply, call.get(kFailing, "/v1/node/" + path_id(id), wait));
     TRY(const auto node, call.shown<core::model::Node>(kFailing, reply.body.root()));
+    if (call.has("move-volumes")) moves.show(call);
     if (!node.drain) return tell_end_of_drain(call, node);
     if (std::exchange(index, reply.index) == reply.index) tell_of_unplaced_data(call, id, told);
   }
 }
 
 core::Result<int> monitor_only(const Call& call) {
+  if (call.has("move-volumes")) return call.misused("-move-volumes needs -enable, not -monitor");
   if (call.has("enable") || call.has("disable"))
     return core::invalid("The -monitor flag cannot be used with the '-enable' or '-disable' flags");
   constexpr auto kFailing = "Error monitoring node";
@@ -136,14 +142,14 @@ core::Result<int> drain(Call& call) {
   const bool enable = call.has("enable");
   if (enable == call.has("disable"))
     return call.misused("Either the '-enable' or '-disable' flag must be set, unless using '-monitor'");
-  const bool strategy =
-      call.has("force") || call.has("no-deadline") || call.has("ignore-system") || call.has("deadline");
+  const bool strategy = call.has("force") || call.has("no-deadline") || call.has("ignore-system") ||
+                        call.has("deadline") || call.has("move-volumes");
   if (!enable && strategy)
     return core::invalid("-disable can't be combined with flags configuring drain strategy");
   TRY(const auto deadline, deadline_of(call));
   TRY(const auto id, call.node(call.old ? "Error toggling drain mode" : "Error querying node info"));
   const auto path = "/v1/node/" + path_id(id) + "/drain";
-  if (call.old) {
+  if (call.old && !call.has("move-volumes")) {
     // v0.1.2: all allocations are migrated at once, and nothing is printed.
     auto reply = call.api.put(path, "", {{"enable", enable ? "true" : "false"}});
     if (!reply.ok()) return core::within("Error toggling drain mode", std::move(reply).error());
@@ -159,7 +165,9 @@ core::Result<int> drain(Call& call) {
                              "Canceling drain toggle"))
       return *end;
   TRY(auto body, drain_body(call, deadline));
-  TRY(call.put("Error updating drain specification", path, std::move(body)));
+  TRY(const auto reply, call.put("Error updating drain specification",
+                                 call.has("move-volumes") ? path + "/volumes" : path, std::move(body)));
+  show_volume_warnings(call, reply);
   if (!enable || call.has("detach")) {
     call.say("Node \"" + id + "\" drain strategy " + (enable ? "set" : "unset"));
     return 0;
@@ -222,6 +230,7 @@ Commands node_drain_commands() {
          option("deadline", "duration", "How long allocations may take to migrate or finish; default 1h."),
          flag("force", "Migrate all allocations at once."), flag("no-deadline", "Drain without a deadline."),
          flag("ignore-system", "Leave system jobs running."),
+         flag("move-volumes", "Move the node's host volumes to other nodes, with the jobs that use them."),
          flag("keep-ineligible", "With -disable: keep the node ineligible."),
          option("m", "text", "The reason for the drain, shown with the node's last drain."),
          option("meta", "key=value", "Metadata of the drain; may be repeated."),

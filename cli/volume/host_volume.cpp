@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/command.h"
+#include "cli/volume/move.h"
 
 namespace cli {
 namespace {
@@ -109,6 +110,7 @@ core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume vol
   const std::string_view failing = registers ? "Error registering volume" : "Error creating volume";
   TRY(const auto reply, call.put(failing, std::string(kHostVolumes) + (registers ? "register" : "create"),
                                  core::to_json(HostVolumeRequest{std::move(volume)}), inside(ns)));
+  show_volume_warnings(call, reply);
   TRY(const auto made, call.shown<MadeHostVolume>(failing, reply.body.root()));
   call.out(std::string(registers ? "==> Registered" : "==> Created") + " host volume " + made.volume.name +
            " with ID " + made.volume.id);
@@ -162,6 +164,7 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
       {"Capacity", size},
       {"State", volume.state},
       {"Host Path", volume.host_path.empty() ? "<none>" : volume.host_path}};
+  if (!volume.move.empty()) lines.emplace_back("Move", volume.move);
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);
   call.out(call.key_values(lines));
   if (call.has("short")) return 0;

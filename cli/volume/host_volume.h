@@ -17,6 +17,7 @@ extern const std::string_view kHostVolumeExample;
 
 struct HostVolumeStub {
   std::string id, name, ns, plugin_id, node_id, node_pool, state;
+  std::string move = {};  // its id, while the volume is being copied to another node
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &HostVolumeStub::id);
@@ -26,6 +27,7 @@ struct HostVolumeStub {
     visit("NodeID", &HostVolumeStub::node_id);
     visit("NodePool", &HostVolumeStub::node_pool);
     visit("State", &HostVolumeStub::state);
+    visit("MoveID", &HostVolumeStub::move);
   }
 };
 

@@ -6,6 +6,13 @@
 #include "core/client/csi/mounts.h"
 
 namespace core::client {
+namespace {
+
+// A plugin has a minute for a volume. After the last look the tasks are started, and fail.
+constexpr Duration kVolumeLookEvery = 100ms;
+constexpr unsigned kVolumeLooksQuiet = 30, kVolumeLooks = 900;
+
+}  // namespace
 
 bool asks_for_network(const model::Allocation& alloc) {
   if (alloc.shared->networks.empty()) return false;
@@ -25,6 +32,7 @@ void AllocSetup::on(const Prepare& in) {
   auto& entry = allocs_[alloc->id];
   ASSERT(entry.alloc == nullptr);
   entry.alloc = alloc;
+  entry.lacks_volumes = in.lacks_volumes;
   entry.migrates = in.order.inherits && !in.previous_is_here && group_of(*alloc)->ephemeral_disk->migrate;
   if (entry.migrates) {
     entry.survivors = in.order.survivors;
@@ -65,6 +73,7 @@ void AllocSetup::on(const Replied& in) {
   ASSERT(id);
   auto& entry = allocs_.at(*id);
   if (entry.stage == Stage::migrating) return on_copied(entry, in);
+  if (entry.stage == Stage::awaiting) return on_looked(entry, in);
   if (!in.result.ok()) return finish(entry, in.result.error());
   if (entry.stage == Stage::clearing && entry.wants_data && !entry.failure.empty())
     return waits_.until(*id, now_ + entry.retry.next());
@@ -72,7 +81,17 @@ void AllocSetup::on(const Replied& in) {
 }
 
 void AllocSetup::on(const Woke&) {
-  for (const auto& id : waits_.take_due(now_)) enter(allocs_.at(id), Stage::migrating);
+  for (const auto& id : waits_.take_due(now_)) {
+    auto& entry = allocs_.at(id);
+    enter(entry, entry.stage == Stage::awaiting ? Stage::awaiting : Stage::migrating);
+  }
+}
+
+void AllocSetup::on_looked(Entry& entry, const Replied& in) {
+  if (in.result.ok() || entry.stopping || ++entry.volume_looks == kVolumeLooks) return advance(entry);
+  if (entry.volume_looks == kVolumeLooksQuiet)
+    out_.remarks.push_back({{entry.alloc->id, ""}, "Waiting", in.result.error().detail});
+  waits_.until(entry.alloc->id, now_ + kVolumeLookEvery);
 }
 
 void AllocSetup::on_copied(Entry& entry, const Replied& in) {
@@ -106,6 +125,7 @@ void AllocSetup::advance(Entry& entry) {
     return enter(entry, Stage::connecting);
   if (entry.stage < Stage::mounting && csi::asks_for_volumes(*entry.alloc))
     return enter(entry, Stage::mounting);
+  if (entry.stage < Stage::awaiting && entry.lacks_volumes) return enter(entry, Stage::awaiting);
   finish(entry, ok_status());
 }
 

@@ -2,7 +2,7 @@
 // The step function that carries out PrepareAlloc and ReleaseAlloc: it prepares an allocation for its tasks,
 // in this order.
 //
-//   Building ─> [Migrating ─> [Clearing]] ─> [Connecting] ─> [Mounting] ─> AllocPrepared
+//   Building ─> [Migrating ─> [Clearing]] ─> [Connecting] ─> [Mounting] ─> [Awaiting] ─> AllocPrepared
 //                    ^─────────────┘
 //
 // A failed copy of the previous allocation's data is repeated. Only if that data is gone, or its node is,
@@ -33,7 +33,8 @@ class AllocSetup {
     migrating,   // copies the data of the previous allocation from its node
     clearing,    // removes what a failed migration has left
     connecting,  // makes the group's network
-    mounting     // mounts its CSI volumes; may wait until other allocations release them
+    mounting,    // mounts its CSI volumes; may wait until other allocations release them
+    awaiting     // check_host_volumes(); repeated for a while if it fails
   };
   // Answered by Unit. For `migrating`, Errc::not_found says that no node that responds has the data.
   struct Request {
@@ -46,6 +47,7 @@ class AllocSetup {
   struct Prepare {
     PrepareAlloc order;
     bool previous_is_here = false;
+    bool lacks_volumes = false;
   };
   // The allocation is to stop. May come before its Prepare.
   struct Stopping {
@@ -76,7 +78,8 @@ class AllocSetup {
     model::AllocPtr alloc;  // null until its Prepare
     Stage stage = Stage::building;
     bool migrates = false, stopping = false;
-    bool wants_data = true;
+    bool wants_data = true, lacks_volumes = false;
+    unsigned volume_looks = 0;
     Backoff retry{1s, 30s};
     std::string failure;  // of the last copy; empty unless it is to be repeated
     std::string note;
@@ -89,6 +92,7 @@ class AllocSetup {
   void on(const Replied& in);
   void on(const Woke&);
   void on_copied(Entry& entry, const Replied& in);
+  void on_looked(Entry& entry, const Replied& in);
   void enter(Entry& entry, Stage stage, std::vector<AllocId> survivors = {});
   void advance(Entry& entry);
   void finish(const Entry& entry, Status status);

@@ -2,6 +2,7 @@
 // The `group` block.
 #include <set>
 
+#include "core/jobspec/decode_backup.h"
 #include "core/jobspec/decode_parts.h"
 
 namespace core::jobspec {
@@ -31,6 +32,7 @@ void read_volume(const Label& label, BodyReader& in, model::Volume& out) {
     block.attribute("plugin_id", create.plugin_id);
     block.attribute("pinned", create.pinned);
     block.map("parameters", create.parameters);
+    read_backup(block, create.backup);
   });
   in.block("mount_options", [&](BodyReader& block) {
     ApiObject options(block);

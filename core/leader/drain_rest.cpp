@@ -6,7 +6,7 @@
 
 #include "core/model/alloc/hand_over.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/volume_move.h"
 
 namespace core::leader {
 namespace {
@@ -61,6 +61,23 @@ void add_claims(const NodeId& node, const model::StateView& view, const std::set
   });
 }
 
+void add_moves(const model::Node& node, const model::StateView& view,
+               const std::vector<model::AllocPtr>& leaving, DrainRest& rest) {
+  model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
+    if (move.source != node.id || move.stage == model::MoveStage::done) return;
+    for (const auto& volume : move.volumes) {
+      const auto now = model::find_made_volume(view, move.ns, volume.id);
+      const bool stays = now && now->node == node.id && now->move.empty();
+      if (!move.failed())
+        rest.moving.push_back(volume.id);
+      else if (stays && move.started.at >= node.drain->started_at.at)
+        rest.not_moved.push_back(volume.id);
+    }
+    for (const auto& alloc : leaving)
+      if (move.before_switch() && move.is_used_by(*alloc)) rest.with_volumes.insert(alloc->id);
+  });
+}
+
 }  // namespace
 
 DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool out_of_time) {
@@ -82,6 +99,7 @@ DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool
       leaving.push_back(std::move(alloc));
     }
   }
+  add_moves(node, view, leaving, rest);
   if (node.away())
     needs = {};  // it can unmount nothing
   else
@@ -101,6 +119,8 @@ DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool
 // Whoever may read the node reads this text, so it has ids and no names of jobs or volumes.
 std::string DrainRest::left_behind() const {
   std::vector<std::string> items;
+  for (const auto& volume : not_moved) items.push_back("host volume " + volume + ", whose move has failed");
+  for (const auto& volume : moving) items.push_back("host volume " + volume + ", which is still being moved");
   for (const auto& alloc : unplaced)
     items.push_back("the data of allocation " + alloc->id.text + ", which has no replacement yet");
   for (const auto& alloc : copying)

@@ -3,6 +3,7 @@
 // plugins. Beside allocations there are mounted volumes, and data that replacements have yet to copy.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,9 +21,13 @@ struct DrainRest {
   std::vector<model::AllocPtr> copying;   // ended; a replacement is fetching their data
   std::vector<model::AllocPtr> unplaced;  // ended; their data waits for a replacement
   std::vector<AllocId> unconfirmed;       // stopped while the node is away; never waited for
+  std::set<AllocId> with_volumes;  // of `work` and `system`: a move stops them, when their volumes are copied
+  std::vector<std::string> moving, not_moved;  // ids of host volumes; the moves of the latter have failed
 
   bool runs() const { return !work.empty() || !system.empty() || !plugins.empty() || !mounted.empty(); }
-  bool hands_over() const { return !attached.empty() || !copying.empty() || !unplaced.empty(); }
+  bool hands_over() const {
+    return !attached.empty() || !copying.empty() || !unplaced.empty() || !moving.empty();
+  }
   // Names what a drain that ends now leaves behind; empty if that is nothing.
   std::string left_behind() const;
 };

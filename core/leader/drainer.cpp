@@ -89,7 +89,7 @@ void Drainer::on_change(const model::Change& change) {
     // A released claim, or a node that has reported after a restore, is no longer in its record.
     void record(const model::Record& changed) const {
       const auto& roll = model::kRestoreRollRecord;
-      if (changed.kind != model::RecordKind::csi_volume &&
+      if (changed.kind != model::RecordKind::csi_volume && changed.kind != model::RecordKind::volume_move &&
           (changed.kind != roll.kind || changed.name != roll.name))
         return;
       for (const auto& [node, draining] : self.draining_) self.dirty_nodes_.insert(node);
@@ -142,7 +142,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   std::set<model::JobKey> jobs;
   draining.movable.clear();
   for (const auto& alloc : rest.work) {
-    if (alloc->terminal()) continue;
+    if (alloc->terminal() || (!forced && rest.with_volumes.contains(alloc->id))) continue;
     draining.movable.insert(alloc->id);
     if (forced)
       force(*alloc, now, step);
@@ -151,7 +151,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   }
   if (forced || rest.work.empty())
     for (const auto& alloc : rest.system)
-      if (!alloc->terminal()) mark(*alloc, now, step);
+      if (!alloc->terminal() && (forced || !rest.with_volumes.contains(alloc->id))) mark(*alloc, now, step);
   dirty_jobs_.insert(jobs.begin(), jobs.end());
   draining.handing_over.clear();
   for (const auto* list : {&rest.copying, &rest.unplaced})
@@ -172,7 +172,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
 bool Drainer::waits_for_hand_over(const model::Node& node, const DrainRest& rest, bool forced, Instant now) {
   if (node.away() || !rest.hands_over()) return false;
   if (!forced || !rest.work.empty()) return true;
-  if (rest.copying.empty() && rest.attached.empty()) return false;
+  if (rest.copying.empty() && rest.attached.empty() && rest.moving.empty()) return false;
   auto& ends = draining_.at(node.id).overtime_ends;
   if (!ends) ends = now + kOvertime;
   if (*ends <= now) return false;

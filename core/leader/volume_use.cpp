@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/own_volumes.h"
 
 namespace core::leader {
 namespace {
@@ -25,8 +25,15 @@ std::vector<model::Volume> VolumeUse::requests(const model::StateView& view, con
                                                const model::Placement& placement) {
   const auto job = view.job(plan.job);
   if (job && job->version != model::version_of(plan, placement)) return {};
-  return host_volume_requests(job ? job->group(plan.groups.at(placement.group).name) : nullptr,
-                              placement.name);
+  const auto* group = job ? job->group(plan.groups.at(placement.group).name) : nullptr;
+  auto out = host_volume_requests(group, placement.name);
+  if (out.empty()) return out;
+  // Another group may have the `create` block.
+  const auto own = model::own_volumes(*job, *group, placement.name);
+  for (auto& request : out)
+    if (const auto at = own.volumes.find(request.source); at != own.volumes.end())
+      request.create = at->second->create;
+  return out;
 }
 
 void VolumeUse::add(const model::Allocation& alloc) {
@@ -40,10 +47,11 @@ void VolumeUse::add(const std::vector<model::Volume>& requests) {
 std::string VolumeUse::refusal(const std::string& ns, const std::vector<model::Volume>& requests) const {
   for (const auto& request : requests) {
     const auto offered = node_.host_volumes.find(request.source);
-    if (offered == node_.host_volumes.end()) return "host volume " + request.source + " is gone";
-    if (!offered->second.id.empty()) {
+    const bool missing = offered == node_.host_volumes.end();
+    if (missing && !request.create) return "host volume " + request.source + " is gone";
+    if (!missing && !offered->second.id.empty()) {
       const auto volume = model::find_made_volume(view_, ns, offered->second.id);
-      if (!volume) return "host volume " + request.source + " is gone";
+      if (!volume || volume->node != node_.id) return "host volume " + request.source + " is gone";
       if (auto why = model::refusal(*volume, request); !why.empty()) return why;
     }
     if (std::any_of(used_.begin(), used_.end(), [&](const auto& other) {

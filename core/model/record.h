@@ -40,14 +40,16 @@ enum class RecordKind : std::uint8_t {
   job_attachments,    // named "NAMESPACE/JOB", from kLevel4 on: core/model/job/derived/stored_attachments.h
   volume_backups,     // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/backups.h
   name_address,       // from kLevel4 on: core/model/names/member.h
+  volume_move,        // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/volume_move.h
+  volume_history,     // from kLevel4 on: core/model/volume/volume_history.h
   problem             // from kLevel4 on: core/health/problem.h
 };
-constexpr std::array<std::string_view, 22> words(RecordKind) {
+constexpr std::array<std::string_view, 24> words(RecordKind) {
   return {"namespace",         "node_pool",       "acl_policy",       "acl_role",        "acl_token",
           "acl_secret",        "acl_bootstrap",   "csi_volume",       "csi_listing",     "autopilot",
           "scheduler_config",  "acl_auth_method", "acl_binding_rule", "scaling_events",  "host_volume",
           "host_volume_claim", "cluster",         "job_health",       "job_attachments", "volume_backups",
-          "name_address",      "problem"};
+          "name_address",      "volume_move",     "volume_history",   "problem"};
 }
 
 struct RecordKey {

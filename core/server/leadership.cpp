@@ -164,6 +164,11 @@ void advance_drains(State& s) {
   for (const auto& node : step.done) end_drain(s, node, step.left_behind[node]);
 }
 
+void advance_volume_moves(State& s) {
+  auto context = setting(s);
+  for (auto& step : s.duties->volume_moves.advance(context, s.now)) propose(s, std::move(step));
+}
+
 model::DeploymentStatusSet failure_of(const leader::Deployments::Failure& failure) {
   return {.deployment = failure.deployment,
           .status = model::DeploymentStatus::failed,
@@ -289,6 +294,7 @@ void begin_duties(State& s) {
   duties.images.rebuild(*s.view, s.now);
   duties.subnets.rebuild(*s.view, s.config.network_range, s.now);
   duties.ingress.rebuild(*s.view, s.now);
+  duties.volume_moves.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -374,6 +380,7 @@ void advance_duties(State& s) {
   cancel_superseded(s);
   cancel_duplicates(s);
   advance_drains(s);
+  advance_volume_moves(s);
   advance_deployments(s);
   launch_periodic(s);
   advance_ingress(s);
@@ -415,6 +422,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, duties.images.next_deadline());
   next = earlier(next, duties.subnets.next_deadline());
   next = earlier(next, duties.ingress.next_deadline());
+  next = earlier(next, duties.volume_moves.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

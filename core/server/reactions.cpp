@@ -100,7 +100,9 @@ struct React {
     if (changes_suspects(*c.record)) update_suspects(s);
   }
   void operator()(const model::RecordRemoved& c) const {
-    if (c.record->kind == model::RecordKind::host_volume_claim) unblock_escaped();
+    const auto kind = c.record->kind;
+    if (kind == model::RecordKind::host_volume_claim || kind == model::RecordKind::host_volume)
+      unblock_escaped();
   }
   void operator()(const model::VariableChanged&) const {}
   void operator()(const model::RootKeyChanged&) const {}
@@ -228,6 +230,7 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->subnets.on_change(change, s.now);
       if (s.duties->ingress.on_change(change, s.now))
         s.duties->problems.look_at(leader::ProblemTracker::Part::certificates, s.now + 500ms);
+      s.duties->volume_moves.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
       if (!s.duties->csi_claims.on_change(change, s.now)) continue;

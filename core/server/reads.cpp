@@ -7,6 +7,7 @@
 #include "core/model/alloc/job_health.h"
 #include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/volume_move.h"
 
 namespace core::server {
 
@@ -92,6 +93,8 @@ struct Touch {
     }
     if (r.kind == model::RecordKind::host_volume)
       add(Topic::assignment, model::volume_or_failed<model::MadeVolume>(r).node.text);
+    if (const auto* move = model::contents_of<model::VolumeMove>(r))
+      for (const auto* node : {&move->source, &move->target}) add(Topic::assignment, node->text);
   }
   void service(const model::ServiceRegistration& s) const {
     add(Topic::services);

@@ -36,6 +36,7 @@
 #include "core/server/removal/removals.h"
 #include "core/server/server.h"
 #include "core/server/server_levels.h"
+#include "core/server/volume_moves/move_duty.h"
 
 namespace core::server {
 
@@ -69,6 +70,7 @@ struct Duties {
   Removals removals = {};
   IngressDuty ingress = {};
   Subnets subnets = {};
+  MoveDuty volume_moves = {};
   std::optional<Instant> rebalance_at = {};
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way

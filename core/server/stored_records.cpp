@@ -19,6 +19,8 @@
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/volume_history.h"
+#include "core/model/volume/volume_move.h"
 #include "core/server/autopilot_settings.h"
 #include "core/server/cluster/enrollment.h"
 #include "core/server/commands/csi_work.h"
@@ -67,6 +69,10 @@ std::any contents_by_kind(const model::Record& record) {
     case job_attachments:
     case volume_backups:
       return {};
+    case volume_move:
+      return contents_as<model::VolumeMove>(record);
+    case volume_history:
+      return contents_as<model::VolumeHistory>(record);
     case job_health:
       return contents_as<model::JobHealth>(record);
     case problem:

@@ -146,7 +146,13 @@ Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t of
 }
 
 // One call for the file system costs far less than one for each of many small files.
-Status sync_data(const AllocDir& dir) {
+Status finish_data(const AllocDir& dir, const DataList& list) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  for (const auto& entry : list.entries) {
+    TRY(const auto place, place_of(dir, entry.path));
+    const timespec times[] = {{0, UTIME_OMIT}, {entry.modified.ns / kSecond, entry.modified.ns % kSecond}};
+    (void)::utimensat(place.parent.number(), place.name.c_str(), times, AT_SYMLINK_NOFOLLOW);
+  }
   const Descriptor root(::open(dir.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (root.number() < 0 || ::syncfs(root.number()) != 0) return posix::failure("sync " + dir.path());
   return core::ok_status();

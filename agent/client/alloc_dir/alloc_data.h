@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Data that a new allocation takes over from an earlier one on another node. It is transferred as a list of
-// entries, then each file in pieces. Blocking; call on a worker.
+// entries, then each file in pieces, if one of the nodes has release 0.3. Blocking; call on a worker.
 #pragma once
 
 #include <cstdint>
@@ -35,9 +35,11 @@ struct DataEntry {
 };
 struct DataList {
   std::vector<DataEntry> entries;  // a directory comes before its content
+  bool in_passes = false;          // instead of the entries: see host_volumes/copy/wire.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Entries", &DataList::entries);
+    visit("InPasses", &DataList::in_passes);
   }
 };
 
@@ -53,7 +55,7 @@ core::Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path
 core::Status make_data(const AllocDir& dir, const DataEntry& entry);
 core::Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset,
                         core::ByteView piece);
-// Makes all that was copied durable.
-core::Status sync_data(const AllocDir& dir);
+// Sets the times of all that was copied, and makes it durable.
+core::Status finish_data(const AllocDir& dir, const DataList& list);
 
 }  // namespace agent::client

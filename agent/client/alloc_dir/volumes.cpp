@@ -46,6 +46,10 @@ core::Status finish_mount(const core::model::VolumeMount& mount, TaskVolume& vol
 
 }  // namespace
 
+paths::Place place_of_host_volume(const std::string& path, const core::model::Node& node) {
+  return place_of_volume(path, node.host_volumes);
+}
+
 Result<std::map<std::string, core::model::HostVolume>> host_volumes(
     const std::vector<config::HostVolume>& configured) {
   HostVolumes given, out;

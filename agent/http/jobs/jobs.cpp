@@ -246,7 +246,8 @@ void submit_job(const Call& call, core::server::RegisterJob command, std::vector
   if (!command.scaling && !may_mount(call.asker(), command.job))
     return call.fail(
         permission_denied(call.asker(),
-                          "a host_volume rule for each host volume of the job, csi-mount-volume and "
+                          "a host_volume rule for each host volume of the job, host-volume-create for those "
+                          "that it creates, csi-mount-volume and "
                           "plugin:read for CSI volumes, and csi-register-plugin for a CSI plugin"));
   command.by_management = call.asker().manages();
   call.write(std::move(command), [warnings = std::move(warnings)](const Answer& answer) {

@@ -2,6 +2,8 @@
 #include "agent/http/node/client_snapshot.h"
 
 #include "agent/client/alloc_dir/alloc_data.h"
+#include "agent/client/host_volumes/copy/copy_source.h"
+#include "agent/http/routes.h"
 #include "core/base/text/integer.h"
 #include "core/client/disks/local_data.h"
 #include "core/server/rpc/data_source.h"
@@ -65,7 +67,53 @@ bool has_data_token(const Call& call, OwnNode& own, const core::AllocId& alloc) 
   return net::secure::same_secret(token, core::server::data_token(own.node.node().secret_id, alloc));
 }
 
+Result<Holders> holders_of(OwnNode& own, const core::model::AllocPtr& alloc) {
+  std::vector<core::client::LocalAlloc> here{{alloc, true, own.node.task_states(alloc->id)}};
+  for (const auto& [name, state] : here[0].tasks)
+    here[0].done &= state.state == core::model::TaskStatus::dead;
+  for (const auto& [other, done] : own.node.allocs_of(alloc->job_key()))
+    if (other->id != alloc->id && other->name == alloc->name)
+      here.push_back({other, done, own.node.task_states(other->id)});
+  const auto ids = core::client::holders_of_data(*alloc, here);
+  if (!ids) return Error{Errc::busy, "cannot migrate the allocation's data: its tasks are still running"};
+  Holders holders;
+  for (const auto& id : *ids) holders.push_back(own.node.directory(id));
+  return holders;
+}
+
+Result<client::copy::CopySource::Offer> offer_of_disk(OwnNode& own, const core::AllocId& id) {
+  const auto alloc = own.node.alloc(id);
+  if (!alloc) return Error{Errc::not_found, "the allocation's data is no longer on this node"};
+  TRY(const auto holders, holders_of(own, alloc));
+  client::copy::CopySource::Offer offer;
+  for (const auto& holder : holders) offer.trees.push_back({{holder.path(), ""}, client::data_roots(*alloc)});
+  return offer;
+}
+
 }  // namespace
+
+void serve_copy(const Call& call) {
+  auto* own = call.api().own_node;
+  auto* source = own != nullptr ? own->node.copy_source() : nullptr;
+  const auto& id = call.id();
+  const core::AllocId subject{id.substr(0, id.find('.'))};  // an allocation or a move
+  if (source == nullptr || !has_data_token(call, *own, subject)) return call.fail(403, "Permission denied");
+  const auto find = [own, source, id, subject](bool last) {
+    return id == subject.text || !source->find_volume ? offer_of_disk(*own, {id})
+                                                      : source->find_volume(id, last);
+  };
+  source->serve(id, core::server::data_token(own->node.node().secret_id, subject), call.request().body, find,
+                [call](Result<core::Bytes> answer) {
+                  // The asker tries again after all errors but this one and Errc::too_large.
+                  if (!answer.ok() && answer.error().code == Errc::permission)
+                    return call.fail({Errc::unsupported, answer.error().detail});
+                  if (!answer.ok()) return call.fail(answer.error());
+                  Response response;
+                  response.headers.set("Content-Type", "application/octet-stream");
+                  response.body = std::move(*answer);
+                  call.send(std::move(response));
+                });
+}
 
 bool refuse_collected_data(const Call& call) {
   const core::AllocId id{call.id()};
@@ -78,19 +126,13 @@ bool refuse_collected_data(const Call& call) {
 void client_snapshot(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc) {
   if (!call.is(net::http::Method::get)) return call.invalid_method();
   if (!has_data_token(call, own, alloc->id)) return call.fail(403, "Permission denied");
-  std::vector<core::client::LocalAlloc> here{{alloc, true, own.node.task_states(alloc->id)}};
-  for (const auto& [name, state] : here[0].tasks)
-    here[0].done &= state.state == core::model::TaskStatus::dead;
-  for (const auto& [other, done] : own.node.allocs_of(alloc->job_key()))
-    if (other->id != alloc->id && other->name == alloc->name)
-      here.push_back({other, done, own.node.task_states(other->id)});
-  const auto ids = core::client::holders_of_data(*alloc, here);
-  if (!ids) return call.fail(409, "cannot migrate the allocation's data: its tasks are still running");
-  Holders holders;
-  for (const auto& id : *ids) holders.push_back(own.node.directory(id));
+  const auto holders = holders_of(own, alloc);
+  if (!holders.ok()) return call.fail(409, holders.error().detail);
+  if (call.request().headers.find(client::copy::kPassesHeader) && own.node.copy_source() != nullptr)
+    return call.ok(core::to_compact_json(client::DataList{{}, true}));
   std::string path(call.request().query.get("path").value_or(""));
-  path.empty() ? send_list(call, own, alloc, holders)
-               : send_piece(call, own, alloc, holders, std::move(path));
+  path.empty() ? send_list(call, own, alloc, *holders)
+               : send_piece(call, own, alloc, *holders, std::move(path));
 }
 
 }  // namespace agent::http

@@ -96,6 +96,14 @@ core::Status drain_node(const Call& call) {
   return core::ok_status();
 }
 
+core::Status drain_with_volumes(const Call& call) {
+  TRY(auto body, body_as<DrainBody>(call));
+  if (!body.drain) return core::invalid("DrainSpec is missing: volumes are moved only by a drain");
+  call.write(core::server::DrainWithVolumes{NodeId{call.id()}, *body.drain, std::move(body.meta)},
+             node_answer);
+  return core::ok_status();
+}
+
 core::Status set_eligibility(const Call& call) {
   TRY(auto document, call.body());
   TRY(check_names(call, document.root(), {"Eligibility"}));

@@ -7,6 +7,7 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/server/queries/simulation.h"
 #include "core/server/removal/machines.h"
+#include "core/server/volume_moves/planning.h"
 
 namespace agent::http {
 namespace {
@@ -44,7 +45,9 @@ void add_stranded(const Call& call, cs::RemovalPlan plan,
   call.gateway().query(std::move(*query), [=](const core::Result<cs::QueryAnswer>& answer) mutable {
     const auto unplaced = unplaced_groups(answer);
     if (!unplaced.ok()) return call.fail(unplaced.error());
-    plan.stranded = cs::stranded_by(*view, plan.machine.node, *unplaced);
+    core::Rng rng(0);  // only for the ids of moves that are not started
+    const auto moves = cs::plan_node_moves(*view, plan.machine.node, rng);
+    plan.stranded = cs::stranded_by(*view, plan.machine.node, *unplaced, false, &moves);
     then(plan);
   });
 }

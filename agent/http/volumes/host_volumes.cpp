@@ -99,7 +99,7 @@ void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen)
 
 // Runs the command, and waits for the node. An error of the command itself is answered at once. But if
 // another new volume got the node, which had the same name, there may be more nodes: `tries` more times.
-using NodeDone = std::function<void(core::Index, const core::Result<QueryAnswer>&)>;
+using NodeDone = std::function<void(const core::server::Answer&, const core::Result<QueryAnswer>&)>;
 void ask_node(const Call& call, core::server::ChangeHostVolume request, NodeDone then, unsigned tries = 5) {
   auto command = request;
   call.submit(std::move(command), [=](const core::Result<core::server::Answer>& done) {
@@ -107,8 +107,8 @@ void ask_node(const Call& call, core::server::ChangeHostVolume request, NodeDone
     if (!done.ok() && done.error().code == Errc::conflict && free && tries > 0)
       return ask_node(call, request, then, tries - 1);
     if (!done.ok()) return call.fail(done.error());
-    const auto settled = [then, index = done->index](const core::Result<QueryAnswer>& answer) {
-      then(index, answer);
+    const auto settled = [then, done = *done](const core::Result<QueryAnswer>& answer) {
+      then(done, answer);
     };
     await_node(std::make_shared<const Waiting>(
                    Waiting{call, request, call.api().streams.loop.now() + kNodeWait, settled}),
@@ -136,21 +136,25 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
   const bool fresh = request.volume.id.empty();
   request.operation = fresh ? what : HostVolumeOperation::change;
   if (fresh) request.volume.id = net::secure::random_uuid();
-  ask_node(call, request, [call, request, fresh](core::Index index, const core::Result<QueryAnswer>& answer) {
-    if (answer.ok() && !answer->json)
-      return call.fail(500, "the host volume was deleted while the request was in progress");
-    if (answer.ok())
-      return call.ok(
-          "{\"Volume\":" + *answer->json + ",\"Warnings\":\"\",\"Index\":" + core::to_string(index) + "}",
-          index);
-    if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
-    // It was never there: nothing is to be left of it.
-    call.submit(
-        host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
-        [call, name = request.volume.name, why = answer.error()](const core::Result<core::server::Answer>&) {
-          call.fail(core::within("cannot create volume " + core::quoted(name), why));
-        });
-  });
+  ask_node(
+      call, request,
+      [call, request, fresh](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
+        const auto index = done.index;
+        const auto warning = core::to_json(done.warnings.empty() ? std::string() : done.warnings.front());
+        if (answer.ok() && !answer->json)
+          return call.fail(500, "the host volume was deleted while the request was in progress");
+        if (answer.ok())
+          return call.ok("{\"Volume\":" + *answer->json + ",\"Warnings\":" + warning +
+                             ",\"Index\":" + core::to_string(index) + "}",
+                         index);
+        if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
+        // It was never there: nothing is to be left of it.
+        call.submit(host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
+                    [call, name = request.volume.name,
+                     why = answer.error()](const core::Result<core::server::Answer>&) {
+                      call.fail(core::within("cannot create volume " + core::quoted(name), why));
+                    });
+      });
 }
 
 }  // namespace
@@ -172,10 +176,11 @@ core::Status delete_host_volume(const Call& call) {
   TRY(const auto force, bool_parameter(call.request(), "force", false));
   auto request = host_volume_command(HostVolumeOperation::remove, call.ns(), call.id());
   request.force = force;
-  ask_node(call, std::move(request), [call](core::Index index, const core::Result<QueryAnswer>& answer) {
-    answer.ok() ? call.ok_empty(index)
-                : call.fail(core::within("the host volume was not deleted", answer.error()));
-  });
+  ask_node(call, std::move(request),
+           [call](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
+             answer.ok() ? call.ok_empty(done.index)
+                         : call.fail(core::within("the host volume was not deleted", answer.error()));
+           });
   return core::ok_status();
 }
 

@@ -34,6 +34,7 @@
 #include "core/model/log/event_members.h"
 #include "core/model/log/event_removals.h"
 #include "core/model/log/event_variables.h"
+#include "core/model/log/event_volume_moves.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"
 #include "core/model/settings/scheduler_config.h"
@@ -92,6 +93,7 @@ struct NodeDrainChanged {
   std::string event;
   std::vector<Evaluation> evals;
   std::map<std::string, std::string> meta = {};  // what the operator says about it
+  std::vector<VolumeMove> moves = {};            // begin with the drain
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &NodeDrainChanged::node);
@@ -100,6 +102,7 @@ struct NodeDrainChanged {
     visit("Event", &NodeDrainChanged::event);
     visit("Evals", &NodeDrainChanged::evals);
     visit("Meta", &NodeDrainChanged::meta, kLevel2);
+    visit("Moves", &NodeDrainChanged::moves, kLevel4, kOmittedIfUnused);
   }
 };
 
@@ -455,11 +458,11 @@ struct EventKinds
             PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
             DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
             RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
-            VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted,
-            TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound,
-            DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed, RemovalStarted,
-            RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept, IngressChanged> {
-};
+            VariableLocked, VariableUnlocked, HostVolumesChanged, VolumeMoveStarted, VolumeMoveAdvanced,
+            CaRotationChanged, CaStepCompleted, TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed,
+            MemberRevoked, MemberBound, DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed,
+            RemovalStarted, RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept,
+            IngressChanged> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

@@ -10,6 +10,7 @@
 #include "core/base/feature_level.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/node/removal.h"
+#include "core/model/volume/volume_move.h"
 
 namespace core::model {
 
@@ -22,12 +23,14 @@ struct RemovalStarted {
   std::optional<DrainStrategy> drain;  // unset: the node stays as it is
   std::vector<Evaluation> evals;
   std::vector<std::string> forgotten;  // ids of removals that ended long ago
+  std::vector<VolumeMove> moves = {};  // begin with the drain
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Removal", &RemovalStarted::removal);
     visit("Drain", &RemovalStarted::drain);
     visit("Evals", &RemovalStarted::evals);
     visit("Forgotten", &RemovalStarted::forgotten);
+    visit("Moves", &RemovalStarted::moves);
   }
 };
 

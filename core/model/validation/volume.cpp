@@ -26,6 +26,8 @@ void check_creation(const Volume& volume, const Job& job, Faults& faults) {
   made.id = "00000000-0000-0000-0000-000000000000";  // these two are not the block's
   made.ns = "default";
   if (const auto valid = validate(made, false); !valid.ok()) faults.add("create: " + valid.error().detail);
+  if (const auto valid = made.backup ? validate(*made.backup, true) : ok_status(); !valid.ok())
+    faults.add("create: " + valid.error().detail);
 }
 
 void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& job, Faults& faults) {

@@ -143,6 +143,7 @@ MadeVolume volume_to_create(const Job& job, const Volume& request, std::string n
   volume.ns = job.ns;
   volume.plugin_id = request.create->plugin_id;
   volume.parameters = request.create->parameters;
+  volume.backup = request.create->backup;
   volume.pinned = request.create->pinned;
   volume.created_by = job.parent_id.empty() ? job.id : JobId{job.parent_id};
   for (const auto mode : kHostAccessModes)

@@ -56,6 +56,8 @@ struct MadeVolume {
   bool pinned = false;    // VolumeCreation::pinned
   std::string move = {};  // the id of the move that has yet to switch it over (volume_move.h)
   std::string hold = {};  // why no allocation gets it now, such as "is being moved"
+  std::optional<BackupPolicy> backup = {};
+  bool filled = false;  // an operator has put data into it, so it is no empty twin (volume_history.h)
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &MadeVolume::id);
@@ -80,6 +82,8 @@ struct MadeVolume {
     visit("Pinned", &MadeVolume::pinned, kLevel4);
     visit("MoveID", &MadeVolume::move, kLevel4);
     visit("Hold", &MadeVolume::hold, kLevel4);
+    visit("Backup", &MadeVolume::backup, kLevel4);
+    visit("Filled", &MadeVolume::filled, kLevel4);
   }
 };
 // Leaves out the members that have a feature level, unless they are set: release 0.3 stores the same text.

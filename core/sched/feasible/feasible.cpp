@@ -65,12 +65,15 @@ bool has_network_mode(const model::Node& node, std::string_view mode) {
 }
 
 Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model::TaskGroup& group,
-                         std::string_view instance)
+                         std::string_view instance, bool alone)
     : fleet_(fleet),
       host_volumes_(fleet.view(), job, group, instance),
       csi_(fleet.view(), job, group, instance),
       level_(fleet.view(), job, group),
       by_class_(fleet.roster()->classes().size()) {
+  if (!alone)
+    for (const auto* other : host_volumes_.bound_groups())
+      if (other != &group) bound_.emplace_back(fleet, job, *other, std::string_view(), true);
   compile(job.constraints);
   job_rules_ = shared_.size();
   compile(group.constraints);
@@ -128,6 +131,8 @@ const std::string* Feasibility::look_at(HostIndex host) {
   for (const auto& predicate : unique_)
     if (!predicate.holds(*at.node)) return &predicate.reason();
   if (const auto* why = host_volumes_.refusal(*at.node)) return why;
+  for (auto& other : bound_)
+    if (const auto* why = other.refusal(host)) return why;
   return csi_.refusal(*at.node);
 }
 

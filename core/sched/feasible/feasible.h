@@ -32,9 +32,11 @@ bool has_network_mode(const model::Node& node, std::string_view mode);
 
 class Feasibility {
  public:
-  // `instance`: the allocation's name, which selects volumes that are per allocation.
+  // `instance`: the allocation's name, which selects volumes that are per allocation. `alone`: without regard
+  // to the groups that share its new volumes.
   Feasibility(const Fleet& fleet, const model::Job& job, const model::TaskGroup& group,
-              std::string_view instance = {});
+              std::string_view instance = {}, bool alone = false);
+  const HostVolumeNeeds& host_volumes() const { return host_volumes_; }
 
   // Why the host will not do: "missing drivers", "missing compatible host volumes", "missing devices",
   // "missing host network ...", or the constraint as "LTARGET OPERAND RTARGET". Null if it will. The caller
@@ -71,6 +73,7 @@ class Feasibility {
   std::string network_mode_;                          // empty: any node will do
   bool needs_vault_ = false;
   std::vector<Verdict> by_class_;
+  std::vector<Feasibility> bound_;  // of the other groups that have to run where this one does
 };
 
 // Constraints about the job's other allocations, not about the node.

@@ -21,8 +21,12 @@ bool has_own_volumes(const model::TaskGroup& group) {
 
 HostVolumeNeeds::HostVolumeNeeds(const model::StateView& view, const model::Job& job,
                                  const model::TaskGroup& group, std::string_view instance)
-    : view_(view), ns_(job.ns) {
-  const auto name = instance.empty() ? model::alloc_name(job.id, group.name, 0) : std::string(instance);
+    : view_(view),
+      job_(job),
+      group_(group),
+      ns_(job.ns),
+      instance_(instance.empty() ? model::alloc_name(job.id, group.name, 0) : std::string(instance)) {
+  const auto& name = instance_;
   for (const auto& [label, request] : group.volumes) {
     if (!model::asks_for_host(request)) continue;
     auto& need = needs_.emplace_back();
@@ -36,16 +40,20 @@ HostVolumeNeeds::HostVolumeNeeds(const model::StateView& view, const model::Job&
     const auto claim = model::decode_record<model::VolumeClaim>(*record);
     need.claimed = claim.ok() ? claim->volume_id : record->name;
   }
+  if (!needs_.empty()) own_.emplace(view, job, group, name);
 }
 
 const std::string* HostVolumeNeeds::refusal(const model::Node& node) {
-  for (const auto& need : needs_)
+  if (auto why = own_ ? own_->refusal(node) : ""; !why.empty())
+    return &*reasons_.insert(std::move(why)).first;
+  for (auto& need : needs_)
     if (auto why = refusal(need, node); !why.empty()) return &*reasons_.insert(std::move(why)).first;
   return nullptr;
 }
 
-std::string HostVolumeNeeds::refusal(const Need& need, const model::Node& node) const {
+std::string HostVolumeNeeds::refusal(Need& need, const model::Node& node) {
   const auto& request = need.request;
+  if (own_->provides(request.source, node)) return {};
   const auto offered = node.host_volumes.find(request.source);
   if (offered == node.host_volumes.end()) return kNoSuchVolume;
   const auto& id = offered->second.id;
@@ -56,10 +64,52 @@ std::string HostVolumeNeeds::refusal(const Need& need, const model::Node& node) 
                : std::string();
   }
   const auto volume = model::find_made_volume(view_, ns_, id);
-  if (!volume) return kNoSuchVolume;  // it is in another namespace
+  if (!volume || volume->node != node.id) return kNoSuchVolume;  // it is in another namespace, or has moved
   if (need.claimed && *need.claimed != id)
     return "host volume " + request.source + " is not the one that the allocation had before";
+  if (is_empty_twin(need, *volume))
+    return "host volume " + request.source +
+           " is not the one in which the job has data (allow_empty in its volume block accepts it)";
   return model::refusal(*volume, request);
+}
+
+bool HostVolumeNeeds::is_empty_twin(Need& need, const model::MadeVolume& volume) {
+  if (volume.plugin_id.empty() || volume.filled || need.request.allow_empty.value_or(false) ||
+      job_.everywhere(group_) || need.claimed == volume.id)
+    return false;
+  if (!need.history) {
+    need.history = model::volume_history(view_, job_, need.request.source);
+    std::erase_if(need.history->volumes, [&](const std::string& id) {
+      const auto known = model::find_made_volume(view_, ns_, id);
+      return !known || !model::stands_for_creation(*known);
+    });
+  }
+  return !need.history->volumes.empty() && !need.history->has(volume.id) && !may_begin_anew(need, instance_);
+}
+
+// An instance that is added to the job has no data yet. It needs a volume of its own if it cannot share one.
+bool HostVolumeNeeds::may_begin_anew(const Need& need, std::string_view instance) const {
+  const auto known = need.history->instances.find(group_.name);
+  if (known != need.history->instances.end() && model::name_index(instance).value_or(0) < known->second)
+    return false;
+  const auto keeps_apart = [](const model::Constraint& rule) {
+    return rule.operand.starts_with("distinct_");
+  };
+  const bool new_group = known == need.history->instances.end();
+  // A group that has only got another name would lose its data.
+  if (new_group && std::ranges::any_of(need.history->instances,
+                                       [&](const auto& one) { return job_.group(one.first) == nullptr; }))
+    return false;
+  return model::exclude_each_other(need.request, need.request) ||
+         std::ranges::any_of(job_.constraints, keeps_apart) ||
+         (!new_group &&
+          (need.request.sticky.value_or(false) || std::ranges::any_of(group_.constraints, keeps_apart)));
+}
+
+bool HostVolumeNeeds::holds_for(std::string_view instance) const {
+  return std::ranges::all_of(needs_, [&](const Need& need) {
+    return !need.history || may_begin_anew(need, instance) == may_begin_anew(need, instance_);
+  });
 }
 
 VolumeWriters::VolumeWriters(const Fleet& fleet, const Peers& peers, const model::Job& job,

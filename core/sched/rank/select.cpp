@@ -46,7 +46,9 @@ Selector::Selector(const Fleet& fleet, const model::Job& job, const std::vector<
 Candidates& Selector::candidates(GroupIndex group, const std::string& instance) {
   auto& made = groups_[group].candidates;
   auto& made_for = groups_[group].instance;
-  if (made && !instance.empty() && instance != made_for && has_own_volumes(job_.groups[group])) made.reset();
+  if (made && !instance.empty() && instance != made_for &&
+      (has_own_volumes(job_.groups[group]) || !made->feasibility().host_volumes().holds_for(instance)))
+    made.reset();
   if (made) return *made;
   made_for = instance;
   made = std::make_unique<Candidates>(Candidates::Around{fleet_, occupancy_, peers_}, job_,
@@ -105,7 +107,12 @@ Selector::Choice Selector::take(Group& group, std::size_t candidate, Found found
 
 std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wish) {
   const auto loan = handover_.lend(borrower_ = slot_of(wish), std::nullopt);
-  auto found = choose(wish);
+  const auto bound_to = groups_[wish.group].bound_to;
+  auto& feasibility = candidates(wish.group, wish.name).feasibility();
+  auto found = bound_to ? choose_on(*bound_to, wish.group) : choose(wish);
+  if (const auto* choice = std::get_if<Choice>(&found))
+    for (const auto* group : feasibility.host_volumes().bound_groups())
+      groups_[static_cast<std::size_t>(group - job_.groups.data())].bound_to = choice->host;
   end_loan(loan, wish.group, found);
   return found;
 }

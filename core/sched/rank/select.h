@@ -111,6 +111,7 @@ class Selector {
     std::string instance = {};               // the allocation they are for, if each has its own volumes
     bool placed = false;                     // a placement of this plan recorded the best scores
     std::set<HostIndex> hopeless = {};       // no room there, whoever is preempted
+    std::optional<HostIndex> bound_to = {};  // by a placement of this plan that creates its volumes
     std::size_t seen = 0;                    // of Occupancy::changes(), when `hopeless` was last true
   };
   Candidates& candidates(GroupIndex group, const std::string& instance = {});

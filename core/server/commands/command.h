@@ -24,6 +24,7 @@
 #include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
+#include "core/server/commands/volume_move_api.h"
 
 namespace core::server {
 
@@ -261,10 +262,11 @@ struct CommandKinds
             DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
             AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
-            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
-            RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
-            SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder> {};
+            ReportHostVolume, MoveVolume, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveAllocs,
+            TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket, RevokeTicket, AdmitMember,
+            RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence, StoreLedger, NoteBackup,
+            SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage, SwitchNetwork,
+            ConfigureIngress, ChangeCertificate, ReportOrder> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -98,6 +98,11 @@ Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s);
 Result<Prepared> prepare(ReportCsiWork&& command, Setting& s);
 Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s);
 Result<Prepared> prepare(ReportHostVolume&& command, Setting& s);
+// These four are in core/server/volume_moves.
+Result<Prepared> prepare(const MoveVolume& command, Setting& s);
+Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);
+Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s);
+Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
 
 // Whether the variable is locked under this id. Errc::not_found, conflict.
 Status check_holder(const model::StateView& view, const model::VariableKey& variable,

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/volume_move.h"
 
 namespace core::server {
 
@@ -69,14 +69,18 @@ struct NodeVolume {
 };
 struct FetchedHostVolumes {
   std::string stamp;  // another one whenever a volume of the node changed; empty: there are none
-  std::vector<NodeVolume> volumes;  // all of the node
+  std::vector<NodeVolume> volumes;           // all of the node
+  std::vector<model::MoveOrder> moves = {};  // that have not ended, from or to the node
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Stamp", &FetchedHostVolumes::stamp);
     visit("Volumes", &FetchedHostVolumes::volumes);
+    visit("Moves", &FetchedHostVolumes::moves);
   }
 };
 FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node);
+// Its part about moves; in core/server/volume_moves.
+void add_move_orders(const model::StateView& view, const NodeId& node, FetchedHostVolumes& out);
 
 // The result of creating or deleting a volume. A report about a change that is no longer the last one
 // succeeds, too, and has no effect.

@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/own_volumes.h"
 #include "core/sched/rules/constraint.h"
 #include "core/server/commands/commands.h"
 
@@ -68,6 +69,9 @@ std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Settin
     auto& load = out[volume.node];
     ++load.volumes;
     load.has_name = load.has_name || volume.name == name;
+    if (volume.name != name || volume.move.empty()) return;
+    if (const auto move = model::find_volume_move(s.view, volume.ns, volume.move))
+      out[move->target].has_name = true;
   });
   return out;
 }
@@ -106,6 +110,21 @@ void set_default_capability(MadeVolume& volume) {
     if (capability.attachment_mode.empty()) capability.attachment_mode = model::kFileSystem;
 }
 
+std::string twin_warning(const MadeVolume& twin, const Setting& s) {
+  const auto node = s.view.node(twin.node);
+  return "a host volume " + quoted(twin.name) + " already exists on node " +
+         (node ? node->name : twin.node.text) + " (ID " + twin.id +
+         "). The new one is a second volume of that name, and is empty; a job that has data in the first "
+         "does not "
+         "start on it. To change a volume, give its ID; to move it, use `nomad volume move`";
+}
+
+Status check_not_moving(const MadeVolume& volume) {
+  if (volume.move.empty()) return ok_status();
+  return Error{Errc::rejected,
+               "volume " + volume.id + " is being moved; `nomad volume move -cancel` stops that"};
+}
+
 Result<Prepared> create(MadeVolume volume, Setting& s) {
   set_default_capability(volume);
   volume.host_path.clear();  // only its node says it: plugins delete what is there
@@ -115,7 +134,10 @@ Result<Prepared> create(MadeVolume volume, Setting& s) {
   TRY(const auto node, choose_node(volume, s));
   volume.node = node->id;
   volume.node_pool = node->node_pool;
-  return write_volume(std::move(volume));
+  const auto twins = model::volumes_named(s.view, volume.ns, volume.name);
+  auto prepared = write_volume(std::move(volume));
+  if (!twins.empty()) std::get<Write>(prepared).answer.warnings = {twin_warning(twins.front(), s)};
+  return prepared;
 }
 
 Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
@@ -141,6 +163,7 @@ Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
 Result<Prepared> change(MadeVolume wanted, Setting& s) {
   TRY(const auto record, known_made_volume(wanted, s));
   const auto stored = model::volume_or_failed<MadeVolume>(*record);
+  TRY(check_not_moving(stored));
   if (stored.state != MadeVolumeState::ready)
     return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
                                      ", and cannot be changed now"};
@@ -181,6 +204,7 @@ Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) 
     event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
     return Prepared(Write{std::move(event), Answer{}});
   }
+  TRY(check_not_moving(volume));
   volume.state = MadeVolumeState::deleting;
   volume.failure.clear();
   return write_volume(std::move(volume), record->modify_index);
@@ -221,6 +245,7 @@ FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& n
     out.stamp += volume.id + "@" + to_string(record->modify_index) + " ";
     out.volumes.push_back({std::move(volume), record->modify_index});
   });
+  add_move_orders(view, node, out);
   return out;
 }
 

@@ -90,6 +90,8 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::csi_listing:
     case RecordKind::host_volume:  // host_volumes.cpp
     case RecordKind::host_volume_claim:
+    case RecordKind::volume_move:
+    case RecordKind::volume_history:
       return Error{
           Errc::denied,
           "this request cannot change or delete a volume: use the \"nomad volume\" commands or /v1/volume"};
@@ -165,6 +167,8 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::csi_listing:
     case RecordKind::host_volume:
     case RecordKind::host_volume_claim:
+    case RecordKind::volume_move:
+    case RecordKind::volume_history:
       return Error{
           Errc::denied,
           "this request cannot change or delete a volume: use the \"nomad volume\" commands or /v1/volume"};

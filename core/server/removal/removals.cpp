@@ -7,6 +7,7 @@
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
 #include "core/server/removal/stranded.h"
+#include "core/server/volume_moves/planning.h"
 
 namespace core::server {
 namespace {
@@ -34,7 +35,7 @@ RemovalFacts::Node node_facts(const model::StateView& view, const model::Machine
     return rejoined;
   if (node->eligibility == model::Eligibility::eligible) return eligible;
   if (node->away()) return drained;
-  if (node->drain) return draining;
+  if (node->drain || !model::moves_off(view, id).empty()) return draining;
   const auto allocs = view.allocs_on(id);
   if (!std::ranges::all_of(allocs, &model::Allocation::terminal)) return busy;
   return std::ranges::all_of(allocs, &model::Allocation::client_terminal) ? drained : draining;
@@ -140,11 +141,16 @@ Result<Prepared> prepare(const RemoveMachine& command, Setting& s) {
   if (!stored && machine.server.empty() && !s.view.node(machine.node) &&
       !is_certified(s.view, machine.member))
     return Error{Errc::not_found, "machine not found"};
-  if (!stored && !command.force) TRY(check_nothing_lost(stranded_by(s.view, machine.node)));
+  // With force and no time for a drain, the operator wants the machine out at once.
+  const bool moves = !stored && !(command.force && command.deadline && *command.deadline < Duration::zero());
+  auto volumes = moves ? plan_node_moves(s.view, machine.node, s.rng) : NodeMoves{};
+  if (!stored && !command.force)
+    TRY(check_nothing_lost(stranded_by(s.view, machine.node, {}, false, &volumes)));
   removal.deadline = command.deadline.value_or(stored ? stored->deadline : kRemovalDeadline);
   removal.force = command.force;
   const auto id = machine.id();
   auto event = removal_started(std::move(removal), !stored || command.deadline.has_value(), s);
+  event.moves = std::move(volumes.moves);
   for (const auto& old : model::removals_of(s.view))
     if (!old.active() && old.machine.id() != id && s.now - old.changed.at > kEndedRemovalKept)
       event.forgotten.push_back(old.machine.id());

@@ -9,6 +9,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
+#include "core/server/volume_moves/planning.h"
 
 namespace core::server {
 namespace {
@@ -58,7 +59,8 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
 }
 
 void add_host_volumes(const model::StateView& view, const model::Node& node,
-                      std::map<std::string, std::set<std::string>> writers, std::vector<Stranded>& out) {
+                      std::map<std::string, std::set<std::string>> writers, const NodeMoves& moves,
+                      std::vector<Stranded>& out) {
   const auto add = [&](const std::string& ns, const std::string& name, const std::string& path) {
     auto text = "the only copy of host volume " + quoted(name) + " is on this machine, in " + path;
     const char* joint = "; it is used by ";
@@ -66,9 +68,16 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
     out.push_back({StrandedKind::host_volume, ns, name, std::move(text)});
   };
   model::each_made_volume(view, [&](const model::MadeVolume& volume, const model::RecordPtr&) {
-    if (volume.node == node.id && !volume.host_path.empty() &&
-        volume.state != model::MadeVolumeState::deleting)
-      add(volume.ns, volume.name, volume.host_path);
+    if (volume.node != node.id || volume.host_path.empty() ||
+        volume.state == model::MadeVolumeState::deleting)
+      return;
+    for (const auto& move : moves.moves)
+      if (move.has_volume(volume.id))
+        return out.push_back({StrandedKind::move, volume.ns, volume.name,
+                              "host volume " + quoted(volume.name) + " is moved to another node"});
+    add(volume.ns, volume.name, volume.host_path);
+    if (const auto why = moves.stuck.find(volume.id); why != moves.stuck.end())
+      out.back().text += "; it cannot be moved: " + why->second;
   });
   for (const auto& [name, volume] : node.host_volumes)
     if (volume.id.empty() && !volume.read_only && !writers[name].empty()) add("", name, volume.path);
@@ -95,18 +104,23 @@ std::vector<Stranded> unconfirmed_writers(const model::StateView& view, const No
 }  // namespace
 
 std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id, const JobGroups& unplaced,
-                                  bool at_once) {
+                                  bool at_once, const NodeMoves* moves) {
   const auto node = view.node(id);
   if (!node) return {};
   const bool silent = at_once || node->away() || model::is_awaited_after_restore(view, id);
   auto out = unconfirmed_writers(view, id, silent);
   std::map<std::string, std::set<std::string>> writers;  // host volume -> jobs
+  auto moving = moves != nullptr ? *moves : NodeMoves{};
+  if (moves != nullptr && !silent)
+    for (auto& move : model::moves_off(view, id)) moving.moves.push_back(std::move(move));
   JobGroups named;
   for (const auto& alloc : view.allocs_on(id)) {
     const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
     if (group == nullptr) continue;
     const auto job = alloc->job_key();
-    const bool no_room = unplaced.contains({job, group->name});
+    const bool no_room =
+        unplaced.contains({job, group->name}) &&
+        std::ranges::none_of(moving.moves, [&](const auto& move) { return move.is_used_by(*alloc); });
     // The replacement waits for the end of the lease only while the node is known.
     if (silent && !alloc->client_terminal() && model::time_to_end_unheard(*alloc))
       out.push_back({StrandedKind::writer, job.ns, job.id.text,
@@ -126,7 +140,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
       out.push_back({StrandedKind::job, job.ns, job.id.text,
                      "group " + quoted(group->name) + " of " + job_label(*alloc) + " fits on no other node"});
   }
-  add_host_volumes(view, *node, std::move(writers), out);
+  add_host_volumes(view, *node, std::move(writers), moving, out);
   std::ranges::stable_sort(out, {}, &Stranded::kind);
   return out;
 }

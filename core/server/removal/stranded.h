@@ -13,9 +13,9 @@
 
 namespace core::server {
 
-enum class StrandedKind { host_volume, disk, writer, job };
-constexpr std::array<std::string_view, 4> words(StrandedKind) {
-  return {"host-volume", "disk", "writer", "job"};
+enum class StrandedKind { host_volume, disk, writer, job, move };
+constexpr std::array<std::string_view, 5> words(StrandedKind) {
+  return {"host-volume", "disk", "writer", "job", "move"};
 }
 
 struct Stranded {
@@ -29,16 +29,18 @@ struct Stranded {
     visit("Name", &Stranded::name);
     visit("Text", &Stranded::text);
   }
-  // A job that only waits for room loses nothing.
-  bool needs_force() const { return kind != StrandedKind::job; }
+  // A job that only waits for room loses nothing, nor does a volume that is moved.
+  bool needs_force() const { return kind < StrandedKind::job; }
 };
 
+struct NodeMoves;  // core/server/volume_moves/planning.h
 using JobGroups = std::set<std::pair<model::JobKey, std::string>>;
 
 // `unplaced`: the groups for which a simulated drain of the node finds no room. `at_once`: the node is not
-// drained first, so it counts as one that does not answer.
+// drained first, so it counts as one that does not answer. `moves`: what the removal will move first.
 std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& node,
-                                  const JobGroups& unplaced = {}, bool at_once = false);
+                                  const JobGroups& unplaced = {}, bool at_once = false,
+                                  const NodeMoves* moves = nullptr);
 // Errc::conflict names the entries that need force.
 Status check_nothing_lost(const std::vector<Stranded>& stranded);
 

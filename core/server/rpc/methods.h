@@ -148,6 +148,14 @@ template <>
 inline constexpr std::uint16_t kMethodOf<FetchHostVolumes> = 91;
 template <>
 inline constexpr std::uint16_t kMethodOf<ReportHostVolume> = 92;
+template <>
+inline constexpr std::uint16_t kMethodOf<MoveVolume> = 180;
+template <>
+inline constexpr std::uint16_t kMethodOf<CancelVolumeMove> = 181;
+template <>
+inline constexpr std::uint16_t kMethodOf<DrainWithVolumes> = 182;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportVolumeMove> = 183;
 // Tickets, members and alerts.
 template <>
 inline constexpr std::uint16_t kMethodOf<IssueTicket> = 100;

@@ -30,6 +30,7 @@ constexpr RpcRequest kRpcRequests[] = {
     rpc_request<FetchCsiWork>(Caller::node),
     rpc_request<ReportCsiWork>(Caller::node),
     rpc_request<FetchHostVolumes>(Caller::node),
+    rpc_request<ReportVolumeMove>(Caller::node),
     rpc_request<ReportHostVolume>(Caller::node),
     rpc_request<TakeTurn>(Caller::node),
     rpc_request<ReportOrder>(Caller::node),

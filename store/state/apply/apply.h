@@ -98,6 +98,22 @@ Status apply(const model::ImageCopiesChanged& event, Draft& draft, Applied& appl
 Status apply(const model::ImagesSwept& event, Draft& draft, Applied& applied);
 // Adds the job to the records of the pushed images that it uses.
 void note_image_user(const model::Job& job, Draft& draft);
+// Stores the volume, and has its node offer it if it is ready.
+void put_host_volume(model::MadeVolume volume, Draft& draft);
+void withdraw_host_volume(const model::MadeVolume& volume, Draft& draft);
+Status check_volume_name_is_free(const model::MadeVolume& volume, const Draft& draft);
+// used_volumes.cpp
+void use_host_volumes(const model::Allocation& alloc, Draft& draft);
+// The operator has deleted the claim: the job may start on any volume of that name.
+void clear_volume_history(const model::VolumeClaim& claim, Draft& draft);
+// Removes histories of purged jobs that are no longer needed. Goes through all of them.
+void prune_volume_histories(Draft& draft);
+// volume_moves.cpp
+Status apply(model::VolumeMoveStarted event, Draft& draft, Applied& applied);
+Status apply(model::VolumeMoveAdvanced event, Draft& draft, Applied& applied);
+Status check_volume_moves(const std::vector<model::VolumeMove>& moves, const Draft& draft);
+// REQUIRES: check_volume_moves() has passed.
+void start_volume_moves(std::vector<model::VolumeMove> moves, Draft& draft);
 // gc.cpp
 Status apply(model::Reaped event, Draft& draft, Applied& applied);
 Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);

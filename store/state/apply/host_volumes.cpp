@@ -88,6 +88,12 @@ void remove_claims(Draft& draft, const std::function<bool(const model::VolumeCla
 
 }  // namespace
 
+void put_host_volume(model::MadeVolume volume, Draft& draft) { put_made(std::move(volume), draft); }
+void withdraw_host_volume(const model::MadeVolume& volume, Draft& draft) { withdraw(volume, draft); }
+Status check_volume_name_is_free(const model::MadeVolume& volume, const Draft& draft) {
+  return check_name_is_free(volume, draft);
+}
+
 Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied) {
   if (event.volume) {
     TRY(check_made(*event.volume, event.replaces, draft));
@@ -100,8 +106,11 @@ Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied) {
       const auto volume = model::volume_or_failed<MadeVolume>(*stored);
       withdraw(volume, draft);
       remove_claims(draft, [&](const auto& claim) { return claim.volume_id == volume.id; });
+    } else if (const auto claim = model::decode_record<model::VolumeClaim>(*stored); claim.ok()) {
+      clear_volume_history(*claim, draft);
     }
     draft.remove(stored);
+    if (removed.kind == RecordKind::host_volume) prune_volume_histories(draft);
   }
   put_evals(std::move(event.evals), draft, applied);
   return core::ok_status();
@@ -130,6 +139,7 @@ void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft) {
 void remove_volume_claims(const std::set<model::JobKey>& jobs, Draft& draft) {
   if (jobs.empty()) return;
   remove_claims(draft, [&](const auto& claim) { return jobs.contains({claim.ns, claim.job}); });
+  prune_volume_histories(draft);
 }
 
 }  // namespace store::state

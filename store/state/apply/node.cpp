@@ -88,6 +88,8 @@ Status apply(model::NodeStatusChanged event, Draft& draft, Applied& applied) {
 Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied) {
   const auto stored = draft.node(event.node);
   if (!stored) return kNodeNotFound;
+  TRY(check_volume_moves(event.moves, draft));
+  start_volume_moves(std::move(event.moves), draft);
   auto node = *stored;
   if (event.drain) {
     // Changing a drain does not restart it: it keeps its start time.

@@ -64,6 +64,7 @@ void place(const model::PlacedAllocs& placed, const model::Placement& placement,
   const auto previous = *alloc.previous_allocation;
   const auto id = alloc.id;
   claim_sticky_volumes(alloc, draft);
+  use_host_volumes(alloc, draft);
   draft.put(std::move(alloc), stored, Extent::whole);
   if (!previous.empty()) link_previous(previous, id, draft);
 }

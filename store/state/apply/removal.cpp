@@ -38,7 +38,9 @@ Status apply(model::RemovalStarted event, Draft& draft, Applied& applied) {
                                       .drain = event.drain,
                                       .mark_eligible = false,
                                       .event = "Node drain strategy set for its removal",
-                                      .evals = std::move(event.evals)},
+                                      .evals = std::move(event.evals),
+                                      .meta = {},
+                                      .moves = std::move(event.moves)},
               draft, applied));
   for (const auto& id : event.forgotten)
     if (const auto old = draft.record(model::removal_key(id)); old && !active_removal(id, draft))

@@ -46,6 +46,8 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
     case RecordKind::csi_listing:
     case RecordKind::host_volume:  // core/server/queries/host_volume_answers.cpp
     case RecordKind::host_volume_claim:
+    case RecordKind::volume_move:
+    case RecordKind::volume_history:
     case RecordKind::autopilot:
     case RecordKind::cluster:
     case RecordKind::job_attachments:
