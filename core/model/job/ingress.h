@@ -17,8 +17,8 @@ struct Service;
 struct TaskGroup;
 
 struct Ingress {
-  std::string host;           // "shop.example.com" or "*.example.com", in lower case
-  std::string path;           // only this path and those below it; empty: all
+  std::string host = {};      // "shop.example.com" or "*.example.com", in lower case
+  std::string path = {};      // only this path and those below it; empty: all
   bool strip_path = false;    // the service gets the request without `path`
   bool https = true;          // false: plain HTTP, and no certificate
   std::int64_t tcp_port = 0;  // instead of all the above: connections to this port of every proxy

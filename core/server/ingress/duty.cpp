@@ -20,6 +20,8 @@ constexpr Duration kIngressRetry = 2s, kIngressGathered = 200ms;
 constexpr Duration kIngressLooksApart = 10min;
 // The proxies learn of a route well within the first time. One that starts is awaited for the second.
 constexpr Duration kChallengeSpreads = 2s, kProxyAwaited = 1min;
+// After lego has ended. A node that has not reported by then has lost the files, or is gone.
+constexpr Duration kReportAwaited = 3min;
 constexpr std::size_t kClaimsPerEvent = 200;
 
 Index modify_index_of(const model::StateView& view, const model::RecordKey& key) {
@@ -39,6 +41,13 @@ bool is_outdated(const model::Job& stored, const model::Job& wanted, Index confi
                                                   digest->second != wanted.meta.at(ingress::kDigestMeta));
 }
 
+WallTime last_time_of(const model::StateView& view, const ingress::Order& order) {
+  auto out = order.began.at + limits::kOrderTimeMax;
+  for (const auto& alloc : view.allocs_of(ingress::job_key(order.job.text)))
+    if (alloc->client_terminal()) out = std::min(out, alloc->modify_time + kReportAwaited);
+  return out;
+}
+
 // Why an order will never be reported; empty while it may be.
 std::string why_abandoned(const model::StateView& view, const ingress::Order& order, WallTime now) {
   const auto key = ingress::job_key(order.job.text);
@@ -47,7 +56,9 @@ std::string why_abandoned(const model::StateView& view, const ingress::Order& or
   if (job ? job->stop : order.released) return "the job of lego was stopped";
   if (std::any_of(allocs.begin(), allocs.end(), [](const auto& alloc) { return alloc->server_terminal(); }))
     return "lego was stopped, or its node was lost";
-  if (now - order.began.at < limits::kOrderTimeMax) return {};
+  if (now < last_time_of(view, order)) return {};
+  if (!allocs.empty() && allocs.front()->client_terminal())
+    return "the node of lego has not reported its outcome";
   return allocs.empty() ? "no node has taken the job of lego: it lacks room, or the driver"
                         : "lego has not ended within " + format_duration(limits::kOrderTimeMax);
 }
@@ -184,7 +195,7 @@ void IngressDuty::follow_order(Round& round, const Certificate& certificate) {
   }
   if (const auto why = why_abandoned(round.s.view, order, round.s.now); !why.empty())
     return round.store(ingress::with_failure(certificate, {why}, round.s.now));
-  wake_at(round.instant_of(order.began.at + limits::kOrderTimeMax));
+  wake_at(round.instant_of(last_time_of(round.s.view, order)));
   if (order.released || round.s.view.allocs_of(ingress::job_key(order.job.text)).empty()) return;
   const auto placed = placed_.try_emplace(order.job, round.now).first->second;
   const bool all_ready = round.proxies.starting == 0 && !round.proxies.ready.empty();
