@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: MPL-2.0
+// The ingress from a job's text to the proxies' configuration and the orders of certificates.
+#include <catch2/catch.hpp>
+
+#include "core/ingress/jobs.h"
+#include "core/ingress/orders.h"
+#include "core/ingress/owners.h"
+#include "core/ingress/proxy_config.h"
+#include "core/ingress/report.h"
+#include "core/ingress/tags.h"
+#include "core/model/access/workload.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/validation/warnings.h"
+#include "core/server/ingress/duty.h"
+#include "core/server/queries/view_answers.h"
+#include "core/server/stored_records.h"
+#include "tests/support/builders.h"
+#include "tests/support/memory_state.h"
+#include "tests/support/printers.h"
+
+using namespace core;
+using namespace core::model;
+using namespace std::chrono_literals;
+using Catch::Contains;
+
+namespace {
+
+using Tags = std::vector<std::string>;
+const WallTime kIngressNow{1'800'000'000'000'000'000};
+
+Job site_job(const std::string& ns, std::vector<Ingress> blocks, Tags tags = {}) {
+  auto job = test::JobBuilder("site").port("http").build();
+  job.ns = ns;
+  auto& service = job.groups[0].services.emplace_back();
+  service.name = "site";
+  service.port_label = "http";
+  service.ingress = std::move(blocks);
+  if (!tags.empty()) service.tags = {"traefik.enable=true"};
+  for (const auto& tag : tags) service.tags.push_back("traefik." + tag);
+  canonicalize(job, "global");
+  return job;
+}
+
+struct IngressScene {
+  test::MemoryState state;
+  NodePtr node = test::NodeBuilder(1).share();
+  ingress::Settings settings{.enabled = true, .email = "ops@example.com"};
+  Rng rng{1};
+  UuidSeries ids{1};
+  Instant now{};
+  WallTime wall = kIngressNow;
+  std::uint64_t allocs = 0;
+
+  IngressScene() {
+    state.put(node);
+    Namespace own;
+    own.name = kIngressNamespace;
+    store(to_record(own));
+    store(ingress::record_of(settings));
+  }
+  void change(Fact fact) { state.apply({Change{.index = state.index().next(), .fact = std::move(fact)}}); }
+  void store(Record record) {
+    record.modify_index = state.index().next();
+    change(RecordChanged{server::stored_record(std::move(record))});
+  }
+  void apply(const Event& event) {
+    if (const auto* registered = event.get_if<JobRegistered>()) add(registered->job);
+    if (const auto* purged = event.get_if<JobDeregistered>()) change(JobRemoved{purged->job});
+    if (const auto* changed = event.get_if<IngressChanged>()) {
+      for (const auto& record : changed->records.records) store(record);
+      for (const auto& key : changed->records.removed) change(RecordRemoved{state.record(key)});
+    }
+  }
+  JobPtr add(Job job) {
+    job.create_index = job.job_modify_index = state.index().next();
+    const auto shared = std::make_shared<const Job>(std::move(job));
+    change(JobChanged{shared});
+    return shared;
+  }
+  // An instance at 192.168.0.100.
+  AllocPtr run(const JobPtr& job, std::int64_t port, const std::function<void(Allocation&)>& edit = {}) {
+    auto alloc = test::AllocBuilder(job, node).id(test::uuid(++allocs)).client(ClientStatus::running).build();
+    alloc.ns = job->ns;
+    Resources held;
+    held.networks.emplace_back().ip = "192.168.0.100";
+    held.networks[0].dynamic_ports.push_back({.label = "http", .value = port, .to = 80});
+    alloc.shared = held;
+    if (edit) edit(alloc);
+    const auto shared = std::make_shared<const Allocation>(alloc);
+    state.put(shared);
+    for (const auto& service : job->groups[0].services) {
+      ServiceRegistration one;
+      one.id = services_prefix(alloc.id) + service.name;
+      one.service_name = service.name;
+      one.ns = job->ns;
+      one.job_id = job->id;
+      one.alloc_id = alloc.id;
+      one.tags = service.tags;
+      one.address = service.address.empty() ? "192.168.0.100" : service.address;
+      one.port = port;
+      change(ServiceChanged{std::make_shared<const ServiceRegistration>(one)});
+    }
+    return shared;
+  }
+  server::Setting setting() {
+    return {.view = state, .rng = rng, .eval_ids = ids, .now = wall, .region = "global"};
+  }
+  // Each round has a new leader.
+  void settle() {
+    for (int round = 0; round < 20; ++round) {
+      server::IngressDuty duty;
+      duty.rebuild(state, now);
+      auto context = setting();
+      auto events = duty.advance(context, {}, now);
+      if (events.empty()) events = duty.advance(context, {}, now + 3s);
+      if (events.empty()) return;
+      for (const auto& event : events) apply(event);
+    }
+    FAIL("the duty does not come to rest");
+  }
+  template <class Command>
+  Status submit(Command command) {
+    auto context = setting();
+    TRY(const auto prepared, server::prepare(std::move(command), context));
+    if (const auto* write = std::get_if<server::Write>(&prepared)) apply(write->event);
+    return Unit{};
+  }
+  std::string config() {
+    settle();
+    return ingress::http_proxy_config(state, ingress::Book::of(state));
+  }
+  ingress::Certificate certificate() const {
+    return ingress::find_certificate(state, "shop.example.com", false).value_or(ingress::Certificate{});
+  }
+  // The cluster has a proxy, and a job that asks for shop.example.com.
+  void ask_for_shop() {
+    add(site_job("default", {{.host = "shop.example.com"}}));
+    settle();
+    REQUIRE_FALSE(certificate().order);
+    run(state.job(ingress::job_key(ingress::kProxyJob)), 80);
+    settle();
+  }
+  void end_order(std::optional<ingress::Issued> issued, const std::string& output = "") {
+    REQUIRE(certificate().order);
+    const auto lego = run(state.job(ingress::job_key(certificate().order->job.text)), 21000);
+    settle();
+    REQUIRE(certificate().order->released);
+    REQUIRE(submit(server::ReportOrder{node->id,
+                                       node->secret_id,
+                                       lego->id,
+                                       "shop.example.com",
+                                       {.issued = std::move(issued), .sealed = {"key", "AAAA"}},
+                                       output})
+                .ok());
+    settle();
+  }
+};
+
+constexpr const char* kUnreachable =
+    "2027/01/15 08:00:00 Could not obtain certificates:\n\terror: one or more domains had a problem:\n"
+    "[shop.example.com] acme: error: 400 :: urn:ietf:params:acme:error:connection :: 203.0.113.9: Fetching "
+    "http://shop.example.com/.well-known/acme-challenge/x: Timeout during connect\n";
+
+}  // namespace
+
+TEST_CASE("an ingress block is checked, and sets the defaults that it needs", "[ingress]") {
+  const auto job = site_job("default", {{.host = "Shop.Example.com", .path = "/api/"}, {.tcp_port = 5432}});
+  CHECK(validate(job).empty());
+  CHECK(warnings(job).empty());
+  CHECK(job.groups[0].shutdown_delay == Duration(5s));
+  CHECK(ingress::urls_of(job) == Tags{"tcp://<any node>:5432", "https://shop.example.com/api"});
+  CHECK(ingress::urls_of(job, {8080, 8443})[1] == "https://shop.example.com:8443/api");
+  CHECK_THAT(to_json(site_job("default", {})), !Contains("Ingress"));
+  for (const auto& wrong : std::vector<Ingress>{{},
+                                                {.host = "https://a.example"},
+                                                {.host = "a.example`) || Host(`b"},
+                                                {.host = "*.com"},
+                                                {.host = "a.example", .path = "/`"},
+                                                {.host = "a.example", .strip_path = true},
+                                                {.host = "a.example", .tcp_port = 1},
+                                                {.tcp_port = 70000}})
+    CHECK_THAT(multi_error(validate(site_job("default", {wrong}))), Contains("ingress"));
+}
+
+TEST_CASE("a rule is known by the hosts that it can match", "[ingress]") {
+  const auto rule = [](const char* text) { return ingress::parse_rule(text, ingress::Protocol::http); };
+  CHECK(rule("Host(`A.example`, \"b.example.\") && PathPrefix(`/x`)")->text ==
+        "(Host(`a.example`) || Host(`b.example`)) && PathPrefix(`/x`)");
+  CHECK(rule("PathPrefix(`/x`) && (Host(`a`) || Host(`b`))")->bounded);
+  for (const char* open : {"Host(`a`) || Path(`/`)", "!Host(`a`)", "!!Host(`a`)", "HostRegexp(`.*`)",
+                           "Host(`a`) && Path(`/`) || Method(`GET`)"})
+    CHECK_FALSE(rule(open)->bounded);
+  for (const char* wrong : {"", "Host(`a`))", "Host(`a`) ) || ( Path(`/`)", "Host(a)", "Host(`a", "Any(`a`)",
+                            "Path(\"`) || Path(`/\")", "Host(`a:80`)", "!!!!!!!!!!!!!!!!!!!!Host(`a`)"})
+    CHECK_FALSE(rule(wrong).ok());
+}
+
+TEST_CASE("only instances that run and pass their checks get requests", "[ingress]") {
+  IngressScene scene;
+  const auto job = scene.add(site_job("default", {{.host = "shop.example.com"}, {.tcp_port = 5432}}));
+  scene.run(job, 20001);
+  scene.run(job, 20002, [](Allocation& alloc) { alloc.client_status = ClientStatus::pending; });
+  scene.run(job, 20003, [](Allocation& alloc) { alloc.desired_status = DesiredStatus::stop; });
+  scene.run(job, 20004, [](Allocation& alloc) {
+    TaskStates states;
+    states["server"].checks.push_back({.service = "site", .check = "page", .pending = true, .output = ""});
+    alloc.task_states = states;
+  });
+  CHECK_THAT(scene.config(), Contains(R"("servers":[{"url":"http://192.168.0.100:20001"}])"));
+  CHECK_THAT(ingress::tcp_proxy_config(scene.state, ingress::Book::of(scene.state), 5432),
+             Contains(R"("servers":[{"address":"192.168.0.100:20001"}])"));
+  CHECK(scene.state.job(ingress::job_key("tcp-5432")));
+}
+
+TEST_CASE("a host belongs to one namespace", "[ingress]") {
+  IngressScene scene;
+  auto first = site_job("default", {{.host = "shop.example.com"}});
+  scene.run(scene.add(first), 20001);
+  const auto other = GENERATE(site_job("team", {{.host = "shop.example.com", .path = "/x"}}),
+                              site_job("team", {{.host = "*.example.com"}}),
+                              site_job("team", {}, {"http.routers.a.rule=Host(`SHOP.example.com.`)"}));
+  CHECK_FALSE(ingress::check_job(other, scene.state).ok());  // even before the claim is stored
+  scene.run(scene.add(other), 20002);
+  CHECK_THAT(scene.config(), Contains("20001") && !Contains("20002"));
+  REQUIRE(ingress::problems_of(scene.state, scene.wall).size() == 1);
+  first.stop = true;
+  scene.add(first);
+  CHECK_THAT(scene.config(), !Contains("20001") && Contains("20002"));
+}
+
+TEST_CASE("a rule for any host is closed for those of other namespaces", "[ingress]") {
+  IngressScene scene;
+  scene.add(site_job("default", {{.host = "shop.example.com"}}));
+  scene.run(scene.add(site_job("team", {}, {"http.routers.a.rule=Path(`/a`) || Path(`/{{b`)"})), 20002);
+  CHECK_THAT(scene.config(),
+             Contains(R"x("(Path(`/a`) || Path(`/{\u007bb`)) && !Host(`shop.example.com`)")x"));
+}
+
+TEST_CASE("a router stays closed if one of its tags is not accepted", "[ingress]") {
+  IngressScene scene;
+  Tags tags{"http.routers.a.rule=Host(`a.example`)", "http.routers.a.middlewares=guard@docker",
+            "http.middlewares.guard.chain.middlewares=auth",
+            "http.middlewares.auth.basicAuth.users=a:b, c:d"};
+  const std::string more = GENERATE(
+      "", "http.middlewares.auth.basicauth.usersfile=/etc/shadow",
+      "http.middlewares.auth.basicauth.removeheader=maybe", "http.middlewares.guard.chain.middlewares=guard",
+      "http.routers.a.middlewares=missing", "http.routers.a.service=api@internal",
+      "http.routers.a.tls.options=strict@file", "http.routers.a.entrypoints=admin",
+      "http.middlewares.auth.forwardauth.address=http://127.0.0.1:4646/v1/jobs",
+      "http.services.s.loadbalancer.server.url=http://127.0.0.1:4646");
+  if (!more.empty()) tags.push_back(more);
+  scene.run(scene.add(site_job("default", {}, tags)), 20001);
+  CAPTURE(more);
+  const auto config = scene.config();
+  CHECK((config.find("a.example") != config.npos) == more.empty());
+  if (more.empty())
+    CHECK_THAT(config, Contains(R"("tag_default_auth":{"basicauth":{"users":["a:b","c:d"]}})"));
+}
+
+TEST_CASE("a job cannot point the proxy at a port of the node", "[ingress]") {
+  IngressScene scene;
+  auto job = site_job("default", {}, {"http.routers.a.rule=Host(`a.example`)"});
+  auto& service = job.groups[0].services[0];
+  bool served = false;
+  SECTION("by a tag") { service.tags.emplace_back("traefik.http.services.s.loadbalancer.server.port=4646"); }
+  SECTION("by an address") { service.address = "127.0.0.1"; }
+  SECTION("but it may name the port in its container") {
+    service.tags.emplace_back("traefik.http.services.s.loadbalancer.server.port=80");
+    served = true;
+  }
+  scene.run(scene.add(job), 20001);
+  CHECK_THAT(scene.config(), Contains("a.example"));
+  CHECK((scene.config().find(served ? "192.168.0.100:20001" : "\"servers\"") != std::string::npos) == served);
+}
+
+TEST_CASE("a certificate is ordered once, and renewed after two thirds of its life", "[ingress]") {
+  IngressScene scene;
+  scene.ask_for_shop();
+  const auto job = ingress::job_key(scene.certificate().order.value().job.text);
+  scene.end_order(ingress::Issued{{"shop.example.com"}, "CA", {kIngressNow}, {kIngressNow + 90 * 24h}});
+  CHECK_FALSE(scene.state.job(job));
+  CHECK(ingress::served_certificates(ingress::Book::of(scene.state)) ==
+        ingress::certificate_variable("shop.example.com", false).path);
+  scene.wall = kIngressNow + 59 * 24h;
+  scene.settle();
+  CHECK_FALSE(scene.certificate().order);
+  scene.wall = kIngressNow + 60 * 24h;
+  scene.settle();
+  CHECK(scene.certificate().order);
+}
+
+TEST_CASE("a failed order is a problem with its cause, and is repeated within the rate limits", "[ingress]") {
+  IngressScene scene;
+  scene.ask_for_shop();
+  scene.end_order({}, kUnreachable);
+  const auto problems = ingress::problems_of(scene.state, scene.wall);
+  REQUIRE(problems.size() == 1);
+  CHECK(problems[0].problem.detail.starts_with(
+      "shop.example.com resolves to 203.0.113.9, which is no node of this cluster"));
+  const bool impatient = GENERATE(false, true);
+  int failures = 1;
+  for (int minute = 0; minute < 59; ++minute) {
+    scene.wall = scene.wall + 1min;
+    if (impatient)
+      (void)scene.submit(server::ChangeCertificate{server::CertificateVerb::retry, "shop.example.com"});
+    scene.settle();
+    if (scene.certificate().order) ++failures, scene.end_order({}, kUnreachable);
+  }
+  CHECK(failures == 4);
+}
+
+TEST_CASE("the time that a rate limit of the CA names is kept", "[ingress]") {
+  IngressScene scene;
+  scene.ask_for_shop();
+  scene.end_order({},
+                  "acme: error: 429 :: POST :: urn:ietf:params:acme:error:rateLimited :: too many "
+                  "certificates, retry after 2027-01-17 12:00:00 UTC: see the manual");
+  CHECK(scene.certificate().retry_at.at == *parse_rfc3339("2027-01-17T12:00:00Z"));
+}
+
+TEST_CASE("no certificate is ordered for a host that an own one covers", "[ingress]") {
+  IngressScene scene;
+  REQUIRE(scene
+              .submit(server::ChangeCertificate{
+                  .name = "*.example.com",
+                  .files = {.issued =
+                                ingress::Issued{{"*.example.com"}, "CA", {kIngressNow}, {kIngressNow + 72h}},
+                            .sealed = {"key", "AAAA"}}})
+              .ok());
+  scene.ask_for_shop();
+  CHECK_FALSE(scene.certificate().order);
+  CHECK(ingress::problems_of(scene.state, kIngressNow).empty());
+  CHECK(ingress::problems_of(scene.state, kIngressNow + 50h).size() == 1);
+}
+
+TEST_CASE("only the jobs of the ingress read its routes and keys", "[ingress]") {
+  IngressScene scene;
+  const std::string own(kIngressNamespace);
+  const server::GetIngressPart routes{"routes"};
+  CHECK(server::view_answer(scene.state, server::Query{.request = routes, .ns = own}).ok());
+  CHECK_FALSE(server::view_answer(scene.state, server::Query{.request = routes}).ok());
+  const auto key = ingress::certificate_variable("a.example", false).path;
+  const auto order = ingress::order_id("a.example", "1").text;
+  CHECK(Workload{own, ingress::kProxyJob, "", ""}.owns_variable(key));
+  CHECK_FALSE(Workload{"default", ingress::kProxyJob, "", ""}.owns_variable(key));
+  CHECK_FALSE(Workload{own, order, "", ""}.owns_variable(key));
+  CHECK(Workload{own, order, "", ""}.owns_variable(ingress::account_variable().path));
+  CHECK_FALSE(Workload{own, ingress::kProxyJob, "", ""}.owns_variable(ingress::account_variable().path));
+}
