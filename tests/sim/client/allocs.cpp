@@ -187,7 +187,8 @@ bool waits_for_ever(const core::model::Allocation& alloc) {
 }
 
 bool runs_for_ever(const core::model::Allocation& alloc, const std::string& task) {
-  return task == kSidecar || (task == kMain && !alloc.job->ends());
+  const bool main = task == kMain || alloc.ns == core::model::kIngressNamespace;
+  return task == kSidecar || (main && !alloc.job->ends());
 }
 
 }  // namespace sim::client

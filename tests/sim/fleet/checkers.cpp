@@ -95,6 +95,7 @@ std::string check_service_converged(Service service, const Fleet& fleet) {
 std::string check_one_instance(const Allocation& alloc, const Machine& machine) {
   const auto& fleet = machine.fleet;
   const auto service = service_of(alloc);
+  if (service == Service::ingress) return "";
   const bool strict = service == Service::csi || service == Service::host || service == Service::leased;
   for (const auto& other : fleet.machines) {
     const bool here = other.get() == &machine;
@@ -123,7 +124,8 @@ std::string check_data_found(const Allocation& alloc, Machine& machine) {
 
 std::string check_storage_stays(const Allocation& alloc, Machine& machine) {
   const auto service = service_of(alloc);
-  if (service == Service::plugin || service == Service::leased || machine.store_of(alloc) != nullptr)
+  if (service == Service::plugin || service == Service::leased || service == Service::ingress ||
+      machine.store_of(alloc) != nullptr)
     return "";
   return "I22: " + label(alloc) + " runs on " + machine.name + " without its storage";
 }

@@ -146,6 +146,7 @@ Store* Machine::store_of(const core::model::Allocation& alloc) {
       return mounts.contains(alloc.id) ? &fleet.disks.data : nullptr;
     case Service::plugin:
     case Service::leased:
+    case Service::ingress:
       return nullptr;
   }
   UNREACHABLE();

@@ -9,6 +9,7 @@
 #include "tests/sim/fleet/checkers.h"
 #include "tests/sim/fleet/detection.h"
 #include "tests/sim/fleet/images.h"
+#include "tests/sim/fleet/ingress.h"
 #include "tests/sim/fleet/mesh.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
@@ -91,6 +92,7 @@ class History {
     detection_.look();
     mesh_.look();
     images_.look();
+    ingress_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
     fleet_.require(check_one_identity(fleet_));
@@ -100,6 +102,7 @@ class History {
     mesh_.strike(core::Rng(rng).fork());
     const auto kind = rng.below(100);
     images_.strike(rng.fork());
+    ingress_.strike(core::Rng(rng).fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
     if (kind < 30) return mishaps_.strike_machine(rng);
     if (kind < 48) return mishaps_.strike_task(rng);
@@ -126,6 +129,7 @@ class History {
     if (breach.empty()) breach = mesh_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
+    if (breach.empty()) breach = ingress_.check_converged();
     return breach.empty() && registrar_.busy() ? "the registration of a volume does not end" : breach;
   }
 
@@ -153,6 +157,7 @@ class History {
   Mesh mesh_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
+  Ingress ingress_{fleet_};
 };
 
 }  // namespace

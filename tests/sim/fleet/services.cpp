@@ -65,6 +65,7 @@ core::model::Job job_of(Service service, std::uint64_t edition) {
 }
 
 Service service_of(const core::model::Allocation& alloc) {
+  if (alloc.ns == core::model::kIngressNamespace) return Service::ingress;
   return kServices.at(
       static_cast<std::size_t>(std::ranges::find(kJobNames, alloc.job_id.text) - kJobNames.begin()));
 }

@@ -16,6 +16,7 @@ enum class Service {
   host,       // a sticky host volume, of which two machines have one
   csi,        // a CSI volume with a single writer
   leased,     // no data, but `stop_on_client_after`
+  ingress,    // the jobs of ingress.h, which come and go
 };
 inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky,
                                       Service::host,   Service::csi,       Service::leased};
