@@ -124,7 +124,8 @@ core::Result<Listed> describe(const Call& call, const std::string& project, cons
         out.image = config->image;
       if (container.state() == Container::State::running) out.health = health_word(*group, task, alloc);
     }
-  if (container.service == alloc.task_group && container.state() != Container::State::exited)
+  if ((container.service == alloc.task_group || alloc.job_id.text != project) &&
+      container.state() != Container::State::exited)
     add_ports(alloc, out);
   out.status = status_text(call, container, out);
   return out;

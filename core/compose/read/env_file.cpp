@@ -54,6 +54,9 @@ class EnvParser {
   Status parse() {
     if (rest_.starts_with("\xFF\xFE") || rest_.starts_with("\xFE\xFF"))
       return fault_at(place_, "", "the file is UTF-16; save it as UTF-8");
+    if (rest_.find('\n') == std::string_view::npos && ascii::trim(rest_).find('\r') != std::string_view::npos)
+      return fault_at(place_, "",
+                      "the lines end with a carriage return alone; save the file with line feeds");
     for (skip(kEnvSpace); !rest_.empty(); skip(kEnvSpace)) {
       if (rest_.starts_with('#'))
         take(rest_.find('\n'));

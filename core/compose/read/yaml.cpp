@@ -7,6 +7,7 @@
 #include <map>
 
 #include "core/base/limits/compose_files.h"
+#include "core/base/text/ascii.h"
 #include "core/base/text/utf8.h"
 #include "core/compose/read/scalars.h"
 
@@ -67,6 +68,11 @@ class YamlReader {
     if (parser_.context != nullptr)
       what += " (" + std::string(parser_.context) + " that begins in line " +
               std::to_string(parser_.context_mark.line + 1) + ")";
+    if (const auto all = ascii::split(text_, '\n'); line < all.size()) {
+      if (all[line].substr(0, all[line].find_first_not_of(" \t")).find('\t') != std::string_view::npos)
+        what += "; indent with spaces, not with tabs";
+      if (all[line].find("\xC2\xA0") != std::string_view::npos) what += "; the line has a no-break space";
+    }
     return fault_at(at(line), path, what);
   }
 
