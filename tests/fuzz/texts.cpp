@@ -10,6 +10,7 @@
 #include "core/model/validation/warnings.h"
 #include "core/template/data_file.h"
 #include "tests/fuzz/target.h"
+#include "tests/unit/core/compose/read/memory_files.h"
 #include "tests/unit/core/filter/things.h"
 
 namespace fuzz {
@@ -95,6 +96,8 @@ void text_template(ByteView in) {
   (void)parsed->render({}, {});
 }
 
+void compose_file(ByteView in) { (void)test::read_any_text(std::string(in)); }
+
 void policy(ByteView in) { (void)core::acl::parse_policy(in); }
 
 // What providers and those who sign in send.
@@ -108,6 +111,7 @@ void login(ByteView in) {
 std::vector<Target> text_targets() {
   return {{"job-file", job_file, job_files},
           {"job-json", job_json, jobs_as_json},
+          {"compose-file", compose_file, [] { return literals_of("core/compose"); }},
           {"settings", settings, settings_files},
           {"filter", filter, [] { return literals_of("core/filter"); }},
           {"schedule", schedule, [] { return literals_of("core/cron"); }},

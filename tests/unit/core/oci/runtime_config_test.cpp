@@ -144,4 +144,11 @@ TEST_CASE("a further command has the settings of the container's first process",
     CHECK_THAT(process, Contains(part));
   CHECK_THAT(exec_process(config, {"id"}, false).value(), !Contains("TERM"));
   CHECK_FALSE(exec_process("{}", {"id"}, false).ok());
+
+  const UserFiles users{"pg:x:70:71::/home/pg:/bin/sh\n", ""};
+  const auto changed = exec_process(config, {"id"}, false, {"pg", "/other", {"A=c"}}, users).value();
+  for (const auto* part : {R"("uid":70)", R"("gid":71)", R"("cwd":"/other")", "A=c", "HOME=/home/pg"})
+    CHECK_THAT(changed, Contains(part));
+  CHECK_THAT(changed, !Contains("A=b"));
+  CHECK_FALSE(exec_process(config, {"id"}, false, {"nobody"}, users).ok());
 }

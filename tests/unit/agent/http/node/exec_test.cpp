@@ -120,6 +120,14 @@ TEST_CASE("a command beside a task that sees the node takes a right of its own, 
   CHECK(rig.asked.empty());
   rig.talk(page, {R"({"version":1,"auth_token":"both"})", R"({"stdin":{"close":true}})"});
   CHECK(rig.asked.size() == 1);
+
+  rig.talk(page + "&user=root", {R"({"version":1,"auth_token":"both"})"});
+  CHECK(rig.end.reason ==
+        "Permission denied: the request needs alloc-exec, and submit-job to choose the user");
+  rig.gateway.people["author"] = person(R"("alloc-exec", "alloc-node-exec", "submit-job")");
+  rig.talk(page + "&user=root", {R"({"version":1,"auth_token":"author"})", R"({"stdin":{"close":true}})"});
+  REQUIRE(rig.asked.size() == 2);
+  CHECK(rig.asked.back().changes.user == "root");
 }
 
 TEST_CASE("an agent checks all rights to a command before it looks for the node", "[http][exec][acl]") {
