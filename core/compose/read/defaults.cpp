@@ -36,6 +36,7 @@ struct PathResolver {
 
   void local(Node* node) const {
     if (node == nullptr || !node->is_string()) return;
+    node->relative = node->relative || (!node->text.starts_with('/') && !node->text.starts_with('~'));
     auto& path = node->text;
     const bool windows = path.starts_with("\\\\") ||
                          (path.size() > 2 && path[1] == ':' && (path[2] == '\\' || path[2] == '/'));
@@ -72,6 +73,7 @@ Status fill_from(Node& target, std::string_view wanted, const Variables& variabl
   target.kind = Node::Kind::string;
   target.text = found->second.value;
   target.source = found->second.source;
+  target.place.written = std::make_shared<const std::string>("${" + std::string(wanted) + "}");
   return ok_status();
 }
 

@@ -154,6 +154,7 @@ Result<Variable> interpolate_text(std::string_view text, const Lookup& lookup, c
 Status interpolate(Node& node, const Lookup& lookup, const std::string& path, Reading& reading) {
   if (node.is_string() && node.text.find('$') != std::string::npos) {
     TRY(auto replaced, interpolate_text(node.text, lookup, node.place, path, reading));
+    node.place.written = std::make_shared<const std::string>(std::move(node.text));
     node.text = std::move(replaced.value);
     node.source = replaced.source;
   }

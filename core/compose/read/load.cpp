@@ -54,7 +54,10 @@ Result<std::string> Loader::text_of(const std::string& path, const Mention& ment
 Status Loader::load_env_file(const std::string& path, Source source, bool raw, const Mention& mention,
                              const Lookup& outer, Variables& out) {
   TRY(const auto text, text_of(path, mention));
-  return parse_env_file({text, shown(path), source, raw}, outer, out, reading_);
+  TRY(parse_env_file({text, shown(path), source, raw}, outer, out, reading_));
+  for (auto& [name, variable] : out)
+    if (variable.file.empty()) variable.file = path;
+  return ok_status();
 }
 
 Status Loader::add_dot_env(const std::vector<std::string>& paths, const Mention& mention,

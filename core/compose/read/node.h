@@ -17,6 +17,8 @@ struct Place {
   std::shared_ptr<const std::string>
       file;      // as messages name it: relative to the working directory if it is below
   int line = 0;  // from 1; 0 if the value has no line
+  // The text there before interpolation, if it had variables. For a value of an `env_file`: that file's path.
+  std::shared_ptr<const std::string> written = {};
 
   std::string text() const;  // "compose.yaml:12"
 };
@@ -38,6 +40,7 @@ struct Node {
   Tag tag = Tag::none;
   Source source = Source::file;
   bool is_date = false;        // a string that YAML takes for a date; its text is then in RFC 3339
+  bool relative = false;       // a path that was written as a relative one
   std::string key;             // its name, if it is a member of a map
   std::string text;            // of a scalar: the string, the number in decimal, "true" or "false"
   std::vector<Node> children;  // the elements of a list, or the members of a map

@@ -16,6 +16,7 @@ namespace core::compose {
 struct Variable {
   std::string value;
   Source source = Source::shell;
+  std::string file = {};  // absolute, if a file has set it
 };
 using Variables = std::map<std::string, Variable, std::less<>>;
 

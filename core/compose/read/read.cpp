@@ -58,6 +58,7 @@ void add_missing(Node& service, std::string_view key, const Variables& variables
     auto& member = target.children.emplace_back(Node::of(Node::Kind::string, variable.value, place));
     member.key = name;
     member.source = variable.source;
+    member.place.written = std::make_shared<const std::string>(variable.file);
   }
 }
 
