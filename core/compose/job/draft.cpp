@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/compose/job/draft.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/digests/digest.h"
+#include "core/base/limits/attachments.h"
+
+namespace core::compose::drafting {
+namespace {
+
+constexpr std::string_view kLettersAndDigits =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+
+// The variables with a value that the node's text has named, the longest values first.
+std::vector<std::pair<std::string, std::string>> variables_in(const Node& node, const Variables& all) {
+  std::vector<std::pair<std::string, std::string>> out;
+  const std::string_view text = node.place.written ? std::string_view(*node.place.written) : "";
+  for (auto at = text.find('$'); at != text.npos; at = text.find('$', at + 1)) {
+    const auto name = text.substr(at + (text.substr(at).starts_with("${") ? 2 : 1));
+    const auto found = all.find(name.substr(0, name.find_first_not_of(std::string(kLettersAndDigits) + "_")));
+    if (found != all.end() && !found->second.value.empty())
+      out.emplace_back(found->first, found->second.value);
+  }
+  std::ranges::stable_sort(out,
+                           [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
+  return out;
+}
+
+}  // namespace
+
+bool is_given(const Node& node) {
+  if (node.is_list() || node.is_map()) return !node.children.empty();
+  return node.kind == Node::Kind::boolean ? node.is_true() : !node.is_null() && !node.text.empty();
+}
+
+std::string short_digest(std::string_view text) { return fmt::format("{:06x}", checksum(text) & 0xffffffU); }
+
+std::string plain_name(std::string_view text, std::string_view others, std::size_t most) {
+  std::string out(text);
+  for (auto& c : out)
+    if (kLettersAndDigits.find(c) == text.npos && others.find(c) == text.npos) c = '-';
+  return out.size() <= most ? out : out.substr(0, most - 7) + "-" + short_digest(text);
+}
+
+Draft::Draft(const Project& of, const Facts& known) : project(of), facts(known) { note_paths(of.root, ""); }
+
+void Draft::note_paths(const Node& node, const std::string& path) {
+  paths_.emplace(&node, path);
+  for (const auto& child : node.children)
+    note_paths(child, node.is_list() ? path : path.empty() ? child.key : path + "." + child.key);
+}
+
+const Node& Draft::take(const Node& node) {
+  taken_.insert(&node);
+  return node;
+}
+
+void Draft::say(const Node& node, std::string_view what, std::vector<std::string>& lines) {
+  const auto path = paths_.find(&take(node));
+  if (!is_given(node)) return;
+  auto line = fault_at(node.place, path == paths_.end() ? "" : path->second, what).detail;
+  if (std::ranges::count(lines, line) == 0) lines.push_back(std::move(line));
+}
+
+void Draft::warn(const Node& node, std::string_view what) { say(node, what, warnings); }
+
+void Draft::refuse(const Node& node, std::string_view what) { say(node, what, refusals); }
+
+void Draft::refuse_rest(const Node& node) {
+  for (const auto& child : node.children) {
+    if (taken_.contains(&child)) continue;
+    if (child.key == "x-ingress")
+      refuse(child, "belongs directly into a service");
+    else if (child.key == "x-backup")
+      refuse(child, "belongs into a volume that the project creates, or into the mount of a project folder");
+    else if (child.key.starts_with("x-"))
+      continue;
+    else if (child.is_list() || child.is_map())
+      refuse_rest(child);
+    else
+      refuse(child, "is not supported here; remove it");
+  }
+}
+
+Texts Draft::texts(const Node& node) {
+  Texts out;
+  if (take(node).is_string()) out.push_back(literal(node.text));
+  for (const auto& child : node.children) out.push_back(literal(child.text));
+  return out;
+}
+
+TextMap Draft::text_map(const Node& node) {
+  TextMap out;
+  for (const auto& child : take(node).children) out[child.key] = literal(child.text);
+  return out;
+}
+
+Texts Draft::command_words(const Node& node, const std::string& name, Block& task) {
+  auto out = texts(node);
+  for (std::size_t i = 0; node.is_list() && i < out.size(); ++i) {
+    const auto& word = node.children[i];
+    const bool holds_value =
+        !word.text.empty() &&
+        std::ranges::any_of(variables_in(word, project.variables), [&](const auto& variable) {
+          return word.text.find(variable.second) != std::string::npos ||
+                 variable.second.find(word.text) != std::string::npos;
+        });
+    if (!holds_value) continue;
+    const auto attached = fmt::format("{}-{}", name, i);
+    attach_value(attached, word);
+    task.add("attach", attached);
+    out[i] = "${secret." + attached + ".value}";
+  }
+  return out;
+}
+
+Duration Draft::time(const Node& node, Duration usual) {
+  if (!is_given(take(node))) return usual;
+  const auto nanoseconds = parse_nanoseconds(node.text);
+  if (nanoseconds && *nanoseconds >= 0 && Duration(*nanoseconds) <= 24h * 365) return Duration(*nanoseconds);
+  refuse(node, "must be a duration of at most a year, such as 30s");
+  return usual;
+}
+
+// The node's text in Compose's syntax, without the values of its variables. What was written may be more than
+// the node, such as a whole command.
+std::string Draft::with_variables(const Node& node) const {
+  const auto variables = variables_in(node, project.variables);
+  std::string out;
+  for (std::string_view rest = node.text; !rest.empty();) {
+    const auto found = std::ranges::find_if(
+        variables, [&](const auto& variable) { return rest.starts_with(variable.second); });
+    out += found != variables.end() ? "${" + found->first + "}"
+           : rest[0] == '$'         ? "$$"
+                                    : std::string(1, rest[0]);
+    rest.remove_prefix(found != variables.end() ? found->second.size() : 1);
+  }
+  return out;
+}
+
+void Draft::attach_value(const std::string& name, const Node& node, const std::string& variable) {
+  Block source("attachment", name);
+  Texts files;
+  for (const auto& used : variables_in(node, project.variables))
+    if (const auto& file = project.variables.at(used.first).file;
+        !file.empty() && std::ranges::count(files, file) == 0)
+      files.push_back(file);
+  if (node.source == Source::env_file && node.place.written)
+    source.text("from_env", variable).list("env_files", {*node.place.written});
+  else if (node.source == Source::file || node.text.empty())
+    source.expression("value", "\"\"").text("value", node.text);
+  else if (!node.key.empty() && node.place.written)  // an entry of a list was written with its name
+    source
+        .text("expand", node.place.written->substr(
+                            node.place.written->starts_with(variable + "=") ? variable.size() + 1 : 0))
+        .list("env_files", files);
+  else
+    source.text("expand", with_variables(node)).list("env_files", files);
+  sources.emplace(name, std::move(source));
+  store(name, model::attached_value(node.text), node);
+}
+
+std::string Draft::attach_path(const std::string& path, const Node& at) {
+  const auto found = facts.paths.find(path);
+  if (found == facts.paths.end() || (!found->second.ok() && found->second.error().code == Errc::not_found)) {
+    refuse(at, short_path(path) + " does not exist; create it, or correct the path");
+    return "";
+  }
+  if (!found->second.ok()) {
+    refuse(at, short_path(path) + " cannot be uploaded: " + found->second.error().detail +
+                   "; put the files into the image, or use a named volume or an absolute path of the node");
+    return "";
+  }
+  const auto name = "./" + plain_name(short_path(path), "/._", limits::kAttachmentNameBytesMax - 9);
+  auto unique = name.substr(2) == short_path(path) ? name : name + "-" + short_digest(short_path(path));
+  sources.emplace(unique, Block("attachment", unique).text("path", path));
+  store(unique, *found->second, at);
+  return unique;
+}
+
+void Draft::store(const std::string& name, model::Attachment content, const Node& at) {
+  if (attachments.contains(name)) return;
+  const auto before = attached_bytes_;
+  for (const auto& file : content) attached_bytes_ += file.path.size() + file.data.size();
+  if (before <= limits::kAttachedBytesMax && attached_bytes_ > limits::kAttachedBytesMax)
+    refuse(at, fmt::format(
+                   "with this, the project's files and values exceed {} MiB; put files into the image, or "
+                   "use a named volume or an absolute path of the node",
+                   limits::kAttachedBytesMax >> 20U));
+  attachments.emplace(name, std::move(content));
+}
+
+std::string Draft::short_path(const std::string& path) const {
+  auto base = project.directory;
+  std::string up;
+  while (!(path + "/").starts_with(base + "/") && base.find('/') != std::string::npos) {
+    base.erase(base.rfind('/'));
+    up += "../";
+  }
+  if (path.size() <= base.size()) return up + ".";
+  return up + path.substr(base.size() + 1);
+}
+
+void Group::need_engine(const Node& at) {
+  needs.push_back({"attr.driver.DRIVER.engine", "!=", "builtin", &at,
+                   "needs Docker or Podman, and no node uses one; install one on a node, or remove this"});
+}
+
+void Group::need_volumes(const Node& at, const std::string& what) {
+  needs.push_back({"attr.driver.DRIVER.volumes.enabled", "=", "true", &at,
+                   what + ", which no node allows; use a named volume, or add plugin \"DRIVER\" { config { "
+                          "volumes { enabled = true } } } to a node's configuration"});
+}
+
+void Group::need_permission(const Node& at, const std::string& words, const std::string& setting) {
+  needs.push_back(
+      {"attr.driver.DRIVER.allows", "set_contains_any", words, &at,
+       "no node allows this; remove it, or " + setting + " in plugin \"DRIVER\" of a node's configuration"});
+}
+
+}  // namespace core::compose::drafting
