@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/compose/job/translate.h"
+
+#include <catch2/catch.hpp>
+
+#include "core/compose/read/read.h"
+#include "core/container/options.h"
+
+using namespace core;
+using Catch::Contains;
+
+namespace {
+
+using Texts = std::vector<std::string>;
+
+// A project in /shop. Its service `web` begins in line 2, and has an image.
+struct Shop : compose::Files {
+  std::map<std::string, std::string> files;
+  compose::Facts facts;
+
+  Entry entry(const std::string& path) const override {
+    return files.contains(path) ? Entry::file : path == "/shop" ? Entry::directory : Entry::absent;
+  }
+  Result<std::string> read(const std::string& path) const override {
+    if (!files.contains(path)) return Error{Errc::not_found, "no such file"};
+    return files.at(path);
+  }
+  Result<compose::Translation> attempt(const std::string& yaml) {
+    files["/shop/compose.yaml"] = "services:\n  web:\n    image: nginx\n    " + yaml + "\n";
+    TRY(const auto project, compose::read_project({.working_directory = "/shop"}, *this));
+    for (const auto& path : compose::local_paths(project))
+      if (files.contains(path)) facts.paths.emplace(path, model::attached_value(files[path]));
+    return compose::translate(project, facts);
+  }
+  compose::Translation made(const std::string& yaml) {
+    auto out = attempt(yaml);
+    if (!out.ok()) FAIL(out.error().detail);
+    return std::move(*out);
+  }
+  model::TaskGroup web(const std::string& yaml) { return *made(yaml).job.group("web"); }
+  std::string refusal(const std::string& yaml) {
+    const auto out = attempt(yaml);
+    return out.ok() ? "accepted" : out.error().detail;
+  }
+  void add_node(std::map<std::string, std::string> attributes) {
+    attributes["network.cluster"] = "true";
+    if (!facts.nodes) facts.nodes.emplace();
+    facts.nodes->push_back({.name = "one", .attributes = std::move(attributes)});
+  }
+};
+
+container::Options options_in(const model::TaskGroup& group) {
+  return container::read_options(container::config_text(group.tasks.at(0)), true).value();
+}
+
+}  // namespace
+
+TEST_CASE("a service has no limit but its own", "[compose][job]") {
+  CHECK(options_in(Shop().web("")).memory_hard_limit_mb == -1);
+  const auto limited = Shop().web("deploy: {resources: {limits: {memory: 32m, cpus: 0.5}}}");
+  CHECK(options_in(limited).memory_hard_limit_mb == 32);
+  CHECK(options_in(limited).cpu_quota_us == 50000);
+  CHECK(limited.tasks[0].resources->memory_mb == 32);
+}
+
+TEST_CASE("values from files of variables are not in the job's text", "[compose][job]") {
+  Shop shop;
+  shop.files = {{"/shop/.env", "PASSWORD=hunter2\n"}, {"/shop/web.env", "TOKEN=t0ken\n"}};
+  const auto made = shop.made(R"(env_file: web.env
+    environment: {URL: "redis://:${PASSWORD}@cache", PLAIN: "yes"}
+    command: serve --password ${PASSWORD})");
+  CHECK_THAT(made.text + to_json(made.job), !Contains("hunter2") && !Contains("t0ken"));
+  CHECK(made.attachments.at("web/URL") == model::attached_value("redis://:hunter2@cache"));
+  CHECK(made.attachments.at("web/TOKEN") == model::attached_value("t0ken"));
+  CHECK(options_in(made.job.groups[0]).args == Texts{"serve", "--password", "${secret.web-command-2.value}"});
+  CHECK(made.job.groups[0].tasks[0].env == std::map<std::string, std::string>{{"PLAIN", "yes"}});
+}
+
+TEST_CASE("any text survives the job file", "[compose][job]") {
+  const auto env =
+      Shop().web(R"(environment: {A: "$${HOME} $$$${1} %{x} %%{y} \"\\ \n\t", for: ""})").tasks[0].env;
+  CHECK(env.at("A") == "${char.dollar}{HOME} $${1} %{x} %%{y} \"\\ \n\t");
+  CHECK(env.at("for").empty());
+}
+
+TEST_CASE("restart policies and conditions", "[compose][job]") {
+  const auto job = Shop()
+                       .made(R"(restart: always
+    depends_on: {db: {condition: service_healthy}, migrate: {condition: service_completed_successfully}}
+  db: {image: postgres, restart: "on-failure:3", healthcheck: {test: pg_isready, interval: 2s, retries: 5}}
+  migrate: {image: tool})")
+                       .job;
+  CHECK(job.group("web")->depends_on == Texts{"db:healthy", "migrate:complete"});
+  CHECK_FALSE(job.group("web")->tasks[0].may_complete);
+  CHECK(job.group("db")->tasks[0].restart_policy->attempts == 3);
+  CHECK(job.group("migrate")->tasks[0].restart_policy->attempts == 0);
+  CHECK(job.group("migrate")->reschedule_policy->unlimited == false);
+  const auto& check = job.group("db")->services.at(0).checks.at(0);
+  CHECK(check.args == Texts{"-c", "pg_isready"});
+  CHECK(check.start_period == 10s);
+}
+
+TEST_CASE("ports are published as written, and networks become segments", "[compose][job]") {
+  const auto network = Shop()
+                           .web(R"(ports: ["127.0.0.1:8080:80", "5000-5009:6000-6009/udp", "443"]
+    container_name: front
+    networks: [back]
+networks: {back: {internal: true}})")
+                           .networks.at(0);
+  REQUIRE(network.reserved_ports.size() == 2);
+  CHECK(network.reserved_ports[0].host_ip == "127.0.0.1");
+  CHECK(model::host_ports_text(network.reserved_ports[1]) == "5000-5009/udp");
+  CHECK(network.dynamic_ports.at(0).publish);
+  CHECK(network.segments == std::vector<model::Segment>{{"shop_back", true, true, {"front", "web"}}});
+}
+
+TEST_CASE("a mount becomes a volume, an upload or a path of the node", "[compose][job]") {
+  Shop shop;
+  shop.files["/shop/site.conf"] = "listen 80";
+  const auto made =
+      shop.made(R"(volumes: ["db:/db", "./data:/data", "./data/a:/a", "./site.conf:/c:ro", "/srv:/srv"]
+volumes: {db: {}})");
+  const auto& group = made.job.groups[0];
+  const auto& mounts = group.tasks[0].volume_mounts;
+  REQUIRE(mounts.size() == 3);
+  CHECK((mounts[0].volume == "shop_db" && mounts[0].populate));
+  CHECK((mounts[1].volume == "shop_dir_data" && !mounts[1].populate));
+  CHECK((mounts[2].volume == "shop_dir_data" && mounts[2].subpath == "a"));
+  CHECK(made.attachments.at("./site.conf") == model::attached_value("listen 80"));
+  CHECK(group.volumes.at("shop_web.node").create->pinned);
+  CHECK(options_in(group).spec.mounts.at(0).source == "/srv");
+}
+
+TEST_CASE("a folder that has a volume keeps it when it gets files", "[compose][job]") {
+  Shop shop;
+  shop.facts.paths.emplace("/shop/data", model::Attachment{{.folder = true}, {.path = "new"}});
+  CHECK(shop.web("volumes: [./data:/data]").volumes.empty());
+  shop.facts.volumes = std::set<std::string>{"shop_dir_data"};
+  CHECK(shop.web("volumes: [./data:/data]").volumes.contains("shop_dir_data"));
+}
+
+TEST_CASE("what cannot work is refused with its line and a way out", "[compose][job]") {
+  Shop shop;
+  shop.add_node({{"driver.docker", "1"}, {"driver.docker.engine", "builtin"}});
+  shop.facts.volumes.emplace();
+  const auto [yaml, way_out] = GENERATE(table<std::string, std::string>({
+      {"volumes: [/var/run/docker.sock:/var/run/docker.sock]", "nomad ingress enable"},
+      {"volumes: [/srv:/srv]", "volumes { enabled = true }"},
+      {"privileged: true", "allow_privileged"},
+      {"cap_add: [NET_ADMIN]", "allow_caps"},
+      {"blkio_config: {device_read_bps: [{path: /dev/sda, rate: 1m}]}", "remove this"},
+      {"network_mode: container:other", "one project"},
+      {"deploy: {placement: {constraints: [node.labels.disk == ssd]}}", "nomad node meta apply"},
+      {"x-ingress: {hots: shop.example.com}", "the keys are host"},
+  }));
+  CHECK_THAT(shop.refusal(yaml), Contains("compose.yaml:4: services.web.") && Contains(way_out));
+}
+
+TEST_CASE("a cluster with only Podman gets that driver", "[compose][job]") {
+  Shop shop;
+  shop.add_node({{"driver.podman", "1"}, {"driver.podman.volumes.enabled", "true"}});
+  const auto group = shop.web("volumes: [/srv:/srv]");
+  CHECK(group.tasks[0].driver == "podman");
+  CHECK(group.constraints.at(0).ltarget == "${attr.driver.podman.volumes.enabled}");
+}
+
+TEST_CASE("labels and x-ingress reach the ingress", "[compose][job]") {
+  const auto blocks = Shop().web("x-ingress: {host: Shop.example.com, port: 8000}").services.at(0);
+  CHECK((blocks.port_label == "8000" && blocks.ingress.at(0).host == "shop.example.com"));
+  const auto tags = Shop()
+                        .web(R"yaml(expose: [3000]
+    labels: [traefik.enable=true, "traefik.http.routers.a.rule=Host(`a.example.com`)"])yaml")
+                        .services.at(0);
+  CHECK((tags.port_label == "3000" && tags.tags.size() == 2));
+}
