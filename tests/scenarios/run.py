@@ -9,6 +9,7 @@ import certificates
 import changes
 import cluster
 import compose_commands
+import compose_jobs
 import container_scripts
 import containers
 import database
@@ -36,7 +37,7 @@ import tunnels
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, compose_commands, container_scripts, habits, firewall, tunnels, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -65,3 +65,24 @@ TEST_CASE("a result that Consul refuses is sent again before the script's next t
   script.checks.on_reply({second[0].id, Response(std::string())}, script.now);
   CHECK(script.after(1min).empty());
 }
+
+TEST_CASE("a script with a start period runs every second, and fails only at its end", "[services]") {
+  Script script;
+  script.instance.checks[0].as.start_period = 3s;
+  script.state.running = {"db"};
+  script.checks.set(script.state, {script.instance}, {}, script.now);
+  const auto fail_after = [&](Duration time) {
+    const auto runs = script.after(time);
+    REQUIRE(runs.size() == 1);
+    script.checks.on_reply({runs[0].id, Response(CheckOutcome{model::CheckStatus::failure, 0, "no"})},
+                           script.now);
+    return script.checks.results(AllocId{"a1"}).begin()->second.status;
+  };
+  CHECK(fail_after(0s) == model::CheckStatus::pending);
+  CHECK(fail_after(1s) == model::CheckStatus::pending);
+  CHECK_FALSE(script.checks.failed_start(AllocId{"a1"}));
+  CHECK(fail_after(2s) == model::CheckStatus::failure);
+  CHECK(script.checks.failed_start(AllocId{"a1"}));
+  fail_after(1s);
+  CHECK(script.after(1min).empty());
+}

@@ -120,6 +120,10 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.Count",
     "TaskGroups.Meta",
     "TaskGroups.ShutdownDelay",
+    "TaskGroups.EveryNode",
+    "TaskGroups.RestartPolicy.UnhealthyAfter",
+    "TaskGroups.Tasks.RestartPolicy.UnhealthyAfter",
+    "TaskGroups.Tasks.MayComplete",
     "TaskGroups.StopAfterClientDisconnect",
     "TaskGroups.MaxClientDisconnect",
     "TaskGroups.PreventRescheduleOnLost",
@@ -224,7 +228,7 @@ const std::map<std::string, std::set<std::string>> kObeyedOfCheck = {
      {"PortLabel", "AddressMode", "Path", "Protocol", "Method", "Body", "Header", "TLSSkipVerify",
       "TLSServerName"}},
     {"grpc", {"PortLabel", "AddressMode", "GRPCService", "GRPCUseTLS", "TLSSkipVerify", "TLSServerName"}},
-    {"script", {"Command", "Args", "FromImage"}}};
+    {"script", {"Command", "Args", "FromImage", "NoWarning", "StartPeriod"}}};
 
 bool obeyed(const std::string& path) {
   if (path.starts_with("Update."))

@@ -201,3 +201,95 @@ TEST_CASE("a job that waits for what is stopped goes on waiting", "[sched][after
   c.run(*web);
   CHECK(c.live(*web).empty());
 }
+
+namespace {
+
+// The group "web" waits for "db", which may complete.
+JobBuilder project(const std::string& state, const std::string& version = "1") {
+  return JobBuilder("shop").group("db", 1).task("t").group("web", 2).task("t").with([&](Job& j) {
+    for (auto& group : j.groups) group.tasks[0].env["V"] = version;
+    j.groups[0].tasks[0].may_complete = true;
+    j.groups[1].depends_on = {"db:" + state};
+  });
+}
+
+}  // namespace
+
+TEST_CASE("a group waits for another of its job, in the same deployment", "[sched][depends_on]") {
+  Order c;
+  const auto job = c.add(project("healthy"));
+  const auto first = c.run(*job);
+  CHECK(names(c.live(*job)) == Texts{"db[0]"});
+  CHECK(first.eval.waits_for.at("web") == Texts{"group db:healthy"});
+  const auto deployment = c.deployment(*job)->id;
+  CHECK(c.deployment(*job)->groups.at("web").desired_total == 2);
+  c.settle();
+  CHECK_FALSE(c.goes_on(first));
+  c.heal();
+  CHECK(c.goes_on(first));
+  c.run(first.follow_ups[0]);
+  CHECK(c.live(*job).size() == 3);
+  CHECK(c.deployment(*job)->active());
+  c.settle();
+  c.heal();
+  c.run(*job, trigger::kDeploymentWatcher);
+  CHECK(c.deployment(*job)->id == deployment);
+  CHECK(c.deployment(*job)->status == DeploymentStatus::successful);
+}
+
+TEST_CASE("a group that has completed runs again only in a new version", "[sched][depends_on]") {
+  Order c;
+  const auto job = c.add(project("complete"));
+  const auto first = c.run(*job);
+  c.settle();
+  c.heal();
+  CHECK_FALSE(c.goes_on(first));
+  c.end(*job);
+  REQUIRE(c.goes_on(first));
+  c.run(first.follow_ups[0]);
+  c.settle();
+  c.heal();
+  c.run(*job, trigger::kNodeUpdate);
+  CHECK(names(c.live(*job)) == Texts{"web[0]", "web[1]"});
+  const auto next = c.add(project("complete", "2"));
+  c.run(*next);
+  REQUIRE(c.live(*next).size() == 3);
+  for (const auto& alloc : c.live(*next))
+    CHECK(alloc->job_version == (alloc->task_group == "db" ? next : job)->version);
+}
+
+TEST_CASE("a group of a service job can run on every node", "[sched][every_node]") {
+  Order c;
+  const auto job =
+      c.add(JobBuilder("shop").group("logs", 1).task("t").group("web", 1).task("t").with([](Job& j) {
+        j.groups[0].every_node = true;
+        j.groups[1].depends_on = {"logs:healthy"};
+      }));
+  const auto first = c.run(*job);
+  CHECK(names(c.live(*job)) == Texts{"logs[0]", "logs[0]", "logs[0]"});
+  c.settle();
+  c.heal();
+  c.run(first.follow_ups.at(0));
+  CHECK(c.deployment(*job)->active());
+  c.settle();
+  c.heal();
+  c.run(*job, trigger::kDeploymentWatcher);
+  CHECK(c.deployment(*job)->status == DeploymentStatus::successful);
+  c.add_nodes(1, 4);
+  c.run(*job, trigger::kNodeUpdate);
+  CHECK(c.live(*job).size() == 5);
+}
+
+TEST_CASE("dependencies that can never be met are refused", "[sched][depends_on]") {
+  const auto faults = [](Texts of_db, Texts of_web) {
+    auto job = project("started").build();
+    job.groups[0].depends_on = std::move(of_db);
+    job.groups[1].depends_on = std::move(of_web);
+    return multi_error(validate(job));
+  };
+  CHECK_THAT(faults({}, {"cache:started"}), Catch::Contains("no such group"));
+  CHECK_THAT(faults({}, {"db"}), Catch::Contains("GROUP:started"));
+  CHECK_THAT(faults({"web:complete"}, {}), Catch::Contains("never complete"));
+  CHECK_THAT(faults({"web:started"}, {"db:healthy"}), Catch::Contains("cycle"));
+  CHECK(validate(project("complete").build()).empty());
+}
