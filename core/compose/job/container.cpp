@@ -10,6 +10,8 @@
 namespace core::compose::drafting {
 namespace {
 
+constexpr Duration kUsualKillWait = 30s;  // the default of a node's max_kill_timeout
+
 struct KeyNote {
   std::string_view key, text;
 };
@@ -78,7 +80,7 @@ void draft_process(Draft& draft, Service& service) {
     service.task.text("kill_signal", signal.empty() || signal.starts_with("SIG") ? signal : "SIG" + signal);
   const auto grace = draft.time(service["stop_grace_period"], 10s);
   service.task.time("kill_timeout", grace);
-  if (grace > 30s)
+  if (grace > kUsualKillWait)
     draft.warn(service["stop_grace_period"], "a node waits at most for its max_kill_timeout, by default 30s");
 }
 

@@ -3,12 +3,13 @@
 // reservations gets small ones.
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/compose/job/draft.h"
 
 namespace core::compose::drafting {
 namespace {
 
-constexpr std::int64_t kUsualMemoryMb = 64, kLeastMemoryMb = 10, kUsualMhz = 50, kMhzOfCpu = 1000;
+constexpr std::int64_t kUsualMemoryMb = 64, kUsualMhz = 50, kMhzOfCpu = 1000;
 constexpr std::int64_t kUsualShares = 1024, kUsualPeriodUs = 100000;
 
 // Takes both spellings of a value. The reader has made sure that they agree.
@@ -23,8 +24,8 @@ void draft_memory(Draft& draft, Service& service, Block& resources) {
   const auto& asked = service["deploy"]["resources"];
   const auto limit = either(draft, asked["limits"]["memory"], service["mem_limit"]).integer();
   const auto reserved = either(draft, asked["reservations"]["memory"], service["mem_reservation"]).integer();
-  const auto limit_mb = limit > 0 ? std::max(limit >> 20, kLeastMemoryMb) : model::kNoMemoryLimit;
-  const auto reserved_mb = reserved > 0 ? std::max(reserved >> 20, kLeastMemoryMb) : kUsualMemoryMb;
+  const auto limit_mb = limit > 0 ? std::max(limit >> 20, limits::kMemoryMbMin) : model::kNoMemoryLimit;
+  const auto reserved_mb = reserved > 0 ? std::max(reserved >> 20, limits::kMemoryMbMin) : kUsualMemoryMb;
   resources.number("memory", limit > 0 ? std::min(reserved_mb, limit_mb) : reserved_mb);
   service.config.number("memory_hard_limit", limit_mb);
   if (draft.take(service["memswap_limit"]).integer() != limit)
