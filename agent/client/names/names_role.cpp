@@ -97,6 +97,7 @@ void NamesRole::carry_out(Names::Output& out) {
     loop_.defer(lifetime_.guard(
         [done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] { done(link); }));
   for (auto& report : out.reports) node_.tell_soon(std::move(report));
+  for (auto& unhealthy : out.unhealthy) node_.tell_soon(std::move(unhealthy));
   if (out.fetch)
     servers_.ask(core::model::FetchNames{{}, {}, *out.fetch}, kNamesAnswerTimeout,
                  lifetime_.guard([this](const core::Result<core::Bytes>& body) {

@@ -29,6 +29,11 @@ std::vector<std::pair<model::TaskStatus, std::uint64_t>> runs_of(const model::Ta
   return out;
 }
 
+bool is_running(const model::TaskStates& tasks) {
+  return std::ranges::any_of(tasks,
+                             [](const auto& one) { return one.second.state == model::TaskStatus::running; });
+}
+
 }  // namespace
 
 Names::Names(const Saved& saved) {
@@ -53,6 +58,7 @@ Names::Output Names::step(const Input& input, Now now) {
   std::visit([this](const auto& in) { on(in); }, input);
   if (!begun_) return {};
   if (std::exchange(stale_, false)) publish();
+  give_up_strays();
   for (auto& [id, group] : groups_)
     if (group.asks || group.joins) answer(group);
   follow();
@@ -72,6 +78,7 @@ std::optional<Instant> Names::next_deadline() const {
 void Names::on(const Woke&) {
   if (std::exchange(begun_, true)) return;
   std::erase_if(groups_, [](const auto& one) { return !one.second.seen.alloc; });
+  if (groups_.empty()) catalogue_ = {};  // the machine may have joined another cluster
   stale_ = true;
 }
 
@@ -80,6 +87,14 @@ void Names::on(const LinkChanged& in) {
   if (link_.has_subnet) site_ = {link_.range, link_.services, link_.subnet, link_.device, link_.port};
   if (!link_.has_subnet && site_) site_->port = 0;
   stale_ = true;
+}
+
+// After a restore, a node may get another subnet than it had.
+void Names::give_up_strays() {
+  for (auto& [id, group] : groups_)
+    if (link_.ready() && group.address != 0 && is_running(group.seen.tasks) &&
+        !link_.subnet.contains(group.address) && !std::exchange(group.given_up, true))
+      out_.unhealthy.push_back({{id, ""}, "the node has another subnet of the cluster network now", true});
 }
 
 void Names::on(const DnsOpened& in) {
@@ -97,6 +112,7 @@ void Names::on(const Seen& in) {
   auto& group = groups_[in.id];
   // A container that has just started has a hosts file of its own, which may have missed a change.
   if (group.address != 0 && runs_of(group.seen.tasks) != runs_of(in.tasks)) {
+    group.given_up = false;
     group.hosts.reset();
     stale_ = true;
   }

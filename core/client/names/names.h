@@ -96,6 +96,7 @@ class Names {
     bool read_refusals = false;     // answered by RefusalsRead
     std::vector<AllocId> read_use;  // answered by UseRead
     std::vector<NetworkReported> reports;
+    std::vector<TaskUnhealthy> unhealthy;
   };
 
   explicit Names(const Saved& saved = {});
@@ -120,6 +121,7 @@ class Names {
     Instant drain_began = {};
     std::vector<std::pair<model::Refusal, Instant>> refusals = {};  // each with its last time
     std::optional<NetworkReported> reported = {};
+    bool given_up = false;
   };
 
   void on(const LinkChanged& in);
@@ -136,6 +138,7 @@ class Names {
   void look_at(const AllocId& id, Group& group);
   void answer(Group& group);
   bool knows_names(const Group& group) const;
+  void give_up_strays();
   void publish();
   void follow();
   void changed();

@@ -1,0 +1,274 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Groups in the cluster network: names, draining, and who may connect."""
+import json
+import re
+import subprocess
+from typing import Any
+
+import containers
+import host
+import policies
+from fleet import submit
+from machines import Machine, join_command, plug_in_switch
+from scenario import Results, Scenario
+from tunnels import NEEDS, await_nodes
+
+# Answers with its allocation on TCP ports 8080 and 8081, and on UDP port 8080. `/slow` takes four seconds.
+APP = r"""
+import http.server, os, socket, sys, threading, time
+began, me = time.time(), os.environ['NOMAD_ALLOC_ID'].encode()
+class Page(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        time.sleep(4 * (self.path == '/slow'))
+        self.send_response(200 if time.time() - began > float(sys.argv[1]) else 503)
+        self.end_headers()
+        self.wfile.write(me)
+    def log_message(self, *_): pass
+class Server(http.server.ThreadingHTTPServer):
+    def server_bind(self): self.socket.bind(self.server_address)
+for port in (8080, 8081):
+    threading.Thread(target=Server(('', port), Page).serve_forever, daemon=True).start()
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(('', 8080))
+while True:
+    udp.sendto(me, udp.recvfrom(9)[1])
+"""
+# Asks until its input ends, and prints the number of answers and the failures.
+LOAD = r"""
+import json, select, sys, urllib.request
+good, bad = 0, []
+while not select.select([sys.stdin], [], [], 0.02)[0]:
+    try:
+        good += len(urllib.request.urlopen(sys.argv[1], timeout=20).read()) == 36
+    except Exception as error:
+        bad.append(repr(error))
+print(json.dumps([good, bad]))
+"""
+# Sends from one port, as a resolver or a client of statsd does.
+DATAGRAM = r"""
+import socket, sys
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind((sys.argv[2], 7000))
+udp.settimeout(1)
+udp.sendto(b'?', (sys.argv[1], 8080))
+print(udp.recv(99).decode())
+"""
+
+
+def group(name: str, node: str = '', network: str = '', service: str = '', count: int = 1, warm_up: int = 0, mode: str = 'cluster') -> str:
+    place = f'constraint {{\nattribute = "${{node.unique.name}}"\nvalue = "{node}"\n}}' if node else ''
+    check = 'check {\ntype = "http"\npath = "/"\ninterval = "1s"\ntimeout = "1s"\n}'
+    return f"""group "{name}" {{
+      count = {count}
+      {place}
+      network {{
+        mode = "{mode}"
+        port "http" {{ to = 8080 }}
+        {network}
+      }}
+      {f'service {{ {chr(10)}name = "{service}"{chr(10)}port = "http"{chr(10)}{check}{chr(10)} }}' if service else ''}
+      update {{ min_healthy_time = "1s" }}
+      migrate {{ min_healthy_time = "1s" }}
+      task "t" {{
+        driver = "exec"
+        config {{
+          command = "/usr/bin/python3"
+          args    = ["-c", {json.dumps(APP)}, "{warm_up}", "${{NOMAD_ALLOC_ID}}"]
+        }}
+        resources {{
+          cpu    = 20
+          memory = 64
+        }}
+      }}
+    }}
+"""
+
+
+def run(admin: Machine, name: str, *groups: str, namespace: str = 'default') -> None:
+    admin.write('job.hcl', f'job "{name}" {{\nnamespace = "{namespace}"\n{"".join(groups)}}}')
+    admin.ok('nomad job run job.hcl')
+
+
+def running(admin: Machine, job: str, name: str) -> list[Any]:
+    return [one for one in admin.get('/v1/allocations?namespace=*') if (one['JobID'], one['TaskGroup']) == (job, name)
+            and (one['DesiredStatus'], one['ClientStatus']) == ('run', 'running')]
+
+
+class Instance:
+    def __init__(self, admin: Machine, job: str, name: str) -> None:
+        self.id = running(admin, job, name)[0]['ID']
+        pid = host.shell(f'pgrep -n -f "^/usr/bin/python3 .*{self.id}"').strip()
+        self.enter = ['nsenter', '-t', pid, '--net', '--mount', '--root', '--wd', 'env', '-i', 'PATH=/usr/bin:/bin:/usr/sbin']
+        self.ip = re.findall(r'inet ([\d.]+)', self.run('ip', '-4', 'address', 'show', 'scope', 'global'))[0]
+
+    def run(self, *words: str) -> str:
+        return subprocess.run([*self.enter, *words], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True).stdout.strip()
+
+    def get(self, place: str) -> str:
+        return self.run('curl', '-sf', '-m', '2', place)
+
+    def datagram(self, name: str, source: str = '') -> str:
+        return self.run('python3', '-c', DATAGRAM, name, source)
+
+    def address_of(self, name: str) -> str:
+        return self.run('getent', 'hosts', name).split(' ')[0]
+
+    def load(self, place: str) -> subprocess.Popen[bytes]:
+        return subprocess.Popen([*self.enter, 'python3', '-c', LOAD, f'http://{place}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+
+def lost(results: Results, during: str, *loads: subprocess.Popen[bytes]) -> None:
+    for load in loads:
+        good, bad = json.loads(load.communicate()[0])
+        results.check(good > 0 and not bad, f'{during}: {good} answers and {len(bad)} failures: {bad[:3]}')
+
+
+def two_machines() -> tuple[Machine, Machine, str]:
+    plug_in_switch()
+    a, b = Machine('a', 1), Machine('b', 2)
+    join = join_command(a.set_up('nomad cluster init'), 'client')
+    b.set_up(join)
+    await_nodes(a, 2)
+    return a, b, join
+
+
+def names(results: Results) -> None:
+    a, b, join = two_machines()
+    published = 'port "open" {\nstatic = 80\nto = 8080\n}'
+    run(a, 'shop', group('web', 'a', published), group('db', 'b'))
+    run(a, 'api', group('g', service='api', count=2))
+    web, db = Instance(a, 'shop', 'web'), Instance(a, 'shop', 'db')
+    results.equal('a group by its name, on two ports', [web.get('db:8080'), web.get('DB:8081')], [db.id] * 2)
+    results.equal('a group by UDP', web.datagram('db'), db.id)
+    results.equal('a group that asks itself', [db.get('db:8080'), db.datagram('db')], [db.id] * 2)
+    results.equal('a group of another job', web.address_of('g'), '')
+    results.equal('the instances that answer', {web.get('api:8080') for _ in range(24)}, {one['ID'] for one in running(a, 'api', 'g')})
+    address = web.address_of('api')
+    results.equal('the address on another node, and by DNS', [db.address_of('api'), db.address_of('api.default.internal')], [address] * 2)
+    results.check(all(one['Port'] == 8080 and one['Address'] != a.ip for one in a.get('/v1/service/api')), 'the registered places')
+
+    loads = web.load(f'{address}:8080'), web.load('api:8080/slow'), db.load('api:8080')
+    first = web.datagram('api')
+    run(a, 'api', group('g', service='api', count=2, warm_up=3))
+    results.check(web.datagram('api') not in ('', first), 'datagrams still go to an instance that has ended')
+    lost(results, 'an update', *loads)
+
+    outside = subprocess.Popen(['env', '-i', '/usr/bin/python3', '-c', LOAD, f'http://{a.ip}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    loads = web.load('db:8080'), web.load('db:8080/slow'), outside
+    for machine in (a, b, a):
+        machine.ok('nft flush ruleset')
+        host.until('the table is back', lambda: machine.run('nft list table inet nomad')[0] == 0)  # noqa: B023
+    lost(results, 'a flush of the firewalls', *loads)
+
+    loads = web.load('db:8080'), db.load('api:8080'), db.load('web:8080/slow')
+    a.crash()
+    b.crash()
+    results.equal('a name without agents', web.get('db:8080'), db.id)
+    b.set_up(join)
+    host.until('b answers DNS without a server', lambda: db.address_of('api.default.internal') == address)
+    a.set_up('nomad cluster init')
+    await_nodes(a, 2)
+    lost(results, 'a restart of all agents', *loads)
+
+    a.ok('nomad job stop -purge shop')
+    run(a, 'client', group('c', 'a'))
+    load = Instance(a, 'client', 'c').load(f'{address}:8080')
+    node = next(one['ID'] for one in a.get('/v1/nodes') if one['Name'] == 'b')
+    a.ok(f'nomad node drain -enable -yes {node}')
+    lost(results, 'a drain', load)
+    host.until('b has no devices of groups', lambda: 'nomad-c' not in b.ok('ip -br link'))
+
+
+def private(results: Results) -> None:
+    a, b, _ = two_machines()
+    a.ok('nomad namespace apply other')
+    segment = 'segment "back" {\ninternal = true\naliases = ["my_cache"]\n}'
+    run(a, 'shop', group('web', 'a', 'port "open" {\nstatic = 80\nto = 8080\n}\nport "local" {\nstatic = 81\nto = 8080\nhost_ip = "127.0.0.1"\n}'),
+        group('db', 'b', 'allow {\ngroup = "web"\nports = [8080]\n}', 'db'), group('api', 'b', 'allow { namespace = "other" }', 'api'),
+        group('cache', 'a', segment), group('worker', 'b', 'segment "back" {}'), group('old', 'b', mode='bridge'))
+    run(a, 'crm', group('app', 'a'), namespace='other')
+    web, db, api, cache, worker, old = (Instance(a, 'shop', name) for name in ('web', 'db', 'api', 'cache', 'worker', 'old'))
+    app = Instance(a, 'crm', 'app')
+    results.equal('an allowed group, on its port and on another', [web.get('db:8080'), web.get('db:8081')], [db.id, ''])
+    results.equal('a group that is not allowed', api.get('db:8080'), '')
+    results.equal('another namespace', [app.get(f'{one.ip}:8080') for one in (web, db, api)], ['', '', api.id])
+    results.equal('a service of another namespace', [app.address_of('api'), app.get('api.default.internal:8080')], ['', api.id])
+    results.equal('a segment', [worker.get('my_cache:8080'), web.address_of('cache'), web.get(f'{cache.ip}:8080')], [cache.id, '', ''])
+    results.equal('a group on the bridge', [old.get(f'{api.ip}:8080'), old.get(f'{web.ip}:8080'), old.get(a.ip)], ['', '', web.id])
+
+    host.start('site', 'python3', '-m', 'http.server', '-d', host.write('index.html', 'site').parent, '7100')
+    host.until('the outside answers a group', lambda: web.get('10.8.0.254:7100') == 'site')
+    results.equal('an internal group', cache.get('10.8.0.254:7100'), '')
+    host.start('own', *a.words(f'exec python3 -m http.server -d {host.WORK} 7200'))
+    host.until('the node has a port of its own', lambda: host.http(f'http://{a.ip}:7200')[0] == 200)
+    results.equal("the node's own port, and a published one", [web.get(f'{a.ip}:7200'), app.get(a.ip)], ['', web.id])
+
+    def from_outside(place: str) -> str:
+        return host.shell(f'curl --noproxy "*" -sf -m 1 {place} || true')
+    host.shell(f'ip route add {web.ip} via {a.ip}')
+    number = a.get(f'/v1/allocation/{web.id}')['AllocatedResources']['Shared']['Networks'][0]['DynamicPorts'][0]['Value']
+    results.equal('an outside host', [from_outside(one) for one in (a.ip, f'{a.ip}:81', f'{a.ip}:{number}', f'{web.ip}:8080')],
+                  [web.id, '', '', ''])
+    results.equal('a port on 127.0.0.1', a.ok('curl -sf 127.0.0.1:81'), web.id)
+    results.check(a.run(f'setpriv --reuid 65534 curl -sf -m 2 {web.ip}:8080')[0] != 0, 'a user of the node reaches a group')
+
+    # The datagram would be admitted, because its source is the address of web.
+    b.ok(f"nft 'add table ip watch; add chain ip watch in {{ type filter hook forward priority 9; }}; add rule ip watch in ip daddr {db.ip} udp dport 8080 counter'")
+    app.run('ip', 'address', 'add', f'{web.ip}/32', 'dev', 'eth0')
+    app.datagram(db.ip, web.ip)
+    app.run('ip', 'address', 'delete', f'{web.ip}/32', 'dev', 'eth0')
+    results.equal('the answer to web itself', web.datagram(db.ip), db.id)
+    results.check('packets 1 ' in b.ok('nft list table ip watch'), 'a datagram with the address of another group arrives')
+
+    def why(words: str) -> str:
+        return ' '.join(a.run(f'nomad why {words}')[1].split())
+    for words, text in (('shop', 'from group api of job shop to its port 8080 was refused: no allow block'),
+                        ('shop', "was refused: the node's own ports are closed"),
+                        ('-namespace other crm', f'port 8080 of {db.ip} in namespace default was refused: namespaces are isolated')):
+        host.until(f'why says "{text}"', lambda: text in why(words), 10)  # noqa: B023
+
+    run(a, 'crm', group('app', 'a', 'allow { namespace = "default" }'), namespace='other')
+    host.until('a new allow block admits without a restart', lambda: web.get(f'{app.ip}:8080') == app.id, 10)
+
+
+def engine(results: Results, name: str) -> None:
+    containers.push_tools()
+    if name == 'docker':
+        host.start_docker()
+    if name == 'podman':
+        policies.start_podman()
+    api = podman_node() if name == 'podman' else containers.node(name)
+    host.until('the network is on', lambda: api.command('network', 'enable')[0] == 0)
+    network = 'network { mode = "cluster" }\n'
+    driver = 'podman' if name == 'podman' else 'docker'
+    submit(api, containers.container('site', 'echo hello >/page; httpd -p 80 -h /; trap exit TERM; sleep 1000 & wait', driver=driver,
+                                     group=network + 'service {\nname = "site"\nport = "80"\n}'))
+    api.wait('site', 'running')
+    script = 'until grep -q " site$" /etc/hosts; do sleep 0.1; done; wget -qO- site/page; nslookup -type=a site | grep -c ^Name'
+    containers.batch(api, 'visitor', script, group=network, driver=driver)
+    results.equal('what a container gets from a service', containers.outcome(api, 'visitor').split(), ['hello', '1'])
+
+
+def podman_node() -> containers.Member:
+    settings = containers.NODE.format(engine='builtin', docker=host.DOCKER, settings='', client='').replace('"podman"', '"docker"')
+    api = containers.Member('node', 5000, settings + f'\nplugin "podman" {{\nconfig {{ socket_path = "{policies.PODMAN}" }}\n}}\n', '')
+    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    return api
+
+
+def behind_nat(results: Results) -> None:
+    plug_in_switch()
+    a = Machine('a', 1)
+    a.ok(f'''ip route add default via 10.8.0.254
+        nft 'add table ip nat; add chain ip nat out {{ type nat hook output priority 0; }}; add rule ip nat out ip daddr 198.51.100.1 dnat to {a.ip}' ''')
+    a.set_up('nomad cluster init -advertise 198.51.100.1')
+    run(a, 'site', group('g', service='site', mode='bridge'))
+    results.equal('the address of a service that passes its check', [one['Address'] for one in a.get('/v1/service/site')], ['198.51.100.1'])
+
+
+ENGINE_NEEDS = [*containers.NEEDS, 'nft']
+SCENARIOS = [Scenario('names', NEEDS, names, slow=True), Scenario('names-private', NEEDS, private, slow=True),
+             Scenario('names-no-engine', ENGINE_NEEDS, lambda results: engine(results, 'builtin')),
+             Scenario('names-docker', [*ENGINE_NEEDS, 'dockerd'], lambda results: engine(results, 'docker'), slow=True),
+             Scenario('names-podman', [*ENGINE_NEEDS, 'podman'], lambda results: engine(results, 'podman'), slow=True),
+             Scenario('service-address', ['nft'], behind_nat)]
