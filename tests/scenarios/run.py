@@ -22,6 +22,7 @@ import habits
 import identity
 import images
 import moving
+import names
 import outages
 import policies
 import problems
@@ -37,7 +38,7 @@ import tunnels
 import usage
 import task_logs
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

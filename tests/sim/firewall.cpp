@@ -128,6 +128,7 @@ class FirewallHistory {
   }
   Reconciler::Input carry_out(const Reconciler::ForgetFlows&) { return done(rng_.chance(100)); }
   Reconciler::Input carry_out(const Reconciler::TrustBridge&) { return done(true); }
+  Reconciler::Input carry_out(const Reconciler::TrustCluster&) { return done(true); }
   Reconciler::Input carry_out(const Reconciler::OpenChains& open) {
     if (nft_fails_) return done(true);
     for (const auto line : core::ascii::fields(open.script, "\n"))

@@ -87,6 +87,7 @@ void Agent::await_end_of_tasks(int seconds) {
 void Agent::step(const cc::Input& input) {
   auto out = client_.step(input, {world_.now(), world_.wall()});
   for (const auto& request : out.send) link_.send(request);
+  groups_.follow(out);
   for (const auto& [task, lease] : out.leases)
     machine_.keep_lease(task.alloc, cc::LeaseKeeper::Renewed{lease});
   if (!out.save.empty()) {

@@ -8,6 +8,7 @@
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
 #include "core/client/csi/mounts.h"
+#include "tests/sim/fleet/groups.h"
 #include "tests/sim/fleet/link.h"
 
 namespace sim::fleet {
@@ -26,6 +27,7 @@ class Agent {
   // A server has told it that its certificate is revoked.
   bool removed() const { return removed_; }
   const core::client::Client& client() const { return client_; }
+  const Groups& groups() const { return groups_; }
 
  private:
   using AllocSetup = core::client::AllocSetup;
@@ -77,6 +79,8 @@ class Agent {
   AgentProcess process_;
   core::client::Client client_;
   Link link_;
+  Groups groups_{machine_, process_, link_, client_,
+                 [this](const core::client::Input& input) { feed(input); }};
   std::deque<core::client::Input> inputs_;
   std::optional<core::Instant> woken_at_;
   core::Instant last_save_{};

@@ -67,6 +67,7 @@ void Agent::set_up(const AllocSetup::Request& request, const Done<core::Unit>& d
         return done(copied);
       set_up({Stage::inheriting, alloc}, done);
     });
+  if (request.stage == Stage::connecting) return groups_.connect(id, done);
   if (request.stage == Stage::mounting) {
     mounting_[id] = done;
     return mounts_.tell(Mounts::Mount{request.alloc});

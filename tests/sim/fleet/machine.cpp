@@ -33,6 +33,7 @@ Machine::Machine(Fleet& in, std::size_t number)
                   .status(core::model::NodeStatus::initializing)
                   .attribute(core::model::kLevelAttribute, to_string(core::kOwnLevel))
                   .attribute("plugins.host_volume.mkdir.version", "1")
+                  .attribute("network.modes", "bridge")
                   .build()) {
   node.http_addr = "192.0.2." + std::to_string(number) + ":4646";
   if (const auto& servers = in.cluster.nodes(); number <= servers.size())
@@ -78,6 +79,7 @@ void Machine::switch_off() {
     processes.end(order.task, order.run, 137);
   }
   mounts.clear();
+  group_addresses.clear();
   ++boots;
   rebooted = true;
 }
@@ -147,6 +149,7 @@ Store* Machine::store_of(const core::model::Allocation& alloc) {
     case Service::plugin:
     case Service::leased:
     case Service::ingress:
+    case Service::named:
       return nullptr;
   }
   UNREACHABLE();

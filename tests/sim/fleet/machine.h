@@ -10,6 +10,7 @@
 
 #include "core/client/csi/mount_steps.h"
 #include "core/client/lease/keeper.h"
+#include "core/client/names/names.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/processes.h"
 #include "tests/sim/fleet/certificates.h"
@@ -62,6 +63,9 @@ struct Machine {
   std::optional<Store> host_volume;
   std::map<core::AllocId, core::client::csi::MountRecord> mount_records;
   std::set<core::AllocId> mounts;
+  core::client::names::Saved saved_names;
+  std::map<core::AllocId, core::model::Ipv4> group_addresses;  // in the cluster network
+  std::uint64_t leases_given = 0;
   client::Processes processes;
   std::map<core::AllocId, core::client::StartTask> launched;  // the last start of each
   std::map<core::AllocId, core::client::LeaseKeeper> leases;  // of those

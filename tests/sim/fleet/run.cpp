@@ -8,6 +8,7 @@
 #include "tests/sim/faults.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/sim/fleet/detection.h"
+#include "tests/sim/fleet/groups.h"
 #include "tests/sim/fleet/images.h"
 #include "tests/sim/fleet/ingress.h"
 #include "tests/sim/fleet/mesh.h"
@@ -91,6 +92,7 @@ class History {
     fleet_.authority.look();
     detection_.look();
     mesh_.look();
+    names_.look();
     images_.look();
     ingress_.look();
     operator_.look();
@@ -127,6 +129,7 @@ class History {
     auto breach = operator_.unfinished();
     if (breach.empty()) breach = check_converged(fleet_);
     if (breach.empty()) breach = mesh_.check_converged();
+    if (breach.empty()) breach = names_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
     if (breach.empty()) breach = ingress_.check_converged();
@@ -155,6 +158,7 @@ class History {
   Operator operator_{fleet_, archive_};
   RootKeys keys_{fleet_};
   Mesh mesh_{fleet_};
+  NameChecks names_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
   Ingress ingress_{fleet_};

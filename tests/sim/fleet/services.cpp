@@ -26,9 +26,22 @@ void add_storage(Service service, core::model::TaskGroup& group) {
   group.volumes[kVolume].sticky = true;
 }
 
+// With so many aliases, some want the same address.
+void add_names(core::model::Job& job) {
+  job.groups[0].networks.emplace_back().mode = core::model::NetworkMode::cluster;
+  auto db = job.groups[0];
+  db.name = "db";
+  job.groups[0].count = 2;
+  auto& segment = job.groups[0].networks[0].segments.emplace_back();
+  segment.name = "front";
+  for (int i = 0; i < 48; ++i) segment.aliases.push_back("alias-" + std::to_string(i));
+  job.groups.push_back(std::move(db));
+}
+
 }  // namespace
 
 core::model::JobKey job_key(Service service) {
+  if (service == Service::named) return {"default", {"named"}};
   return {"default", core::JobId{std::string(kJobNames.at(static_cast<std::size_t>(service)))}};
 }
 
@@ -61,11 +74,13 @@ core::model::Job job_of(Service service, std::uint64_t edition) {
   again.delay_function = core::model::DelayFunction::constant;
   again.unlimited = true;
   if (service == Service::leased) group.disconnect.emplace().stop_on_client_after = 8s;
+  if (service == Service::named) add_names(job);
   return job;
 }
 
 Service service_of(const core::model::Allocation& alloc) {
   if (alloc.ns == core::model::kIngressNamespace) return Service::ingress;
+  if (alloc.job_id == job_key(Service::named).id) return Service::named;
   return kServices.at(
       static_cast<std::size_t>(std::ranges::find(kJobNames, alloc.job_id.text) - kJobNames.begin()));
 }

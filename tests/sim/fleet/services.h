@@ -17,6 +17,7 @@ enum class Service {
   csi,        // a CSI volume with a single writer
   leased,     // no data, but `stop_on_client_after`
   ingress,    // the jobs of ingress.h, which come and go
+  named,      // in the cluster network, if the history has that (groups.h); so it is not among kServices
 };
 inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky,
                                       Service::host,   Service::csi,       Service::leased};

@@ -273,7 +273,7 @@ TEST_CASE("a group's network is of a mode that exists, and that of a task has no
   const auto nothing = [](Job&) {};
   CHECK(validate(of_mode(GENERATE("", "host", "bridge", "cni/mine"), nothing)).empty());
   CHECK(complains(of_mode("weave", nothing),
-                  "network mode \"weave\" must be host, bridge, none or cni/<name>"));
+                  "network mode \"weave\" must be host, bridge, cluster, none or cni/<name>"));
   CHECK(complains(of_mode("none", nothing), "cannot have ports"));
   CHECK(complains(of_mode("bridge", [](Job& j) { j.groups[0].networks.emplace_back(); }),
                   "can have only one network block"));

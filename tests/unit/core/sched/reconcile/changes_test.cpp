@@ -121,7 +121,7 @@ TEST_CASE("every field of a job either replaces its tasks or is known not to", "
         "ConsulToken VaultToken NomadTokenID");
   CHECK(unmarked([](auto visit) { Resources::fields(visit); }) == "Networks");
   CHECK(unmarked([](auto visit) { NetworkResource::fields(visit); }) ==
-        "Device CIDR IP ReservedPorts DynamicPorts");
+        "Device CIDR IP ReservedPorts DynamicPorts Allow Segments");
 }
 
 TEST_CASE("a task is replaced when its identities change", "[sched][update]") {
