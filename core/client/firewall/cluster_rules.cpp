@@ -188,7 +188,7 @@ class ClusterWriter {
     chain("cluster_input", "filter hook input priority -5", input);
     // The agent runs checks as root. Other users of the node may be tasks of any namespace.
     chain("cluster_output", "filter hook output priority -5",
-          {known, "meta skuid 0 accept",
+          {known, fmt::format("ip saddr {} ip saddr != {} drop", subnet_, own_), "meta skuid 0 accept",
            fmt::format("ip daddr {} ip daddr != {} goto to_group", subnet_, own_)});
   }
 

@@ -10,6 +10,7 @@ void Client::on(const NetworkReported& in, Now now, Output& out) {
   auto* runner = find(in.alloc);
   if (runner == nullptr || runner->done()) return;
   runner->on_network(in, now, out.save.then);
+  if (in.again) reports_.doubt(in.alloc);
   touch(in.alloc);
 }
 

@@ -16,6 +16,7 @@ constexpr Duration kDepartedStay = 15s;  // longer than the kernel keeps a refus
 // The work for a change grows with the catalogue, so the pauses between changes do too.
 constexpr Duration kFetchesApart = 10ms, kSavesApart = 200ms, kPausePerEntry = 5us;
 constexpr int kSaveFactor = 50;
+constexpr int kLooksBeforeRepeat = 10;
 const Error kAllocEnded{Errc::unavailable, "the allocation has ended"};
 
 bool declares_ports(const model::Allocation& alloc) {
@@ -219,6 +220,18 @@ void Names::on(const Fetched& in) {
   changed();
 }
 
+void Names::repeat_addresses() {
+  for (auto& [id, group] : groups_) {
+    const auto known = catalogue_.members().find(id);
+    const bool unheard = group.reported && known != catalogue_.members().end() &&
+                         known->second.member.address != group.address && link_.ready() &&
+                         link_.subnet.contains(group.address);
+    group.looks_unheard = unheard ? group.looks_unheard + 1 : 0;
+    if (unheard && group.looks_unheard % kLooksBeforeRepeat == 0)
+      out_.reports.emplace_back(*group.reported).again = true;
+  }
+}
+
 void Names::changed() {
   if (!save_at_)
     save_at_ =
@@ -229,6 +242,7 @@ void Names::changed() {
 void Names::on(const RefusalsRead& in) {
   reading_ = false;
   read_at_ = now_.at + kRefusalLooksApart;
+  repeat_addresses();
   if (!site_) return;
   std::set<AllocId> touched;
   for (auto& [id, group] : groups_)

@@ -122,6 +122,7 @@ class Names {
     std::vector<std::pair<model::Refusal, Instant>> refusals = {};  // each with its last time
     std::optional<NetworkReported> reported = {};
     bool given_up = false;
+    int looks_unheard = 0;
   };
 
   void on(const LinkChanged& in);
@@ -139,6 +140,7 @@ class Names {
   void answer(Group& group);
   bool knows_names(const Group& group) const;
   void give_up_strays();
+  void repeat_addresses();
   void publish();
   void follow();
   void changed();
