@@ -176,6 +176,7 @@ struct NetworkReported {
   std::string address;
   std::vector<model::Refusal> refusals = {};
   bool drained = false;  // it stops, and no request to it is in progress
+  bool again = false;    // the servers have dropped the address, as they do while they lack the node's subnet
   friend bool operator==(const NetworkReported&, const NetworkReported&) = default;
 };
 struct TemplateChanged {
