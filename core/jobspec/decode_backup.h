@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "core/hcl/reader.h"
-#include "core/model/volume/backup_policy.h"
+#include "core/model/job/resources/backup_policy.h"
 
 namespace core::jobspec {
 

@@ -16,6 +16,8 @@ inline constexpr Duration kVolumeBackupEveryMin = 1s;
 inline constexpr size_t kBackupPlaceBytesMax = 512, kBackupCommandBytesMax = 16 * kKiB;
 /// Pause or stop of a task for the last pass of a backup | {}; then the task goes on, and the backup fails
 inline constexpr Duration kQuiescedTimeMax = 15min;
+/// Wait for the task that is to run `restore_command`
+inline constexpr Duration kRestoreTaskWaitMax = 15min;
 /// One backup or restore of a volume | {}; then it is ended, and fails
 inline constexpr Duration kVolumeBackupTimeMax = 48h;
 /// Scheduled backups that run on one node at a time

@@ -29,7 +29,8 @@ Status check_attached_files(const Attachment& files) {
     if (!all.empty() && (!plain || !folders.contains(above)))
       return invalid("the path " + quoted(path) + " is not in one of its folders");
     if (!all.insert(path).second) return invalid("the path " + quoted(path) + " is given twice");
-    if (file.mode > 0777) return invalid("the mode of " + quoted(path) + " has more than the bits 0777");
+    if ((file.mode & ~0777U) != 0)
+      return invalid("the mode of " + quoted(path) + " has more than the bits 0777");
     if (file.folder && !file.data.empty()) return invalid("the folder " + quoted(path) + " has data");
     if (file.folder) folders.insert(path);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/volume/backup_policy.h"
+#include "core/model/job/resources/backup_policy.h"
 
 #include <fmt/format.h>
 

@@ -24,7 +24,5 @@ core::Status mount_attachments(TaskSpec& spec);
 // The variables of a task that an earlier agent started; empty if they cannot be read.
 std::map<std::string, std::string> kept_attached_variables(const core::model::Task& task,
                                                            const TaskDirs& dirs);
-// Frees the memory of all tasks of an allocation, by its control directory.
-core::Status unmount_attachments(const std::string& control);
 
 }  // namespace agent::client

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/client/alloc_dir/attached.h"
+#include "agent/client/attachments/attached.h"
 
 #include <fcntl.h>
 #include <sys/mount.h>
@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "agent/client/alloc_dir/alloc_dir.h"
 #include "agent/client/alloc_dir/host_mounts.h"
 #include "agent/client/paths/mounts.h"
 #include "agent/client/paths/remove_tree.h"
@@ -22,7 +23,6 @@ namespace {
 using core::model::Attach;
 using core::model::AttachmentContents;
 
-constexpr const char* kAttached = "attached";
 constexpr const char* kAttachedWritable = "attached-writable";
 constexpr const char* kAttachedContents = "contents";
 // Each file takes a page, and a task may mount an attachment in several places.
@@ -147,16 +147,6 @@ std::map<std::string, std::string> kept_attached_variables(const core::model::Ta
   if (!contents.ok()) return {};
   auto variables = core::client::hooks::attached_variables(task, *contents);
   return variables.ok() ? std::move(*variables) : std::map<std::string, std::string>();
-}
-
-core::Status unmount_attachments(const std::string& control) {
-  const auto root = paths::open_root(control);
-  if (!root.ok()) return core::ok_status();
-  for (const auto& task : paths::list(root->number()))
-    if (const auto directory = paths::find_directory(root->number(), task);
-        directory.ok() && paths::is_mount_point(directory->number(), kAttached))
-      TRY(paths::unmount(directory->number(), kAttached));
-  return core::ok_status();
 }
 
 }  // namespace agent::client

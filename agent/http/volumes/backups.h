@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// The backups of a host volume: /v1/volume/host/:volume/backups and /restore. A request that begins a run is
+// answered at once, with the run's id.
+#pragma once
+
+#include "agent/http/api.h"
+#include "core/model/job/resources/backup_policy.h"
+
+namespace agent::http {
+
+void list_volume_backups(const Call& call);
+void back_up_volume(const Call& call);
+void cancel_volume_backup(const Call& call);
+core::Status refresh_volume_backups(const Call& call);
+core::Status restore_volume(const Call& call);
+
+// Checks the policy of a volume that the asker creates or changes, and notes whether it is an operator's.
+core::Status settle_backup_policy(const Call& call, const std::string& ns, core::model::BackupPolicy& policy);
+
+}  // namespace agent::http

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/keys/backup_orders.h"
+
+#include "core/server/rpc/rpc_rights.h"
+#include "core/server/volume_backups/orders.h"
+
+namespace agent::server {
+
+// If several servers make the secret at once, the first is stored. The node asks again.
+void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::FetchBackupOrders asked,
+                          net::uv::Done<core::Bytes> done) {
+  const auto answer = [&secrets, &driver, asked = std::move(asked),
+                       done = std::move(done)](const core::Status& ready) {
+    if (!ready.ok()) return done(ready.error());
+    const auto view = driver.view();
+    if (const auto known = core::server::check_node(*view, asked.node, asked.secret_id); !known.ok())
+      return done(known.error());
+    const auto orders = core::server::backup_orders(
+        *view, asked.node, [&](const core::model::Variable& variable) { return secrets.open(variable); });
+    if (orders.ok()) return done(orders->empty() ? "[]" : core::to_compact_json(*orders));
+    secrets.store(core::server::kBackupSeed, net::secure::random_bytes(net::secure::kKeyBytes), core::Index{},
+                  [done, why = orders.error()](const core::Status&) { done(why); });
+  };
+  secrets.when_ready(answer);
+}
+
+}  // namespace agent::server

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MPL-2.0
+// Answers a node's FetchBackupOrders, and makes the cluster's secret for backups when it is first needed.
+#pragma once
+
+#include "agent/server/secrets.h"
+#include "core/server/commands/volume_backup_api.h"
+
+namespace agent::server {
+
+// `secrets` calls back only while it lives, and `driver` outlives it.
+void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::FetchBackupOrders asked,
+                          net::uv::Done<core::Bytes> done);
+
+}  // namespace agent::server

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: MPL-2.0
+// The inputs and outputs of BackupRunner. Requests are calls (core/base/calls.h).
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/base/calls.h"
+#include "core/client/records.h"
+#include "core/model/volume/backups.h"
+
+namespace core::client::backups {
+
+using OrderPtr = std::shared_ptr<const model::BackupOrder>;
+using Orders = std::vector<model::BackupOrder>;
+using Snapshots = std::vector<model::VolumeBackup>;
+
+struct Repository {
+  bool exists = false;
+  std::string sealed_password = {};
+};
+
+// A task that mounts the volume, in an allocation that has not ended.
+struct User {
+  enum class Checks { none, passing, failing };
+  TaskId task;
+  bool writes = true;
+  bool main = true;  // it has no `lifecycle` block
+  bool running = false, frozen = false;
+  WallTime started = {};
+  Checks checks = Checks::none;
+};
+using Users = std::vector<User>;
+
+// The directory into which a restore fetches.
+struct Workplace {
+  enum class State {
+    empty,
+    fetched,  // it has the whole backup
+    used      // the switch or the feeding has begun
+  };
+  State state = State::empty;
+  bool in_volume = false;  // so nothing is fetched while tasks have the volume
+};
+
+struct Switched {
+  std::string host_path, replaced;
+};
+
+// The steps of a stage, each with its response. Those that name none have Unit.
+enum class Step {
+  probe,       // Repository. Refuses a place that the node does not allow.
+  list,        // Snapshots. Errc::denied: the password is wrong.
+  init,        //
+  store_key,   // writes model::kRecoveryKeyFile
+  unlock,      // removes the locks of processes that are gone
+  find_users,  // Users
+  sync,        // writes the volume's dirty pages, so that later changes of mapped files change their times
+  first_pass,  // Snapshots: the new one, or none if the pass has missed files
+  hold,        // no task that writes to the volume starts, until the run is in Output::released
+  pause,       // Work::tasks, likewise until then
+  stop,        // Work::tasks; they restart as soon as they may
+  touch,       // makes restic read again the files that have changed since Work::since
+  last_pass,   // Snapshots: the new one. It fails if it has missed a file.
+  dump,        // Snapshots: the new one. It fails unless the command in Work::tasks ends with 0.
+  check,       // whether the repository has all that its snapshots need
+  mark,        // Work::snapshots as complete
+  forget,      // Work::snapshots, and their data
+  look,        // Workplace
+  fetch,       // the run's backup
+  seal,        // makes what was fetched durable, and Workplace::State::fetched
+  discard,     // what was fetched in part
+  exchange,    // Switched. Errc::rejected: the volume is as it was; other errors: it may not be.
+  feed         // the dump to restore_command in Work::tasks
+};
+
+struct Work {
+  Step step = Step::probe;
+  OrderPtr order = {};
+  std::string password = {};
+  std::vector<std::string> snapshots = {};  // for a pass: its parent, if any
+  std::vector<TaskId> tasks = {};
+  WallTime since = {};
+  std::uint64_t bytes = 0;  // of the snapshot to mark
+};
+// Response: Orders, from the servers' newest state.
+struct FetchOrders {};
+struct SendReport {
+  model::BackupReport report;
+};
+// Removes what other runs have fetched. Data that they have set aside stays.
+struct Sweep {
+  std::set<std::string> runs;
+};
+using Request = std::variant<Work, FetchOrders, SendReport, Sweep>;
+using Response = std::variant<Unit, Orders, Repository, Snapshots, Users, Workplace, Switched>;
+using Replied = Reply<Response>;
+
+// FetchedHostVolumes::stamp, with each assignment.
+struct Hinted {
+  std::string stamp;
+};
+// An earlier agent has left workplaces.
+struct FoundWorkplaces {};
+// A task has started that writes to these volumes of its namespace.
+struct WriterStarted {
+  std::string ns;
+  std::set<std::string> volumes;
+};
+struct Wake {};
+using Input = std::variant<Hinted, FoundWorkplaces, WriterStarted, Replied, Wake>;
+
+struct Output {
+  Calls<Request> calls;
+  std::vector<std::string> released;  // runs whose tasks go on; to be carried out first
+};
+
+}  // namespace core::client::backups

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+// Requests about the backups of host volumes (core/model/volume/backups.h). A node hears with its assignments
+// that it has work, as it does for the volumes themselves (host_volume_api.h).
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "core/model/volume/backups.h"
+
+namespace core::server {
+
+enum class BackupWish { list, backup, restore, cancel };
+constexpr std::array<std::string_view, 4> words(BackupWish) {
+  return {"list", "backup", "restore", "cancel"};
+}
+
+// Begins a run, and ends a scheduled one for it. The answer does not wait: VolumeBackups::outcomes will say
+// how it went.
+struct RunVolumeBackup {
+  static constexpr const char* kName = "HostVolume.Backup";
+  BackupWish wish = BackupWish::backup;
+  std::string ns, volume;
+  std::string run;          // its id, a new UUID
+  std::string backup = {};  // restore: the beginning of its id; empty: the newest
+  std::string node = {};    // restore: a name, or the beginning of an id; empty: the volume's
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Wish", &RunVolumeBackup::wish);
+    visit("Namespace", &RunVolumeBackup::ns);
+    visit("VolumeID", &RunVolumeBackup::volume);
+    visit("RunID", &RunVolumeBackup::run);
+    visit("BackupID", &RunVolumeBackup::backup);
+    visit("Node", &RunVolumeBackup::node);
+  }
+};
+
+// The answer is the JSON of a list of model::BackupOrder: all runs in which the node works.
+struct FetchBackupOrders {
+  static constexpr const char* kName = "HostVolume.FetchBackups";
+  NodeId node;
+  std::string secret_id;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &FetchBackupOrders::node);
+    visit("SecretID", &FetchBackupOrders::secret_id);
+  }
+};
+
+// A report about a stage that is over succeeds, and has no effect.
+struct ReportVolumeBackup {
+  static constexpr const char* kName = "HostVolume.ReportBackup";
+  NodeId node;
+  std::string secret_id;
+  model::BackupReport report;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ReportVolumeBackup::node);
+    visit("SecretID", &ReportVolumeBackup::secret_id);
+    visit("Report", &ReportVolumeBackup::report);
+  }
+};
+
+}  // namespace core::server

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MPL-2.0
+// One change of a volume's backups: reads the records, changes them, and makes the event.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/server/commands/commands.h"
+
+namespace core::server {
+
+// When the next backup is due. Unset: none is scheduled. `recovery`: see recovery_key_of().
+std::optional<WallTime> next_backup_at(const model::VolumeBackups& backups, const std::string& recovery,
+                                       WallTime now);
+// The public half of the cluster's recovery key; empty if it has none.
+std::string recovery_key_of(const model::StateView& view);
+// The record as it is under the volume's present policy. Unset: the volume has no backups.
+std::optional<model::VolumeBackups> backups_of(const model::StateView& view, const model::MadeVolume& volume,
+                                               WallTime now);
+
+class BackupStep {
+ public:
+  // Errc::not_found: there is no such volume; rejected: it has no `backup` block.
+  static Result<BackupStep> of(Setting& s, const std::string& ns, const std::string& id);
+
+  const model::MadeVolume& volume() const { return volume_; }
+  model::VolumeBackups& backups() { return *event_.backups; }
+  // REQUIRES: there is one.
+  model::BackupRun& run() { return *backups().run; }
+  // The allocations that may have the volume open.
+  std::vector<model::AllocPtr> users() const;
+
+  void begin(std::string id, model::BackupStage stage, const NodeId& node, bool scheduled);
+  // Holds the volume, and stops those of its users that were not told yet. Returns whether there were any.
+  bool stop_users();
+  void begin_switch();
+  // The volume has the restored files, or on a new node the empty directory for a dump.
+  void switched(const model::BackupReport& report);
+  void placed();
+  void begin_feeding();
+  void take_listing(std::vector<model::VolumeBackup> snapshots);
+  // Ends the run; `error` is empty if it has succeeded.
+  void end(const std::string& error);
+  // Ends the run, and does not count it as a failed attempt.
+  void drop(const std::string& why);
+
+  model::VolumeBackupsChanged take() && { return std::move(event_); }
+
+ private:
+  BackupStep(Setting& s, model::MadeVolume volume) : s_(&s), volume_(std::move(volume)) {}
+  model::MadeVolume& change_volume();
+  void release();
+
+  Setting* s_;
+  model::MadeVolume volume_;
+  model::VolumeBackupsChanged event_;
+};
+
+// Why the step's run must not go on, through no fault of its own; empty if it may.
+std::string why_run_is_over(BackupStep& step, const model::StateView& view);
+// Why the node cannot work on backups now; empty if it can.
+std::string unfit_for_backups(const model::StateView& view, const NodeId& node);
+
+}  // namespace core::server

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MPL-2.0
+// Backups and restores of host volumes. The leader has decided the step; what depends on the order of the log
+// is checked here.
+#include "core/model/stored_record.h"
+#include "store/state/apply/apply.h"
+
+namespace store::state {
+namespace {
+
+Status check_backup_step(const model::VolumeBackupsChanged& event, const model::RecordPtr& backups,
+                         const model::RecordPtr& volume, const Draft& draft) {
+  const auto index_of = [](const model::RecordPtr& record) {
+    return record ? record->modify_index : Index{};
+  };
+  if (index_of(backups) != event.backups_index || index_of(volume) != event.volume_index)
+    return core::Error{core::Errc::conflict, "volume " + event.id + " was changed meanwhile"};
+  if (!volume) return core::ok_status();
+  const auto stored = model::volume_or_failed<model::MadeVolume>(*volume);
+  bool used = false;
+  if (event.unused)
+    draft.each_alloc_on(stored.node, [&](const model::Allocation& alloc) {
+      used = used || (alloc.ns == stored.ns && !alloc.client_terminal() &&
+                      model::host_volume_request(alloc, stored.name) != nullptr);
+    });
+  if (used) return core::Error{core::Errc::conflict, "an allocation still uses volume " + event.id};
+  if (event.volume && event.volume->node != stored.node)
+    return check_volume_name_is_free(*event.volume, draft);
+  return core::ok_status();
+}
+
+}  // namespace
+
+Status apply(model::VolumeBackupsChanged event, Draft& draft, Applied& applied) {
+  const auto backups = draft.record(model::volume_backups_key(event.ns, event.id));
+  const auto volume = draft.record(model::made_volume_key(event.ns, event.id));
+  TRY(check_backup_step(event, backups, volume, draft));
+  if (event.volume && volume) {
+    const auto stored = model::volume_or_failed<model::MadeVolume>(*volume);
+    if (event.volume->node != stored.node) withdraw_host_volume(stored, draft);
+    event.volume->modify_time = draft.time();
+    draft.put(model::to_record(*event.volume));
+  }
+  if (event.backups)
+    draft.put(model::to_record(*event.backups));
+  else if (backups)
+    draft.remove(backups);
+  std::map<core::AllocId, model::DesiredTransition> marks;
+  for (const auto& id : event.stop) marks[id].migrate = true;
+  set_transitions(marks, draft);
+  put_evals(std::move(event.evals), draft, applied);
+  return core::ok_status();
+}
+
+}  // namespace store::state
