@@ -86,6 +86,11 @@ class Gateway {
                                   const net::uv::Done<core::model::JobWithAttachments>& done) {
     done(core::Error{core::Errc::unsupported, "this agent cannot store attachments"});
   }
+  // Encrypts and writes an internal variable. Only a server can.
+  virtual void store_secret(const core::model::VariableKey&, const core::Bytes&,
+                            const net::uv::Done<core::Unit>& done) {
+    done(core::Error{core::Errc::unsupported, "this agent cannot store secrets"});
+  }
   // The namespace of an allocation or evaluation; empty if it does not exist.
   virtual void namespace_of(core::server::ObjectKind object, const std::string& id,
                             net::uv::Done<std::string> done);

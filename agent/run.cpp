@@ -12,6 +12,7 @@
 #include "agent/addresses/template.h"
 #include "agent/agent.h"
 #include "agent/client/artifacts/process.h"
+#include "agent/client/backups/confined.h"
 #include "agent/client/drivers/docker/images/repack.h"
 #include "agent/client/drivers/oci/images/process.h"
 #include "agent/client/executor/executor.h"
@@ -358,7 +359,11 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
   return notes;
 }
 
-int run_executor(int argc, char** argv) { return client::executor_main(argc, argv); }
+int run_executor(int argc, char** argv) {
+  if (argc > 2 && std::string_view(argv[2]) == client::kConfined)
+    return client::run_confined(argc - 2, argv + 2);
+  return client::executor_main(argc, argv);
+}
 int run_artifacts() { return client::artifacts_main(); }
 int run_images() { return client::images::images_main(); }
 

@@ -85,6 +85,7 @@ Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
 Commands volume_move_commands();
+Commands volume_backup_commands();
 Commands volume_snapshot_commands();
 Commands root_keyring_commands();
 Commands version_commands();
@@ -169,6 +170,7 @@ const Commands& commands() {
                              var_lock_commands,
                              volume_commands,
                              volume_move_commands,
+                             volume_backup_commands,
                              volume_snapshot_commands,
                              version_commands}) {
       auto some = topic();

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/client/artifacts/fetch_step.h"
+#include "agent/client/backups/backup_role.h"
 #include "agent/client/drivers/barred.h"
 #include "agent/client/drivers/container_drivers.h"
 #include "agent/client/drivers/exec.h"
@@ -294,6 +295,8 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::task_api] = sockets_->step();
   options.steps[StartStep::proxy] = services::set_up_proxies(loop_, std::move(proxies));
   options.steps[StartStep::csi_plugin] = csi_->step();
+  backups_ = std::make_shared<BackupRole>(loop_, backup_options(config), *link_, logger);
+  options.steps[StartStep::backups] = backups_->step();
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
   return core::ok_status();
@@ -337,6 +340,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   tunnels_->begin([this](const auto& change) { driver_->change_node(change); });
   if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);
+  backups_->serve(*driver_);
 }
 
 void ClientRole::follow_consul_tokens() {

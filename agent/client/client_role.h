@@ -40,6 +40,7 @@
 namespace agent::client {
 
 class NamesRole;
+class BackupRole;
 class LogForwarding;
 class OrderReporter;
 
@@ -161,6 +162,7 @@ class ClientRole {
   std::unique_ptr<csi::CsiRole> csi_;
   std::unique_ptr<HostVolumeRole> made_volumes_;
   std::unique_ptr<NodeDriver> driver_;
+  std::shared_ptr<BackupRole> backups_;  // after the tasks, in which it runs commands
   std::optional<config::DrainOnShutdown> drain_;
   std::vector<std::string> configured_;  // configured servers
   bool answered_ = false;                // a registration has succeeded

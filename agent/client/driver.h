@@ -183,6 +183,8 @@ class RunningTask {
   virtual void confine(const std::string& /*cores*/) {}
   // Null if the task is not running.
   virtual ReadUse use() const = 0;
+  // The path of the control group that has the task's processes and no others; empty if there is none.
+  virtual std::string control_group() const { return {}; }
   // Empty: the node's address.
   virtual std::optional<TaskAddress> address() const { return std::nullopt; }
   // Errc::unsupported if the driver cannot run commands.

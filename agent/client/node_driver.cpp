@@ -6,6 +6,7 @@
 
 #include "agent/client/alloc_dir/task_result.h"
 #include "agent/client/alloc_dir/volumes.h"
+#include "agent/client/attachments/attached.h"
 #include "agent/client/drivers/signals.h"
 #include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/fingerprint/fingerprint.h"
@@ -353,7 +354,7 @@ void NodeDriver::on(cc::AttachTask& action) {
         .run = action.run,
         .error = {core::Errc::unsupported, "this node does not have the task's driver any more"}});
   auto spec = this->spec(action.task, action.run, action.alloc);
-  hook_env_[action.task] = load_hook_env(spec);
+  (hook_env_[action.task] = load_hook_env(spec)).merge(kept_attached_variables(*spec.task, spec.dirs));
   tasks_[action.task] =
       driver->attach(std::move(spec), action.handle,
                      lifetime_.guard([this](cc::Input input) { told_by_task(std::move(input)); }));

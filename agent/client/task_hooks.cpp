@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/addresses/template.h"
-#include "agent/client/alloc_dir/attached.h"
+#include "agent/client/attachments/attached.h"
 #include "agent/client/identities/token_file.h"
 #include "agent/client/templates/rendering.h"
 #include "core/base/limits.h"

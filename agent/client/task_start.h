@@ -31,6 +31,7 @@ class TaskStart final : public RunningTask {
   void guard_lease() override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
+  std::string control_group() const override { return task_ ? task_->control_group() : std::string(); }
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;

@@ -127,6 +127,7 @@ struct Client {
   std::string state_dir, alloc_dir, host_volumes_dir, host_volume_plugin_dir;
   std::string node_id, node_class, node_pool, network_interface;
   std::string service_address;  // not in Nomad
+  Texts volume_backup_dirs;     // not in Nomad
   Texts servers;
   bool remember_servers = false;  // not in Nomad
   TextMap options, meta, chroot_env;
@@ -163,6 +164,7 @@ struct Client {
     visit("AllocDir", &Client::alloc_dir);
     visit("HostVolumesDir", &Client::host_volumes_dir);
     visit("HostVolumePluginDir", &Client::host_volume_plugin_dir);
+    visit("VolumeBackupDirs", &Client::volume_backup_dirs, core::kOmittedIfUnused);
     visit("Servers", &Client::servers);
     visit("RememberServers", &Client::remember_servers);
     visit("NodeID", &Client::node_id);

@@ -7,6 +7,7 @@
 #include "agent/http/history.h"
 #include "agent/http/images/images.h"
 #include "agent/http/usage/usage.h"
+#include "agent/http/volumes/backups.h"
 
 namespace agent::http {
 namespace {
@@ -207,6 +208,13 @@ constexpr Route kRoutes[] = {
      In::body},
     {"/v1/volume/host/register", kWrite, Right::host_volume_register, register_host_volume, "", For::server,
      In::body},
+    {"/v1/volume/host/:volume/backups", kGet, Right::host_volume_read, list_volume_backups, "", For::server},
+    {"/v1/volume/host/:volume/backups", kWrite, Right::host_volume_create, back_up_volume, "", For::server},
+    {"/v1/volume/host/:volume/backups/refresh", kWrite, Right::host_volume_create, refresh_volume_backups, "",
+     For::server},
+    {"/v1/volume/host/:volume/backups/run", kDelete, Right::host_volume_delete, cancel_volume_backup, "",
+     For::server},
+    {"/v1/volume/host/:volume/restore", kWrite, Right::host_volume_delete, restore_volume, "", For::server},
     {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force", For::server},
     {"/v1/volume/host/:volume/move", kWrite, Right::host_volume_create, move_host_volume, "", For::server},

@@ -31,6 +31,13 @@ void LocalGateway::settle_attachments(core::model::Job job, const core::model::A
   });
 }
 
+void LocalGateway::store_secret(const core::model::VariableKey& key, const core::Bytes& plain,
+                                const net::uv::Done<core::Unit>& done) {
+  secrets_.when_ready([&secrets = secrets_, key, plain, done](const core::Status& ready) {
+    ready.ok() ? secrets.store(key, plain, std::nullopt, done) : done(ready);
+  });
+}
+
 void LocalGateway::leader(bool stale, net::uv::Done<std::string> done) {
   if (stale) return done(driver_.cluster().leader);
   queries_.confirm([this, done = std::move(done)](auto current) {

@@ -51,6 +51,8 @@ class LocalGateway final : public Gateway {
   void settle_attachments(core::model::Job job, const core::model::AttachmentContents& contents,
                           bool may_compare,
                           const net::uv::Done<core::model::JobWithAttachments>& done) override;
+  void store_secret(const core::model::VariableKey& key, const core::Bytes& plain,
+                    const net::uv::Done<core::Unit>& done) override;
   void namespace_of(core::server::ObjectKind object, const std::string& id,
                     net::uv::Done<std::string> done) override;
   std::vector<std::string> names(core::model::RecordKind kind) const override;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/server/images/image_service.h"
+#include "agent/server/keys/backup_orders.h"
 #include "agent/server/queries/names_fetch.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
@@ -65,6 +66,11 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
     const auto asked = decode_body<core::model::FetchNames>(body);
     if (!asked.ok()) return done(asked.error());
     return fetch_names(loop_, driver_, *asked, loop_.now() + core::model::kNamesWait, done);
+  }
+  if (method == cs::kMethodOf<cs::FetchBackupOrders>) {
+    auto asked = decode_body<cs::FetchBackupOrders>(body);
+    return asked.ok() ? answer_backup_orders(secrets_, driver_, std::move(*asked), std::move(done))
+                      : done(asked.error());
   }
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());

@@ -5,6 +5,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/common/attachments.h"
 #include "cli/common/job_file.h"
 #include "cli/common/monitor.h"
 #include "cli/common/waiting_text.h"
@@ -166,9 +167,15 @@ core::Result<int> plan_job(Call& call) {
   TRY(const auto at, launches_from(call, job));
   if (!job.region.empty() && job.region != "global") call.api.use_region(job.region);
   const bool diff = !call.given("diff") || call.has("diff");
-  const auto body =
-      "{\"Job\":" + core::model::job_to_api(job) + ",\"Diff\":" + (diff ? "true" : "false") + "}";
-  TRY(const auto reply, call.put(kPlanning, "/v1/job/" + path_id(job.id.text) + "/plan", body));
+  core::json::Writer body;
+  body.begin_object();
+  body.key("Job");
+  body.raw(core::model::job_to_api(job));
+  body.key("Diff");
+  body.boolean(diff);
+  TRY(write_attachments(body, file, call.word(0)));
+  body.end_object();
+  TRY(const auto reply, call.put(kPlanning, "/v1/job/" + path_id(job.id.text) + "/plan", body.take()));
   const auto answer = reply.body.root();
   TRY(const auto plan, call.shown<Plan>(kPlanning, answer));
   const int code = plan.changes() ? kChanges : 0;

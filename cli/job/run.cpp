@@ -4,6 +4,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/common/attachments.h"
 #include "cli/common/job_file.h"
 #include "cli/common/job_urls.h"
 #include "cli/common/web_page.h"
@@ -25,8 +26,9 @@ core::Result<std::string> request_body(const ReadJob& file, const Call& call) {
   w.begin_object();
   w.key("Job");
   w.raw(core::model::job_to_api(file.job));
+  TRY(write_attachments(w, file, call.word(0)));
   // Servers keep no longer text, and with it the request could be too long for them.
-  if (file.submission.size() <= core::limits::kSubmissionBytesMax) {
+  if (file.submission.size() <= core::limits::kSubmissionBytesMax && !has_attached_text(file)) {
     w.key("Submission");
     core::encode(w, file.submission);
   }

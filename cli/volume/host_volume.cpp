@@ -96,6 +96,13 @@ capability {
 
 # Values for the plugin.
 # parameters { mode = "0700" }
+
+# Backups with restic, to a directory or to "s3://bucket/prefix".
+# backup {
+#   every = "24h"
+#   keep  = 7
+#   to    = "/var/backups/nomad"
+# }
 )";
 
 core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume volume, bool registers) {

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "core/hcl/spec.h"
+#include "core/jobspec/decode_backup.h"
 #include "core/jobspec/decode_parts.h"
 
 namespace cli {
@@ -48,6 +49,7 @@ void read_host_volume(BodyReader& in, core::model::MadeVolume& out) {
   read_capacity(in, "capacity_max", out.capacity_max);
   read_capabilities(in, out.capabilities);
   core::jobspec::read_constraints(in, out.constraints);
+  core::jobspec::read_backup(in, out.backup);
   in.map("parameters", out.parameters);
 }
 

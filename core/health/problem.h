@@ -126,7 +126,7 @@ struct Problem {
   // change. Other objects have one for each cause: "node/NAME/disk_full".
   std::string id = {};
   ObjectKind kind = ObjectKind::job;
-  std::string ns = {}, name = {};  // only jobs have a namespace
+  std::string ns = {}, name = {};  // only jobs and the backups of volumes have a namespace
   std::string object_id = {};      // of a node or a server
   Severity severity = Severity::warning;
   CauseKind cause = CauseKind::none;

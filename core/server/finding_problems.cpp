@@ -5,6 +5,7 @@
 #include "core/ingress/report.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/state.h"
+#include "core/server/volume_backups/problems.h"
 
 namespace core::server {
 namespace {
@@ -74,6 +75,10 @@ void advance_problems(State& s) {
   propose_records(s, duties.health.advance(*s.view, s.now, s.wall, duties.problems));
   if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
   if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
+  if (duties.problems.is_due(ProblemPart::volumes, s.now)) {
+    auto backups = volume_backup_problems(*s.view, s.wall);
+    duties.problems.report(ProblemPart::volumes, std::move(backups.found), backups.next, s.now, s.wall);
+  }
   propose_records(s, duties.problems.advance(*s.view, s.now, s.wall));
 }
 

@@ -291,6 +291,7 @@ void begin_duties(State& s) {
   duties.problems.rebuild(*s.view, s.now, s.wall);
   duties.began = s.now;
   duties.removals.rebuild(*s.view, s.now);
+  duties.volume_backups.rebuild(*s.view, s.now);
   duties.images.rebuild(*s.view, s.now);
   duties.subnets.rebuild(*s.view, s.config.network_range, s.now);
   duties.ingress.rebuild(*s.view, s.now);
@@ -386,6 +387,8 @@ void advance_duties(State& s) {
   advance_ingress(s);
   for (auto& event : duties.images.advance(*s.view, s.now)) propose(s, std::move(event));
   if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
+  auto for_backups = setting(s);
+  for (auto& step : duties.volume_backups.advance(for_backups, s.now)) propose(s, std::move(step));
   advance_problems(s);
   release_csi_claims(s);
   address_names(s);
@@ -417,7 +420,7 @@ std::optional<Instant> next_duty(const State& s) {
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
   next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
   next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
-  next = earlier(next, duties.problems.next_deadline());
+  next = earlier(next, earlier(duties.problems.next_deadline(), duties.volume_backups.next_deadline()));
   next = earlier(next, duties.name_addresses.next_deadline());
   next = earlier(next, duties.images.next_deadline());
   next = earlier(next, duties.subnets.next_deadline());

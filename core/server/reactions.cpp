@@ -226,6 +226,7 @@ void on_applied(State& s, Applied input, Output& out) {
       s.alerts.on_change(change);
       s.duties->problems.on_change(change, s.now, s.wall);
       s.duties->removals.on_change(change, s.now);
+      s.duties->volume_backups.on_change(change, s.now);
       s.duties->images.on_change(change, s.now);
       s.duties->subnets.on_change(change, s.now);
       if (s.duties->ingress.on_change(change, s.now))

@@ -36,6 +36,7 @@
 #include "core/server/removal/removals.h"
 #include "core/server/server.h"
 #include "core/server/server_levels.h"
+#include "core/server/volume_backups/schedule.h"
 #include "core/server/volume_moves/move_duty.h"
 
 namespace core::server {
@@ -68,6 +69,7 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   Removals removals = {};
+  BackupSchedule volume_backups = {};
   IngressDuty ingress = {};
   Subnets subnets = {};
   MoveDuty volume_moves = {};

@@ -18,6 +18,7 @@
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/backups.h"
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/volume_history.h"
 #include "core/model/volume/volume_move.h"
@@ -67,8 +68,9 @@ std::any contents_by_kind(const model::Record& record) {
     case host_volume_claim:
       return contents_as<model::VolumeClaim>(record);
     case job_attachments:
-    case volume_backups:
       return {};
+    case volume_backups:
+      return contents_as<model::VolumeBackups>(record);
     case volume_move:
       return contents_as<model::VolumeMove>(record);
     case volume_history:

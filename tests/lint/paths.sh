@@ -9,7 +9,7 @@ client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapsh
 trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
-trusted="$trusted|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
+trusted="$trusted|backups/(confined|pauses|repository)|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 
 # These use the store of images and containers' own directories, whose links they do not follow.
 trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|runtime_host|apparmor|containers)|artifacts/confinement"
@@ -21,6 +21,7 @@ allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(can
 allowed="$allowed|alloc_dir/alloc_data.cpp:.*::open\(dir.path\(\).c_str|client_role_node.cpp:.*::stat\(state_dir"
 allowed="$allowed|executor/lease/[a-z]*.cpp:.*\"/proc/"
 allowed="$allowed|executor/supervisor.cpp:.*::open\(begun|(executor/lease/|drivers/docker/lease_)guard.cpp:.*\(mark" # in the control directory
+allowed="$allowed|backups/(steps|volume_files).cpp:.*(make_directories\((state|volumes_)|open_directory\(paths::through)"
 allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:"
 allowed="$allowed|drivers/oci/engine_choice.cpp:.*(kind.endpoint|\"/etc/docker/)|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"

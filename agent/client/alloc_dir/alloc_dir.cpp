@@ -11,7 +11,6 @@
 #include <cerrno>
 #include <climits>
 
-#include "agent/client/alloc_dir/attached.h"
 #include "agent/client/alloc_dir/host_mounts.h"
 #include "agent/client/alloc_dir/pinned_mounts.h"
 #include "agent/client/paths/mounts.h"
@@ -68,6 +67,16 @@ Status mount_secrets(int alloc, const std::string& path, Guests guests) {
   const auto mounted = mount_memory(alloc, path, MS_NOEXEC | MS_NOSUID | MS_NODEV,
                                     guests.proxy ? large.c_str() : kSecretsOptions);
   return !mounted.ok() && mounted.error().code == Errc::permission ? core::ok_status() : mounted;
+}
+
+core::Status unmount_attachments(const std::string& control) {
+  const auto root = paths::open_root(control);
+  if (!root.ok()) return core::ok_status();
+  for (const auto& task : paths::list(root->number()))
+    if (const auto directory = paths::find_directory(root->number(), task);
+        directory.ok() && paths::is_mount_point(directory->number(), kAttached))
+      TRY(paths::unmount(directory->number(), kAttached));
+  return core::ok_status();
 }
 
 std::string mode_text(mode_t mode) {

@@ -22,6 +22,9 @@
 
 namespace agent::client {
 
+// In a task's control directory: its attachments, in memory (agent/client/attachments/attached.h).
+inline constexpr const char* kAttached = "attached";
+
 struct FileInfo {
   std::string name;
   bool is_directory = false;

@@ -19,6 +19,9 @@ namespace agent::client {
 core::Result<std::map<std::string, core::model::HostVolume>> host_volumes(
     const std::vector<config::HostVolume>& configured);
 
+// A volume may be inside another one, whose tasks can change that part of its path.
+paths::Place place_of_host_volume(const std::string& path, const core::model::Node& node);
+
 // The volumes that a task mounts, with their paths on the node. Returns an error for a volume that the node
 // no longer offers.
 core::Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,

@@ -25,6 +25,7 @@ class PowerButton final : public RunningTask {
   core::Status signal(int signal) override { return machine_->signal(signal); }
   void give_up_start() override { machine_->give_up_start(); }
   ReadUse use() const override { return machine_->use(); }
+  std::string control_group() const override { return machine_->control_group(); }
   std::optional<TaskAddress> address() const override { return machine_->address(); }
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override {

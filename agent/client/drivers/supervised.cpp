@@ -279,6 +279,10 @@ void Supervised::confine(const std::string& cores) {
   if (running_ && !over_ && !cgroup_.empty()) (void)Cgroup(find_cgroup_tree(), cgroup_).confine(cores);
 }
 
+std::string Supervised::control_group() const {
+  return over_ || pid_ == 0 || cgroup_.empty() ? std::string() : Cgroup(find_cgroup_tree(), cgroup_).path();
+}
+
 ReadUse Supervised::use() const {
   if (over_ || pid_ == 0) return nullptr;
   if (cgroup_.empty()) return [pid = pid_] { return use_of_tree(pid); };

@@ -38,6 +38,7 @@ class Supervised final : public RunningTask {
   core::Status signal(int signal) override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
+  std::string control_group() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;
   core::Result<std::unique_ptr<CommandSession>> open_inside(const InsideCommand& command, bool terminal,

@@ -53,6 +53,7 @@ class Cgroup {
   // A group that another program has made, by its path from the root: "/docker/<id>".
   static Cgroup at(CgroupTree tree, std::string path);
 
+  const std::string& path() const { return path_; }
   // Creates the group. Setting limits requires can_limit().
   core::Status create(const std::optional<CgroupLimits>& limits);
   // Restricts the group to these processor cores ("0-3,7"). Requires the cpuset controller.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "agent/client/alloc_dir/attached.h"
 #include "agent/client/posix.h"
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/place.h"
@@ -41,10 +40,10 @@ core::Status save_token_env(const core::model::Task& task, const TaskDirs& dirs,
 }
 
 HookEnv load_hook_env(const TaskSpec& spec) {
-  auto env = kept_attached_variables(*spec.task, spec.dirs);
+  HookEnv env;
   if (spec.task->templates.empty()) return env;
   if (const auto text = posix::read_file(spec.dirs.control + "/" + kTokenEnvFile); text.ok())
-    if (auto tokens = core::from_json<HookEnv>(*text); tokens.ok()) env.merge(*tokens);
+    if (auto tokens = core::from_json<HookEnv>(*text); tokens.ok()) env = std::move(*tokens);
   for (const auto& file : spec.task->templates) {
     if (!file.env) continue;
     if (const auto read = read_env_template(spec.env.replace(file.destination), spec.dirs); read.ok())

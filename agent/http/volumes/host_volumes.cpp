@@ -6,6 +6,7 @@
 
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
+#include "agent/http/volumes/backups.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
@@ -39,6 +40,7 @@ struct WantedVolume : model::MadeVolume {
     visit("RequestedCapabilities", &WantedVolume::capabilities);
     visit("Parameters", &WantedVolume::parameters);
     visit("HostPath", &WantedVolume::host_path);
+    visit("Backup", &WantedVolume::backup);
   }
 };
 struct WantedBody {
@@ -131,6 +133,10 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
   auto wanted = volume_in(call);
   if (!wanted.ok()) return call.fail(wanted.error());
   if (!call.permits(wanted->ns)) return;
+  if (const auto fit =
+          wanted->backup ? settle_backup_policy(call, wanted->ns, *wanted->backup) : core::ok_status();
+      !fit.ok())
+    return call.fail(fit.error());
   core::server::ChangeHostVolume request;
   request.volume = std::move(*wanted);
   const bool fresh = request.volume.id.empty();

@@ -17,6 +17,7 @@ enum class StartStep {
   proxy,        // Envoy's configuration
   templates,    // their sources may be artifacts
   csi_plugin,   // the directories of a task that is a plugin
+  backups,      // waits for the last pass over a volume
   permission,   // Client::may_launch(): after all that may take long
   driver        // gets the image, which may name any variable, and launches the task
 };

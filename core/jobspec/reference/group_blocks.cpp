@@ -116,6 +116,23 @@ ephemeral_disk {
 }
 )"};
 
+constexpr Example kBackupExample{Place::group, R"(
+volume "data" {
+  type   = "host"
+  source = "shop-db"
+
+  create {
+    backup {
+      every           = "6h"
+      keep            = 28
+      to              = "s3://backups/shop"
+      command         = ["pg_dump", "--clean", "--if-exists", "-U", "shop", "shop"]
+      restore_command = ["psql", "--single-transaction", "-v", "ON_ERROR_STOP=1", "-U", "shop", "shop"]
+    }
+  }
+}
+)"};
+
 constexpr Example kVolumeExample{Place::group, R"(
 volume "certs" {
   type      = "host"
@@ -374,6 +391,22 @@ std::span<const BlockText> group_blocks() {
        {{"plugin_id", "`\"mkdir\"`", "The plugin that creates the volume."},
         {"parameters", "", "Values for the plugin. Those of `mkdir` are `mode`, `uid` and `gid`."},
         {"pinned", "`false`", "The volume is never moved, because the group uses other paths of its node."}}},
+      {"backup",
+       "[Backs up](backups.md) the volume that the `create` block makes, with restic.",
+       kBackupExample,
+       {{"every", "`\"24h\"`", "The time between two backups."},
+        {"keep", "`7`", "The number of backups that are kept."},
+        {"to", "required",
+         "`s3://bucket/prefix`, `s3:https://host/bucket/prefix`, or a directory that the node allows."},
+        {"command", "",
+         "A command that runs in the task. Its output is saved instead of the volume's files."},
+        {"restore_command", "", "A command in the task that reads such output from its standard input."},
+        {"task", "the one that mounts the volume", "The task that runs these commands."},
+        {"quiesce", "`\"pause\"`",
+         "What happens to the tasks during the last pass over the files: `\"pause\"`, `\"stop\"` or "
+         "`\"none\"`."},
+        {"credentials", "the variable `volume-backups`",
+         "The variable with the keys for S3, at or below `volume-backups`."}}},
       {"mount_options",
        "How the storage plugin mounts a CSI volume.",
        kVolumeExample,

@@ -30,7 +30,7 @@ ProblemTracker::Subject ProblemTracker::subject_of(const Problem& problem) {
       return {Part::nodes, problem.name};
     case health::ObjectKind::server:
     case health::ObjectKind::backup:
-      return {Part::servers, ""};
+      return {problem.ns.empty() ? Part::servers : Part::volumes, ""};
     case health::ObjectKind::certificate:
       return {Part::certificates, ""};
     case health::ObjectKind::webhook:
@@ -58,6 +58,8 @@ void ProblemTracker::rebuild(const model::StateView& view, Instant now, WallTime
   });
   go_on_at_ = now;
   parts_due_ = {{Part::servers, now}, {Part::certificates, now}};
+  view.each_record(model::RecordKind::volume_backups, [&](const auto&) { parts_due_[Part::volumes] = now; });
+  if (suspected_.contains({Part::volumes, ""})) parts_due_[Part::volumes] = now;
   // The alerts get a moment to say whether a receiver still refuses.
   if (suspected_.contains({Part::webhooks, ""})) parts_due_[Part::webhooks] = now + kProblemsRetry;
 }
@@ -96,6 +98,7 @@ void ProblemTracker::on_change(const model::Change& change, Instant now, WallTim
   if (const auto* gone = change.fact.get_if<model::RecordRemoved>()) record = gone->record.get();
   if (record == nullptr) return;
   if (record->kind == model::RecordKind::cluster) look_at(Part::servers, now + kProblemsGathered);
+  if (record->kind == model::RecordKind::volume_backups) look_at(Part::volumes, now + kProblemsGathered);
   if (key(*record) == model::kLevelRecord)
     for (const auto& [id, problem] : current_) unstored_.insert(id);
   if (record->kind != model::RecordKind::problem) return;

@@ -34,6 +34,7 @@
 #include "core/model/log/event_members.h"
 #include "core/model/log/event_removals.h"
 #include "core/model/log/event_variables.h"
+#include "core/model/log/event_volume_backups.h"
 #include "core/model/log/event_volume_moves.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"
@@ -462,7 +463,7 @@ struct EventKinds
             CaRotationChanged, CaStepCompleted, TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed,
             MemberRevoked, MemberBound, DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed,
             RemovalStarted, RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept,
-            IngressChanged> {};
+            IngressChanged, VolumeBackupsChanged> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

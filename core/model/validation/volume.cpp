@@ -25,9 +25,9 @@ void check_creation(const Volume& volume, const Job& job, Faults& faults) {
   auto made = volume_to_create(job, volume, volume.source + (volume.per_alloc ? "[0]" : ""));
   made.id = "00000000-0000-0000-0000-000000000000";  // these two are not the block's
   made.ns = "default";
-  if (const auto valid = validate(made, false); !valid.ok()) faults.add("create: " + valid.error().detail);
-  if (const auto valid = made.backup ? validate(*made.backup, true) : ok_status(); !valid.ok())
-    faults.add("create: " + valid.error().detail);
+  auto valid = made.backup ? validate(*made.backup, true) : ok_status();
+  if (valid.ok()) valid = validate(made, false);
+  if (!valid.ok()) faults.add("create: " + valid.error().detail);
 }
 
 void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& job, Faults& faults) {

@@ -118,6 +118,7 @@ Status validate(const MadeVolume& volume, bool registers) {
   for (const auto& constraint : volume.constraints)
     if (constraint.operand.starts_with("distinct_"))
       return invalid("a volume cannot have the constraint " + constraint.operand);
+  if (volume.backup) TRY(validate(*volume.backup, false));
   if (volume.capacity_min < 0 || volume.capacity_max < 0) return invalid("a capacity cannot be negative");
   if (volume.capacity_max > 0 && volume.capacity_min > volume.capacity_max)
     return invalid("capacity_max (" + std::to_string(volume.capacity_max) +

@@ -24,6 +24,7 @@
 #include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
+#include "core/server/commands/volume_backup_api.h"
 #include "core/server/commands/volume_move_api.h"
 
 namespace core::server {
@@ -266,7 +267,7 @@ struct CommandKinds
             TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket, RevokeTicket, AdmitMember,
             RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence, StoreLedger, NoteBackup,
             SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage, SwitchNetwork,
-            ConfigureIngress, ChangeCertificate, ReportOrder> {};
+            ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup, ReportVolumeBackup> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -98,6 +98,8 @@ Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s);
 Result<Prepared> prepare(ReportCsiWork&& command, Setting& s);
 Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s);
 Result<Prepared> prepare(ReportHostVolume&& command, Setting& s);
+Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s);  // core/server/volume_backups
+Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s);    // core/server/volume_backups
 // These four are in core/server/volume_moves.
 Result<Prepared> prepare(const MoveVolume& command, Setting& s);
 Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);

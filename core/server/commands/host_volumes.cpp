@@ -119,6 +119,14 @@ std::string twin_warning(const MadeVolume& twin, const Setting& s) {
          "start on it. To change a volume, give its ID; to move it, use `nomad volume move`";
 }
 
+Status check_not_restoring(const MadeVolume& volume, const Setting& s) {
+  const auto record = s.view.record(model::volume_backups_key(volume.ns, volume.id));
+  const auto* backups = record ? model::contents_of<model::VolumeBackups>(*record) : nullptr;
+  if (backups == nullptr || !backups->run || !backups->run->restores()) return ok_status();
+  return Error{Errc::rejected,
+               "volume " + volume.id + " is being restored; `nomad volume restore -cancel` stops that"};
+}
+
 Status check_not_moving(const MadeVolume& volume) {
   if (volume.move.empty()) return ok_status();
   return Error{Errc::rejected,
@@ -164,6 +172,7 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
   TRY(const auto record, known_made_volume(wanted, s));
   const auto stored = model::volume_or_failed<MadeVolume>(*record);
   TRY(check_not_moving(stored));
+  TRY(check_not_restoring(stored, s));
   if (stored.state != MadeVolumeState::ready)
     return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
                                      ", and cannot be changed now"};
@@ -181,6 +190,10 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
   next.capacity_min = wanted.capacity_min;
   next.capacity_max = wanted.capacity_max;
   next.parameters = std::move(wanted.parameters);
+  if (wanted.backup && !wanted.backup->by_operator && !stored.created_by.empty())
+    return Error{Errc::rejected, "volume " + stored.id + " has the backup block of job " +
+                                     quoted(stored.created_by.text) + ": change it there"};
+  next.backup = std::move(wanted.backup);
   if (!wanted.capabilities.empty()) next.capabilities = std::move(wanted.capabilities);
   set_default_capability(next);
   TRY(model::validate(next, next.plugin_id.empty()));
@@ -205,6 +218,7 @@ Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) 
     return Prepared(Write{std::move(event), Answer{}});
   }
   TRY(check_not_moving(volume));
+  TRY(check_not_restoring(volume, s));
   volume.state = MadeVolumeState::deleting;
   volume.failure.clear();
   return write_volume(std::move(volume), record->modify_index);
@@ -246,6 +260,7 @@ FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& n
     out.volumes.push_back({std::move(volume), record->modify_index});
   });
   add_move_orders(view, node, out);
+  out.stamp += model::backup_stamp(view, node);
   return out;
 }
 

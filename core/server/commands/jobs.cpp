@@ -144,6 +144,8 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   }
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
+  for (auto& warning : model::unused_backup_blocks(job, s.view))
+    answer.warnings.push_back(std::move(warning));
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
   if (!job.starts_others() && !job.stop) {
     event.evals.push_back(

@@ -141,6 +141,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetHostVolum
         .add("Parameters", volume.parameters)
         .add("HostPath", volume.host_path)
         .add("Failure", volume.failure);
+    if (volume.backup) out.add("Backup", *volume.backup);
     write_users(out.under("Allocations"), volume, view);
   }
   return host_volume_answer(w.take(), view);

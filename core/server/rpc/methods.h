@@ -228,6 +228,13 @@ inline constexpr std::uint16_t kMethodOf<SealRecoveryKit> = 121;
 // The attachments of a task.
 template <>
 inline constexpr std::uint16_t kMethodOf<FetchAttachments> = 190;
+// Backups of host volumes.
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchBackupOrders> = 191;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportVolumeBackup> = 192;
+template <>
+inline constexpr std::uint16_t kMethodOf<RunVolumeBackup> = 193;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;

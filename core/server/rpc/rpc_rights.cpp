@@ -17,6 +17,8 @@ constexpr RpcRequest kRpcRequests[] = {
     rpc_request<model::FetchNames>(Caller::node),
     rpc_request<AskStatus>(Caller::anyone),
     rpc_request<FetchAttachments>(Caller::node),
+    rpc_request<FetchBackupOrders>(Caller::node),
+    rpc_request<ReportVolumeBackup>(Caller::node),
     rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret
     rpc_request<UpdateNodeStatus>(Caller::node),
     rpc_request<DrainNode>(Caller::node),

@@ -114,6 +114,8 @@ Status apply(model::VolumeMoveAdvanced event, Draft& draft, Applied& applied);
 Status check_volume_moves(const std::vector<model::VolumeMove>& moves, const Draft& draft);
 // REQUIRES: check_volume_moves() has passed.
 void start_volume_moves(std::vector<model::VolumeMove> moves, Draft& draft);
+// volume_backups.cpp
+Status apply(model::VolumeBackupsChanged event, Draft& draft, Applied& applied);
 // gc.cpp
 Status apply(model::Reaped event, Draft& draft, Applied& applied);
 Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);

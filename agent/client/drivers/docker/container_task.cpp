@@ -386,6 +386,10 @@ core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const I
       std::move(outlets)));
 }
 
+std::string ContainerTask::control_group() const {
+  return running() ? cgroup_of(running()->id, running()->state.pid) : std::string();
+}
+
 ReadUse ContainerTask::use() const {
   return running() ? use_reader(hub_.engine, running()->id, running()->state.pid) : nullptr;
 }

@@ -50,6 +50,7 @@ class ContainerTask final : public RunningTask {
   void guard_lease() override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
+  std::string control_group() const override;
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;

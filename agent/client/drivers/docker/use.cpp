@@ -96,6 +96,11 @@ std::string cgroup_in(std::string_view groups, const std::string& container) {
   return std::string(groups.substr(colon + 1, groups.find_first_of("/\n", named) - colon - 1));
 }
 
+std::string cgroup_of(const std::string& container, std::int64_t pid) {
+  const auto groups = posix::read_file("/proc/" + std::to_string(pid) + "/cgroup");
+  return groups.ok() ? cgroup_in(*groups, container) : std::string();
+}
+
 core::Result<TaskUse> use_in(const std::string& stats) {
   TRY(const auto read, core::from_json<Stats>(stats));
   const auto& [cpu, memory] = read;

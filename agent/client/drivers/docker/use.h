@@ -17,6 +17,8 @@ ReadUse use_reader(const Engine& engine, const std::string& container, std::int6
 // The path of the group that is named after the container, in the text of /proc/<pid>/cgroup. Empty if there
 // is none, as when the engine runs on another host.
 std::string cgroup_in(std::string_view groups, const std::string& container);
+// The same for the container's first process.
+std::string cgroup_of(const std::string& container, std::int64_t pid);
 // From the answer to GET /containers/<id>/stats. Missing members are accepted.
 core::Result<TaskUse> use_in(const std::string& stats);
 

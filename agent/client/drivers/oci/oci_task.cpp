@@ -195,6 +195,10 @@ void OciTask::confine(const std::string& cores) {
   if (running() && options_.cpuset.empty()) supervised_->confine(cores);
 }
 
+std::string OciTask::control_group() const {
+  return running() ? supervised_->control_group() : std::string();
+}
+
 ReadUse OciTask::use() const { return running() ? supervised_->use() : nullptr; }
 
 // Addresses on the bridge work only on this node, so services do not advertise them.

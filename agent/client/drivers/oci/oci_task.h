@@ -29,6 +29,7 @@ class OciTask final : public RunningTask {
   void give_up_start() override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
+  std::string control_group() const override;
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;
