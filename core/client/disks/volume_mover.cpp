@@ -88,9 +88,13 @@ void VolumeMover::on(const Replied& in) {
   auto& entry = moves_.at(*id);
   if (auto* working = std::get_if<Working>(&entry.state))
     return in.result.ok() ? on_worked(entry, *working, in) : on_failed(entry, in.result.error());
-  if (!in.result.ok()) return waits_.until(*id, now_ + entry.retry.next());
-  entry.state = Idle{};
-  waits_.until(*id, now_ + kToldWorkAgain);
+  // The word that the copy is verified must be fresh: the source may have been used again meanwhile.
+  const auto& result = std::get<Telling>(entry.state).result;
+  const bool perishes = result.stage == MoveStage::finishing && result.error.empty();
+  if (in.result.ok() || perishes) entry.state = Idle{};
+  waits_.until(*id, now_ + (in.result.ok() ? kToldWorkAgain
+                            : perishes     ? kTurnLookAgain
+                                           : entry.retry.next()));
 }
 
 void VolumeMover::on_worked(Entry& entry, Working& working, const Replied& in) {
