@@ -70,7 +70,7 @@ void add_moves(const model::Node& node, const model::StateView& view,
       const bool stays = now && now->node == node.id && now->move.empty();
       if (!move.failed())
         rest.moving.push_back(volume.id);
-      else if (stays && move.started.at >= node.drain->started_at.at)
+      else if (stays && move.changed.at >= node.drain->started_at.at)
         rest.not_moved.push_back(volume.id);
     }
     for (const auto& alloc : leaving)

@@ -25,6 +25,7 @@ BENCH_TABLE=$table NOMAD_BIN=$ours build/release/nomad-load
 BENCH_TABLE=$table build/release/bench --benchmark-samples 30
 NOMAD_BIN=$ours python3 -B tests/bench/containers.py
 NOMAD_BIN=$ours python3 -B tests/bench/usage.py
+NOMAD_BIN=$ours python3 -B tests/bench/volume_move.py
 NOMAD_BIN=$ours python3 -B tests/bench/network.py
 if [ "$mode" = bench-save ]; then
   cp "$table" "$baseline"

@@ -125,7 +125,8 @@ void Agent::answer(cc::Input input) {
 }
 
 void Agent::carry_out(const cc::PrepareAlloc& order) {
-  setup_.tell(AllocSetup::Prepare{order, cc::predecessor_has_data(client_, *order.alloc)});
+  setup_.tell(AllocSetup::Prepare{order, cc::predecessor_has_data(client_, *order.alloc),
+                                  cc::lacks_host_volumes(client_, *order.alloc, machine_.node)});
 }
 
 void Agent::carry_out(const cc::RemoveAlloc& order) {
@@ -139,6 +140,8 @@ void Agent::carry_out(const cc::StartTask& order) {
   if (service_of(*order.alloc) == Service::csi && !has_volume_.contains(order.task.alloc))
     return answer(
         cc::TaskStartFailed{order.task, order.run, {core::Errc::not_found, "the volume is not mounted"}});
+  if (const auto offered = cc::check_host_volumes(*order.alloc, machine_.node); !offered.ok())
+    return answer(cc::TaskStartFailed{order.task, order.run, offered.error()});
   starts_.insert(order.task);
   process_.in(process_.rng().jitter(kStartMost), [this, order] {
     if (starts_.erase(order.task) == 0) return;

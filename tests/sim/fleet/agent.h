@@ -8,8 +8,10 @@
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
 #include "core/client/csi/mounts.h"
+#include "core/client/disks/disk_copy.h"
 #include "tests/sim/fleet/groups.h"
 #include "tests/sim/fleet/link.h"
+#include "tests/sim/fleet/volume_role.h"
 
 namespace sim::fleet {
 
@@ -28,6 +30,7 @@ class Agent {
   bool removed() const { return removed_; }
   const core::client::Client& client() const { return client_; }
   const Groups& groups() const { return groups_; }
+  VolumeRole& volume_role() { return volume_role_; }
 
  private:
   using AllocSetup = core::client::AllocSetup;
@@ -60,19 +63,20 @@ class Agent {
   void carry_out(const AllocSetup::Output& out);
   void set_up(const AllocSetup::Request& request, const Done<core::Unit>& done);
   void migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& done);
-  void copy(const core::model::AllocPtr& alloc, const core::server::DataSource& source,
-            core::Instant patience, const Done<core::Unit>& done);
-  void give_up_copy(const core::model::Allocation& alloc, const std::string& why,
-                    const Done<core::Unit>& done);
+  struct Copying;
+  void carry_out(Copying& copy, const core::client::DiskCopy::Output& out);
+  void locate(Copying& copy, const Done<core::client::DiskCopy::Located>& done);
+  core::Result<core::client::DiskCopy::Asked> ask_source(Copying& copy, bool through_servers);
+  void fetch(Copying& copy, bool through_servers, const Done<core::Unit>& done);
+  void give_up_copy(const core::model::Allocation& alloc, const std::string& why);
 
-  // agent_volumes.cpp: the CSI plugin, and host volumes.
+  // agent_volumes.cpp: the CSI plugin.
   void carry_out(const Mounts::Output& out);
   void carry_out(const Mounts::Request& request, const Done<MountResponse>& done);
   void call_plugin(const core::client::csi::CallPlugin& call, const Done<MountResponse>& done);
   std::vector<core::client::csi::MountSteps> restored_mounts() const;
   void look_at_plugin();
   void work_for_controller();
-  void make_host_volumes();
 
   Machine& machine_;
   World& world_;
@@ -93,7 +97,8 @@ class Agent {
   std::set<core::client::TaskId> starts_;                             // that are being prepared
   std::optional<Renewer> renewer_;
   bool plugin_healthy_ = false, removed_ = false;
-  std::string host_volumes_made_;  // their stamp
+  std::map<core::AllocId, std::shared_ptr<Copying>> copies_;  // the last attempt of each
+  VolumeRole volume_role_{machine_, process_, link_};
 };
 
 }  // namespace sim::fleet

@@ -11,8 +11,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// As in agent/client/migration.
-constexpr core::Duration kCopyLookAgain = 300ms, kCopyPatience = 5s;
+using core::client::DiskCopy;
+
 constexpr core::Duration kCopyMost = 6s;
 
 // As agent/http/node/client_snapshot.cpp finds them.
@@ -68,6 +68,8 @@ void Agent::set_up(const AllocSetup::Request& request, const Done<core::Unit>& d
       set_up({Stage::inheriting, alloc}, done);
     });
   if (request.stage == Stage::connecting) return groups_.connect(id, done);
+  if (request.stage == Stage::awaiting)
+    return done(core::client::check_host_volumes(*request.alloc, machine_.node));
   if (request.stage == Stage::mounting) {
     mounting_[id] = done;
     return mounts_.tell(Mounts::Mount{request.alloc});
@@ -88,40 +90,85 @@ void Agent::set_up(const AllocSetup::Request& request, const Done<core::Unit>& d
   });
 }
 
+struct Agent::Copying {
+  core::model::AllocPtr alloc;
+  Done<core::Unit> done;
+  core::server::DataSource source = {};
+  std::vector<core::AllocId> holders = {};
+  std::optional<client::Stepper<DiskCopy>> steps = {};
+};
+
 void Agent::migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& done) {
-  link_.read([=, this](const core::Result<std::shared_ptr<const Link::View>>& view) {
-    const auto known = view.ok() ? (*view)->alloc(alloc->id) : nullptr;
-    if (!known) return done(core::Error{core::Errc::unavailable, "no server knows the allocation"});
+  auto& copy = *(copies_[alloc->id] = std::make_shared<Copying>());
+  copy.alloc = alloc;
+  copy.done = done;
+  copy.steps.emplace(world_, [this, &copy](DiskCopy::Output& out) {
+    process_.when_awake([this, &copy, out] { carry_out(copy, out); });
+  });
+  copy.steps->tell(DiskCopy::Begin{});
+}
+
+void Agent::carry_out(Copying& copy, const DiskCopy::Output& out) {
+  for (const auto& call : out.calls.started) {
+    const auto done = copy.steps->reply_to<DiskCopy::Replied>(call.id);
+    if (const auto* ask = std::get_if<DiskCopy::Ask>(&call.request))
+      done(ask_source(copy, ask->through_servers));
+    else if (const auto* wanted = std::get_if<DiskCopy::Fetch>(&call.request))
+      fetch(copy, wanted->through_servers, done);
+    else
+      locate(copy, done);
+  }
+  if (!out.end) return;
+  if (!out.end->ok() && out.end->error().code == core::Errc::not_found)
+    give_up_copy(*copy.alloc, out.end->error().detail);
+  copy.done(*out.end);
+}
+
+void Agent::locate(Copying& copy, const Done<DiskCopy::Located>& done) {
+  link_.read([this, &copy, done](const core::Result<std::shared_ptr<const Link::View>>& view) {
+    if (!view.ok()) return done(view.error());
+    const auto known = (*view)->alloc(copy.alloc->id);
+    if (!known) return done(DiskCopy::Located::unknown);
     const auto sources = core::server::data_sources({known}, **view).sources;
-    if (sources.empty()) return give_up_copy(*alloc, "the previous allocation's node is gone", done);
-    excuse_missing_data(machine_.fleet, *alloc, sources.front().previous);
-    copy(alloc, sources.front(), world_.now() + kCopyPatience, done);
+    if (sources.empty()) return done(DiskCopy::Located::gone);
+    copy.source = sources.front();
+    excuse_missing_data(machine_.fleet, *copy.alloc, copy.source.previous);
+    done(DiskCopy::Located::with_tunnel);
   });
 }
 
-void Agent::copy(const core::model::AllocPtr& alloc, const core::server::DataSource& source,
-                 core::Instant patience, const Done<core::Unit>& done) {
-  const core::Error silence{core::Errc::unavailable, "the other node does not give the data"};
-  auto& from = *machine_.fleet.machine_of(source.node);
-  const auto reached = [this, &from] { return from.answers() && !machine_.cut_off; };
-  const auto* runner = reached() ? from.agent->client().alloc(source.previous) : nullptr;
-  if (reached() && runner == nullptr) return give_up_copy(*alloc, "its node no longer has it", done);
-  const auto holders = reached() ? holders_on(from, *runner->alloc()) : std::nullopt;
-  if (!holders && world_.now() >= patience) return done(silence);
-  if (!holders) return process_.in(kCopyLookAgain, [=, this] { copy(alloc, source, patience, done); });
-  process_.in(process_.rng().jitter(kCopyMost), [=, this, &from] {
-    if (!reached()) return done(silence);
-    const auto holder = std::ranges::find_if(*holders, [&](const auto& id) { return has_files(from, id); });
-    if (holder != holders->end()) machine_.replace_data(alloc->id, from.directories.at(*holder));
-    world_.say(machine_.name + " has copied the data of " + source.previous.text.substr(0, 8) + " for " +
-               label(*alloc));
+// At the first machine's address another program answers, which knows no allocation.
+core::Result<DiskCopy::Asked> Agent::ask_source(Copying& copy, bool through_servers) {
+  using enum DiskCopy::Asked::Answer;
+  const auto& from = *machine_.fleet.machine_of(copy.source.node);
+  if (&from == machine_.fleet.machines.front().get() && !through_servers) return DiskCopy::Asked{gone};
+  if (!from.answers() || machine_.cut_off)
+    return core::Error{core::Errc::unavailable, "the other node does not answer"};
+  const auto* runner = from.agent->client().alloc(copy.source.previous);
+  if (runner == nullptr) return DiskCopy::Asked{gone};
+  const auto holders = holders_on(from, *runner->alloc());
+  if (holders) copy.holders = *holders;
+  return DiskCopy::Asked{holders ? ready : running};
+}
+
+// Sometimes a file seems to be missing.
+void Agent::fetch(Copying& copy, bool through_servers, const Done<core::Unit>& done) {
+  process_.in(process_.rng().jitter(kCopyMost), [=, this, &copy] {
+    const auto& from = *machine_.fleet.machine_of(copy.source.node);
+    const bool hidden = &from == machine_.fleet.machines.front().get() && !through_servers;
+    if (!from.answers() || machine_.cut_off || hidden || process_.rng().chance(50))
+      return done(core::Error{core::Errc::not_found, "the other node does not give a file"});
+    const auto holder =
+        std::ranges::find_if(copy.holders, [&](const auto& id) { return has_files(from, id); });
+    if (holder != copy.holders.end()) machine_.replace_data(copy.alloc->id, from.directories.at(*holder));
+    world_.say(machine_.name + " has copied the data of " + copy.source.previous.text.substr(0, 8) + " for " +
+               label(*copy.alloc));
     done(core::ok_status());
   });
 }
 
 // Only a fault excuses this. That the operator has retired the other machine is none.
-void Agent::give_up_copy(const core::model::Allocation& alloc, const std::string& why,
-                         const Done<core::Unit>& done) {
+void Agent::give_up_copy(const core::model::Allocation& alloc, const std::string& why) {
   auto& fleet = machine_.fleet;
   world_.say(machine_.name + " cannot copy the data for " + label(alloc) + ": " + why);
   for (auto one = fleet.observed.alloc(*alloc.previous_allocation); one;
@@ -131,7 +178,6 @@ void Agent::give_up_copy(const core::model::Allocation& alloc, const std::string
       fleet.writes.not_copied.insert(alloc.id);
     if (fleet.writes.of_alloc.contains(one->id)) break;
   }
-  done(core::Error{core::Errc::not_found, why});
 }
 
 }  // namespace sim::fleet

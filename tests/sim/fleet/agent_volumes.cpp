@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// The CSI plugin, which works only while its task runs, and the host volumes that operators create.
+// The CSI plugin, which works only while its task runs.
 #include <utility>
 
 #include "core/server/commands/csi_work.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/support/csi_scene.h"
-#include "tests/support/host_volume_scene.h"
 
 namespace sim::fleet {
 namespace {
@@ -78,7 +77,7 @@ void Agent::call_plugin(const csi::CallPlugin& call, const Done<MountResponse>& 
 
 void Agent::look_at_plugin() {
   process_.in(kPluginLook, [this] { look_at_plugin(); });
-  if (link_.host_volumes() != host_volumes_made_) make_host_volumes();
+  volume_role_.look();
   const bool runs = machine_.runs(Service::plugin), has_controller = machine_.fleet.disks.has_controller;
   if (runs && has_controller) work_for_controller();
   if (std::exchange(plugin_healthy_, runs) == runs) return;
@@ -105,27 +104,6 @@ void Agent::work_for_controller() {
         report.error = "wrong password";
       link_.command(std::move(report), [](const core::Result<Answer>&) {});
     }
-  });
-}
-
-void Agent::make_host_volumes() {
-  link_.read([this](const core::Result<std::shared_ptr<const Link::View>>& view) {
-    if (!view.ok()) return;
-    auto& node = machine_.node;
-    const auto fetched = core::server::host_volumes_on(**view, node.id);
-    bool pending = false;
-    for (const auto& [volume, change] : fetched.volumes) {
-      if (volume.state != core::model::MadeVolumeState::pending) continue;
-      pending = true;
-      const auto made = test::on(node.id, volume);
-      if (!machine_.host_volume) machine_.host_volume.emplace();
-      test::having(made)(node);
-      feed(core::client::NodeChanged{});
-      link_.command(core::server::ReportHostVolume{node.id, node.secret_id, made.ns, made.id, change, "",
-                                                   made.host_path},
-                    [](const core::Result<Answer>&) {});
-    }
-    if (!pending) host_volumes_made_ = fetched.stamp;
   });
 }
 

@@ -6,6 +6,7 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/cluster/enrollment.h"
+#include "tests/sim/fleet/moves.h"
 
 namespace sim::fleet {
 namespace {
@@ -46,6 +47,7 @@ std::uint64_t write_to_inherit(const Allocation& alloc, const Fleet& fleet) {
 std::uint64_t write_to_find(const Allocation& alloc, const Fleet& fleet) {
   const auto service = service_of(alloc);
   if (service == Service::migrating || service == Service::sticky) return write_to_inherit(alloc, fleet);
+  if (has_host_volumes(service)) return 0;  // write_to_volumes() checks more
   const auto last = fleet.writes.of_name.find(alloc.name);
   return last == fleet.writes.of_name.end() ? 0 : last->second.number;
 }
@@ -71,6 +73,8 @@ std::string check_machine_converged(const Machine& machine) {
 std::string check_service_converged(Service service, const Fleet& fleet) {
   const auto& state = fleet.observed.state();
   const auto job = state.job(job_key(service));
+  if (has_host_volumes(service) && fleet.observed.volumes_displaced()) return "";
+  if (service == Service::shared && fleet.observed.level() < core::kLevel4) return "";
   if (!job) return "there is no job " + job_key(service).id.text;
   std::int64_t live = 0;
   for (const auto& alloc : state.allocs_of(job_key(service))) {
@@ -86,7 +90,7 @@ std::string check_service_converged(Service service, const Fleet& fleet) {
     if (alloc->job->groups[0].tasks[0].env != job->groups[0].tasks[0].env)
       return label(*alloc) + " is outdated";
   }
-  if (job->everywhere() || live == job->groups[0].count) return "";
+  if (job->everywhere() || live == *job->groups[0].count * std::ssize(job->groups)) return "";
   return job->id.text + " has " + std::to_string(live) + " allocations";
 }
 
@@ -125,7 +129,7 @@ std::string check_data_found(const Allocation& alloc, Machine& machine) {
 std::string check_storage_stays(const Allocation& alloc, Machine& machine) {
   const auto service = service_of(alloc);
   if (service == Service::plugin || service == Service::leased || service == Service::ingress ||
-      service == Service::named || machine.store_of(alloc) != nullptr)
+      service == Service::named || has_host_volumes(service) || machine.store_of(alloc) != nullptr)
     return "";
   return "I22: " + label(alloc) + " runs on " + machine.name + " without its storage";
 }
@@ -156,7 +160,8 @@ std::string check_handed_over(const Machine& machine) {
 
 std::string check_removed(const Machine& machine) {
   const auto& state = machine.fleet.observed.state();
-  if (machine.host_volume) return "I22: " + machine.name + " is removed with the only copy of a volume";
+  for (const auto& [id, data] : machine.volumes)
+    if (auto breach = check_volume_left(machine, id); !breach.empty()) return breach;
   if (state.node(machine.node.id)) return "I24: " + machine.name + " is removed, but has a node";
   const auto standing = core::server::standing_of(state, machine.certificate.member.id, false);
   return standing.removed ? "" : "I23: " + machine.name + " is removed, but its certificate is not revoked";

@@ -191,6 +191,17 @@ void Link::read(Done<std::shared_ptr<const View>> done) {
       [done](const core::Result<Said>& said) { said.ok() ? done(said->view) : done(said.error()); });
 }
 
+void Link::read_current(Done<std::shared_ptr<const View>> done) {
+  if (duplicate_) return process_.soon([done, error = *duplicate_] { done(error); });
+  call(
+      kRequestTimeout, [](Node& server, const Done<Answer>& reply) { server.barrier(reply); },
+      [this, done](const core::Result<Said>& said) {
+        const auto& node = machine_.node;
+        const auto known = said.ok() ? cs::check_node(*said->view, node.id, node.secret_id) : said.error();
+        known.ok() ? done(said->view) : done(known.error());
+      });
+}
+
 void Link::claim(const core::AllocId& alloc, Done<cs::ClaimedCsiVolume> done) {
   command(cs::ClaimCsiVolume{machine_.node.id, machine_.node.secret_id, alloc, kVolume},
           [=, this](const core::Result<Answer>& taken) {

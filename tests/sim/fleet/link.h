@@ -25,6 +25,8 @@ class Link {
   void claim(const core::AllocId& alloc, Done<core::server::ClaimedCsiVolume> done);
   // `done` gets the server's state, if that knows this node.
   void read(Done<std::shared_ptr<const View>> done);
+  // The same with all that the leader has committed.
+  void read_current(Done<std::shared_ptr<const View>> done);
 
   // For the renewal of the certificate.
   void serve(Renewer::Serve serve, Done<const Node*> done);

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
+#include "core/client/disks/disk_offer.h"
 #include "core/model/node/advertised.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
+#include "tests/sim/fleet/moves.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {
@@ -17,6 +19,19 @@ void set_attribute(core::model::Node& node, std::string_view key, std::string va
   auto all = node.attributes.to_map();
   all[std::string(key)] = std::move(value);
   node.attributes = core::model::StringMap(all);
+}
+
+// Its allocations have written all that they reserve. The node must not offer that as used twice.
+void offer_disk(Machine& machine) {
+  const auto whole = machine.node.resources.disk_mb;
+  auto free = whole;
+  for (const auto& one : machine.disk.allocs)
+    if (!one.alloc->server_terminal()) free -= one.alloc->shared->disk_mb;
+  const auto offer = core::client::disk_to_offer(free, machine.remembered_disk_mb, machine.disk);
+  if (offer.remember) machine.remembered_disk_mb = offer.mb;
+  if (offer.mb != whole)
+    machine.fleet.world.fail("I9: " + machine.name + " offers " + std::to_string(offer.mb) +
+                             " MB of its disk");
 }
 
 }  // namespace
@@ -46,6 +61,7 @@ std::unique_ptr<Machine> Machine::clone() const {
   copy->node.http_addr = "192.0.2.100:4646";
   copy->certificate = certificate;
   copy->disk = disk;
+  copy->remembered_disk_mb = remembered_disk_mb;
   copy->rebooted = true;
   copy->directories = directories;
   copy->mount_records = mount_records;
@@ -62,6 +78,7 @@ void Machine::start() {
   if (server() == nullptr) set_attribute(node, core::model::kServerAttribute, "");
   set_attribute(node, core::model::kInstanceAttribute, name + ", boot " + std::to_string(boots));
   ++agents;
+  offer_disk(*this);
   agent = std::make_unique<Agent>(*this);
 }
 
@@ -102,6 +119,7 @@ void Machine::launch(const core::client::StartTask& order) {
   leases[order.task.alloc] = {};
   processes.start(order);
   if (auto* const store = store_of(*order.alloc)) fleet.writes.add(*order.alloc, *store);
+  if (has_host_volumes(service_of(*order.alloc))) write_to_volumes(*this, *order.alloc);
 }
 
 void Machine::keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input) {
@@ -142,10 +160,10 @@ Store* Machine::store_of(const core::model::Allocation& alloc) {
       const auto directory = directories.find(alloc.id);
       return directory != directories.end() && directory->second ? &*directory->second : nullptr;
     }
-    case Service::host:
-      return host_volume ? &*host_volume : nullptr;
     case Service::csi:
       return mounts.contains(alloc.id) ? &fleet.disks.data : nullptr;
+    case Service::host:
+    case Service::shared:
     case Service::plugin:
     case Service::leased:
     case Service::ingress:
@@ -159,6 +177,7 @@ void Machine::write() {
   for (const auto& alloc : running()) {
     fleet.require(check_storage_stays(*alloc, *this));
     if (auto* const store = store_of(*alloc)) fleet.writes.add(*alloc, *store);
+    if (has_host_volumes(service_of(*alloc))) write_to_volumes(*this, *alloc);
   }
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/client/csi/mount_steps.h"
+#include "core/client/disks/volume_marks.h"
 #include "core/client/lease/keeper.h"
 #include "core/client/names/names.h"
 #include "tests/sim/client/agent_life.h"
@@ -45,7 +46,7 @@ struct Machine {
   // The allocations that have a process.
   std::vector<core::model::AllocPtr> running() const;
   bool runs(Service service) const;
-  // Where the allocation's task writes; null if it has no storage here.
+  // Where the allocation's task writes; null if it has no storage here, or has host volumes (moves.h).
   Store* store_of(const core::model::Allocation& alloc);
   // Each running task adds one write to its storage.
   void write();
@@ -59,8 +60,10 @@ struct Machine {
   core::client::Restored disk;
   // The directories of allocations. A directory has no data while its successor has taken that over.
   std::map<core::AllocId, std::optional<Store>> directories;
-  std::vector<Store> set_aside;  // by a restore, for newer data
-  std::optional<Store> host_volume;
+  std::vector<Store> set_aside;          // by a restore, for newer data
+  std::map<std::string, Store> volumes;  // host volumes and copies of them, by id
+  std::map<std::string, core::client::VolumeMark> marks;
+  std::int64_t remembered_disk_mb = 0;
   std::map<core::AllocId, core::client::csi::MountRecord> mount_records;
   std::set<core::AllocId> mounts;
   core::client::names::Saved saved_names;

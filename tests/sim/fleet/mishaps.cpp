@@ -14,7 +14,10 @@ constexpr core::Duration kShortMishap = 3s, kLongMishap = 50s;
 }  // namespace
 
 void Mishaps::strike_machine(core::Rng& rng) {
-  auto& machine = *fleet_.machines[rng.below(fleet_.machines.size())];
+  strike_machine(*fleet_.machines[rng.below(fleet_.machines.size())], rng);
+}
+
+void Mishaps::strike_machine(Machine& machine, core::Rng& rng) {
   if (!machine.agent) return;
   const auto kind = rng.below(100);
   if (kind < 30) {

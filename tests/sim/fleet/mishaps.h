@@ -12,6 +12,7 @@ class Mishaps {
 
   // Kills or pauses an agent, or cuts a machine's power or network, for a while.
   void strike_machine(core::Rng& rng);
+  void strike_machine(Machine& machine, core::Rng& rng);
   // A task crashes, or a user replaces its allocation or updates its job.
   void strike_task(core::Rng& rng);
   // Ends all faults.

@@ -33,10 +33,16 @@ class Observed {
   // As was_away() for the allocation's node, since the allocation was placed.
   bool was_away(const core::model::Allocation& alloc) const;
   bool was_lost(const core::AllocId& alloc) const { return lost_.contains(alloc); }
+  bool was_purged(const core::NodeId& node) const { return purged_.contains(node); }
+  // A restore has taken back the creation of a host volume, or its change to another node. By the manual, the
+  // operator then has to register its directory again.
+  bool volumes_displaced() const { return volumes_displaced_; }
 
  private:
   void note(const core::model::Node& node);
   void note(const core::model::AllocPtr& alloc);
+
+  void note_volumes(bool restored);
 
   struct Placed {
     core::model::AllocPtr alloc;
@@ -49,6 +55,9 @@ class Observed {
   std::uint64_t restores_ = 0;
   std::map<core::AllocId, Placed> placed_;
   std::set<core::AllocId> lost_;
+  std::set<core::NodeId> purged_;
+  std::map<std::string, core::NodeId> homes_;  // of host volumes, by id
+  bool volumes_displaced_ = false;
   std::map<core::NodeId, core::Instant> away_until_, down_until_;  // Instant::max(): it still is
 };
 

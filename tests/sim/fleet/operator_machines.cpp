@@ -9,6 +9,7 @@
 #include "core/server/cluster/enrollment.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
+#include "tests/sim/fleet/moves.h"
 #include "tests/sim/fleet/operator.h"
 
 namespace sim::fleet {
@@ -94,6 +95,13 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
   const auto deadline =
       rng.chance(200) && fleet_.observed.level() >= core::kLevel4 ? 1s + rng.jitter(10s) : 0s;
   const auto node = [this, &machine] { return fleet_.observed.state().node(machine.node.id); };
+  const bool with_volumes = rng.chance(400) && fleet_.observed.level() >= core::kLevel4;
+  std::vector<std::string> volumes;
+  core::model::each_made_volume(fleet_.observed.state(), [&](const core::model::MadeVolume& volume,
+                                                             const auto&) {
+    if (with_volumes && volume.node == machine.node.id && !volume.host_path.empty() && volume.move.empty())
+      volumes.push_back(volume.id);
+  });
   const auto ended = [=, this, &machine, begun = fleet_.world.now(), restores = fleet_.observed.restores(),
                       pause = rng.jitter(kOutOfServiceMost)] {
     fleet_.world.say("the drain of " + machine.name + " has ended");
@@ -101,12 +109,15 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
         core::model::last_drain(node()->events)->meta.contains(core::model::kLeftBehind))
       return put_to_work(machine);
     fleet_.require(check_handed_over(machine));
+    for (const auto& id : volumes) fleet_.require(check_volume_left(machine, id));
     machine.retired_in = restores;
     machine.kept_off = true;
     machine.switch_off();
     fleet_.world.after(pause, [this, &machine] { put_to_work(machine); });
   };
-  fleet_.submit(core::server::DrainNode{machine.node.id, core::model::DrainStrategy{deadline, false, {}, {}}},
+  const core::model::DrainStrategy drain{deadline, false, {}, {}};
+  fleet_.submit(with_volumes ? Command(core::server::DrainWithVolumes{machine.node.id, drain})
+                             : Command(core::server::DrainNode{machine.node.id, drain}),
                 [=, this, &machine](const core::Result<Answer>& answer) {
                   if (!answer.ok()) return put_to_work(machine);
                   fleet_.await([node] { return !node() || !node()->drain; }, ended);
@@ -115,13 +126,15 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
 
 // With force the operator vouches that the machine is off, and gives up its ephemeral disks.
 void Operator::remove(Machine& machine, core::Rng& rng) {
-  const bool force = !machine.host_volume && rng.chance(300);
+  const bool force = machine.volumes.empty() && rng.chance(300);
   fleet_.world.say("the operator removes " + machine.name + (force ? " by force" : ""));
   if (force) {
     machine.kept_off = true;
     machine.switch_off();
   }
-  const auto* server = machine.host_volume ? nullptr : machine.server();
+  // A removed server does not join again, so two stay.
+  const bool stays = &machine == fleet_.machines[0].get() || &machine == fleet_.machines[1].get();
+  const auto* server = stays ? nullptr : machine.server();
   const core::server::RemoveMachine command{
       .machine = {machine.node.name, machine.certificate.member.id, machine.node.id,
                   server ? server->id() : core::ServerId{}},

@@ -13,6 +13,7 @@
 #include "tests/sim/fleet/ingress.h"
 #include "tests/sim/fleet/mesh.h"
 #include "tests/sim/fleet/mishaps.h"
+#include "tests/sim/fleet/moves.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
 #include "tests/sim/fleet/root_keys.h"
@@ -95,6 +96,7 @@ class History {
     names_.look();
     images_.look();
     ingress_.look();
+    moves_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
     fleet_.require(check_one_identity(fleet_));
@@ -105,6 +107,7 @@ class History {
     const auto kind = rng.below(100);
     images_.strike(rng.fork());
     ingress_.strike(core::Rng(rng).fork());
+    moves_.strike(rng.fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
     if (kind < 30) return mishaps_.strike_machine(rng);
     if (kind < 48) return mishaps_.strike_task(rng);
@@ -119,6 +122,7 @@ class History {
     world_.say("all faults end");
     faults_.stop();
     cluster_.heal();
+    moves_.calm();
     mishaps_.heal();
     archive_.calm();
     images_.calm();
@@ -130,6 +134,7 @@ class History {
     if (breach.empty()) breach = check_converged(fleet_);
     if (breach.empty()) breach = mesh_.check_converged();
     if (breach.empty()) breach = names_.check_converged();
+    if (breach.empty()) breach = moves_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
     if (breach.empty()) breach = ingress_.check_converged();
@@ -153,6 +158,7 @@ class History {
   Faults faults_{world_, cluster_, options_.faults};
   Fleet fleet_{world_, cluster_};
   Mishaps mishaps_{fleet_};
+  Moves moves_{fleet_, mishaps_};
   Archive archive_{fleet_};
   Detection detection_{fleet_};
   Operator operator_{fleet_, archive_};

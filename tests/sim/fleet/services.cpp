@@ -12,10 +12,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array<std::string_view, kServices.size()> kJobNames{"plugin", "migrating", "sticky",
-                                                                   "host",   "csi",       "leased"};
+constexpr std::array<std::string_view, kServices.size()> kJobNames{"plugin", "migrating", "sticky", "host",
+                                                                   "csi",    "leased",    "shared"};
 
-void add_storage(Service service, core::model::TaskGroup& group) {
+void add_storage(Service service, std::uint64_t edition, core::model::TaskGroup& group) {
   if (service == Service::plugin)
     group.tasks[0].csi_plugin_config = std::string(R"({"ID":"disks","Type":"monolith"})");
   if (service == Service::migrating || service == Service::sticky)
@@ -23,7 +23,21 @@ void add_storage(Service service, core::model::TaskGroup& group) {
   if (service == Service::csi) group.volumes[kVolume] = test::csi_wish(kVolume);
   if (service != Service::host) return;
   group.volumes[kVolume] = test::host_volume_command(kVolume, std::string(core::model::kOneWriter));
-  group.volumes[kVolume].sticky = true;
+  group.volumes[kVolume].sticky = edition % 2 == 0;
+}
+
+// The second group has both volumes, so the first one's move takes all of them along.
+void share_volumes(core::model::Job& job) {
+  const auto add = [](core::model::TaskGroup& group, const std::string& name) {
+    auto& request = group.volumes[name] = test::host_volume_command(name);
+    request.name = name;
+    request.create.emplace();
+  };
+  add(job.groups[0], "own-a");
+  auto second = job.groups[0];
+  second.name = "h";
+  add(second, "own-b");
+  job.groups.push_back(std::move(second));
 }
 
 // With so many aliases, some want the same address.
@@ -64,7 +78,7 @@ core::model::Job job_of(Service service, std::uint64_t edition) {
   task.resources.emplace();
   task.resources->cpu = 100;
   task.resources->memory_mb = 64;
-  add_storage(service, group);
+  add_storage(service, edition, group);
   if (service == Service::plugin) return job;
   group.restart_policy->mode = core::model::RestartMode::fail;
   group.update.emplace();  // no deployments: one that has failed leaves its job as it is
@@ -75,6 +89,7 @@ core::model::Job job_of(Service service, std::uint64_t edition) {
   again.unlimited = true;
   if (service == Service::leased) group.disconnect.emplace().stop_on_client_after = 8s;
   if (service == Service::named) add_names(job);
+  if (service == Service::shared) share_volumes(job);
   return job;
 }
 

@@ -13,14 +13,15 @@ enum class Service {
   plugin,     // a system job
   migrating,  // an ephemeral disk with `migrate`
   sticky,     // one without
-  host,       // a sticky host volume, of which two machines have one
+  host,       // a host volume, of which two machines have one; every other edition is sticky
   csi,        // a CSI volume with a single writer
   leased,     // no data, but `stop_on_client_after`
+  shared,     // two groups with two host volumes that the job creates; needs kLevel4
   ingress,    // the jobs of ingress.h, which come and go
   named,      // in the cluster network, if the history has that (groups.h); so it is not among kServices
 };
-inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky,
-                                      Service::host,   Service::csi,       Service::leased};
+inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky, Service::host,
+                                      Service::csi,    Service::leased,    Service::shared};
 inline constexpr const char* kVolume = "data";  // the name of the host volumes and of the CSI volume
 
 core::model::JobKey job_key(Service service);
