@@ -110,15 +110,18 @@ core::Result<int> move_volume(Call& call) {
   if (call.words.size() > 1) {
     TRY(node, call.resolve(kMoveFailing, kNodes, call.word(1)));
   }
-  if (node == volume.node_id && volume.move.empty())
-    return call.say("Volume " + core::quoted(volume.name) + " is on that node already"), 0;
-  auto id = volume.move;
-  if (!id.empty() && !node.empty()) {
-    TRY(const auto begun, call.read<VolumeMove>(kMoveFailing, "/v1/volumes/move/" + path_id(id), inside));
-    if (begun.target.text != node)
+  std::string id;
+  TRY(const auto moves, call.read<std::vector<VolumeMove>>(kMoveFailing, "/v1/volumes/moves", inside));
+  for (const auto& begun : moves) {
+    if (!begun.active() || begun.failed() || !begun.has_volume(volume.id)) continue;
+    if (node.empty() || begun.target.text == node) id = begun.id;
+    if (begun.before_switch() && id != begun.id)
       return core::Error{core::Errc::conflict, "Volume " + core::quoted(volume.name) + " is being moved to " +
                                                    begun.target_name + "; -cancel stops that"};
+    if (begun.before_switch()) break;
   }
+  if (id.empty() && node == volume.node_id)
+    return call.say("Volume " + core::quoted(volume.name) + " is on that node already"), 0;
   if (id.empty()) {
     core::json::Writer w;
     core::JsonMembers(w).add("NodeID", node);

@@ -37,7 +37,7 @@ class VolumeRole {
   std::optional<std::string> known_;  // the stamp of the last list; unset if there is still something to do
   bool fetching_ = false;
   std::set<core::CallId> passes_;  // that are not cancelled
-  client::Stepper<Mover> mover_;
+  client::Stepper<core::client::VolumeMover> mover_;
 };
 
 }  // namespace sim::fleet

@@ -300,8 +300,11 @@ Status TreeReceiver::remove_others(const std::string& directory) {
 
 Status TreeReceiver::verify() {
   TRY(const auto own, list_tree(tree_));
+  std::size_t found = 0;
   for (const auto& entry : own.entries) {
     const auto expected = expected_.find(entry.path);
+    if (expected == expected_.end() && !tree_.is_volume()) continue;  // the payload of a dispatch
+    ++found;
     if (expected == expected_.end() ||
         (tree_.is_volume() && expected->second.entry != digest_of_entry(entry)))
       return Error{Errc::corrupt, "the copy of " + entry.path + " has other attributes than the source"};
@@ -316,15 +319,15 @@ Status TreeReceiver::verify() {
     if (content != expected->second.content)
       return Error{Errc::corrupt, "the copy of " + entry.path + " has other contents than the source"};
   }
-  if (own.entries.size() != expected_.size())
-    return Error{Errc::corrupt, "the copy lacks files of the source"};
+  if (found != expected_.size()) return Error{Errc::corrupt, "the copy lacks files of the source"};
   return core::ok_status();
 }
 
 Status TreeReceiver::finish(bool verifies) {
   if (tree_.is_volume() && expected_.empty()) return Error{Errc::corrupt, "the source has sent nothing"};
   TRY(settle_batch());
-  for (const auto& directory : directories_) TRY(remove_others(directory.path));
+  for (const auto& directory : directories_)
+    if (tree_.is_volume()) TRY(remove_others(directory.path));
   for (auto at = directories_.rbegin(); at != directories_.rend(); ++at) TRY(settle(*at));
   // One call for the file system costs far less than one for each of many small files.
   const paths::Descriptor base(
