@@ -80,7 +80,8 @@ model::TaskGroup traefik_group(const Settings& settings, const std::map<std::str
   }
   auto task = task_of("traefik", settings.traefik, kTraefikImage,
                       {"--configFile=${NOMAD_TASK_DIR}/traefik.yml"}, memory_mb);
-  task.kill_timeout = 15s;  // Traefik gives open requests ten seconds
+  task.env["NO_PROXY"] = "*";  // a local program inherits the agent's HTTP_PROXY
+  task.kill_timeout = 15s;     // Traefik gives open requests ten seconds
   task.templates = {task_file("local/traefik.yml", text),
                     task_file("secrets/dynamic/routes.yml", "{{ " + routes + " }}\n")};
   group.tasks.push_back(std::move(task));
