@@ -9,12 +9,12 @@ namespace agent::server {
 // If several servers make the secret at once, the first is stored. The node asks again.
 void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::FetchBackupOrders asked,
                           net::uv::Done<core::Bytes> done) {
+  if (const auto known = core::server::check_node(*driver.view(), asked.node, asked.secret_id); !known.ok())
+    return done(known.error());
   const auto answer = [&secrets, &driver, asked = std::move(asked),
                        done = std::move(done)](const core::Status& ready) {
     if (!ready.ok()) return done(ready.error());
     const auto view = driver.view();
-    if (const auto known = core::server::check_node(*view, asked.node, asked.secret_id); !known.ok())
-      return done(known.error());
     const auto orders = core::server::backup_orders(
         *view, asked.node, [&](const core::model::Variable& variable) { return secrets.open(variable); });
     if (orders.ok()) return done(orders->empty() ? "[]" : core::to_compact_json(*orders));

@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: MPL-2.0
+// Backups of volumes: the policy, the leader's decisions, the node's steps, and what restic says. The cluster
+// simulator has crashes and races.
+#include <catch2/catch.hpp>
+
+#include <deque>
+
+#include "core/client/backups/restic.h"
+#include "core/client/backups/runner.h"
+#include "core/model/log/event_backups.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/stored_record.h"
+#include "core/server/volume_backups/problems.h"
+#include "core/server/volume_backups/schedule.h"
+#include "tests/support/host_volume_scene.h"
+#include "tests/unit/store/state/feed.h"
+
+using namespace core;
+using namespace core::model;
+using core::server::BackupWish;
+namespace steps = core::client::backups;
+
+namespace {
+
+MadeVolume backed_volume() {
+  auto volume = test::on(NodeId{test::uuid(1)}, test::made_volume(1));
+  volume.backup = BackupPolicy{.every = 1h, .keep = 2, .to = "/backups"};
+  return volume;
+}
+
+// Two nodes and a leader. The first node has the volume.
+struct BackupScene : test::Fed {
+  Rng rng{1};
+  UuidSeries ids{1};
+  server::BackupSchedule schedule;
+  Instant now{};
+  std::vector<VolumeBackup> repository;
+
+  BackupScene() {
+    for (std::uint64_t n = 1; n <= 2; ++n)
+      write(NodeRegistered{test::NodeBuilder(n)
+                               .attribute(kLevelAttribute, "4")
+                               .attribute("plugins.host_volume.mkdir.version", "1")
+                               .build(),
+                           {}});
+    write(RecordsChanged{
+        .only_if = {}, .records = {level_record(kLevel4), to_record(backed_volume())}, .removed = {}});
+    pass(1s);
+    REQUIRE(stage() == BackupStage::listing);
+    report({});
+  }
+  server::Setting setting() {
+    return {.view = view(), .rng = rng, .eval_ids = ids, .now = feed.time(), .region = "global"};
+  }
+  void write(const Event& event) {
+    done(event);
+    for (const auto& change : changes) schedule.on_change(change, now);
+  }
+  void pass(Duration time) {
+    feed.pass(time);
+    now += time;
+    for (int round = 0; round < 3; ++round) {
+      auto s = setting();
+      for (const auto& event : schedule.advance(s, now)) write(event);
+    }
+  }
+  template <class Command>
+  Status submit(Command command) {
+    auto s = setting();
+    TRY(auto prepared, server::prepare(std::move(command), s));
+    if (auto* made = std::get_if<server::Write>(&prepared)) write(made->event);
+    return ok_status();
+  }
+  Status ask(BackupWish wish, const std::string& node = "") {
+    return submit(server::RunVolumeBackup{wish, "default", volume().id, make_uuid(rng), "", node});
+  }
+  Status report_by(const NodeId& node, BackupReport said) {
+    said.ns = "default";
+    said.volume = volume().id;
+    said.run = all().run->id;
+    said.stage = all().run->stage;
+    return submit(server::ReportVolumeBackup{node, view().node(node)->secret_id, std::move(said)});
+  }
+  void report(BackupReport said) {
+    REQUIRE(all().run);
+    REQUIRE(report_by(all().run->node, std::move(said)).ok());
+  }
+  // The node does the backup that has begun, up to the removal of old ones.
+  void save() {
+    REQUIRE(stage() == BackupStage::saving);
+    const auto run = *all().run;
+    repository.push_back(
+        {.id = hex(sha256(run.id)), .time = run.started, .volume = volume().id, .run = run.id});
+    report({.snapshots = {repository.back()}});
+    repository.back().complete = true;
+    report({.snapshots = repository});
+  }
+  MadeVolume volume() const { return *find_made_volume(view(), "default", backed_volume().id); }
+  VolumeBackups all() const {
+    return decode_record<VolumeBackups>(*view().record(volume_backups_key("default", volume().id))).value();
+  }
+  std::optional<BackupStage> stage() const {
+    return all().run ? std::optional(all().run->stage) : std::nullopt;
+  }
+  std::string problem() const {
+    const auto found = server::volume_backup_problems(view(), feed.time()).found;
+    return found.empty() ? "" : found.front().problem.summary;
+  }
+};
+
+// A node with one task, and one order.
+struct BackupNode {
+  steps::BackupRunner runner;
+  BackupOrder order{.run = {.id = test::uuid(7), .stage = BackupStage::saving},
+                    .volume = backed_volume(),
+                    .passwords = {"password"}};
+  steps::User user{.task = {{test::uuid(8)}, "db"}, .running = true};
+  std::optional<steps::Step> failing;
+  std::vector<steps::Step> taken;
+  bool released = false;
+
+  Result<steps::Response> take(steps::Step step) {
+    using enum steps::Step;
+    taken.push_back(step);
+    if (step == failing) return Error{Errc::io, "it fails"};
+    if (step == pause) user.frozen = true;
+    if (step == stop) user.running = false;
+    if (step == probe) return steps::Response(steps::Repository{true});
+    if (step == find_users) return steps::Response(steps::Users{user});
+    if (step == look) return steps::Response(steps::Workplace{});
+    if (step == list || step == first_pass || step == last_pass || step == dump)
+      return steps::Response(steps::Snapshots{{.id = "12345678"}});
+    return steps::Response();
+  }
+  BackupReport work() {
+    std::deque<steps::Input> inputs{steps::Hinted{std::string(kBackupStamp) + "1"}};
+    for (; !inputs.empty(); inputs.pop_front()) {
+      const auto out = runner.step(inputs.front(), {});
+      released = released || !out.released.empty();
+      for (const auto& call : out.calls.started) {
+        if (const auto* sent = std::get_if<steps::SendReport>(&call.request)) return sent->report;
+        const auto* asked = std::get_if<steps::Work>(&call.request);
+        inputs.emplace_back(steps::Replied{
+            call.id, asked != nullptr ? take(asked->step) : steps::Response(steps::Orders{order})});
+      }
+    }
+    FAIL("the node does not report");
+    return {};
+  }
+  bool took(std::initializer_list<steps::Step> in_order) const {
+    auto at = taken.begin();
+    return std::ranges::all_of(
+        in_order, [&](auto step) { return (at = std::find(at, taken.end(), step)) != taken.end(); });
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a backup goes to a directory or to S3, and nowhere else", "[backups]") {
+  const auto address = [](const char* to) {
+    return steps::repository_address(parse_backup_place(to).value(), backed_volume(), "");
+  };
+  CHECK(address("/var/backups/") == "/var/backups/default/data");
+  CHECK(address("s3://bucket/a") == "s3:https://s3.us-east-1.amazonaws.com/bucket/a/default/data");
+  CHECK(address("s3:http://127.0.0.1:9000/bucket") == "s3:http://127.0.0.1:9000/bucket/default/data");
+  for (const char* to : {"", "/", "backups", "/a/../b", "s3://", "s3://bucket/../b", "s3:https://host",
+                         "s3:https://me:secret@host/bucket", "s3://bucket?x", "sftp:host:/a", "rclone:a:b"})
+    CHECK_FALSE(parse_backup_place(to).ok());
+  CHECK(repository_name("a", "../b").find("/../") == std::string::npos);
+}
+
+TEST_CASE("a job's policy names no other variable and no operator", "[backups]") {
+  BackupPolicy policy{.to = "s3://bucket", .credentials = "volume-backups/s3"};
+  REQUIRE(validate(policy, true).ok());
+  SECTION("a variable") { policy.credentials = GENERATE("nomad/jobs/shop", "volume-backups-2"); }
+  SECTION("an operator") { policy.by_operator = true; }
+  SECTION("nothing to keep") { policy.keep = 0; }
+  CHECK_FALSE(validate(policy, true).ok());
+}
+
+TEST_CASE("backups follow the schedule, and old ones are withdrawn before they are removed", "[backups]") {
+  BackupScene s;
+  for (int made = 0; made < 2; ++made) {
+    s.pass(5min);
+    CHECK_FALSE(s.stage());
+    s.pass(1h);
+    s.save();
+  }
+  CHECK_FALSE(s.stage());
+  s.schedule.rebuild(s.view(), s.now);
+  s.pass(1h);
+  s.save();
+  REQUIRE(s.stage() == BackupStage::tidying);
+  CHECK(s.all().run->expired == std::vector{s.repository.front().id});
+  REQUIRE(s.all().backups.size() == 2);
+  CHECK(s.all().backups.front().id == s.repository.back().id);
+  CHECK(s.problem().empty());
+}
+
+TEST_CASE("a backup that fails or does not end is a problem until one succeeds", "[backups]") {
+  BackupScene s;
+  s.pass(10min);
+  CHECK(s.problem().empty());
+  s.pass(2h);
+  CHECK(s.problem() == "volume data: backups are missing");
+  CHECK_FALSE(s.report_by(NodeId{test::uuid(2)}, {.error = "not my run"}).ok());
+  s.report({.error = "the disk is full"});
+  CHECK(s.problem() == "volume data: backups fail");
+  CHECK(s.all().backups.empty());
+  s.pass(3min);
+  s.save();
+  CHECK(s.problem().empty());
+}
+
+TEST_CASE("a restore holds the volume only when the whole backup is there", "[backups]") {
+  BackupScene s;
+  CHECK_FALSE(s.ask(BackupWish::restore).ok());
+  REQUIRE(s.ask(BackupWish::backup).ok());
+  s.save();
+  REQUIRE(s.ask(BackupWish::restore).ok());
+  s.pass(1min);
+  CHECK(s.volume().hold.empty());
+  CHECK_FALSE(s.ask(BackupWish::backup).ok());
+  SECTION("it cannot be fetched") {
+    s.report({.error = "a pack is damaged"});
+    CHECK(s.all().outcomes.back().error == "a pack is damaged");
+  }
+  SECTION("the switch fails halfway, and is repeated") {
+    s.report({});
+    s.pass(1s);
+    REQUIRE(s.stage() == BackupStage::switching);
+    s.report({.error = "the disk is full", .touched = true});
+    CHECK_FALSE(s.volume().hold.empty());
+    CHECK_FALSE(s.ask(BackupWish::cancel).ok());
+    CHECK(s.problem() == "volume data: its restore is stuck");
+    s.report({.replaced = "/old"});
+    CHECK(s.all().outcomes.back().replaced.ends_with(":/old"));
+  }
+  CHECK_FALSE(s.stage());
+  CHECK(s.volume().hold.empty());
+  CHECK(s.problem().empty());
+}
+
+TEST_CASE("a restore on another node takes the volume there", "[backups]") {
+  BackupScene s;
+  REQUIRE(s.ask(BackupWish::backup).ok());
+  s.save();
+  REQUIRE(s.ask(BackupWish::restore, test::uuid(2)).ok());
+  s.report({});
+  s.pass(1s);
+  CHECK(s.volume().node.text == test::uuid(1));
+  s.report({.host_path = "/there"});
+  CHECK(s.stage() == BackupStage::placing);
+  CHECK(s.volume().node.text == test::uuid(2));
+  CHECK_FALSE(s.volume().hold.empty());
+}
+
+TEST_CASE("the task is paused only for the last pass, and always goes on", "[backups]") {
+  using enum steps::Step;
+  BackupNode node;
+  node.failing = GENERATE(std::optional<steps::Step>(), steps::Step::pause, steps::Step::last_pass);
+  const auto report = node.work();
+  CHECK(node.took({store_key, first_pass, hold, node.failing == pause ? stop : pause, last_pass}));
+  CHECK(node.released);
+  CHECK(report.snapshots.size() == (node.failing == last_pass ? 0U : 1U));
+}
+
+TEST_CASE("a dump counts only if its command has succeeded", "[backups]") {
+  BackupNode node;
+  node.order.volume.backup->command = {"pg_dump"};
+  node.failing = GENERATE(std::optional<steps::Step>(), steps::Step::dump, steps::Step::check);
+  const auto report = node.work();
+  CHECK(node.took({steps::Step::dump}));
+  CHECK_FALSE(node.took({steps::Step::hold}));
+  CHECK(report.error.empty() == !node.failing);
+  CHECK(report.snapshots.empty() == node.failing.has_value());
+}
+
+TEST_CASE("a backup that was fetched in part is thrown away", "[backups]") {
+  BackupNode node;
+  node.order.run.stage = BackupStage::fetching;
+  node.order.run.backup.id = "12345678";
+  node.failing = steps::Step::fetch;
+  CHECK(node.work().error == "it fails");
+  CHECK(node.took({steps::Step::fetch, steps::Step::discard}));
+  CHECK_FALSE(node.took({steps::Step::seal}));
+}
+
+TEST_CASE("restic's answers are read as each release gives them", "[backups]") {
+  const auto result = [](steps::Step step, const steps::ResticEnd& end) {
+    return steps::restic_result({step, std::make_shared<const BackupOrder>()}, end);
+  };
+  const steps::ResticEnd missed{3, R"({"message_type":"summary","snapshot_id":"12345678"})",
+                                "a file is gone"};
+  CHECK(result(steps::Step::first_pass, missed).ok());
+  CHECK_FALSE(result(steps::Step::last_pass, missed).ok());
+  CHECK(result(steps::Step::list, {1, "", "Fatal: wrong password or no key found"}).error().code ==
+        Errc::denied);
+  CHECK(result(steps::Step::list, {12}).error().code == Errc::denied);
+  const auto listed =
+      result(steps::Step::list, {0, R"([{"id":"a","tags":["complete","kind=dump"]},{"id":"b"}])"});
+  const auto& snapshots = std::get<steps::Snapshots>(listed.value());
+  CHECK((snapshots.at(0).complete && snapshots.at(0).kind == BackupKind::dump && !snapshots.at(1).complete));
+  CHECK_FALSE(steps::restic_has_sparse("restic 0.13.1 compiled with go").ok());
+  CHECK_FALSE(steps::restic_has_sparse("restic 0.14.0 compiled with go").value());
+  CHECK(steps::restic_has_sparse("restic 0.18.1 compiled with go").value());
+}
