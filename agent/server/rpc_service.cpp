@@ -261,6 +261,7 @@ void RpcService::derive(core::ByteView body, Done done) {
 void RpcService::fetch_attachments(core::ByteView body, Done done) {
   const auto asked = decode_body<cs::FetchAttachments>(body);
   if (!asked.ok()) return done(asked.error());
+  if (const auto known = authenticate(asked->node, asked->secret_id); !known.ok()) return done(known.error());
   secrets_.when_ready(
       lifetime_.guard([this, asked = *asked, done = std::move(done)](const core::Status& ready) {
         if (!ready.ok()) return done(ready.error());

@@ -405,7 +405,7 @@ std::span<const BlockText> group_blocks() {
         {"quiesce", "`\"pause\"`",
          "What happens to the tasks during the last pass over the files: `\"pause\"`, `\"stop\"` or "
          "`\"none\"`."},
-        {"credentials", "the variable `volume-backups`",
+        {"credentials", "the variable volume-backups",
          "The variable with the keys for S3, at or below `volume-backups`."}}},
       {"mount_options",
        "How the storage plugin mounts a CSI volume.",

@@ -54,6 +54,7 @@ void draw_hooks(core::model::Task& task, core::Rng& rng) {
     identity.ttl = kIdentityTtl;
     identity.change_mode = draw_mode();
   }
+  if (rng.chance(300)) task.attachments.push_back({.name = "password", .env = "ATTACHED", .revision = "1"});
   if (rng.chance(300)) task.consul = {"{}"};
   if (rng.chance(400)) add_template(task, kKeyFile, R"({{ key "k" }})", "restart", rng);
   if (!rng.chance(500)) return;

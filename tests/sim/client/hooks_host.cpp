@@ -2,6 +2,7 @@
 #include "tests/sim/client/hooks_host.h"
 
 #include "core/client/env/env.h"
+#include "core/client/hooks/attachments.h"
 #include "core/client/hooks/secret_blocks.h"
 #include "core/template/template.h"
 #include "tests/sim/client/allocs.h"
@@ -135,6 +136,13 @@ void HooksHost::begin(core::CallId call, const hooks::Request& request) {
               if (!cancelled_.contains(call)) reply(render(asked));
             });
           },
+          [&](const hooks::FetchAttachments&) {
+            using Contents = core::Result<core::model::AttachmentContents>;
+            reply(machine_.servers.away()
+                      ? Contents(no_server())
+                      : Contents(Contents::Value{{"password", core::model::attached_value("secret")}}));
+          },
+          [&](const hooks::PlaceAttachments& asked) { on_disk([=, this] { return place(asked); }); },
           [&](const hooks::TakeTurn&) { reply(machine_.servers.away() ? no_server() : core::ok_status()); },
           [](const auto&) { UNREACHABLE(); },
       },
@@ -145,6 +153,17 @@ core::Result<hooks::SignedToken> HooksHost::sign(const hooks::SignIdentity&) {
   if (machine_.servers.away()) return no_server();
   const auto expires = machine_.world.wall() + kIdentityTtl;
   return hooks::SignedToken{sign_identity(expires), "", expires};
+}
+
+core::Result<hooks::Env> HooksHost::place(const hooks::PlaceAttachments& request) {
+  constexpr const char* kKept = "attached";
+  if (request.fetched) TRY(write(request.task, true, kKept, core::to_json(*request.fetched)));
+  if (!machine_.directories.contains(request.task.alloc) ||
+      !machine_.directory(request.task).control.contains(kKept))
+    return core::Error{core::Errc::not_found, "nothing is kept"};
+  TRY(const auto contents, core::from_json<core::model::AttachmentContents>(
+                               machine_.directory(request.task).control.at(kKept).text));
+  return hooks::attached_variables(*core::client::task_of(*request.alloc, request.task.task), contents);
 }
 
 core::Status HooksHost::write(const TaskId& task, bool control, const std::string& path,

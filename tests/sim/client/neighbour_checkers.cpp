@@ -39,6 +39,8 @@ std::string check_credentials_at_start(const core::client::StartTask& order, Mac
   const auto now = machine.world.now();
   if (task.identity && !identity_works(directory.env["NOMAD_TOKEN"], machine.world.wall()))
     return starts + "without a valid identity";
+  if (!task.attachments.empty() && directory.env["ATTACHED"].empty())
+    return starts + "without its attachments";
   if (task.consul.given() && has_consul_identities(*order.alloc) &&
       (machine.consul.token(directory.env["CONSUL_TOKEN"]) == nullptr ||
        directory.files[kConsulTokenFile].text != directory.env["CONSUL_TOKEN"]))

@@ -129,7 +129,8 @@ std::string check_data_found(const Allocation& alloc, Machine& machine) {
 std::string check_storage_stays(const Allocation& alloc, Machine& machine) {
   const auto service = service_of(alloc);
   if (service == Service::plugin || service == Service::leased || service == Service::ingress ||
-      service == Service::named || has_host_volumes(service) || machine.store_of(alloc) != nullptr)
+      service == Service::named || service == Service::backed || has_host_volumes(service) ||
+      machine.store_of(alloc) != nullptr)
     return "";
   return "I22: " + label(alloc) + " runs on " + machine.name + " without its storage";
 }

@@ -168,6 +168,7 @@ Store* Machine::store_of(const core::model::Allocation& alloc) {
     case Service::leased:
     case Service::ingress:
     case Service::named:
+    case Service::backed:
       return nullptr;
   }
   UNREACHABLE();

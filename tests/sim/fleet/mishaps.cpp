@@ -46,7 +46,8 @@ void Mishaps::strike_task(core::Rng& rng) {
   if (running.empty()) return;
   const auto& alloc = *running[rng.below(running.size())];
   const auto ignore = [](const core::Result<Answer>&) {};
-  if (service_of(alloc) == Service::plugin || service_of(alloc) == Service::ingress || rng.chance(300)) {
+  if (service_of(alloc) == Service::plugin || service_of(alloc) == Service::ingress ||
+      service_of(alloc) == Service::backed || rng.chance(300)) {
     const auto& order = machine.launched.at(alloc.id);
     machine.processes.end(order.task, order.run, 1);
   } else if (rng.chance(500)) {

@@ -17,6 +17,7 @@
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
 #include "tests/sim/fleet/root_keys.h"
+#include "tests/sim/fleet/volume_backups.h"
 
 namespace sim::fleet {
 namespace {
@@ -97,6 +98,7 @@ class History {
     images_.look();
     ingress_.look();
     moves_.look();
+    volume_backups_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
     fleet_.require(check_one_identity(fleet_));
@@ -108,6 +110,7 @@ class History {
     images_.strike(rng.fork());
     ingress_.strike(core::Rng(rng).fork());
     moves_.strike(rng.fork());
+    volume_backups_.strike(core::Rng(rng).fork().fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
     if (kind < 30) return mishaps_.strike_machine(rng);
     if (kind < 48) return mishaps_.strike_task(rng);
@@ -126,6 +129,7 @@ class History {
     mishaps_.heal();
     archive_.calm();
     images_.calm();
+    volume_backups_.calm();
     settle(kHealingMost, "after healing: ");
   }
 
@@ -135,6 +139,7 @@ class History {
     if (breach.empty()) breach = mesh_.check_converged();
     if (breach.empty()) breach = names_.check_converged();
     if (breach.empty()) breach = moves_.check_converged();
+    if (breach.empty()) breach = volume_backups_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
     if (breach.empty()) breach = ingress_.check_converged();
@@ -167,6 +172,7 @@ class History {
   NameChecks names_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
+  VolumeBackupChecks volume_backups_{fleet_};
   Ingress ingress_{fleet_};
 };
 

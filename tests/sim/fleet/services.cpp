@@ -55,6 +55,7 @@ void add_names(core::model::Job& job) {
 }  // namespace
 
 core::model::JobKey job_key(Service service) {
+  if (service == Service::backed) return {"default", {"backed"}};
   if (service == Service::named) return {"default", {"named"}};
   return {"default", core::JobId{std::string(kJobNames.at(static_cast<std::size_t>(service)))}};
 }
@@ -95,6 +96,7 @@ core::model::Job job_of(Service service, std::uint64_t edition) {
 
 Service service_of(const core::model::Allocation& alloc) {
   if (alloc.ns == core::model::kIngressNamespace) return Service::ingress;
+  if (alloc.job_id == job_key(Service::backed).id) return Service::backed;
   if (alloc.job_id == job_key(Service::named).id) return Service::named;
   return kServices.at(
       static_cast<std::size_t>(std::ranges::find(kJobNames, alloc.job_id.text) - kJobNames.begin()));

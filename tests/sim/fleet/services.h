@@ -19,6 +19,7 @@ enum class Service {
   shared,     // two groups with two host volumes that the job creates; needs kLevel4
   ingress,    // the jobs of ingress.h, which come and go
   named,      // in the cluster network, if the history has that (groups.h); so it is not among kServices
+  backed,  // its volume has backups, if the history has those (volume_backups.h); not among kServices either
 };
 inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky, Service::host,
                                       Service::csi,    Service::leased,    Service::shared};

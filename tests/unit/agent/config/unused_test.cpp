@@ -160,6 +160,7 @@ const std::set<std::string> kActs{
     "client.alloc_dir",
     "client.host_volumes_dir",
     "client.host_volume_plugin_dir",
+    "client.volume_backup_dirs",
     "client.servers",
     "client.node_id",
     "client.node_class",

@@ -124,7 +124,8 @@ TEST_CASE("a key that is left out has the default that the reference states", "[
   std::size_t checked = 0;
   for (const auto& [block, path] : paths) {
     REQUIRE(block != nullptr);
-    if (!path.starts_with("job.")) continue;  // variables are not part of the job
+    if (!path.starts_with("job.")) continue;    // variables are not part of the job
+    if (block->name == "attachment") continue;  // nor are attachments
     for (const auto& key : block->keys) {
       const std::string name(key.name);
       CAPTURE(path, name, key.fallback);

@@ -159,6 +159,7 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.Tasks.Config",
     "TaskGroups.Tasks.Env",
     "TaskGroups.Tasks.PushedImage",
+    "TaskGroups.Tasks.Attachments.Name",
     "TaskGroups.Tasks.Meta",
     "TaskGroups.Tasks.KillTimeout",
     "TaskGroups.Tasks.KillSignal",
