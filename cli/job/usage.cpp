@@ -14,7 +14,6 @@
 namespace cli {
 namespace {
 
-using core::usage::Report;
 using core::usage::Use;
 
 constexpr std::size_t kUsageRowsShown = 12;
@@ -99,7 +98,7 @@ void show_task_usage(const Call& call, const core::usage::TaskUsage& task, core:
 }
 
 // Returns the exit code.
-int tell_of_silent_nodes(const Call& call, const Report& report) {
+int tell_of_silent_nodes(const Call& call, const core::usage::Report& report) {
   std::size_t unnamed = 0;
   for (const auto& node : report.silent)
     if (node.name.empty())
@@ -123,7 +122,7 @@ core::Result<int> job_usage(Call& call) {
   const auto reply = ask_for_usage(call, "/v1/job/" + path_id(id.ok() ? *id : call.word(0)) + "/usage",
                                    std::move(parameters));
   if (!reply.ok()) return id.ok() || reply.error().code != core::Errc::not_found ? reply.error() : id.error();
-  TRY(const auto report, call.shown<Report>("Error reading usage", reply->body.root()));
+  TRY(const auto report, call.shown<core::usage::Report>("Error reading usage", reply->body.root()));
   if (call.as_data()) {
     TRY(call.show_data(reply->body.root()));
     return tell_of_silent_nodes(call, report);
@@ -137,7 +136,7 @@ core::Result<int> job_usage(Call& call) {
   return tell_of_silent_nodes(call, report);
 }
 
-std::vector<Row> top_node_rows(const Report& report) {
+std::vector<Row> top_node_rows(const core::usage::Report& report) {
   std::vector<Row> rows{{"Node", "CPU MHz", "Reserved", "Used", "Memory MiB", "Reserved", "Used", "Peak"}};
   for (const auto& [id, name, capacity, allocated, use, points] : report.nodes)
     rows.push_back(
@@ -166,7 +165,7 @@ std::vector<Row> top_task_rows(const std::vector<core::usage::TaskUsage>& tasks,
   return rows;
 }
 
-void show_top(const Call& call, Report report) {
+void show_top(const Call& call, core::usage::Report report) {
   auto& tasks = report.tasks;
   // A task that is killed as soon as it starts is seldom seen running.
   std::erase_if(tasks, [&](const core::usage::TaskUsage& task) {
@@ -190,7 +189,7 @@ core::Result<int> top(Call& call) {
   TRY(auto parameters, usage_parameters(call));
   if (!call.api.names_namespace()) call.api.use_namespace("*");
   TRY(const auto reply, ask_for_usage(call, "/v1/usage", std::move(parameters)));
-  TRY(const auto report, call.shown<Report>("Error reading usage", reply.body.root()));
+  TRY(const auto report, call.shown<core::usage::Report>("Error reading usage", reply.body.root()));
   if (call.as_data())
     TRY(call.show_data(reply.body.root()));
   else

@@ -70,10 +70,6 @@ Result<std::map<std::string, core::model::HostVolume>> host_volumes(
   return out;
 }
 
-paths::Place place_of_host_volume(const std::string& path, const core::model::Node& node) {
-  return place_of_volume(path, node.host_volumes);
-}
-
 Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
                                            const core::model::Task& task, const core::client::TaskEnv& env,
                                            const core::model::Node& node, const MountedVolumes& mounted) {

@@ -30,7 +30,4 @@ core::Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& 
                                                  const core::model::Node& node,
                                                  const MountedVolumes& mounted = {});
 
-// The path of one of the node's volumes, split where tasks could have changed it.
-paths::Place place_of_host_volume(const std::string& path, const core::model::Node& node);
-
 }  // namespace agent::client
