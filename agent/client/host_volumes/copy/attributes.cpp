@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <tuple>
 
 #include "agent/client/posix.h"
 
@@ -42,7 +43,7 @@ core::Status set_attributes(int parent, const std::string& name, const Entry& is
     return attribute_failure("chown " + wanted.path);
   const bool extended = is.attributes != wanted.attributes || (owner && !wanted.attributes.empty());
   if (extended && !link)
-    (void)::fchmodat(parent, name.c_str(), S_IRWXU, 0);  // an agent that is not root needs it
+    std::ignore = ::fchmodat(parent, name.c_str(), S_IRWXU, 0);  // an agent that is not root needs it
   if (extended) TRY(set_extended(paths::through(parent) + "/" + name, is, wanted, strict));
   // The bits must not pass to the agent's own user.
   const auto mode = wanted.mode & (owner && ::geteuid() != 0 && !S_ISDIR(is.mode) ? 01777U : 07777U);
