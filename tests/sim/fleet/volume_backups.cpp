@@ -100,7 +100,7 @@ void VolumeBackupChecks::look_at(Machine& machine) {
                 .torn = host.torn};
   if (host.agent != 0 && !host.runner) {
     host.timers = std::make_unique<client::Timers>(fleet_.world);
-    host.runner = std::make_unique<client::Stepper<Runner>>(
+    host.runner = std::make_unique<client::Stepper<core::client::backups::BackupRunner>>(
         fleet_.world, [this, &machine](backups::Output& out) { carry_out(machine, out); });
     if (!host.workplaces.empty()) host.runner->tell(backups::FoundWorkplaces{});
   }

@@ -22,7 +22,6 @@ class VolumeBackupChecks {
   std::string check_converged() const;
 
  private:
-  using Runner = core::client::backups::BackupRunner;
   using Work = core::client::backups::Work;
   using Response = core::client::backups::Response;
   using Life = std::pair<core::AllocId, std::uint64_t>;  // one process of the task
@@ -32,7 +31,7 @@ class VolumeBackupChecks {
   };
   struct Host {
     std::uint64_t agent = 0;  // for which `runner` runs
-    std::unique_ptr<client::Stepper<Runner>> runner;
+    std::unique_ptr<client::Stepper<core::client::backups::BackupRunner>> runner;
     std::unique_ptr<client::Timers> timers;
     std::set<core::CallId> cancelled;
     std::set<std::string> holds;
