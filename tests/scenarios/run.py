@@ -4,6 +4,8 @@
 import sys
 
 import alerts
+import attachments
+import backups
 import breakages
 import certificates
 import changes
@@ -41,7 +43,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, removal, database, volumes, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
+MODULES = [cluster, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
