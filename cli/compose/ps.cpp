@@ -219,6 +219,10 @@ core::Result<int> ps(Call& call) {
           (!call.words.empty() && std::count(call.words.begin(), call.words.end(), container.service) == 0))
         continue;
       TRY(auto one, describe(call, stack.name, container));
+      if (stack.files && job == stack.name)
+        if (const auto& name = stack.files->root["services"][one.service]["container_name"].text;
+            !name.empty())
+          one.name = name;
       all.push_back(std::move(one));
     }
   }

@@ -63,6 +63,9 @@ class Attached {
       : call_(call), done_(done), printer_(call, shown_services(call, done)) {}
 
   core::Result<int> follow() {
+    // A container that fails also fails the deployment, but its exit code is what was asked for.
+    if (done_.code != 0) TRY(look());
+    if (done_.code != 0 && !exited_) return done_.code;
     Api::Parameters parameters{{"follow", "true"}};
     if (done_.index.value > 0) parameters.emplace_back("from_index", to_string(done_.index));
     const auto streamed = stream_job_logs(call_.api, done_.project, std::move(parameters),
@@ -148,7 +151,6 @@ core::Result<int> up(Call& call) {
   }
   TRY(const auto done, roll_out(call, std::move(options), files, std::move(how)));
   if (call.has("dry-run")) return done.code;
-  // A container that fails also fails the deployment, but its exit code is what was asked for.
   if (done.code == 1 && aborts(call)) return Attached(call, done).follow();
   if (done.code != 0) return done.code;
   TRY(recreate(call, done, before));
