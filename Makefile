@@ -6,7 +6,7 @@ Build
   make                       build/nomad, optimized
   make debug                 build/debug/nomad, fast to compile, for a debugger
   make dev                   run a server and a client in one process
-  make demo                  run some jobs on such an agent
+  make demo                  run a Compose file and a job on such an agent
   make install               into PREFIX, SYSCONFDIR and DESTDIR
   make dist                  build/dist: one file, .deb and image, for x86-64 and ARM64
   make deb                   the same for this processor; VERSION names them

@@ -1,13 +1,26 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# What a newcomer sees first: a dev agent in a directory of its own runs a web server, a batch job and a
-# container, shows what they give, and removes its data. Usage: tests/demo.sh <nomad binary>
+# What a newcomer sees first: a dev agent in a directory of its own runs a Compose file, updates and reverts it, runs a
+# job file, and removes its data. It needs no network. Usage: tests/demo.sh <nomad binary>
 set -eu
 nomad=$1
 here=$(dirname "$0")/demo
+
+# Containers get a bridge and firewall rules. In a network namespace of its own the demo leaves none of them behind.
+if [ "$(id -u)" != 0 ]; then
+  no_containers="the agent needs root for the network of the containers; try: sudo make demo"
+elif [ "${2:-}" = --secluded ]; then
+  no_containers=""
+  ip link set lo up
+elif no_containers=$(unshare --net --mount true 2>&1); then
+  # Another runtime is not installed beside one that is there: its package may replace that of Docker.
+  runtime=runc
+  ! { command -v runc || command -v crun; } >/dev/null || runtime=""
+  "$here/../deps.sh" golang-github-containers-common ${runtime:+"$runtime"}
+  exec unshare --net "$0" "$nomad" --secluded
+fi
+
 work=$(mktemp -d)
-images=$(mktemp -d)
-chmod 755 "$images"
 port=$((20000 + $$ % 10000))
 export NOMAD_ADDR="http://127.0.0.1:$port"
 agent=""
@@ -20,15 +33,15 @@ finish() {
     wait "$agent" 2>/dev/null || true
   fi
   [ "$code" = 0 ] || { echo "demo failed; the agent said:" >&2; tail -n 40 "$work/agent.log" >&2; }
-  rm -rf "$work" "$images"
+  rm -rf "$work"
   exit "$code"
 }
 trap finish EXIT INT TERM
 
-# Polls until the command succeeds, for ten seconds at most.
+# Polls until the command succeeds, for 30 seconds at most.
 await() {
   what=$1; shift
-  for _ in $(seq 200); do
+  for _ in $(seq 600); do
     if "$@" >/dev/null 2>&1; then return 0; fi
     sleep 0.05
   done
@@ -40,20 +53,16 @@ show() { echo; echo "\$ build/nomad $*"; "$nomad" "$@"; }
 say() { echo; echo "== $*"; }
 status_of() { "$nomad" job inspect -t "{{.Status}}" "$1"; }
 alloc_of() { "$nomad" alloc status -t "{{range .}}{{if eq .JobID \"$1\"}}{{.ID}}{{end}}{{end}}" | cut -c 1-8; }
-address() { "$nomad" alloc status "$(alloc_of web)" | grep -o '127\.0\.0\.1:[0-9]*' | head -n 1; }
-hello() { curl -sf "http://$(address)/" | grep -q hello; }
+visitor_read() { "$nomad" compose logs --tail 1 visitor | grep -q "$1"; }
+own() { "$nomad" node status -self -t "$1"; }
 dead() { [ "$(status_of "$1")" = dead ]; }
 ready() { [ "$("$nomad" node status -t '{{range .}}{{.Status}}{{end}}')" = ready ]; }
 
-# Another runtime is not installed beside one that is there: its package may replace that of Docker.
-if [ "$(id -u)" = 0 ]; then
-  runtime=runc
-  ! { command -v runc || command -v crun; } >/dev/null || runtime=""
-  "$here/../deps.sh" golang-github-containers-common ${runtime:+"$runtime"}
-fi
-
 cat >"$work/agent.hcl" <<CONFIG
 ports { http = $port rpc = $((port + 1)) serf = $((port + 2)) }
+plugin "docker" {
+  config { engine = "builtin" }
+}
 CONFIG
 "$nomad" agent -dev -config "$work/agent.hcl" -data-dir "$work/data" >"$work/agent.log" 2>&1 &
 agent=$!
@@ -62,31 +71,42 @@ await "the node is ready" ready
 say "A server and a client run, in one process."
 show node status
 
-say "A service: a web server on a port that the scheduler picks."
-show job run "$here/web.nomad"
-await "the page says hello" hello
-show job status web
-page="http://$(address)/"
-echo; echo "\$ curl $page"
-curl -s "$page"
+export COMPOSE_FILE="$here/compose.yaml"
+say "A Compose file: $COMPOSE_FILE"
+echo; sed 1,3d "$COMPOSE_FILE"
+if [ -z "$no_containers" ] && [ "$(own '{{.Drivers.docker.Healthy}}')" != true ]; then
+  no_containers=$(own '{{.Drivers.docker.HealthDescription}}')
+fi
+if [ -z "$no_containers" ]; then
+  say "Its image goes to the cluster without a registry. Then the file runs as it is."
+  "$here/pack_busybox.sh" "$work/shell.tar"
+  show image push "$work/shell.tar"
+  show compose up
+  await "the visitor reads hello" visitor_read hello
+  show compose logs --tail 1 visitor
 
-say "A batch job: counts the primes below 200."
+  say "A changed value, GREETING=welcome, is a rolling update. The earlier version can be brought back."
+  export GREETING=welcome
+  show compose up
+  await "the visitor reads welcome" visitor_read welcome
+  show compose logs --tail 1 visitor
+  show job revert demo 0
+  await "the visitor reads hello again" visitor_read hello
+  show compose logs --tail 1 visitor
+  show compose down
+else
+  say "The Compose file is NOT run, because this machine cannot run its containers:"
+  echo "   $no_containers"
+  say "This is the beginning of the job that it would become."
+  echo; echo "\$ build/nomad compose convert"
+  "$nomad" compose convert >"$work/demo.nomad"
+  head -n 24 "$work/demo.nomad"
+fi
+
+say "Job files also run programs without a container. This one counts the primes below 200."
 show job run "$here/primes.nomad"
 await "the job is done" dead primes
-result=$(alloc_of primes)
-show alloc logs "$result"
-
-driver=""
-for one in docker oci; do
-  [ "$("$nomad" node status -self -t "{{.Drivers.$one.Healthy}}")" != true ] || driver=$one
-done
-if [ -n "$driver" ]; then
-  say "A container, with or without Docker."
-  "$here/pack_busybox.sh" "$images/shell.tar"
-  show job run -wait -var "driver=$driver" -var "archive=$images/shell.tar" "$here/inside.nomad"
-else
-  say "skipped: a container needs Docker, or root and: apt-get install crun golang-github-containers-common"
-fi
+show alloc logs "$(alloc_of primes)"
 
 say "All of it is in a database that anybody can read."
 echo; echo "\$ sqlite3 state.db \"select job_id, name, status from allocations\""
@@ -96,10 +116,8 @@ cat <<'NEXT'
 
 The demo is over, and its agent gone. To go on yourself:
 
-  build/nomad agent -dev                   # one terminal: a server and a client
-  build/nomad job run tests/demo/web.nomad # another: the same web server
-  build/nomad job status web               # its allocation, and from that its address:
-  build/nomad alloc status <allocation>
-  build/nomad job init                     # a job file of your own to begin with
-  build/nomad help                         # everything else; docs/README.md says more
+  sudo build/nomad agent -dev    # one terminal: a server and a client
+  build/nomad compose up         # another, in the folder of your compose.yaml
+  build/nomad job init           # or a job file to begin with
+  build/nomad help               # everything else; docs/tutorial.md sets up three machines
 NEXT

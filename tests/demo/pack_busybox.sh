@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 mkdir -p root/bin
 cp /bin/busybox root/bin/
-for name in sh httpd ps hostname; do ln -s busybox "root/bin/$name"; done
+for name in sh httpd ps hostname sleep wget; do ln -s busybox "root/bin/$name"; done
 tar -C root --owner=0 --group=0 -cf layer.tar .
 printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
   "$(dpkg --print-architecture)" "$(sha256sum layer.tar | cut -d ' ' -f 1)" >config.json

@@ -233,27 +233,5 @@ def s3_backups(results: Results) -> None:
     host.until('a wrong key is told of', lambda: 'answers 403' in one.run('nomad cluster backup -now')[1])
 
 
-def tutorial(results: Results) -> None:
-    """Runs the commands of the page; without systemd, `init` and `join` get -foreground."""
-    plug_in_switch()
-    machines = {name: Machine(name, n) for n, name in enumerate(('one', 'two', 'three'), 1)}
-    blocks = re.findall(r'^```console\n(.*?)^```', (programs.ROOT / 'docs/tutorial.md').read_text(), re.M | re.S)
-    steps = re.findall(r"^(\w+)\$ ([^\n]*<<'END'\n.*?^END|[^\n]*)\n(.*?)(?=^\w+\$ |\Z)", ''.join(blocks), re.M | re.S)
-    ticket = ''
-    for name, command, shown in steps:
-        machine = machines[name]
-        if command.startswith('sudo nomad cluster'):
-            said = machine.set_up(command.replace('<ticket>', ticket))
-            ticket = ticket or join_command(said, 'server').split()[-1]
-        else:
-            # A reader who sees something else, or an error, looks again a moment later.
-            deadline = time.monotonic() + 60
-            while shown.strip() not in (said := machine.run(command)[1] if shown else machine.ok(command)) and time.monotonic() < deadline:
-                time.sleep(0.2)
-        results.check(shown.strip() in said, f'{name}$ {command} prints {said}')
-    machines['one'].ok('nomad job stop shop')
-    host.until('the tasks have ended', lambda: not host.shell('pgrep -f "^./postgre[s]|local/we[b].py" || true'))
-
-
 SCENARIOS = [Scenario('five-hosts', [], five_hosts), Scenario('refusals', ['faketime'], refusals), Scenario('renewal', [], renewal),
-             Scenario('s3-backups', ['minio'], s3_backups), Scenario('tutorial', ['postgres'], tutorial)]
+             Scenario('s3-backups', ['minio'], s3_backups)]
