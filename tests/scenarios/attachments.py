@@ -84,7 +84,7 @@ def versions(results: Results) -> None:
         check_hidden(results, api, secret, plan + succeeds(api, 'job', 'history', '-p', 'shop') + succeeds(api, 'job', 'inspect', 'shop'))
 
     old, = api.get('/v1/operator/keyring/keys')
-    succeeds(api, 'operator', 'root', 'keyring', 'rotate', '-full', '-now')
+    succeeds(api, 'operator', 'root', 'keyring', 'rotate', '-full')
     host.until('the old key is unused', lambda: api.command('operator', 'root', 'keyring', 'remove', old['KeyID'])[0] == 0)
     succeeds(api, 'operator', 'snapshot', 'save', 'backup')
     succeeds(api, 'job', 'stop', '-detach', '-purge', 'shop')

@@ -221,7 +221,7 @@ def guards(results: Results) -> None:
         api.token = token
         fails(results, api, why, 'volume', 'backup', name)
     results.equal('the files in a directory that the node does not allow', os.listdir(host.WORK / 'private'), [])
-    create(api, 'state', to=str(host.WORK / 'c0/backups'))
+    create(api, 'state', to=str(host.WORK / 'c0/client/backups'))
     fails(results, api, 'belongs to', 'volume', 'backup', 'state')
     for keys, why in [({'to': 'relative'}, 'absolute directory'), ({'keep': 0}, 'keep must'), ({'credentials': 'other'}, 'volume-backups')]:
         fails(results, api, why, 'volume', 'create', host.write('bad.hcl', SPECIFICATION.format(name='bad') + block(**keys)))

@@ -27,7 +27,7 @@ bool has_entry(int directory, const std::string& name) {
 
 // For calls that refuse O_PATH.
 core::Result<paths::Descriptor> readable_directory(int directory) {
-  return posix::open_directory(paths::through(directory));
+  return posix::open_directory(paths::through(directory) + "/.");
 }
 
 core::Status sync_files_of(int directory) {
