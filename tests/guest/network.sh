@@ -26,7 +26,7 @@ cp "$(agent/package/deb.sh "$binary" "$folder")" "$files/new.deb" || fail "canno
 traefik=$(cd tests/scenarios && python3 -B -c 'import programs; programs.install(["traefik"]); print(programs.path("traefik"))') ||
   fail "Traefik cannot be had"
 cp "$traefik" "$files/traefik"
-echo "${*:-tunnels tunnels-blocked}" >"$files/scenarios"
+echo "${*:-tunnels tunnels-blocked shop-on-five-hosts}" >"$files/scenarios"
 
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT

@@ -33,7 +33,7 @@ ok "... whose device goes with the package" 0 "$(devices)"
 mkdir /opt/test
 mv tests docs traefik /opt/test/
 for name in $(cat scenarios); do
-  (cd /opt/test && NOMAD_BIN=/usr/local/bin/nomad OFFICIAL_TRAEFIK=/opt/test/traefik tests/scenarios/run.py "$name") 2>&1 | tee result
+  (cd /opt/test && CERTIFICATE_SECONDS=900 NOMAD_BIN=/usr/local/bin/nomad OFFICIAL_TRAEFIK=/opt/test/traefik tests/scenarios/run.py "$name") 2>&1 | tee result
   ok "the scenario $name holds with the kernel's WireGuard" "1 passed, 0 failed" "$(tail -n 1 result)"
 done
 echo "all checks were made"

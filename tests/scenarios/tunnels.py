@@ -106,7 +106,7 @@ def providers(results: Results) -> None:
         nft add rule ip router faults ip daddr {HOME}.0/24 ip saddr {a.ip} udp length '>' 1340 drop""")
     join = join_command(a.set_up('nomad cluster init -port 5000'), 'client')
     results.equal('the nodes when init returns', [one['State'] for one in network(a).values()], ['ready'])
-    b.set_up(f'{join} -advertise 192.0.2.2')
+    b.set_up(join.replace('join', 'join -advertise 192.0.2.2', 1))
     c.set_up(join)
     d.set_up(join)
     await_nodes(a, 4)
@@ -182,7 +182,7 @@ def switch(results: Results) -> None:
     a, b = Machine('a', 1), Machine('b', 2)
     code, said = a.run('nomad cluster init -foreground -network-range 10.8.0.0/16')
     results.check(code != 0 and '10.8.0.0/24 on eth0' in said and not a.files(), f'a range with a route gives {code}: {said}')
-    has_module = 'wireguard' in host.shell('modprobe wireguard 2>/dev/null; ls /sys/module')
+    has_module = a.run('ip link add trial type wireguard; ip link delete trial')[0] == 0
     program = programs.path('wireguard-go')
     a.ok(f'mount --bind /dev/null {program}')
     printed = a.set_up('nomad cluster init -network-range 172.20.0.0/16')
