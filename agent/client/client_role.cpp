@@ -337,7 +337,10 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
     });
   });
   driver_->begin();
-  tunnels_->begin([this](const auto& change) { driver_->change_node(change); });
+  tunnels_->begin([this](const auto& change) {
+    driver_->change_node(change);
+    driver_->tell(core::client::NodeChanged{.urgent = true});
+  });
   if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);
   backups_->serve(*driver_);

@@ -272,7 +272,10 @@ void Client::on(const MachineRemoved&, Now now, Output&) {
   halting_ = true;
 }
 
-void Client::on(const NodeChanged&, Now now, Output&) { contact_.on_node_changed(now); }
+void Client::on(const NodeChanged& in, Now now, Output&) {
+  contact_.on_node_changed(now);
+  if (in.urgent) contact_.beat_by(now.at);
+}
 
 void Client::on(const Assigned& in, Now now, Output& out) {
   const auto before = assignments_.seen().index;

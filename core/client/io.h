@@ -66,7 +66,9 @@ struct HeartbeatFailed {
 // A server that has proved its identity has refused this machine's certificate as revoked.
 struct MachineRemoved {};
 // What this node offers has changed since it registered.
-struct NodeChanged {};
+struct NodeChanged {
+  bool urgent = false;  // other nodes wait for it, so it is not held back for further changes
+};
 
 // Everything assigned to this node at `index`: allocation -> its AllocModifyIndex.
 struct Assigned {

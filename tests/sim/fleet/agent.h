@@ -23,7 +23,7 @@ class Agent {
   void resume() { process_.resume(); }
   // Machine::node has changed.
   void change_node() {
-    process_.soon([this] { feed(core::client::NodeChanged{}); });
+    process_.soon([this] { feed(core::client::NodeChanged{.urgent = true}); });
   }
   bool paused() const { return process_.paused(); }
   // A server has told it that its certificate is revoked.

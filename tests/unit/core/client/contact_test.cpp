@@ -82,6 +82,14 @@ TEST_CASE("a changed node registers again once, not at every change", "[client]"
   CHECK(node.take_all<Register>().size() == 1);
 }
 
+TEST_CASE("an urgent change of the node is registered at once", "[client]") {
+  Node node;
+  node.join();
+  node.feed(NodeChanged{.urgent = true});
+  node.run(100ms);
+  CHECK(node.take_all<Register>().size() == 1);
+}
+
 TEST_CASE("the watch of assignments begins with registration and is taken up again when it ends",
           "[client]") {
   Node node;
