@@ -88,7 +88,7 @@ def first_start(results: Results, api: Member) -> None:
     results.equal('the container name', inside(api, 'web', 'wget -qO- http://shop_db:5432/seed'), 'seed')
     results.check('root' in inside(api, 'web', 'wget -qO- http://127.0.0.1:81/passwd'), 'beside does not share the network of web')
     address = inside(api, 'db', 'hostname -i')
-    results.equal('another network', inside(api, 'everywhere', f'nc -w 1 {address} 5432 </dev/null && echo open || echo closed').split()[-1], 'closed')
+    results.equal('another network', inside(api, 'everywhere', f'nc -w 1 {address} 5432 </dev/null 2>/dev/null && echo open || echo closed'), 'closed')
     results.equal('the published page', host.http(f'http://{host.ADDRESS}:8080/')[1], 'one')
     results.equal('a port on loopback', (listens('127.0.0.1', 8081), listens(host.ADDRESS, 8081)), (True, False))
     limit = 'cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true'

@@ -7,6 +7,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/compose/job/draft.h"
+#include "core/model/names/job_rules.h"
 #include "core/model/network/cluster_network.h"
 
 namespace core::compose::drafting {
@@ -50,6 +51,11 @@ void check_network(Draft& draft, const Node& network) {
   }
 }
 
+void check_name(Draft& draft, const Node& name) {
+  if (!model::is_cluster_name(name.text))
+    draft.warn(name, "is no host name, so other services cannot find this one by it");
+}
+
 // The names under which Docker knows the service's container in each of its networks.
 Texts names_of(const Draft& draft, const Group& group, const Node& service) {
   Texts out{service.key};
@@ -72,7 +78,11 @@ void draft_segments(Draft& draft, Group& group, const Node& service, Block& bloc
     const auto& network = draft.project.root["networks"][use.key];
     check_network(draft, network);
     auto aliases = names_of(draft, group, service);
-    for (const auto& alias : draft.take(use["aliases"]).children) aliases.push_back(alias.text);
+    for (const auto& alias : draft.take(use["aliases"]).children) {
+      aliases.push_back(alias.text);
+      check_name(draft, alias);
+    }
+    std::erase_if(aliases, [](const std::string& name) { return !model::is_cluster_name(name); });
     std::ranges::sort(aliases);
     aliases.erase(std::unique(aliases.begin(), aliases.end()), aliases.end());
     block
@@ -155,7 +165,12 @@ void draft_ports(Draft& draft, Group& group, const Node& service, Block& block) 
 }
 
 void draft_names(Draft& draft, Group& group, const Node& owner, Block& block) {
-  const auto hostname = literal(draft.take(owner["hostname"]).text);
+  const bool templated = draft.take(owner["hostname"]).text.find("{{") != std::string::npos;
+  const auto hostname = !templated                                       ? literal(owner["hostname"].text)
+                        : owner["hostname"].text == "{{.Node.Hostname}}" ? "${attr.unique.hostname}"
+                                                                         : "";
+  if (hostname.empty())
+    draft.warn(owner["hostname"], "has no effect: of Swarm's templates, only {{.Node.Hostname}} is known");
   const auto servers = draft.texts(owner["dns"]), searches = draft.texts(owner["dns_search"]);
   const auto options = draft.texts(owner["dns_opt"]);
   if (!group.on_host) block.text("hostname", hostname);
@@ -169,7 +184,7 @@ void draft_names(Draft& draft, Group& group, const Node& owner, Block& block) {
           .list("dns_search_domains", searches)
           .list("dns_options", options);
     service.config.list("extra_hosts", draft.texts(owner["extra_hosts"]));
-    draft.take(service["container_name"]);
+    check_name(draft, draft.take(service["container_name"]));
     draft.take(service["links"]);
     draft.take(service["expose"]);  // the members of a network reach all ports
     draft.warn(service["domainname"], "has no effect; write the whole name into `hostname`");

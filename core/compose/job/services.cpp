@@ -35,10 +35,7 @@ std::optional<Block> draft_check(Draft& draft, Service& service) {
   const bool from_image = !is_given(draft.take(test));
   if (from_image && !is_given(asked) && !is_awaited_healthy(draft, service)) return std::nullopt;
   Block check("check");
-  check.text("name", "healthcheck")
-      .text("type", "script")
-      .text("task", service.name)
-      .flag("from_image", from_image);
+  check.text("name", "healthcheck").text("type", "script").flag("from_image", from_image);
   if (!from_image) {
     auto words = draft.command_words(test, service.name + "-healthcheck", service.task);
     if (words.size() < 2 || (kind != "CMD" && kind != "CMD-SHELL")) {
@@ -172,7 +169,7 @@ void draft_services(Draft& draft, Service& service) {
                  "the ingress cannot reach a service without a network; remove this");
   if (ports.empty() && check) ports[0] = {};
   for (auto& [port, served] : ports) {
-    auto& block = service.group.block.add("service");
+    auto& block = service.add("service");  // in the task, so that its checks have the task's attachments
     block.text("name", registered_name(draft, service, ports.size() > 1 ? "-" + std::to_string(port) : ""));
     block.text("provider", "nomad")
         .text("port", port > 0 ? std::to_string(port) : "")

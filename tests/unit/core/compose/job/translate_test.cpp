@@ -95,7 +95,7 @@ TEST_CASE("restart policies and conditions", "[compose][job]") {
   CHECK(job.group("db")->tasks[0].restart_policy->attempts == 3);
   CHECK(job.group("migrate")->tasks[0].restart_policy->attempts == 0);
   CHECK(job.group("migrate")->reschedule_policy->unlimited == false);
-  const auto& check = job.group("db")->services.at(0).checks.at(0);
+  const auto& check = job.group("db")->tasks[0].services.at(0).checks.at(0);
   CHECK(check.args == Texts{"-c", "pg_isready"});
   CHECK(check.start_period == 10s);
 }
@@ -165,11 +165,12 @@ TEST_CASE("a cluster with only Podman gets that driver", "[compose][job]") {
 }
 
 TEST_CASE("labels and x-ingress reach the ingress", "[compose][job]") {
-  const auto blocks = Shop().web("x-ingress: {host: Shop.example.com, port: 8000}").services.at(0);
+  const auto blocks = Shop().web("x-ingress: {host: Shop.example.com, port: 8000}").tasks[0].services.at(0);
   CHECK((blocks.port_label == "8000" && blocks.ingress.at(0).host == "shop.example.com"));
   const auto tags = Shop()
                         .web(R"yaml(expose: [3000]
     labels: [traefik.enable=true, "traefik.http.routers.a.rule=Host(`a.example.com`)"])yaml")
+                        .tasks[0]
                         .services.at(0);
   CHECK((tags.port_label == "3000" && tags.tags.size() == 2));
 }
