@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/base/limits.h"
+#include "core/base/limits/cluster_names.h"
 #include "core/model/names/member.h"
 
 namespace core::health {
@@ -23,9 +23,9 @@ std::optional<model::ClusterPresence> presence_of(const model::Allocation& alloc
 
 std::vector<Lead> refused_connections(const model::StateView& view, const model::Job& job, WallTime now) {
   std::vector<Lead> out;
+  std::set<std::string> texts;
   const auto add = [&](std::string text, WallTime time) {
-    if (out.size() < limits::kHealthCausesMax && std::ranges::find(out, text, &Lead::text) == out.end())
-      out.push_back({LeadKind::connection, std::move(text), {time}});
+    if (texts.insert(text).second) out.push_back({LeadKind::connection, std::move(text), {time}});
   };
   std::set<std::string> ended;  // before their node could report a refusal; only the receiver knows of it
   for (const auto& alloc : view.allocs_of(key(job))) {
@@ -38,8 +38,7 @@ std::vector<Lead> refused_connections(const model::StateView& view, const model:
         (alloc->client_status == model::ClientStatus::failed || job.ends()))
       ended.insert(presence->address);
   }
-  if (ended.empty()) return out;
-  view.each_node([&](const model::NodePtr& node) {
+  const auto ask_receivers = [&](const model::NodePtr& node) {
     for (const auto& alloc : view.allocs_on(node->id))
       if (const auto presence = alloc->client_terminal() ? std::nullopt : presence_of(*alloc))
         for (const auto& refusal : presence->refusals)
@@ -48,7 +47,10 @@ std::vector<Lead> refused_connections(const model::StateView& view, const model:
                                      : presence->address + " in namespace " + alloc->ns) +
                     ": " + refusal.text,
                 refusal.time);
-  });
+  };
+  if (!ended.empty()) view.each_node(ask_receivers);
+  std::ranges::stable_sort(out, [](const Lead& a, const Lead& b) { return a.time.at > b.time.at; });
+  out.resize(std::min(out.size(), limits::kRefusalsShownMax));
   return out;
 }
 

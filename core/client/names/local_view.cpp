@@ -19,25 +19,11 @@ using model::Readiness;
 // In the order of their precedence.
 std::vector<std::string> scopes_of(const model::Allocation& asker) {
   std::vector<std::string> out{model::job_scope(asker.job_key())};
-  for (const auto& segment : model::cluster_network_of(asker)->segments)
-    out.push_back(model::segment_scope(asker.job_key(), segment));
+  for (const bool shared : {false, true})
+    for (const auto& segment : model::cluster_network_of(asker)->segments)
+      if (segment.shared == shared) out.push_back(model::segment_scope(asker.job_key(), segment));
   out.push_back(model::service_scope(asker.ns));
   return out;
-}
-
-// Its `allow` blocks may admit groups without a common segment.
-bool is_hidden_group(const model::Allocation& asker, std::string_view name) {
-  const auto& own = model::cluster_network_of(asker)->segments;
-  return std::ranges::any_of(asker.job->groups, [&](const model::TaskGroup& group) {
-    const auto* network = model::cluster_network_of(group);
-    return network != nullptr && ascii::same_word(group.name, name) && !network->segments.empty() &&
-           network->allow.empty() &&
-           std::ranges::none_of(network->segments, [&](const model::Segment& theirs) {
-             return std::ranges::any_of(own, [&](const model::Segment& ours) {
-               return ours.name == theirs.name && ours.shared == theirs.shared;
-             });
-           });
-  });
 }
 
 // An address may be given again before the servers have heard of its last holder's end.
@@ -129,11 +115,8 @@ std::optional<Ipv4> resolve(const Catalogue& catalogue, const model::Allocation&
     const auto found = catalogue.addresses().find(model::name_key(scope, label));
     return found == catalogue.addresses().end() ? std::nullopt : std::optional(found->second);
   };
-  const auto scopes = scopes_of(asker);
-  for (const auto& scope : scopes)
-    if (const auto found = find(scope, name);
-        found && (&scope != &scopes.front() || !is_hidden_group(asker, name)))
-      return found;
+  for (const auto& scope : scopes_of(asker))
+    if (const auto found = find(scope, name)) return found;
   if (!ascii::lower(name).ends_with(kNamespaceDomain)) return std::nullopt;
   const auto labels = ascii::split(name.substr(0, name.size() - kNamespaceDomain.size()), '.');
   if (labels.size() != 2) return std::nullopt;

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kLinkPatience = 60s, kNamesPatience = 3s;
 constexpr Duration kDrainLooksApart = 250ms;
-constexpr Duration kRefusalLooksApart = 1s, kRefusalStays = 10min;
+constexpr Duration kRefusalLooksApart = 1s, kRefusalStays = 10min, kRefusalsReplacedApart = 3s;
 constexpr Duration kDepartedStay = 15s;  // longer than the kernel keeps a refusal
 // The work for a change grows with the catalogue, so the pauses between changes do too.
 constexpr Duration kFetchesApart = 10ms, kSavesApart = 200ms, kPausePerEntry = 5us;
@@ -238,7 +238,7 @@ void Names::changed() {
         now_.at + kSavesApart + kSaveFactor * kPausePerEntry * static_cast<std::int64_t>(catalogue_.size());
 }
 
-// A full list takes no new entry before an old one has expired, so a port scan does not fill the log.
+// A full list takes a new entry only now and then, so a port scan does not fill the log.
 void Names::on(const RefusalsRead& in) {
   reading_ = false;
   read_at_ = now_.at + kRefusalLooksApart;
@@ -250,14 +250,22 @@ void Names::on(const RefusalsRead& in) {
                       [&](const auto& one) { return now_.at - one.second >= kRefusalStays; }) > 0)
       touched.insert(id);
   for (auto& one : explain(in.refused, catalogue_, local_, departed_, *site_)) {
-    auto& all = groups_.at(one.alloc).refusals;
+    auto& group = groups_.at(one.alloc);
+    auto& all = group.refusals;
     const auto known = std::ranges::find_if(all, [&](const auto& old) { return old.first.text == one.text; });
     if (known != all.end()) {
       known->second = now_.at;
-    } else if (all.size() < limits::kRefusalsKeptMax) {
-      all.emplace_back(model::Refusal{now_.wall, std::move(one.text), std::move(one.from)}, now_.at);
-      touched.insert(one.alloc);
+      continue;
     }
+    if (all.size() >= limits::kRefusalsKeptMax) {
+      const auto stalest =
+          std::ranges::min_element(all, [](const auto& a, const auto& b) { return a.second < b.second; });
+      if (now_.at < group.replace_at || now_.at - stalest->second < 2 * kRefusalLooksApart) continue;
+      group.replace_at = now_.at + kRefusalsReplacedApart;
+      all.erase(stalest);
+    }
+    all.emplace_back(model::Refusal{now_.wall, std::move(one.text), std::move(one.from)}, now_.at);
+    touched.insert(one.alloc);
   }
   for (const auto& id : touched) look_at(id, groups_.at(id));
 }

@@ -120,6 +120,7 @@ class Names {
     Drain drain = Drain::not_asked;
     Instant drain_began = {};
     std::vector<std::pair<model::Refusal, Instant>> refusals = {};  // each with its last time
+    Instant replace_at = Instant::min();                            // not before, once they are too many
     std::optional<NetworkReported> reported = {};
     bool given_up = false;
     int looks_unheard = 0;

@@ -30,13 +30,16 @@ bool has_any_service(const TaskGroup& group) {
          std::ranges::any_of(group.tasks, [](const Task& task) { return !task.services.empty(); });
 }
 
+// Its `allow` blocks may admit groups of its job that share no segment with it.
 std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
   std::set<std::string> out;
+  const auto& network = *cluster_network_of(group);
   const bool named = is_cluster_name(group.name);
-  if (named) out.insert(name_key(job_scope(job), group.name));
-  for (const auto& segment : cluster_network_of(group)->segments) {
+  if (named && (network.segments.empty() || !network.allow.empty()))
+    out.insert(name_key(job_scope(job), group.name));
+  for (const auto& segment : network.segments) {
     const auto scope = segment_scope(job, segment);
-    if (named && segment.shared) out.insert(name_key(scope, group.name));
+    if (named) out.insert(name_key(scope, group.name));
     for (const auto& alias : segment.aliases) out.insert(name_key(scope, alias));
   }
   return out;
@@ -158,9 +161,10 @@ NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool s
   for (const auto& key : group_keys(alloc.job_key(), group)) names[key] = instance.of_group();
   for (const auto& service : services) {
     names[name_key(service_scope(alloc.ns), service)] = instance.of_service(service);
-    // In its own job the group's name hides the service's.
-    if (const auto own = names.find(name_key(job_scope(alloc.job_key()), service)); own != names.end())
-      own->second = instance.of_service(service);
+    // The group's name hides the service's, so it stands for the service.
+    if (!ascii::same_word(service, group.name)) continue;
+    for (auto& [key, readiness] : names)
+      if (key.ends_with(name_key("/", service))) readiness = instance.of_service(service);
   }
   for (const auto& [key, readiness] : names) out.names.push_back({key, readiness});
   return out;

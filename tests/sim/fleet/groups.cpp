@@ -29,9 +29,10 @@ std::set<core::model::Ipv4> running_addresses(const core::model::StateView& stat
 
 std::optional<core::model::Ipv4> group_address(const core::model::StateView& state,
                                                const std::string& group) {
+  const auto job = job_key(Service::named);
+  const auto scope = group == "g" ? core::model::segment_scope(job, {"front"}) : core::model::job_scope(job);
   const auto record =
-      state.record({core::model::RecordKind::name_address,
-                    core::model::name_key(core::model::job_scope(job_key(Service::named)), group)});
+      state.record({core::model::RecordKind::name_address, core::model::name_key(scope, group)});
   return record ? core::model::address_in(*record) : std::nullopt;
 }
 
@@ -162,7 +163,10 @@ std::string Groups::check_converged() const {
   const auto who = "names: " + machine_.name;
   if (!rules_) return who + " has groups and no rules";
   const auto in_segment = running_addresses(state, "g"), outside = running_addresses(state, "db");
+  const bool has_segment =
+      std::ranges::any_of(rules_->groups, [&](const auto& one) { return in_segment.contains(one.first); });
   for (const std::string group : {"g", "db"}) {
+    if (group == "g" && !has_segment) continue;
     const auto backends = rules_->backends.find(group_address(state, group).value_or(0));
     if (backends == rules_->backends.end() ||
         !std::ranges::equal(backends->second, group == "g" ? in_segment : outside))
