@@ -23,7 +23,9 @@ constexpr std::uint64_t kAnnouncedLayerBytes = 16 << 20;
 core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node, std::string_view bytes,
                                       core::model::BlobProgress at) {
   std::uint64_t sent = 0;
-  bool compresses = true;
+  const bool compressible = !bytes.starts_with("\x1f\x8b");
+  bool worth_it = compressible;
+  core::Duration packing{};  // of the last part that was compressed
   int setbacks = 0;
   const auto digest = at.digest;
   do {
@@ -31,8 +33,10 @@ core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node
       return core::Error{core::Errc::conflict,
                          fmt::format("{}: the node does not keep layer {:.19}", kPushFails, digest)};
     const auto part = bytes.substr(at.offset, core::limits::kImagePieceBytesMax);
-    auto packed = compresses ? net::http::gzip(part) : core::Bytes();
-    compresses = compresses && packed.ok() && packed->size() < part.size();
+    const auto began = call.context.now();
+    auto packed = worth_it ? net::http::gzip(part) : core::Bytes();
+    const bool compresses = worth_it && packed.ok() && packed->size() < part.size();
+    const auto ready = call.context.now();
     TRY(const auto reply,
         call.put(kPushFails, "/v1/client/images/blob", compresses ? std::move(*packed) : std::string(part),
                  {{"node_id", node.text},
@@ -44,8 +48,9 @@ core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node
     TRY(at, call.shown<core::model::BlobProgress>(kPushFails, reply.body.root()));
     if (at.offset <= before) ++setbacks;
     sent += part.size();
-    // A layer that is compressed stays so; another may have files that are.
-    compresses = compresses || !bytes.starts_with("\x1f\x8b");
+    // A fast network takes a part in less time than its compression does.
+    if (worth_it) packing = ready - began;
+    worth_it = compressible && call.context.now() - ready > packing;
   } while (at.offset != bytes.size());
   return sent;
 }
