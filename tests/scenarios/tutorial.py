@@ -19,7 +19,7 @@ from pushing import archive
 from registry import entry, with_parents
 from scenario import Results, Scenario
 
-BUILDER = 'export NOMAD_BUILDER=buildah BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs'
+BUILDER = 'export BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs'
 START_POSTGRES = """chown app $PGDATA; chmod 700 $PGDATA; echo "$POSTGRES_PASSWORD" >/tmp/password
 [ -e $PGDATA/PG_VERSION ] || su app -c 'initdb -N -U postgres --pwfile /tmp/password --auth-host scram-sha-256 --auth-local trust &&
   echo "host all all all scram-sha-256" >>$PGDATA/pg_hba.conf'
@@ -33,7 +33,7 @@ def write_stand_ins() -> None:
     server = registry.installed(str(postgres.parent), '/usr/share/postgresql')
     folders = with_parents([entry('var/lib/postgresql/data/', uid=70), entry('var/run/postgresql/', uid=70)])
     for name, data in (
-            ('debian', archive('debian:12-slim', [base, *clients, with_parents([entry('bin/apt-get', '#!/bin/sh\n')])], Env=[path])),
+            ('debian', archive('docker.io/library/debian:12-slim', [base, *clients, with_parents([entry('bin/apt-get', '#!/bin/sh\n')])], Env=[path])),
             ('redis', archive('redis:7', [base, *registry.installed(programs.path('redis-server'))], Env=[path], User='app',
                               WorkingDir='/tmp', Cmd=['redis-server', '--protected-mode', 'no'])),
             ('postgres', archive('postgres:17', [base, *server, folders], Env=[path, 'PGDATA=/var/lib/postgresql/data'],
@@ -58,19 +58,21 @@ def tutorial(results: Results) -> None:
     admin, ca = machines['one'], acme.Authority()
     for machine in machines.values():
         acme.equip(machine)
-        machine.ok('mount -t tmpfs -o mode=755 tmpfs /var/backups')
+        machine.ok('''mount -t tmpfs -o mode=755 tmpfs /var/backups
+            for engine in docker dockerd podman; do while path=$(which $engine); do mount --bind /dev/null "$path"; done; done''')
     acme.point('shop.example.com', machines['two'].ip)
     write_stand_ins()
     admin.ok(f"""{BUILDER}; buildah pull -q docker-archive:{host.WORK}/debian.tar
         curl -s --cacert {host.WORK}/directory.crt https://{SWITCH}:15000/roots/0 >/etc/ssl/certs/ca-certificates.crt""")
     ticket, ours, places = '', [], []
     for name, command, shown in steps():
-        machine, shown, began = machines[name], shown.strip(), time.monotonic()
+        machine, shown = machines[name], shown.strip()
         if command.startswith('nomad ingress enable'):
             admin.ok(f'nomad image push {host.WORK}/redis.tar; nomad image push {host.WORK}/postgres.tar')
             command += f' -acme-directory {acme.DIRECTORY} -acme-ca {host.WORK}/directory.crt {acme.LOCAL_PROGRAMS}'
         if command.startswith('nomad volume move'):
             places.append(database_node(admin))
+        began = time.monotonic()
         if command.startswith('sudo nomad cluster'):
             said = machine.set_up(command.replace('<ticket>', ticket))
             ticket = ticket or join_command(said, 'server').split()[-1]
