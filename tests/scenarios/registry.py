@@ -117,7 +117,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
 
     def real(self) -> tuple[int, bytes, dict[str, str]]:
         asked = urllib.request.Request(f'http://{ADDRESS}{self.path}', headers={
-            name: self.headers[name] for name in ('Accept', 'Range') if name in self.headers})
+            name: ', '.join(self.headers.get_all(name, [])) for name in ('Accept', 'Range') if name in self.headers})
         try:
             got = OPENER.open(asked)
         except urllib.error.HTTPError as refusal:
