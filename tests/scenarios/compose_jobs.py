@@ -126,7 +126,7 @@ def project(results: Results, engine: str) -> None:
     push_tools()
     if engine == 'docker':
         host.start_docker()
-    api = node(engine)
+    api = node(engine, name='one')
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
     host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))

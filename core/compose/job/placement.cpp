@@ -58,11 +58,13 @@ void read_placement(Draft& draft, Group& group, const Node& asked) {
         .text("value", std::to_string(most));
 }
 
+// The driver "oci" has the settings of the plugin "docker".
 std::string for_driver(std::string text, const std::string& driver) {
   constexpr std::string_view kMark = "DRIVER";
   for (const auto* context : {"attr.driver.DRIVER", "plugin \"DRIVER"})
     if (const auto at = text.find(context); at != text.npos)
-      text.replace(at + std::string_view(context).size() - kMark.size(), kMark.size(), driver);
+      text.replace(at + std::string_view(context).size() - kMark.size(), kMark.size(),
+                   driver == "oci" && context[0] == 'p' ? "docker" : driver);
   return text;
 }
 
@@ -106,19 +108,25 @@ void refuse_unmet(Draft& draft, Group& group, const Nodes& nodes, const std::str
                  "convert` shows them");
 }
 
-// The driver "docker" also runs on nodes without an engine. Only a node with just Podman lacks it.
+// The driver "docker" also runs on nodes without an engine. A node lacks it if it has just Podman, or an
+// engine that is installed but does not run.
 std::string choose_driver(Draft& draft, Group& group) {
   if (!draft.facts.nodes || group.count == 0) return "docker";
-  for (std::string driver : {"docker", "podman"}) {
+  Texts drivers{"docker", "podman"};
+  if (nodes_with(draft, "docker").empty() && nodes_with(draft, "podman").empty()) drivers = {"oci"};
+  for (auto& driver : drivers) {
     const auto fitting = meeting_all(nodes_with(draft, driver), group, driver);
     if (fitting.empty()) continue;
+    if (driver == "oci")
+      draft.warn(draft.project.root["services"],
+                 "Docker and Podman run on no node, so the containers run without an engine");
     if (group.host_path != nullptr && fitting.size() > 1)
       draft.warn(*group.host_path,
                  "several nodes allow paths, and the service stays on the first that it gets; choose one "
                  "with the constraint node.hostname == NAME in deploy.placement");
     return driver;
   }
-  for (std::string driver : {"docker", "podman"})
+  for (auto& driver : drivers)
     if (const auto nodes = nodes_with(draft, driver); !nodes.empty()) {
       refuse_unmet(draft, group, nodes, driver);
       return driver;
