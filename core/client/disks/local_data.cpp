@@ -74,7 +74,12 @@ Status check_host_volumes(const model::Allocation& alloc, const model::Node& nod
 
 bool lacks_host_volumes(const Client& client, const model::Allocation& alloc, const model::Node& node) {
   const auto* runner = client.alloc(alloc.id);
-  return runner != nullptr && !runner->begun() && !check_host_volumes(alloc, node).ok();
+  if (runner == nullptr || check_host_volumes(alloc, node).ok()) return false;
+  bool started = false;
+  runner->each_task([&](const std::string&, const model::TaskState& state) {
+    started = started || state.started_at.at.set();
+  });
+  return !started;
 }
 
 // A successor is no stray yet if this node has not heard of the restore. An ancestor has newer data if it ran
