@@ -110,7 +110,7 @@ def in_containers(results: Results, engine: str) -> None:
     containers.push_tools()
     if engine == 'docker':
         host.start_docker()
-    api = containers.node(engine)
+    api = containers.node(engine, name='one')
     line = write_project('password', 'page')
     fleet.submit(api, containers.container(
         'show', SHOW + '; echo $URL; cat /local/copy/run | wc -l; echo more >>/etc/notes && cat /etc/notes', group=containers.ONCE,

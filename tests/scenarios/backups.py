@@ -159,7 +159,7 @@ def in_container(results: Results, engine: str) -> None:
     containers.push_tools()
     if engine == 'docker':
         host.start_docker()
-    api = containers.node(engine, client=f'volume_backup_dirs = ["{PLACE}"]')
+    api = containers.node(engine, client=f'volume_backup_dirs = ["{PLACE}"]', name='one')
 
     def job(**keys: Any) -> str:
         return containers.container('writer', 'trap exit TERM; ' + WRITER, task=mount('data'),
@@ -247,7 +247,7 @@ def lost_cluster(results: Results) -> None:
     host.start('minio', programs.path('minio'), 'server', '--address', f'{SWITCH}:9000', host.WORK / 'minio', env={
         'HOME': str(host.WORK), 'MINIO_ROOT_USER': 'backup', 'MINIO_ROOT_PASSWORD': 'se/cret+key', 'MINIO_UPDATE': 'off', 'MINIO_BROWSER': 'off'})
     host.until('MinIO answers', lambda: host.http(f'http://{SWITCH}:9000/minio/health/cluster')[0] == 200)
-    tools, to = pathlib.Path(programs.path('postgres')).parent, f's3:http://{SWITCH}:9000/bucket/volumes'
+    tools, to = pathlib.Path(programs.path('postgres')).resolve().parent, f's3:http://{SWITCH}:9000/bucket/volumes'
     login = ['-h', '127.0.0.1', '-U', 'postgres']
     backup = block(to=to, command=[f'{tools}/pg_dump', '--clean', '--if-exists', *login],
                    restore_command=[f'{tools}/psql', '--single-transaction', '-v', 'ON_ERROR_STOP=1', *login])
