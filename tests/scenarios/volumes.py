@@ -130,6 +130,33 @@ def move(results: Results) -> None:
     results.check(not any(node['Drain'] for node in api.get('/v1/nodes')), 'the refused drain has begun')
 
 
+def kinds(results: Results) -> None:
+    """Volumes of each instance and of each node, a pinned volume, a registered directory, and a canceled move."""
+    cluster = Fleet(1, 2)
+    api = cluster.api
+    apart = counting_job('apart', {'g': ['own']}, f'per_alloc = true\n{CREATE}')
+    fleet.submit(api, apart.replace('update {', 'count = 2\nconstraint { distinct_hosts = true }\nupdate {'))
+    fleet.submit(api, counting_job('local', {'g': ['local']}, CREATE).replace('{', '{\ntype = "system"', 1))
+    fleet.submit(api, counting_job('bound', {'g': ['paths']}, CREATE.replace('{', '{\npinned = true', 1)))
+    host.until('the jobs run', lambda: [len(places(api, job)) for job in ('apart', 'local', 'bound')] == [2, 2, 1])
+    results.equal('the volumes', sorted(one['Name'] for one in api.get('/v1/volumes?type=host')), ['local', 'local', 'own[0]', 'own[1]', 'paths'])
+    for name, cause in (('paths', 'uses paths of the host'), ('own[0]', 'distinct_hosts'), ('none', 'No host volume')):
+        code, said = api.command('volume', 'move', name)
+        results.check(code == 1 and cause in said, f'the move of {name} ends with {code}: {said}')
+
+    plant(host.WORK / 'mine/tree')
+    source = next(node['ID'] for node in api.get('/v1/nodes') if node['Name'] == 'c0')
+    succeeds(api, 'volume', 'register', host.write('mine.hcl', f'type = "host"\nname = "mine"\nnode_id = "{source}"\nhost_path = "{host.WORK}/mine"'))
+    cluster.clients[1].process.send_signal(signal.SIGSTOP)
+    succeeds(api, 'volume', 'move', '-detach', 'mine')
+    results.check('being moved' in api.command('volume', 'delete', '-type', 'host', 'mine')[1], 'a volume is deleted during its move')
+    succeeds(api, 'volume', 'move', '-cancel', 'mine')
+    cluster.clients[1].process.send_signal(signal.SIGCONT)
+    host.until('the move is undone', lambda: [one['Stage'] for one in api.get('/v1/volumes/moves')] == ['undone'])
+    results.check('so it is kept' in succeeds(api, 'volume', 'move', 'mine'), 'the registered directory is not named')
+    results.equal('the copy of a registered directory', facts(folder(api, 'mine')), facts(host.WORK / 'mine'))
+
+
 def twins(results: Results) -> None:
     api = Fleet(1, 2).api
     file = host.write('rows.hcl', SPECIFICATION.format(name='rows'))
@@ -248,6 +275,7 @@ def removal(results: Results) -> None:
     counts_on(results, new / 'count-db', counted)
 
 
-SCENARIOS = [Scenario('volume-move', [], move), Scenario('volume-twins', [], twins), Scenario('disk-attributes', [], disks),
+SCENARIOS = [Scenario('volume-move', [], move), Scenario('volume-twins', [], twins), Scenario('volume-kinds', [], kinds),
+             Scenario('disk-attributes', [], disks),
              Scenario('disk-last-release', [], disks_of_last_release, slow=True),
              Scenario('volume-move-interrupted', [], interrupted, slow=True), Scenario('volume-move-removal', [], removal, slow=True)]
