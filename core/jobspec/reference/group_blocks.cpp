@@ -385,9 +385,8 @@ std::span<const BlockText> group_blocks() {
          "has data in another one of that name."}}},
       {"create",
        "[Creates the host volume](volumes.md#volumes-that-a-job-creates) where the group is first placed, "
-       "unless "
-       "the namespace has one of that name.",
-       kVolumeExample,
+       "unless the namespace has one of that name.",
+       kBackupExample,
        {{"plugin_id", "`\"mkdir\"`", "The plugin that creates the volume."},
         {"parameters", "", "Values for the plugin. Those of `mkdir` are `mode`, `uid` and `gid`."},
         {"pinned", "`false`", "The volume is never moved, because the group uses other paths of its node."}}},
