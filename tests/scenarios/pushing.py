@@ -30,13 +30,15 @@ acl {{ enabled = true }}
 plugin "{driver}" {{
   config {{ {settings} }}
 }}"""
+CREATED = '2020-01-01T00:00:00Z'
 BUILTIN = 'engine = "builtin"'
 NO_NETWORK = 'network_mode = "none"'
 
 
 def archive(name: str, layers: list[bytes], **config: Any) -> bytes:
     """As `docker save` writes it."""
-    text = json.dumps({'os': 'linux', 'architecture': registry.ARCHITECTURE, 'config': config, 'history': [{} for _ in layers],
+    text = json.dumps({'os': 'linux', 'architecture': registry.ARCHITECTURE, 'config': config, 'created': CREATED,
+                       'history': [{'created': CREATED} for _ in layers],
                        'rootfs': {'type': 'layers', 'diff_ids': [registry.digest(one) for one in layers]}})
     paths = [f'{number}/layer.tar' for number in range(len(layers))]
     return layer([*map(entry, paths, layers), entry('config.json', text),

@@ -90,6 +90,9 @@ def tutorial(results: Results) -> None:
             ours.append(command)
         if shown == 'Hello. Orders: .':
             results.equal('the commands until a valid certificate', len(ours), 5)
+    version = admin.get('/v1/job/shop')['Version']
+    admin.ok(f'{BUILDER}; nomad compose up')
+    results.equal('the version after a build without a change', admin.get('/v1/job/shop')['Version'], version)
     results.check(database_node(admin) not in places, 'the database has not moved')
     results.equal('the certificates that the CA has issued', ca.issued(), 1)
     admin.ok('nomad compose down; nomad ingress disable')
