@@ -23,6 +23,7 @@ using core::model::BackupStage;
 constexpr core::Duration kBackupLookEvery = std::chrono::milliseconds(200);
 // A leader may be elected, or a server restart, during a long run.
 constexpr int kBackupLooksMissed = 150;
+constexpr int kFirstListingLooks = 50;
 
 struct ShownBackups : core::model::VolumeBackups {
   core::Timestamp next;
@@ -119,6 +120,16 @@ class BackupsOf {
     return done.ok() ? core::ok_status() : core::within("Error canceling", done.error());
   }
 
+  // The node reads the repository of a new volume at once. Until then the list would be empty.
+  core::Status await_first_listing() const {
+    int looks = 0;
+    return poll_progress(kBackupLookEvery, [&]() -> core::Result<bool> {
+      TRY(const auto all, read());
+      return all.listed || !all.backups.empty() || (all.run && all.run->stage != BackupStage::listing) ||
+             ++looks >= kFirstListingLooks;
+    });
+  }
+
   // Has the node read the repository. With `unlocks`, one of another cluster is opened by its recovery key.
   core::Status refresh(bool unlocks) const {
     constexpr std::string_view kFailing = "Error reading the repository";
@@ -173,6 +184,7 @@ void show_backup_state(const Call& call, const ShownBackups& all) {
 core::Result<int> list_backups(Call& call) {
   TRY(const auto volume, BackupsOf::named(call));
   if (call.has("refresh") || call.has("unlock")) TRY(volume.refresh(call.has("unlock")));
+  TRY(volume.await_first_listing());
   TRY(const auto reply, volume.get());
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto all, call.shown<ShownBackups>("Error querying backups", reply.body.root()));
@@ -246,8 +258,9 @@ core::Result<int> restore_backup(Call& call) {
 
 core::Result<std::string> sealed_password_in(const Call& call, const std::string& repository) {
   if (!repository.starts_with("s3:")) return read_file(repository + "/" + core::model::kRecoveryKeyFile);
-  const auto place = core::model::parse_backup_place(repository);
-  if (!place.ok()) return core::invalid("the repository " + place.error().detail);
+  const auto place =
+      core::client::backups::place_at_endpoint(repository, call.context.env("AWS_ENDPOINT_URL"));
+  if (!place.ok()) return core::within(repository, place.error());
   const auto region = core::client::backups::signing_region(*place, call.context.env("AWS_REGION"));
   const net::http::S3Access access{
       {region, call.context.env("AWS_ACCESS_KEY_ID"), call.context.env("AWS_SECRET_ACCESS_KEY")},

@@ -26,7 +26,7 @@ USES = 'update {{ min_healthy_time = "10ms" }}\nvolume "data" {{\ntype = "host"\
 POSTGRES = """test -e /data/db || {bin}/initdb -N -A trust -U postgres --locale=C --wal-segsize=1 /data/db
 echo host all all all trust >/data/db/pg_hba.conf
 exec {bin}/postgres -D /data/db -h 0.0.0.0 -k '' -c shared_buffers=2MB -c dynamic_shared_memory_type=mmap"""
-S3_KEYS = 'AWS_ACCESS_KEY_ID=backup AWS_SECRET_ACCESS_KEY=se/cret+key'
+S3_KEYS = f'AWS_ACCESS_KEY_ID=backup AWS_SECRET_ACCESS_KEY=se/cret+key AWS_ENDPOINT_URL=http://{SWITCH}:9000'
 
 
 def block(**keys: Any) -> str:
@@ -247,7 +247,7 @@ def lost_cluster(results: Results) -> None:
     host.start('minio', programs.path('minio'), 'server', '--address', f'{SWITCH}:9000', host.WORK / 'minio', env={
         'HOME': str(host.WORK), 'MINIO_ROOT_USER': 'backup', 'MINIO_ROOT_PASSWORD': 'se/cret+key', 'MINIO_UPDATE': 'off', 'MINIO_BROWSER': 'off'})
     host.until('MinIO answers', lambda: host.http(f'http://{SWITCH}:9000/minio/health/cluster')[0] == 200)
-    tools, to = pathlib.Path(programs.path('postgres')).resolve().parent, f's3:http://{SWITCH}:9000/bucket/volumes'
+    tools, to = pathlib.Path(programs.path('postgres')).resolve().parent, 's3://bucket/volumes'
     login = ['-h', '127.0.0.1', '-U', 'postgres']
     backup = block(to=to, command=[f'{tools}/pg_dump', '--clean', '--if-exists', *login],
                    restore_command=[f'{tools}/psql', '--single-transaction', '-v', 'ON_ERROR_STOP=1', *login])
@@ -276,7 +276,7 @@ def lost_cluster(results: Results) -> None:
     results.check(rows_on(two) == saved, 'the new cluster does not have the rows')
     two.ok('nomad volume backup db')
     # Without any cluster.
-    dump = two.ok(f"""export {S3_KEYS} RESTIC_REPOSITORY={to}/default/db NOMAD_ADDR=http://127.0.0.1:1
+    dump = two.ok(f"""export {S3_KEYS} RESTIC_REPOSITORY=s3:http://{SWITCH}:9000/bucket/volumes/default/db NOMAD_ADDR=http://127.0.0.1:1
         RESTIC_PASSWORD=$(NOMAD_RECOVERY_KEY={other_key} nomad volume backup-password $RESTIC_REPOSITORY) restic dump --tag complete latest /dump""")
     results.check('\n20000\n' in dump, f'restic itself gets: {dump[:300]}')
 

@@ -19,13 +19,19 @@ namespace {
 using core::model::BackupOrder;
 using core::model::BackupPlace;
 
-core::Result<net::http::S3Access> s3_access(const BackupOrder& order, const BackupPlace& place) {
+std::string s3_setting(const BackupOrder& order, const char* name) {
   const bool own = order.credentials.empty() && order.policy().by_operator;
-  const auto item = [&](const char* name) -> std::string {
-    if (const char* value = own ? ::getenv(name) : nullptr) return value;
-    const auto found = order.credentials.find(name);
-    return found == order.credentials.end() ? "" : found->second;
-  };
+  if (const char* value = own ? ::getenv(name) : nullptr) return value;
+  const auto found = order.credentials.find(name);
+  return found == order.credentials.end() ? "" : found->second;
+}
+
+core::Result<BackupPlace> ordered_place(const BackupOrder& order) {
+  return core::client::backups::place_at_endpoint(order.policy().to, s3_setting(order, "AWS_ENDPOINT_URL"));
+}
+
+core::Result<net::http::S3Access> s3_access(const BackupOrder& order, const BackupPlace& place) {
+  const auto item = [&](const char* name) { return s3_setting(order, name); };
   net::http::S3Access access{{core::client::backups::signing_region(place, item("AWS_REGION")),
                               item("AWS_ACCESS_KEY_ID"), item("AWS_SECRET_ACCESS_KEY")},
                              item("AWS_SESSION_TOKEN")};
@@ -49,7 +55,7 @@ std::string object_url(const BackupOrder& order, const BackupPlace& place, const
 
 core::Result<std::optional<std::string>> read_in_repository(const BackupOrder& order,
                                                             const std::string& name) {
-  TRY(const auto place, core::model::parse_backup_place(order.policy().to));
+  TRY(const auto place, ordered_place(order));
   if (place.is_s3()) {
     TRY(const auto access, s3_access(order, place));
     return net::http::get_s3_object(object_url(order, place, access, name), access);
@@ -105,7 +111,7 @@ std::string repository_directory(const BackupOrder& order) {
 }
 
 core::Result<std::vector<std::string>> repository_environment(const BackupOrder& order) {
-  TRY(const auto place, core::model::parse_backup_place(order.policy().to));
+  TRY(const auto place, ordered_place(order));
   if (!place.is_s3()) return std::vector{"RESTIC_REPOSITORY=" + repository_directory(order)};
   TRY(const auto access, s3_access(order, place));
   return std::vector{"RESTIC_REPOSITORY=" +
@@ -116,7 +122,7 @@ core::Result<std::vector<std::string>> repository_environment(const BackupOrder&
 
 core::Result<core::client::backups::Repository> probe_repository(const BackupOrder& order,
                                                                  const BackupPlaces& places) {
-  TRY(const auto place, core::model::parse_backup_place(order.policy().to));
+  TRY(const auto place, ordered_place(order));
   if (!place.is_s3()) TRY(check_backup_directory(order, place.path, places));
   TRY(const auto config, read_in_repository(order, "config"));
   if (!config) return core::client::backups::Repository{};
@@ -129,7 +135,7 @@ core::Status store_recovery_file(const BackupOrder& order, const std::string& pa
   if (order.run.recovery.empty()) return core::ok_status();
   TRY(const auto sealed, net::secure::seal_box(core::from_base64(order.run.recovery).value_or(""), password));
   const auto text = core::to_base64(sealed) + "\n";
-  TRY(const auto place, core::model::parse_backup_place(order.policy().to));
+  TRY(const auto place, ordered_place(order));
   if (place.is_s3()) {
     TRY(const auto access, s3_access(order, place));
     TRY(net::http::put_s3_object(object_url(order, place, access, core::model::kRecoveryKeyFile), access,

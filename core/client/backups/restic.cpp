@@ -94,6 +94,14 @@ std::string as_pattern(const std::string& name) {
 
 }  // namespace
 
+Result<model::BackupPlace> place_at_endpoint(const std::string& to, std::string_view endpoint) {
+  TRY(auto place, model::parse_backup_place(to));
+  if (!to.starts_with("s3://") || endpoint.empty()) return place;
+  auto moved = model::parse_backup_place("s3:" + std::string(ascii::trim(endpoint, "/")) + "/" + place.path);
+  if (moved.ok() && moved->path == place.path) return moved;
+  return invalid(R"(AWS_ENDPOINT_URL must be like "https://host:port")");
+}
+
 std::string signing_region(const model::BackupPlace& place, const std::string& region) {
   const auto plain = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (!region.empty() && std::ranges::all_of(region, plain)) return region;

@@ -17,6 +17,8 @@ namespace core::client::backups {
 // In a volume that is a file system of its own: the workplaces of restores. It is not backed up.
 inline constexpr const char* kWorkplacesInVolume = ".nomad-restore";
 
+// The place that `to` names. `endpoint`, unless it is empty, takes the place of Amazon's for "s3://".
+Result<model::BackupPlace> place_at_endpoint(const std::string& to, std::string_view endpoint);
 // What restic takes as the repository. `region`: of the credentials.
 std::string repository_address(const model::BackupPlace& place, const model::MadeVolume& volume,
                                const std::string& region);

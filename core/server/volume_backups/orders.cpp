@@ -26,7 +26,8 @@ Status add_backup_secrets(model::BackupOrder& order, const model::Variable& seed
                                       " AWS_ACCESS_KEY_ID=... AWS_SECRET_ACCESS_KEY=..."};
   TRY(const auto text, open(*variable));
   TRY(const auto items, from_json<model::Items>(text));
-  for (const char* name : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_REGION"})
+  for (const char* name :
+       {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_REGION", "AWS_ENDPOINT_URL"})
     if (const auto item = items.find(name); item != items.end() && !item->second.empty())
       order.credentials.insert(*item);
   if (!order.credentials.contains("AWS_ACCESS_KEY_ID") ||

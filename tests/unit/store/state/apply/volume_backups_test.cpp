@@ -166,6 +166,11 @@ TEST_CASE("a backup goes to a directory or to S3, and nowhere else", "[backups]"
   for (const char* to : {"", "/", "backups", "/a/../b", "s3://", "s3://bucket/../b", "s3:https://host",
                          "s3:https://me:secret@host/bucket", "s3://bucket?x", "sftp:host:/a", "rclone:a:b"})
     CHECK_FALSE(parse_backup_place(to).ok());
+  CHECK(steps::place_at_endpoint("s3://bucket", "http://minio:9000/").value().endpoint ==
+        "http://minio:9000");
+  CHECK(steps::place_at_endpoint("s3:https://host/bucket", "http://minio").value().endpoint ==
+        "https://host");
+  CHECK_FALSE(steps::place_at_endpoint("s3://bucket", "http://minio/other").ok());
   CHECK(repository_name("a", "../b").find("/../") == std::string::npos);
 }
 
