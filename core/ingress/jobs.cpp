@@ -80,6 +80,7 @@ model::TaskGroup traefik_group(const Settings& settings, const std::map<std::str
   }
   auto task = task_of("traefik", settings.traefik, kTraefikImage,
                       {"--configFile=${NOMAD_TASK_DIR}/traefik.yml"}, memory_mb);
+  task.resources->cpu = 200;
   task.env["NO_PROXY"] = "*";  // a local program inherits the agent's HTTP_PROXY
   task.kill_timeout = 15s;     // Traefik gives open requests ten seconds
   task.templates = {task_file("local/traefik.yml", text),
@@ -96,9 +97,17 @@ model::Job stamped(model::Job job) {
 
 // Traefik takes the text of a certificate in place of a file's name, and refuses an empty list.
 std::string certificates_template() {
-  return "{{ $first := true }}{{ range " + part_call(kCertificatesPart) + R"( | split " " }}
-{{- if nomadVarExists . }}{{ with nomadVar . }}{{ if $first }}{{ $first = false }}
-tls:
+  const auto fallback = quoted(kFallbackVariable);
+  return "{{ $top := \"tls:\" }}{{ if nomadVarExists " + fallback + " }}{{ with nomadVar " + fallback + R"( }}
+{{- $top = "" }}tls:
+  stores:
+    default:
+      defaultCertificate:
+        certFile: {{ .chain | toJSON }}
+        keyFile: {{ .key | toJSON }}
+{{- end }}{{ end }}{{ $first := true }}{{ range )" +
+         part_call(kCertificatesPart) + R"( | split " " }}
+{{- if nomadVarExists . }}{{ with nomadVar . }}{{ if $first }}{{ $first = false }}{{ $top }}
   certificates:{{ end }}
     - certFile: {{ .chain | toJSON }}
       keyFile: {{ .key | toJSON }}

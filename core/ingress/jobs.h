@@ -21,6 +21,10 @@ inline constexpr std::string_view kTcpJobs = "tcp-", kOrderJobs = "certificate-"
 // Keys of a job's metadata: a digest of the job as the leader has made it, and the host of an order.
 inline constexpr const char *kDigestMeta = "ingress_digest", *kHostMeta = "ingress_host";
 
+// The variable with the self-signed certificate for hosts that have none. Without it Traefik makes an RSA key
+// at each change of the routes, which is then slower to take effect.
+inline constexpr const char* kFallbackVariable = "certificates/fallback";
+
 // The arguments of nomadIngress. A port or a job's id follows the last two.
 inline constexpr std::string_view kRoutesPart = "routes", kCertificatesPart = "certificates",
                                   kTcpPart = "tcp/", kOrderPart = "order/";

@@ -75,8 +75,9 @@ std::string where_it_points(const model::StateView& view, const Settings& settin
     view.each_node([&](const model::NodePtr& node) { known = known || is_address_of(*node, ip); });
     if (!known) return host + " resolves to " + ip + ", which is no node of this cluster";
   }
-  return host + " resolves to this cluster, but the CA's request for port 80 has not reached a proxy" +
-         (settings.http_port == 80 ? "" : ", which listens on port " + std::to_string(settings.http_port));
+  return host + " resolves to this cluster, but the challenge was not answered on port 80" +
+         (settings.http_port == 80 ? ""
+                                   : ": the proxies listen on port " + std::to_string(settings.http_port));
 }
 
 // "retry after 2025-01-31 12:00:00 UTC", or with a time of RFC 3339.

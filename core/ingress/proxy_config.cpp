@@ -283,6 +283,7 @@ void write_challenges(ConfigTree& tree, const model::StateView& view, const Book
   for (const auto& [host, certificate] : book.ordered) {
     if (!certificate.order) continue;
     const auto addresses = challenge_addresses(view, certificate.order->job);
+    if (addresses.empty()) continue;
     const auto name = "_challenge_" + to_hex(digest({host})), key = "http.routers." + name;
     write_pool(tree, Protocol::http, name, {.addresses = {addresses.begin(), addresses.end()}});
     tree.set(key + ".rule", host_matcher(host) + " && PathPrefix(`/.well-known/acme-challenge/`)");

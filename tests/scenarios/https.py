@@ -66,6 +66,7 @@ def routes(results: Results) -> None:
     results.equal('a rule for any host', page('http://other.example.com/api/page'), (200, 'below\n'))
     results.equal("that rule for another namespace's host", page('http://shop.example.com/api/page')[0], 301)
     results.equal('a router whose middleware is refused', page('http://odd/page')[0], 404)
+    results.check('ingress.invalid' in host.shell(f'openssl s_client -connect {one.ip}:443 </dev/null 2>&1'), 'Traefik signs its own certificate')
     host.until('the TCP port answers', lambda: str(host.http(f'http://{one.ip}:7000/page')[1]).startswith('shop-'))
     results.check(bool(re.search(r'URL += https://shop.example.com\n', one.ok('nomad job status shop'))), 'job status has no URL')
     for thief in (served('thief', 'ingress { host = "shop.example.com" }', top='namespace = "team"'),
@@ -142,7 +143,7 @@ def images(results: Results) -> None:
     pinned = re.findall(r'Image = "(.+?)"', (programs.ROOT / 'core/ingress/jobs.h').read_text())
     for name, image in zip(('traefik', 'lego'), pinned, strict=True):
         host.shell(f"""cd {host.WORK}; mkdir root-{name}; cp {programs.path(name)} root-{name}/{name}
-            for library in $(ldd root-{name}/{name} | grep -o " /lib[^ ]*\\|\t/lib[^ ]*"); do cp -L --parents $library root-{name}; done
+            for library in $(ldd root-{name}/{name} /bin/sh | grep -o "/lib[^ ]*"); do cp -L --parents $library root-{name}; done
             tar -C root-{name} -c . | docker -H {host.DOCKER} import -c 'ENTRYPOINT ["/{name}"]' - {image}""")
     api = Fleet(1, 1).api
     code, said = api.command('ingress', 'enable', *ca.flags.split())

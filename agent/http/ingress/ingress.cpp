@@ -4,7 +4,9 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/text/ascii.h"
+#include "core/ingress/jobs.h"
 #include "core/ingress/report.h"
+#include "net/tls/certificates.h"
 
 namespace agent::http {
 namespace {
@@ -28,9 +30,24 @@ struct CertificateRequest {
   }
 };
 
-void change_ingress(const Call& call, cs::Command command) {
-  call.write(std::move(command),
-             [](const cs::Answer& answer) { return "{\"Index\":" + core::to_string(answer.index) + "}"; });
+std::string ingress_index(const cs::Answer& answer) {
+  return "{\"Index\":" + core::to_string(answer.index) + "}";
+}
+
+void change_ingress(const Call& call, cs::Command command) { call.write(std::move(command), ingress_index); }
+
+// No one trusts it, and the key of its CA is dropped.
+core::Result<cs::SetVariable> fallback_certificate() {
+  constexpr int kDays = 3650;
+  TRY(const auto authority, net::tls::make_authority({.name = "Nomad ingress, self-signed", .days = kDays}));
+  TRY(const auto made,
+      net::tls::make_certificate({.name = "ingress.invalid", .names = {"ingress.invalid"}, .days = kDays},
+                                 authority));
+  return cs::SetVariable{
+      .variable = {std::string(core::model::kIngressNamespace), core::ingress::kFallbackVariable},
+      .items = {{core::ingress::kChainItem, made.certificate}, {core::ingress::kKeyItem, made.key}},
+      .sealed = {},
+      .check_index = core::Index{}};
 }
 
 // The arguments of lego may hold credentials.
@@ -72,7 +89,15 @@ core::Status enable_ingress(const Call& call) {
   TRY(auto body, body_as<IngressRequest>(call));
   body.settings.enabled = true;
   const bool clears = body.environment && body.environment->empty();
-  change_ingress(call, cs::ConfigureIngress{std::move(body.settings), std::move(body.environment), clears});
+  TRY(const auto fallback, fallback_certificate());
+  call.submit(cs::ConfigureIngress{std::move(body.settings), std::move(body.environment), clears},
+              [call, fallback](const core::Result<cs::Answer>& answer) {
+                if (!answer.ok()) return call.fail(answer.error());
+                // It is refused if there is one already, and the proxies also work without.
+                call.submit(fallback, [call, enabled = *answer](const core::Result<cs::Answer>&) {
+                  call.ok(ingress_index(enabled), enabled.index);
+                });
+              });
   return core::ok_status();
 }
 

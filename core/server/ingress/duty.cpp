@@ -19,7 +19,7 @@ constexpr Duration kIngressRetry = 2s, kIngressGathered = 200ms;
 // Times of the wall clock are looked at again this often, since that clock may be set.
 constexpr Duration kIngressLooksApart = 10min;
 // The proxies learn of a route well within the first time. One that starts is awaited for the second.
-constexpr Duration kChallengeSpreads = 2s, kProxyAwaited = 1min;
+constexpr Duration kChallengeSpreads = 5s, kProxyAwaited = 1min;
 // After lego has ended. A node that has not reported by then has lost the files, or is gone.
 constexpr Duration kReportAwaited = 3min;
 constexpr std::size_t kClaimsPerEvent = 200;

@@ -112,7 +112,7 @@ struct IngressScene {
       duty.rebuild(state, now);
       auto context = setting();
       auto events = duty.advance(context, {}, now);
-      if (events.empty()) events = duty.advance(context, {}, now + 3s);
+      if (events.empty()) events = duty.advance(context, {}, now + 6s);
       if (events.empty()) return;
       for (const auto& event : events) apply(event);
     }
