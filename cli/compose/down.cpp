@@ -2,6 +2,7 @@
 // `compose down` and `compose restart`.
 #include <algorithm>
 
+#include "cli/common/monitor.h"
 #include "cli/common/progress.h"
 #include "cli/compose/up.h"
 #include "core/model/job/depends_on.h"
@@ -121,7 +122,6 @@ std::vector<std::string> restart_order(const Call& call, const Stack& stack) {
 
 core::Status restart_container(const Call& call, const Container& container) {
   constexpr auto kFailing = "Error restarting container";
-  if (container.alloc.client_terminal()) return replace_allocations(call, {container.alloc.id});
   const auto id = path_id(container.alloc.id.text);
   TRY(call.put(kFailing, "/v1/client/allocation/" + id + "/restart",
                "{\"TaskName\":" + core::to_json(container.service) + "}"));
@@ -178,18 +178,25 @@ core::Result<int> restart(Call& call) {
     return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
            0;
   TRY(const auto containers, containers_of(call, stack.name));
+  Names ended;  // groups
   for (const auto& service : restart_order(call, stack))
     for (const auto& container : containers) {
       if (container.service != service || container.alloc.server_terminal()) continue;
-      const auto name = service + "-" + std::to_string(container.number);
-      if (container.state() != Container::State::running && !container.alloc.client_terminal()) {
-        call.say("==> " + name + " is not running, so it is left as it is");
-        continue;
-      }
-      call.say("==> Restarting " + name);
-      TRY(restart_container(call, container));
+      call.say("==> Restarting " + service + "-" + std::to_string(container.number));
+      if (container.state() == Container::State::running)
+        TRY(restart_container(call, container));
+      else
+        ended.insert(container.alloc.task_group);
     }
-  return 0;
+  if (ended.empty()) return 0;
+  // Only a new version of the job starts a container that does not run.
+  ReadJob file;
+  file.job = *stack.job;
+  for (auto& group : file.job.groups)
+    if (ended.contains(group.name)) mark_recreated(group);
+  TRY(const auto reply, submit(call, file, stack.job->job_modify_index));
+  TRY(const auto evaluation, call.evaluation("Error submitting job", reply));
+  return monitor(call.context, call.api, evaluation, {.deployment = false});
 }
 
 }  // namespace cli::compose

@@ -56,16 +56,18 @@ struct ImageOption {
   }
 };
 
+// A `healthcheck` is a script check in the task. The ingress may have further checks.
 std::string health_word(const core::model::TaskGroup& group, const core::model::Task& task,
                         const core::model::Allocation& alloc) {
-  const auto checked = [](const auto& services) {
-    return std::any_of(services.begin(), services.end(),
-                       [](const auto& service) { return !service.checks.empty(); });
-  };
-  if (!checked(task.services) && !(task.name == group.name && checked(group.services))) return "";
-  std::string word = "healthy";
+  std::set<std::pair<std::string, std::string>> own;
+  for (const auto& service : group.services)
+    for (const auto& check : service.checks)
+      if (check.task_name == task.name && check.type == core::model::CheckType::script)
+        own.emplace(service.name, check.name);
+  std::string word = own.empty() ? "" : "healthy";
   for (const auto& [name, state] : alloc.task_states.unpack())
     for (const auto& check : state.checks) {
+      if (!own.contains({check.service, check.check})) continue;
       if (!check.pending && (check.has_passed || alloc.is_unhealthy())) return "unhealthy";
       word = "starting";
     }

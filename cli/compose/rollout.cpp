@@ -66,8 +66,9 @@ core::Status refuse_unplaceable(const core::compose::Project& project, const Pla
   return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
 }
 
-// Gives the groups without a service of `updated` the form that they are registered with.
-void keep_registered(ReadJob& file, const Job& registered, const Names& updated) {
+// Gives the groups without a service of `updated` the form that they are registered with. The others stay
+// as often recreated as they are, or once more.
+void keep_registered(ReadJob& file, const Job& registered, const Names& updated, bool recreate) {
   Names attached;
   for (auto& group : file.job.groups) {
     const auto* old = registered.group(group.name);
@@ -77,6 +78,9 @@ void keep_registered(ReadJob& file, const Job& registered, const Names& updated)
       file.submission = {};  // the text no longer describes the job
       continue;
     }
+    if (old != nullptr && old->meta.contains(kRecreatedMeta))
+      group.meta[kRecreatedMeta] = old->meta.at(kRecreatedMeta);
+    if (old != nullptr && recreate) mark_recreated(group);
     for (const auto& task : group.tasks)
       for (const auto& attach : task.attachments) attached.insert(attach.name);
   }
@@ -195,7 +199,7 @@ core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
   TRY(auto translation, project::job_of(call, read, true));
   auto file = project::as_job_file(call, std::move(translation));
   print_warnings(call, file.warnings);
-  if (runs) keep_registered(file, *registered, updated);
+  if (runs) keep_registered(file, *registered, updated, how.recreate);
   how.builds.services.assign(updated.begin(), updated.end());
   if (!updated.empty()) TRY(project::provide_images(call, read, how.builds));
 
@@ -227,6 +231,8 @@ core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
     follower.version = out.index = registration.version;
   }
   TRY(out.code, follower.follow(evaluation));
+  if (out.code == 1 && evaluation.empty())
+    call.err("To try this version again: nomad compose up --force-recreate");
   return out;
 }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 
 #include "cli/alloc/remote_command.h"
 #include "cli/common/alloc_files.h"
@@ -78,7 +79,7 @@ Node typed_list(const Texts& texts, core::compose::Source source = core::compose
 }
 
 // The flags of `run`, as a file would write them in the service.
-Node flags_as_service(const Call& call, const std::string& directory) {
+Node flags_as_service(const Call& call, const std::string& directory, const std::string& project_directory) {
   auto out = typed_value(Node::Kind::map);
   for (const auto& [flag, key] :
        {std::pair{"user", "user"}, {"workdir", "working_dir"}, {"entrypoint", "entrypoint"}})
@@ -92,10 +93,9 @@ Node flags_as_service(const Call& call, const std::string& directory) {
   if (!call.has("service-ports")) out.set("ports", typed_list(call.all("publish"))).tag = Node::Tag::override;
   // These paths begin in the working directory, and not in the project's.
   auto mounts = call.all("volume"), env_files = call.all("env-from-file");
+  const auto way = std::filesystem::path(directory).lexically_relative(project_directory).string();
   for (auto& mount : mounts)
-    if (mount.starts_with('.'))
-      mount = core::compose::joined_path(directory, mount.substr(0, mount.find(':'))) +
-              mount.substr(std::min(mount.find(':'), mount.size()));
+    if (mount.starts_with('.')) mount = "./" + way + "/" + mount;
   for (auto& file : env_files) file = core::compose::joined_path(directory, file);
   if (!mounts.empty()) out.set("volumes", typed_list(mounts));
   if (!env_files.empty()) out.set("env_file", typed_list(env_files));
@@ -276,7 +276,8 @@ core::Result<int> run(Call& call) {
   TRY(auto options, read_options(call));
   options.services = {call.word(0)};
   options.keep = core::compose::ReadOptions::Keep::named;
-  options.overrides.set(call.word(0), flags_as_service(call, options.working_directory));
+  TRY(const auto written, core::compose::read_project(options, files));
+  options.overrides.set(call.word(0), flags_as_service(call, options.working_directory, written.directory));
   TRY(auto builds, read_build_flags(call, options, files));
   builds.quiet = builds.quiet || call.has("quiet");
   TRY(auto read, core::compose::read_project(options, files));

@@ -6,7 +6,6 @@
 #include "cli/common/progress.h"
 #include "cli/compose/commands.h"
 #include "core/base/text/integer.h"
-#include "core/model/alloc/eval.h"
 
 namespace cli::compose {
 namespace {
@@ -147,28 +146,9 @@ core::Status purge_job(const Call& call, const std::string& id) {
   return core::ok_status();
 }
 
-core::Status replace_allocations(const Call& call, const std::vector<core::AllocId>& allocs) {
-  constexpr auto kFailing = "Error replacing allocation";
-  const auto look = [&](const core::AllocId& id) {
-    return call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + path_id(id.text));
-  };
-  for (const auto& id : allocs) {
-    TRY(const auto reply, call.put(kFailing, "/v1/allocation/" + path_id(id.text) + "/stop", ""));
-    TRY(const auto eval_id, call.evaluation(kFailing, reply));
-    TRY(poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-      TRY(const auto eval,
-          call.read<core::model::Evaluation>(kFailing, "/v1/evaluation/" + path_id(eval_id)));
-      TRY(const auto old, look(id));
-      if (old.next_allocation->empty() && !eval.terminal()) return false;
-      if (old.next_allocation->empty())
-        return core::Error{
-            core::Errc::rejected,
-            "No replacement of " + old.name + " was placed yet; see 'nomad why " + old.job_id.text + "'"};
-      TRY(const auto fresh, look(*old.next_allocation));
-      return fresh.client_status != core::model::ClientStatus::pending;
-    }));
-  }
-  return core::ok_status();
+void mark_recreated(core::model::TaskGroup& group) {
+  auto& count = group.meta[kRecreatedMeta];
+  count = std::to_string(core::parse_integer<std::uint32_t>(count).value_or(0) + 1);
 }
 
 }  // namespace cli::compose

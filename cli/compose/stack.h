@@ -54,8 +54,11 @@ core::Result<std::vector<Container>> containers_of(const Call& call, const std::
 // Stops the job, and waits until its containers have ended, but for those on nodes that are down.
 core::Status stop_job(const Call& call, const std::string& id);
 core::Status purge_job(const Call& call, const std::string& id);
-// Replaces the allocations, and waits until the others have started.
-core::Status replace_allocations(const Call& call, const std::vector<core::AllocId>& allocs);
+
+// A key of a group's meta. Its value goes up to have the group's containers replaced, also those that have
+// ended.
+inline constexpr const char* kRecreatedMeta = "compose_recreated";
+void mark_recreated(core::model::TaskGroup& group);
 
 inline constexpr core::Duration kPollInterval = std::chrono::milliseconds(200);
 

@@ -7,6 +7,7 @@
 #include "cli/common/log_stream.h"
 #include "cli/compose/logs.h"
 #include "cli/compose/ps.h"
+#include "core/ingress/wishes.h"
 
 namespace cli::compose {
 namespace {
@@ -31,26 +32,16 @@ core::Status read_scale(const Call& call, core::compose::ReadOptions& options) {
   return core::ok_status();
 }
 
-// Replaces the containers of the services that the update has left in place.
-core::Status recreate(const Call& call, const RolledOut& done, const std::vector<Container>& before) {
-  TRY(const auto after, containers_of(call, done.project));
-  std::vector<core::AllocId> allocs;
-  for (const auto& container : after)
-    if (done.services.contains(container.service) && !container.alloc.server_terminal() &&
-        std::count(allocs.begin(), allocs.end(), container.alloc.id) == 0 &&
-        std::any_of(before.begin(), before.end(),
-                    [&](const Container& old) { return old.alloc.id == container.alloc.id; })) {
-      call.say("==> Recreating " + container.service + "-" + std::to_string(container.number));
-      allocs.push_back(container.alloc.id);
-    }
-  return replace_allocations(call, allocs);
-}
-
 core::Status show_result(const Call& call, const std::string& project) {
   call.out("");
   TRY(show_containers(call, project));
   TRY(const auto job, registered_job(call, project));
-  const auto urls = job ? job_urls(call, *job) : std::vector<std::string>();
+  if (!job) return core::ok_status();
+  auto urls = job_urls(call, *job);
+  // The servers do not look at Traefik's labels while the ingress is off.
+  if (urls.empty())
+    for (const auto& url : core::ingress::urls_of(*job))
+      urls.push_back(url + " (not served yet: see 'nomad ingress status')");
   if (!urls.empty()) call.out("");
   for (const auto& url : urls) call.out("URL: " + url);
   return core::ok_status();
@@ -135,6 +126,7 @@ core::Result<int> up(Call& call) {
   Rollout how;
   TRY(how.builds, read_build_flags(call, options, files));
   how.keep_running = call.has("no-recreate");
+  how.recreate = call.has("force-recreate");
   how.dry_run = call.has("dry-run");
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);
@@ -145,15 +137,10 @@ core::Result<int> up(Call& call) {
   for (const auto* flag : {"attach", "no-attach", "exit-code-from"})
     for (const auto& name : call.all(flag))
       if (read.root["services"].find(name) == nullptr) return core::invalid("no such service: " + name);
-  std::vector<Container> before;
-  if (call.has("force-recreate")) {
-    TRY(before, containers_of(call, read.name));
-  }
   TRY(const auto done, roll_out(call, std::move(options), files, std::move(how)));
   if (call.has("dry-run")) return done.code;
   if (done.code == 1 && aborts(call)) return Attached(call, done).follow();
   if (done.code != 0) return done.code;
-  TRY(recreate(call, done, before));
   TRY(show_result(call, done.project));
   return attaches(call) ? Attached(call, done).follow() : core::Result<int>(0);
 }

@@ -10,6 +10,7 @@ namespace cli::compose {
 struct Rollout {
   project::Builds builds = {};
   bool keep_running = false;  // only add services
+  bool recreate = false;      // replace the containers even if nothing has changed
   bool dry_run = false;
   bool until_started = false;  // and not until healthy
   std::optional<core::WallTime> deadline = {};

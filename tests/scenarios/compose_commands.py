@@ -68,7 +68,7 @@ def first_start(results: Results, shop: Shop) -> None:
     results.equal('the containers', list(before), ['shop-db-1', 'shop-web-1'])
     results.check('nothing to do' in shop.out('up') and 'nothing to do' in shop.out('up', '-d', 'web'), 'a second up does something')
     results.equal('what a second up leaves', (shop.version(), shop.ids()), (0, before))
-    results.equal('the health', shop.out('ps', '--format', '{{.Service}} {{.State}} {{.Health}}', 'db'), 'db running healthy\n')
+    results.equal('the health', shop.out('ps', '--format', '{{.Service}} {{.State}} {{.Health}}'), 'db running healthy\nweb running \n')
     results.equal('the log of db', shop.out('logs', '--tail', '1', 'db'), 'db-1  | started\n')
     results.equal('a misspelt service', shop.run('logs', 'wbe').stderr, 'no such service: wbe\n')
 
@@ -97,6 +97,7 @@ def updates(results: Results, shop: Shop) -> None:
     results.check('nothing to do' in shop.out('up'), 'up of all differs from up of each')
     shop.out('up', '-d', '--force-recreate', 'db')
     results.check(shop.ids()['shop-db-1'] != before['shop-db-1'], '--force-recreate has kept db')
+    results.check('nothing to do' in shop.out('up'), 'up after --force-recreate does something')
     shop.out('down', 'web')
     results.equal('the containers after down of web', list(shop.ids()), ['shop-db-1'])
 
@@ -121,7 +122,7 @@ def commands(results: Results, engine: str) -> None:
     push_tools()
     if engine == 'docker':
         host.start_docker()
-    api = node(engine)
+    api = node(engine, name='node')
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
     host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
