@@ -33,10 +33,10 @@ peer, times = socket.create_connection((sys.argv[1], 7000)), []
 for _ in range(2000):
     began = time.perf_counter(); peer.send(b"x"); peer.recv(1); times.append(time.perf_counter() - began)
 print(statistics.median(times) * 1e6)'''
-# An instance answers with the time at which it began to listen. A watcher prints how much later it got that answer.
-INSTANCE = '''import socket, time
-listener, began = socket.create_server(("", 7000)), time.time()
-while True: listener.accept()[0].send(str(began).encode())'''
+# An instance answers with the time at which its task started. A watcher prints how much later it got that answer.
+INSTANCE = '''import socket, sys
+listener = socket.create_server(("", 7000))
+while True: listener.accept()[0].send(sys.argv[1].encode())'''
 WATCHER = '''import socket, time
 last = 0.0
 while True:
@@ -59,8 +59,9 @@ def inside(pid: int | str, *command: str) -> list[str]:
 
 
 def tunnel_by_hand(a: Machine, b: Machine) -> None:
+    """Like the agent's, each wireguard-go has a session of its own, because the kernel shares the processors among sessions."""
     for one in (a, b):
-        one.ok(f'''ip link add hand-{one.name} type wireguard 2>/dev/null || wireguard-go hand-{one.name} 2>/dev/null
+        one.ok(f'''ip link add hand-{one.name} type wireguard 2>/dev/null || setsid -w wireguard-go hand-{one.name} 2>/dev/null
             umask 77; wg genkey >key; wg pubkey <key >public''')
     for number, (one, other) in enumerate(((a, b), (b, a)), 1):
         one.ok(f'''wg set hand-{one.name} listen-port 51820 private-key key peer $(cat {other.home}/public) \
@@ -113,7 +114,7 @@ def new_instance(admin: Machine, machines: list[Machine]) -> None:
     service = 'service {\nname = "target"\nport = "7000"\nprovider = "nomad"\naddress_mode = "alloc"\n}\nupdate { min_healthy_time = "0s" }\n'
     for version in range(ROUNDS + 1):  # the watchers are still starting in the first round
         place = on(machines[version % len(machines)].name)
-        admin.write('target.hcl', f'job "target" {{\n{tunnels.group("g", python(INSTANCE) + f" {version}", service + place)}}}')
+        admin.write('target.hcl', f'job "target" {{\n{tunnels.group("g", python(INSTANCE) + f" $(date +%s.%N) {version}", service + place)}}}')
         admin.ok('nomad job run -detach target.hcl')
         host.until('all nodes have reached it', lambda: [len(one) for one in delays()] == [version + 1] * len(machines))  # noqa: B023
     slowest = sorted(max(one) * 1000 for one in list(zip(*delays()))[1:])

@@ -69,7 +69,7 @@ class Task:
     def __init__(self, text: str) -> None:
         pattern = f'^[^ ]*(busybox|iperf3|python3) .*{text}'
         self.pid = host.until(f'{text} runs', lambda: host.shell(f'pgrep -n -f "{pattern}" || true').strip())
-        self.ip = re.findall(r'inet ([\d.]+)', host.shell(f'nsenter -t {self.pid} -n ip -4 address show scope global'))[0]
+        self.ip = re.findall(r'inet ([\d.]+)', host.shell(f'nsenter -t {self.pid} -n ip -4 address show scope global 2>/dev/null'))[0]
 
     def fetch(self, other: 'Task', path: str = 'page', seconds: int = 2) -> bytes:
         return subprocess.run(['nsenter', '-t', self.pid, '-n', 'curl', '--noproxy', '*', '-s', '-m', str(seconds),
@@ -153,6 +153,9 @@ def providers(results: Results) -> None:
 def blocked(results: Results) -> None:
     lay_out_internet()
     a, b = machine_at('a', 1, 'east', '198.51.100'), machine_at('b', 2, 'west', '203.0.113')
+    # The agents must open their port in these firewalls.
+    a.ok('iptables -A INPUT -p tcp -j ACCEPT; iptables -P INPUT DROP')
+    b.ok('nft "table inet own { chain input { type filter hook input priority 0; policy drop; meta l4proto tcp accept; }; }"')
     b.set_up(join_command(a.set_up('nomad cluster init'), 'client'))
     tasks = run_sites(a, 'ab')
     await_all_pairs(tasks)
