@@ -44,6 +44,28 @@ while not select.select([sys.stdin], [], [], 0.02)[0]:
         bad.append(repr(error))
 print(json.dumps([good, bad]))
 """
+CLOSED = """flush ruleset
+table inet own {
+  chain input { type filter hook input priority 0; policy drop; ct state established,related accept; iifname "lo" accept; tcp dport 4646-4648 accept; }
+  chain forward { type filter hook forward priority 0; policy drop; }
+}
+"""
+ONCE = """job "once" {
+  namespace = "other"
+  type      = "batch"
+  group "g" {
+    restart { attempts = 0 }
+    reschedule { attempts = 0 }
+    network { mode = "cluster" }
+    task "t" {
+      driver = "exec"
+      config {
+        command = "/usr/bin/curl"
+        args    = ["db.default.internal:8081"]
+      }
+    }
+  }
+}"""
 # Sends from one port, as a resolver or a client of statsd does.
 DATAGRAM = r"""
 import socket, sys
@@ -111,7 +133,7 @@ class Instance:
         return self.run('python3', '-c', DATAGRAM, name, source)
 
     def address_of(self, name: str) -> str:
-        return self.run('getent', 'hosts', name).split(' ')[0]
+        return self.run('timeout', '2', 'getent', 'ahostsv4', name).split(' ')[0]
 
     def load(self, place: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen([*self.enter, 'python3', '-c', LOAD, f'http://{place}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
@@ -146,6 +168,7 @@ def names(results: Results) -> None:
     address = web.address_of('api')
     results.equal('the address on another node, and by DNS', [db.address_of('api'), db.address_of('api.default.internal')], [address] * 2)
     results.check(all(one['Port'] == 8080 and one['Address'] != a.ip for one in a.get('/v1/service/api')), 'the registered places')
+    results.check(len(web.get('api.service.nomad:8080')) == 36, 'a name under .nomad leads to no instance')
 
     loads = web.load(f'{address}:8080'), web.load('api:8080/slow'), db.load('api:8080')
     first = web.datagram('api')
@@ -155,10 +178,12 @@ def names(results: Results) -> None:
 
     outside = subprocess.Popen(['env', '-i', '/usr/bin/python3', '-c', LOAD, f'http://{a.ip}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     loads = web.load('db:8080'), web.load('db:8080/slow'), outside
-    for machine in (a, b, a):
-        machine.ok('nft flush ruleset')
+    closed = f'nft -f {host.write("closed.nft", CLOSED)}'
+    for machine, reload in ((a, 'nft flush ruleset'), (b, 'nft flush ruleset; iptables -P FORWARD DROP'), (a, closed)):
+        machine.ok(reload)
         host.until('the table is back', lambda: machine.run('nft list table inet nomad')[0] == 0)  # noqa: B023
-    lost(results, 'a flush of the firewalls', *loads)
+    host.until('the closed firewall is passed', lambda: db.get('web:8080') == web.id)
+    lost(results, 'a reload of the firewalls', *loads)
 
     loads = web.load('db:8080'), db.load('api:8080'), db.load('web:8080/slow')
     a.crash()
@@ -226,6 +251,10 @@ def private(results: Results) -> None:
                         ('shop', "was refused: the node's own ports are closed"),
                         ('-namespace other crm', f'port 8080 of {db.ip} in namespace default was refused: namespaces are isolated')):
         host.until(f'why says "{text}"', lambda: text in why(words), 10)  # noqa: B023
+
+    a.write('once.hcl', ONCE)
+    a.run('nomad job run -detach once.hcl')
+    host.until('why tells of a job that has ended', lambda: 'port 8081' in why('-namespace other once'), 30)
 
     run(a, 'crm', group('app', 'a', 'allow { namespace = "default" }'), namespace='other')
     host.until('a new allow block admits without a restart', lambda: web.get(f'{app.ip}:8080') == app.id, 10)
