@@ -57,13 +57,11 @@ struct ImageOption {
 };
 
 // A `healthcheck` is a script check in the task. The ingress may have further checks.
-std::string health_word(const core::model::TaskGroup& group, const core::model::Task& task,
-                        const core::model::Allocation& alloc) {
+std::string health_word(const core::model::Task& task, const core::model::Allocation& alloc) {
   std::set<std::pair<std::string, std::string>> own;
-  for (const auto& service : group.services)
+  for (const auto& service : task.services)
     for (const auto& check : service.checks)
-      if (check.task_name == task.name && check.type == core::model::CheckType::script)
-        own.emplace(service.name, check.name);
+      if (check.type == core::model::CheckType::script) own.emplace(service.name, check.name);
   std::string word = own.empty() ? "" : "healthy";
   for (const auto& [name, state] : alloc.task_states.unpack())
     for (const auto& check : state.checks) {
@@ -124,7 +122,7 @@ core::Result<Listed> describe(const Call& call, const std::string& project, cons
       if (task.name != container.service) continue;
       if (const auto config = core::from_json<ImageOption>(core::to_json(task.config)); config.ok())
         out.image = config->image;
-      if (container.state() == Container::State::running) out.health = health_word(*group, task, alloc);
+      if (container.state() == Container::State::running) out.health = health_word(task, alloc);
     }
   if ((container.service == alloc.task_group || alloc.job_id.text != project) &&
       container.state() != Container::State::exited)
