@@ -73,9 +73,9 @@ void Draft::refuse_rest(const Node& node) {
   for (const auto& child : node.children) {
     if (taken_.contains(&child)) continue;
     if (child.key == "x-ingress")
-      refuse(child, "belongs directly into a service");
+      refuse(child, "belongs directly in a service");
     else if (child.key == "x-backup")
-      refuse(child, "belongs into a volume that the project creates, or into the mount of a project folder");
+      refuse(child, "belongs in a volume that the project creates, or in the mount of a project folder");
     else if (child.key.starts_with("x-"))
       continue;
     else if (child.is_list() || child.is_map())

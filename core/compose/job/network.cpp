@@ -221,7 +221,7 @@ void draft_network(Draft& draft, Group& group) {
     draft.take(service["network_mode"]);
     if (&service.node == &owner) continue;
     for (const auto* key : {"ports", "hostname", "dns", "dns_search", "dns_opt", "extra_hosts"})
-      draft.refuse(service[key], "belongs into the service " + owner.key + ", whose network this one uses");
+      draft.refuse(service[key], "belongs in the service " + owner.key + ", whose network this one uses");
   }
   if (&owner != &group.owner().node)
     draft.refuse(group.owner()["network_mode"],

@@ -160,8 +160,10 @@ void draft_dependencies(Draft& draft, const Services& services) {
   std::map<const Group*, std::set<const Group*>> awaited;
   std::map<Group*, std::set<std::string>> written;
   std::map<std::string, std::string> versions;
-  for (const auto& [name, service] : services)
+  for (const auto& [name, service] : services) {
     versions[name] = service->config.print() + service->task.print();
+    for (const auto& part : service->parts) versions[name] += part.print();
+  }
   for (const auto& [name, service] : services) {
     std::string restarted_with;
     for (const auto& use : draft.take((*service)["depends_on"]).children) {

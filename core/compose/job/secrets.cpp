@@ -47,6 +47,7 @@ void draft_use(Draft& draft, Service& service, const std::string& kind, const No
                           ((file->second->front().mode & 04U) != 0 || file->second->front().folder);
     if (!readable) attach.text("perms", "0444");
   }
+  if (is_given(mode)) give_to_user(service, attach);
   for (const auto* key : {"uid", "gid"}) {
     const auto id = parse_integer<std::uint32_t>(draft.take(use[key]).text);
     if (id)

@@ -47,6 +47,7 @@ struct Facts {
   std::string ns;  // empty: the job file names none
   // What is at each of local_paths(), or why it cannot be uploaded. Errc::not_found: there is nothing.
   std::map<std::string, Result<model::Attachment>> paths;
+  std::map<std::string, std::pair<std::int64_t, std::int64_t>> owners;  // of those paths: uid and gid
   // What the cluster has. Unset if it was not asked, as for `convert`: then nothing is refused because of it.
   std::optional<std::vector<NodeFacts>> nodes;
   std::optional<std::set<std::string>> volumes;  // the names of the namespace's host volumes

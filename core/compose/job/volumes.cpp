@@ -61,6 +61,12 @@ void draft_backup(Draft& draft, const Node& asked, Block& create) {
     const auto& key = member.key;
     Texts words;
     for (const auto& word : member.children) words.push_back(word.text);
+    const auto has_variable = [](const Node& text) { return text.source != Source::file; };
+    if (key.ends_with("command") &&
+        (has_variable(member) || std::ranges::any_of(member.children, has_variable)))
+      draft.warn(member,
+                 "the value of a variable becomes part of the job's text; write $$NAME to use the service's "
+                 "environment");
     if (key == "every")
       backup.time(key, draft.time(member, 24h));
     else if (key == "keep")
@@ -297,7 +303,17 @@ class Mounts {
     if (name.empty()) return;
     auto& attach =
         service_.add("attach", name).text("destination", entry.target).flag("writable", !entry.read_only);
+    if (const auto owner = draft_.facts.owners.find(path); owner != draft_.facts.owners.end())
+      attach.number("uid", owner->second.first).number("gid", owner->second.second);
     give_to_user(service_, attach);
+    each_mount([&](const Node& service, const Node& mount) {
+      const auto other = project_path(draft_.project, mount);
+      if (!entry.read_only && &service != &service_.node && !other.empty() && !is_empty(other) &&
+          (is_below(path, other) || is_below(other, path)))
+        draft_.warn(entry.mount, "the service " + service.key +
+                                     " gets a copy of its own, and does not see what this one writes; share "
+                                     "a named volume for that");
+    });
     if (!entry.read_only)
       draft_.warn(entry.mount,
                   draft_.short_path(path) +
