@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace backup = core::server::backup;
 
 // Long, so that restores and elections come between the steps.
-constexpr core::Duration kBackupStepMost = 2s, kBackupsApart = 20s;
+constexpr core::Duration kArchiveStepMost = 2s, kBackupsApart = 20s;
 constexpr const char* kArchiveCluster = "00000000-0000-4000-8000-000000000000";
 
 // In base64, as the state has it.
@@ -43,7 +43,7 @@ void Archive::carry_out(Node& server, const backup::Output& out) {
     if (files_.contains(name) && files_.at(name).whole) good_.push_back(files_.at(name).database);
   }
   for (const auto& work : out.work)
-    fleet_.world.after(rng_.jitter(kBackupStepMost), [this, &server, work, life = server.life()] {
+    fleet_.world.after(rng_.jitter(kArchiveStepMost), [this, &server, work, life = server.life()] {
       if (server.life() == life && server.alive())
         server.when_awake([=, this, &server] { carry_out(server, work); });
     });

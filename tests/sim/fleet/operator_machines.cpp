@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kOutOfServiceMost = 40s, kCloneLifeMost = 30s, kJoinAgain = 2s;
 
-void ignore_answer(const core::Result<Answer>&) {}
+void drop_answer(const core::Result<Answer>&) {}
 
 }  // namespace
 
@@ -73,7 +73,7 @@ void Operator::admit(Machine& machine, const std::string& secret) {
   });
   if (fleet_.world.rng().chance(200))
     ask(fleet_.cluster.any(),
-        {"other-" + member.id, "other", member.role, "192.0.2.200:4646", member.expires}, ignore_answer);
+        {"other-" + member.id, "other", member.role, "192.0.2.200:4646", member.expires}, drop_answer);
 }
 
 void Operator::put_to_work(Machine& machine) {
@@ -171,7 +171,7 @@ void Operator::await_removal(Machine& machine, core::Instant begun, std::uint64_
 // The machine has work, and learns that it is out.
 void Operator::revoke(Machine& machine, core::Rng& rng) {
   fleet_.world.say("the operator revokes the certificate of " + machine.name);
-  fleet_.submit(core::server::RevokeMember{machine.certificate.member.id}, ignore_answer);
+  fleet_.submit(core::server::RevokeMember{machine.certificate.member.id}, drop_answer);
   fleet_.world.after(rng.jitter(kOutOfServiceMost), [this, &machine] { put_to_work(machine); });
 }
 
@@ -222,7 +222,7 @@ void Operator::revoke_unused_members() {
     };
     if (!member.removed && !joining_.contains(member.id) && std::ranges::none_of(fleet_.machines, holds) &&
         std::ranges::none_of(fleet_.cluster.nodes(), serves))
-      fleet_.submit(core::server::RevokeMember{member.id}, ignore_answer);
+      fleet_.submit(core::server::RevokeMember{member.id}, drop_answer);
   }
 }
 

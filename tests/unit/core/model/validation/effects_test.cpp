@@ -67,6 +67,7 @@ void change(Verbatim<T>& v) {
   v = {R"({"Namespace":"x"})"};
 }
 void change(std::vector<std::string>& v) { v.emplace_back("x"); }
+void change(std::vector<std::int64_t>& v) { v.push_back(7); }
 void change(std::map<std::string, std::string>& v) { v["x"] = "x"; }
 void change(std::map<std::string, json::Raw>& v) { v["x"] = {"1"}; }
 void change(std::map<std::string, Volume>& v) { v["x"].type = "csi"; }
