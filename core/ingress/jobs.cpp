@@ -77,6 +77,8 @@ model::TaskGroup traefik_group(const Settings& settings, const std::map<std::str
   for (const auto& [name, port] : ports) {
     network.reserved_ports.push_back({.label = name, .value = port});
     text += "  " + name + ":\n    address: ':" + std::to_string(port) + "'\n";
+    // By default Traefik ends each upload after a minute.
+    text += "    transport: { respondingTimeouts: { readTimeout: 1h } }\n";
   }
   auto task = task_of("traefik", settings.traefik, kTraefikImage,
                       {"--configFile=${NOMAD_TASK_DIR}/traefik.yml"}, memory_mb);

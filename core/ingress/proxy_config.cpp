@@ -29,8 +29,10 @@ struct Pool {
   }
 };
 
-// The objects of one namespace and protocol. Of two definitions, the later one counts.
+// The objects of one job and protocol. Jobs with the same URLs count as one, and share the requests. Of two
+// definitions, the later one counts.
 struct Objects {
+  std::string scope;
   std::map<std::string, Router> routers;
   std::map<std::string, Options> middlewares;
   std::map<std::string, Pool> services, router_pools, registered;
@@ -43,7 +45,7 @@ struct BlockRoute {
 
 struct NamespaceRoutes {
   std::map<std::pair<std::string, std::string>, BlockRoute> blocks;  // by host and path
-  Objects http, tcp;
+  std::map<std::string, Objects> http, tcp;                          // by scope
 };
 
 template <class Visit>
@@ -85,6 +87,11 @@ void collect(const model::StateView& view, const Claim& claim, NamespaceRoutes& 
     for (const auto& instance : instances)
       if (is_instance_of(instance, group, service)) route.pool.add(instance);
   });
+  const auto scope = to_hex(digest({to_json(claim.entries)}));
+  const auto objects_in = [&](std::map<std::string, Objects>& all) -> Objects& {
+    all[scope].scope = scope;
+    return all[scope];
+  };
   const model::ServiceRegistration* last = nullptr;
   Tagged tagged;
   for (const auto& instance : instances) {
@@ -93,8 +100,8 @@ void collect(const model::StateView& view, const Claim& claim, NamespaceRoutes& 
     if (last == nullptr || last->tags != service.tags || last->service_name != service.service_name)
       tagged = read_tags(service.service_name, service.tags);
     last = &service;
-    add_tagged(tagged.http, instance, claim, out.http);
-    add_tagged(tagged.tcp, instance, claim, out.tcp);
+    add_tagged(tagged.http, instance, claim, objects_in(out.http));
+    add_tagged(tagged.tcp, instance, claim, objects_in(out.tcp));
   }
 }
 
@@ -111,8 +118,8 @@ void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, co
 
 class NamespaceWriter {
  public:
-  NamespaceWriter(ConfigTree& tree, const Book& book, const std::string& ns)
-      : tree_(tree), book_(book), ns_(ns) {}
+  NamespaceWriter(ConfigTree& tree, const Book& book, const std::string& ns, const NamespaceRoutes& routes)
+      : tree_(tree), book_(book), ns_(ns), routes_(routes) {}
 
   void write(const BlockRoute& route) {
     const auto& block = route.block;
@@ -143,7 +150,7 @@ class NamespaceWriter {
       std::vector<std::string> middlewares;
       std::size_t budget = limits::kIngressMiddlewaresMax;
       if (!add_middlewares(protocol, objects, router.middlewares, budget, middlewares)) continue;
-      const auto service = router.service.empty() ? write_service(protocol, scoped("router", ns_, name),
+      const auto service = router.service.empty() ? write_service(protocol, name_in(objects, "router", name),
                                                                   objects.router_pools.at(name))
                                                   : named_service(protocol, objects, router.service);
       if (service.empty()) continue;
@@ -152,9 +159,10 @@ class NamespaceWriter {
           priority_of(router.priority), service};
       const std::string section = protocol == Protocol::http ? "http.routers." : "tcp.routers.";
       if (protocol == Protocol::http) middlewares.emplace_back("_retry");
-      if (router.plain) write_router(section + scoped("plain", ns_, name), written, false, middlewares);
-      if (router.secure) write_router(section + scoped("secure", ns_, name), written, true, middlewares);
-      if (router.passthrough) tree_.set(section + scoped("secure", ns_, name) + ".tls.passthrough", "true");
+      if (router.plain) write_router(section + name_in(objects, "plain", name), written, false, middlewares);
+      if (router.secure) write_router(section + name_in(objects, "secure", name), written, true, middlewares);
+      if (router.passthrough)
+        tree_.set(section + name_in(objects, "secure", name) + ".tls.passthrough", "true");
     }
   }
 
@@ -165,8 +173,33 @@ class NamespaceWriter {
     std::string service;
   };
 
+  std::string name_in(const Objects& objects, const char* kind, const std::string& name) const {
+    return scoped(kind, ns_, objects.scope + "_" + name);
+  }
+
+  // The objects that define a name: the job's own, or else those of another job of the namespace. Null if
+  // none does.
+  template <class Defines>
+  const Objects* definer(Protocol protocol, const Objects& own, Defines defines) const {
+    if (defines(own)) return &own;
+    for (const auto& [scope, other] : protocol == Protocol::http ? routes_.http : routes_.tcp)
+      if (defines(other)) return &other;
+    return nullptr;
+  }
+
+  // The pool is null if there is no such service, or one of its tags is not accepted.
+  std::pair<const Objects*, const Pool*> find_service(Protocol protocol, const Objects& own,
+                                                      const std::string& name) const {
+    const auto* in = definer(protocol, own, [&](const Objects& one) {
+      return one.services.contains(name) || one.registered.contains(name);
+    });
+    if (in == nullptr) return {};
+    const auto& pool = (in->services.contains(name) ? in->services : in->registered).at(name);
+    return {in, pool.balancer.port < 0 ? nullptr : &pool};
+  }
+
   static std::int64_t priority_of(std::int64_t asked) {
-    return kAboveWildcards + std::clamp<std::int64_t>(asked, 1, kHighestOfTags);
+    return kAboveWildcards + std::clamp<std::int64_t>(asked, 1 - kAboveWildcards, kHighestOfTags);
   }
 
   void write_router(const std::string& key, const Written& router, bool secure,
@@ -199,10 +232,8 @@ class NamespaceWriter {
 
   // Empty if there is no such service.
   std::string named_service(Protocol protocol, const Objects& objects, const std::string& name) {
-    for (const auto* pools : {&objects.services, &objects.registered})
-      if (const auto pool = pools->find(name); pool != pools->end())
-        return write_service(protocol, scoped("service", ns_, name), pool->second);
-    return {};
+    const auto [in, pool] = find_service(protocol, objects, name);
+    return pool == nullptr ? "" : write_service(protocol, name_in(*in, "service", name), *pool);
   }
 
   void write_option(const std::string& key, const Option& option) {
@@ -211,7 +242,7 @@ class NamespaceWriter {
   }
 
   // The URL of a service of the namespace, or one whose certificate the proxy verifies. Else empty.
-  static std::string reachable_url(const Objects& objects, const std::string& url) {
+  std::string reachable_url(const Objects& objects, const std::string& url) const {
     constexpr std::string_view kPlain = "http://", kDomain = ".service.nomad";
     if (url.starts_with("https://")) return url;
     if (!url.starts_with(kPlain)) return {};
@@ -219,10 +250,9 @@ class NamespaceWriter {
     auto name =
         ascii::lower(url.substr(kPlain.size(), std::min(path, url.find(':', kPlain.size())) - kPlain.size()));
     if (name.ends_with(kDomain)) name.resize(name.size() - kDomain.size());
-    for (const auto* pools : {&objects.services, &objects.registered})
-      if (const auto pool = pools->find(name); pool != pools->end() && !pool->second.addresses.empty())
-        return std::string(kPlain) + *pool->second.addresses.begin() + url.substr(path);
-    return {};
+    const auto* pool = find_service(Protocol::http, objects, name).second;
+    if (pool == nullptr || pool->addresses.empty()) return {};
+    return std::string(kPlain) + *pool->addresses.begin() + url.substr(path);
   }
 
   bool write_middleware(Protocol protocol, const Objects& objects, const std::string& name, Options options) {
@@ -244,17 +274,19 @@ class NamespaceWriter {
   bool add_middlewares(Protocol protocol, const Objects& objects, const std::vector<std::string>& names,
                        std::size_t& budget, std::vector<std::string>& out) {
     for (const auto& name : names) {
-      const auto found = objects.middlewares.find(name);
-      if (found == objects.middlewares.end() || budget == 0) return false;
+      const auto* in =
+          definer(protocol, objects, [&](const Objects& one) { return one.middlewares.contains(name); });
+      if (in == nullptr || budget == 0) return false;
       --budget;
-      const auto& options = found->second;
+      const auto& options = in->middlewares.at(name);
+      if (options.empty()) return false;  // one of its tags is not accepted
       if (const auto chain = options.find("chain.middlewares");
           chain != options.end() && options.size() == 1) {
-        if (!add_middlewares(protocol, objects, chain->second.values, budget, out)) return false;
+        if (!add_middlewares(protocol, *in, chain->second.values, budget, out)) return false;
         continue;
       }
-      out.push_back(scoped("tag", ns_, name));
-      if (!write_middleware(protocol, objects, out.back(), options)) return false;
+      out.push_back(name_in(*in, "tag", name));
+      if (!write_middleware(protocol, *in, out.back(), options)) return false;
     }
     return true;
   }
@@ -262,6 +294,7 @@ class NamespaceWriter {
   ConfigTree& tree_;
   const Book& book_;
   const std::string& ns_;
+  const NamespaceRoutes& routes_;
   std::optional<std::string> not_foreign_;
 };
 
@@ -303,10 +336,10 @@ std::string http_proxy_config(const model::StateView& view, const Book& book) {
   write_shared(tree, book.settings);
   write_challenges(tree, view, book);
   for (const auto& [ns, routes] : all) {
-    NamespaceWriter writer(tree, book, ns);
+    NamespaceWriter writer(tree, book, ns, routes);
     for (const auto& [key, route] : routes.blocks) writer.write(route);
-    writer.write(Protocol::http, routes.http);
-    writer.write(Protocol::tcp, routes.tcp);
+    for (const auto& [scope, objects] : routes.http) writer.write(Protocol::http, objects);
+    for (const auto& [scope, objects] : routes.tcp) writer.write(Protocol::tcp, objects);
   }
   return tree.text();
 }

@@ -77,7 +77,13 @@ Result<Router> finished(Protocol protocol, RouterTags tags) {
   auto rule = parse_rule(tags.rule, protocol);
   if (!rule.ok()) return within("rule", std::move(rule).error());
   router.rule = std::move(*rule);
-  if (router.priority == 0) router.priority = static_cast<std::int64_t>(tags.rule.size());
+  // As in Traefik the longer rule comes first, but one for any host and any path comes after all others.
+  constexpr std::int64_t kBelowOthers = 1000;
+  const auto length = static_cast<std::int64_t>(tags.rule.size());
+  if (router.priority == 0)
+    router.priority = router.rule.bounded || !router.rule.path.empty()
+                          ? length
+                          : std::min(length, kBelowOthers) - kBelowOthers;
   const auto names = ascii::fields(tags.entry_points, ", ");
   router.plain = router.secure = names.empty();
   for (const auto name : names) {
@@ -117,15 +123,16 @@ class ObjectReader {
       const auto add = [&](const std::string& key, const std::string& value) {
         return add_middleware_option(protocol_, key, value, options);
       };
-      if (each_tag("middlewares." + name, settings, add) && !options.empty())
-        out.middlewares[name] = std::move(options);
+      // A faulty one stays, without options, so that no namesake of another job takes its place.
+      out.middlewares[name] = each_tag("middlewares." + name, settings, add) ? std::move(options) : Options();
     }
     for (const auto& [name, settings] : all.services) {
       Balancer balancer;
       const auto add = [&](const std::string& key, const std::string& value) {
         return read_service_tag(protocol_, key, value, balancer);
       };
-      if (each_tag("services." + name, settings, add)) out.services[name] = std::move(balancer);
+      if (!each_tag("services." + name, settings, add)) balancer.port = -1;  // likewise
+      out.services[name] = std::move(balancer);
     }
     for (const auto& [name, settings] : all.routers)
       if (auto router = read_router(name, settings, service, all)) out.routers[name] = std::move(*router);

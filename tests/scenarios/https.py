@@ -50,6 +50,8 @@ def routes(results: Results) -> None:
         'http.routers.a.rule=Host(`${NOMAD_JOB_NAME}.example.com`)', 'http.routers.a.tls.certresolver=any', 'http.routers.a.middlewares=auth',
         f'http.middlewares.auth.basicauth.users={GUEST}', 'http.routers.any.rule=PathPrefix(`/api`)', 'http.routers.any.priority=99999',
         'http.routers.any.entrypoints=web'), top='namespace = "team"'))
+    run_job(one, served('twin', top='namespace = "team"', tags=(
+        'http.routers.a.rule=Host(`twin.example.com`)', 'http.routers.a.entrypoints=web', 'http.routers.a.middlewares=auth')))
     said = run_job(one, served('odd', tags=('http.routers.odd.rule=Host(`odd`)', 'http.routers.odd.middlewares=odd',
                                             'http.middlewares.odd.basicauth.usersfile=/etc/passwd')))[1]
     results.check('usersfile: the ingress does not support' in said, f'job run prints {said}')
@@ -63,6 +65,8 @@ def routes(results: Results) -> None:
     results.equal('a path that only begins so', page('https://shop.example.com/v1page')[0], 404)
     results.equal('a host without HTTPS', page('http://plain.example.com/page'), (200, 'api-0\n'))
     results.equal('a host with a password', [page('https://tags.example.com/page', given)[0] for given in (None, AS_GUEST)], [401, 200])
+    results.equal("a router with the name and the middleware of another job's",
+                  [page('http://twin.example.com/page', given)[1] for given in (None, AS_GUEST)], ['401 Unauthorized\n', 'twin-0\n'])
     results.equal('a rule for any host', page('http://other.example.com/api/page'), (200, 'below\n'))
     results.equal("that rule for another namespace's host", page('http://shop.example.com/api/page')[0], 301)
     results.equal('a router whose middleware is refused', page('http://odd/page')[0], 404)

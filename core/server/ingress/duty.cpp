@@ -217,9 +217,14 @@ void IngressDuty::begin_orders(Round& round) {
     has_account |= one.issued || one.failures > 0;
   }
   if (running >= (has_account ? limits::kOrdersAtOnceMax : 1)) return;
-  // Renewals come first, then the hosts that have failed least: one job's many hosts starve no others.
+  // Renewals come first, then the hosts that have failed least. One namespace does not get all the orders
+  // that the cluster may make.
+  std::map<std::string, std::size_t> recent;
+  for (const auto& [host, one] : book.ordered)
+    if (const auto wanted = round.wanted.find(host); wanted != round.wanted.end())
+      for (const auto& time : one.ordered) recent[wanted->second] += now - time.at < 3h ? 1 : 0;
   std::optional<Certificate> chosen;
-  const auto rank = [](const Certificate& one) { return std::pair(one.failures, !one.issued); };
+  const auto rank = [](const Certificate& one) { return std::pair(!one.issued, one.failures); };
   const auto allowed = ingress::cluster_order_time(book);
   const bool full = book.ordered.size() + book.own.size() >= limits::kIngressCertificatesMax;
   for (const auto& [host, ns] : round.wanted) {
@@ -227,6 +232,10 @@ void IngressDuty::begin_orders(Round& round) {
     if (stored == book.ordered.end() ? full : stored->second.order.has_value()) continue;
     if (!ingress::obstacle(book.settings, host).empty()) continue;
     const auto one = stored == book.ordered.end() ? Certificate{.name = host} : stored->second;
+    if (!one.issued && recent[ns] >= limits::kOrdersInThreeHoursMax / 5 * 3) {
+      wake_at(round.now + kIngressLooksApart);
+      continue;
+    }
     if (const auto at = std::max(allowed, ingress::next_order_time(one, book.settings)); now < at)
       wake_at(round.instant_of(at));
     else if (!chosen || rank(one) < rank(*chosen))

@@ -253,8 +253,22 @@ TEST_CASE("a router stays closed if one of its tags is not accepted", "[ingress]
   CAPTURE(more);
   const auto config = scene.config();
   CHECK((config.find("a.example") != config.npos) == more.empty());
-  if (more.empty())
-    CHECK_THAT(config, Contains(R"("tag_default_auth":{"basicauth":{"users":["a:b","c:d"]}})"));
+  if (more.empty()) CHECK_THAT(config, Contains(R"(_auth":{"basicauth":{"users":["a:b","c:d"]}})"));
+}
+
+TEST_CASE("jobs that use the same names in their tags keep their own routes", "[ingress]") {
+  IngressScene scene;
+  for (const int number : {1, 2}) {
+    const auto name = "site" + std::to_string(number);
+    auto job = site_job("default", {},
+                        {"http.routers.app.rule=Host(`" + name + ".example`)",
+                         "http.services.app.loadbalancer.server.port=80"});
+    job.id = JobId{name};
+    scene.run(scene.add(job), 20000 + number);
+  }
+  CHECK_THAT(scene.config(), Contains("site1.example") && Contains("site2.example") &&
+                                 Contains(R"([{"url":"http://192.168.0.100:20001"}])") &&
+                                 Contains(R"([{"url":"http://192.168.0.100:20002"}])"));
 }
 
 TEST_CASE("a job cannot point the proxy at a port of the node", "[ingress]") {
