@@ -134,12 +134,12 @@ void VolumeMover::on_failed(Entry& entry, const Error& error) {
     LOG(log_, error, "cannot do this node's part of a move", {"move_id", move.id}, {"error", error});
     return tell(entry, error.detail);
   }
-  if (error.code != Errc::busy) {
-    entry.through_servers = !entry.through_servers;
-    if (!first)
-      LOG(log_, warn, "a step of a move has failed, and is repeated", {"move_id", move.id}, {"error", error});
-  }
-  waits_.until(move.id, now_ + std::min<Duration>(entry.retry.next(), patience / 30));
+  if (error.code == Errc::unavailable) entry.through_servers = !entry.through_servers;
+  if (error.code != Errc::busy && !first)
+    LOG(log_, warn, "a step of a move has failed, and is repeated", {"move_id", move.id}, {"error", error});
+  // The pause comes before the port is tried, so that a source that has restarted is found there first.
+  const bool at_once = error.code == Errc::unavailable && entry.through_servers;
+  waits_.until(move.id, at_once ? now_ : now_ + std::min<Duration>(entry.retry.next(), patience / 30));
 }
 
 void VolumeMover::tell(Entry& entry, std::string error) {

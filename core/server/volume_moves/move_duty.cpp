@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/containers/deadlines.h"
 #include "core/model/stored_record.h"
 #include "core/server/volume_moves/advancing.h"
 
@@ -14,6 +15,8 @@ constexpr Duration kMoveLookEvery = 1s, kMoveLookSoon = 20ms, kMoveAskAgain = 2s
 constexpr Duration kMoveAwayPatience = 2min;
 // The verified copy is the volume in any case, so a job that does not start only delays the end.
 constexpr Duration kMovedStartPatience = 1min;
+// One task that does not end keeps all other groups of the move down.
+constexpr Duration kMoveStopPatience = 15min;
 
 bool has_restarted(const AllocId& id, const model::StateView& view) {
   const auto alloc = view.alloc(id);
@@ -21,7 +24,8 @@ bool has_restarted(const AllocId& id, const model::StateView& view) {
   if (!job || job->stop || job->status == model::JobStatus::dead) return true;
   return std::ranges::any_of(view.allocs_of(alloc->job_key()), [&](const model::AllocPtr& other) {
     return other->name == alloc->name && other->create_index > alloc->create_index &&
-           other->node_id != alloc->node_id && other->client_status != model::ClientStatus::pending;
+           other->node_id != alloc->node_id && other->client_status != model::ClientStatus::pending &&
+           other->client_status != model::ClientStatus::lost;
   });
 }
 
@@ -96,11 +100,17 @@ std::optional<model::VolumeMoveAdvanced> MoveDuty::next_step(const model::Volume
   if (move.stage == stopping) {
     const auto users = users_of_move(s.view, move);
     if (users.empty()) return advance_move(move, finishing, s);
+    if (now - watched.since >= kMoveStopPatience)
+      return advance_move(move, undoing, s, "allocation " + users.front()->id.text + " does not stop");
     // Its plan was checked before the volumes were held.
     if (std::ranges::any_of(users, [](const model::AllocPtr& alloc) { return is_unmarked_user(*alloc); }))
       return advance_move(move, stopping, s);
   }
-  if (move.stage == starting &&
+  // While the target cannot be reached, the source's copy may be the only one that is left.
+  const auto target = s.view.node(move.target);
+  if (move.stage == starting && !target)
+    return advance_move(move, done, s, "node " + move.target_name + " was removed before the move had ended");
+  if (move.stage == starting && !target->away() &&
       (now - watched.since >= kMovedStartPatience ||
        std::ranges::all_of(move.stopped, [&](const AllocId& id) { return has_restarted(id, s.view); })))
     return advance_move(move, cleaning, s);

@@ -34,6 +34,7 @@ std::vector<model::MadeVolume> volumes_in_move(const VolumeMove& move, const Dra
 bool may_follow(MoveStage from, MoveStage to) {
   using enum MoveStage;
   if (to == undoing) return from <= finishing || from == undoing;
+  if (from == starting && to == done) return true;  // the source keeps its copy
   if (to == from) return to == stopping || to == cleaning;
   return from != done && static_cast<int>(to) == static_cast<int>(from) + 1;
 }

@@ -100,10 +100,12 @@ void Moves::strike(core::Rng rng) {
                 ignore_move_answer);
 }
 
-// A machine keeps its copy if it was purged before it could delete it, or if a restore has forgotten the
+// A machine keeps its copy if it or the target was purged during the move, or if a restore has forgotten the
 // move.
 std::string Moves::check_converged() const {
   const auto& observed = fleet_.observed;
+  const bool any_purged = std::ranges::any_of(
+      fleet_.machines, [&](const auto& one) { return observed.was_purged(one->node.id); });
   std::string breach;
   core::model::each_volume_move(observed.state(), [&](const core::model::VolumeMove& move, core::Index) {
     if (move.active())
@@ -114,7 +116,7 @@ std::string Moves::check_converged() const {
       breach = "I23: volume " + volume.name + " is still held";
     for (const auto& machine : fleet_.machines)
       if (machine->node.id != volume.node && machine->volumes.contains(volume.id) &&
-          observed.restores() == 0 && !observed.was_purged(machine->node.id))
+          observed.restores() == 0 && !any_purged)
         breach = "I23: " + machine->name + " still has a copy of volume " + volume.name;
   });
   return breach;

@@ -16,6 +16,7 @@ core::Error refusal_of_source(const net::http::Response& answer, bool probed) {
   const auto code = answer.status == 429             ? Errc::busy
                     : probed && answer.status == 413 ? Errc::too_large
                     : probed && answer.status == 501 ? Errc::unsupported
+                    : probed                         ? Errc::io
                                                      : Errc::unavailable;
   return {code, "the source: " + answer.body.text().substr(0, core::limits::kVolumeErrorBytesMax)};
 }
