@@ -2,8 +2,11 @@
 # SPDX-License-Identifier: MPL-2.0
 # Runs in the machine of network.sh. "ok NAME" or "FAILED NAME: ..." for each check.
 ok() { if [ "$2" = "$3" ]; then echo "ok $1"; else echo "FAILED $1: expected '$2', got '$3'"; fi; }
-wireguard() { nomad network status -t '{{range .Nodes}}{{.State}} {{.WireGuard}}{{end}}'; }
 devices() { ip -br link | grep -c '^nomad-wg'; }
+wireguard() {
+  for _ in $(seq 120); do ip route | grep -q nomad-wg || sleep 0.5; done
+  nomad network status -t '{{range .Nodes}}{{.State}} {{.WireGuard}}{{end}}'
+}
 
 export HOME=/root
 systemctl stop postgresql redis-server

@@ -23,6 +23,11 @@ constexpr Duration kQuickTryStep = 300ms;
 // How long an answer may take, from a peer that answers probes and from one that does not.
 constexpr Duration kEchoPatience = 4s, kKeepalivePatience = 11s;
 constexpr Duration kTriesApart = 1500ms;
+// Providers take lasting traffic to private addresses for a scan. So unlikely endpoints are tried only at the
+// beginning of each period, which is some minutes.
+constexpr unsigned kTriesInPeriod = 150, kTriesOfAll = 20;
+// WireGuard refuses the handshakes of a peer whose clock has gone back, until it is added anew.
+constexpr unsigned kTriesToForget = 60;
 
 }  // namespace
 
@@ -81,13 +86,16 @@ void Contact::search(const Facts& facts, Instant now, PeerChange& change, Adjust
   const auto patience = !seen.has_handshake ? Duration{} : echoes_ ? kEchoPatience : kKeepalivePatience;
   if (now - *asked_at_ < patience || now - tried_at_ < (quick ? (tries_ + 1) * kQuickTryStep : kTriesApart))
     return;
-  const auto all = candidates(facts.host, facts.peer);
-  if (all.empty()) return;
+  auto all = candidates(facts.host, facts.peer);
   tried_at_ = now;
-  const auto& next = all[++tries_ % all.size()];
+  if (++tries_ % kTriesInPeriod > kTriesOfAll || (facts.excused && tries_ > kTriesOfAll))
+    std::erase_if(all, [&](const Candidate& one) { return !one.likely && one.endpoint != facts.peer.seen; });
+  if (all.empty()) return;
+  const auto& next = all[tries_ % all.size()];
   // Two handshakes that cross each other both fail, so only one node repeats it then. A node that cannot call
   // the peer never does: it could destroy a session that the peer has just begun.
-  if (quick && next.likely && (seen.received == 0 || facts.leads)) {
+  if ((quick && next.likely && (seen.received == 0 || facts.leads)) ||
+      (seen.has_handshake && tries_ >= kTriesToForget)) {
     out.peers.push_back({.key = change.key});
     change.endpoint = next.endpoint;
     received_ = sent_ = 0;

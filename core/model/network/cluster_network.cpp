@@ -7,6 +7,7 @@
 
 #include "core/base/limits/cluster_network.h"
 #include "core/model/network/peer.h"
+#include "core/model/node/instance.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
 
@@ -15,6 +16,11 @@ namespace {
 
 // A range above /11 has as many subnets as one of /11, but larger ones.
 int subnet_prefix(const Ipv4Range& range) { return std::min(24, range.prefix + 13); }
+
+// Only agents that are root have network modes.
+bool can_offer(const Node& node) {
+  return node.attributes.find("network.modes") && !instance_of(node).empty();
+}
 
 }  // namespace
 
@@ -74,7 +80,7 @@ bool in_cluster_network(const Node& node) { return node.attributes.find(kCluster
 std::string why_outside_network(const Node& node, const ClusterNetwork& network) {
   if (!network.enabled) return "the cluster network is off: `nomad network enable` switches it on";
   if (const auto fault = node.attributes.find(kPeerFaultAttribute)) return std::string(*fault);
-  if (!node.attributes.find(kPeerKeyAttribute))
+  if (!node.attributes.find(kPeerKeyAttribute) && !can_offer(node))
     return "its agent does not run as root, or is of a release without the cluster network";
   return "it has no subnet yet";
 }

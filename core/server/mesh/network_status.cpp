@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/network/reach.h"
+#include "core/model/node/instance.h"
 #include "core/model/view.h"
 
 namespace core::server {
@@ -20,10 +21,10 @@ NetworkNode network_node(const model::StateView& view, const model::Node& node,
   const auto fault = node.attributes.find(model::kPeerFaultAttribute);
   const auto subnet = node.attributes.find(model::kPeerSubnetAttribute);
   const bool inside = model::in_cluster_network(node) && peer && subnet == peer->subnet;
-  out.state = node.away()                                                ? down
-              : inside                                                   ? ready
-              : !fault && node.attributes.find(model::kPeerKeyAttribute) ? waiting
-                                                                         : outside;
+  // Only agents that are root have network modes, and only those of this release an instance.
+  const bool offers = node.attributes.find(model::kPeerKeyAttribute) ||
+                      (node.attributes.find("network.modes") && !model::instance_of(node).empty());
+  out.state = node.away() ? down : inside ? ready : offers && !fault ? waiting : outside;
   if (!inside || fault) out.reason = model::why_outside_network(node, network);
   for (const auto& other : model::unreachable_from(view, node)) out.unreachable.push_back(other->name);
   return out;
