@@ -100,7 +100,7 @@ Command run_command() {
                 option("cap-add", "capability", "Add a Linux capability; may be repeated."),
                 option("cap-drop", "capability", "Drop a Linux capability; may be repeated."),
                 flag("interactive",
-                     "Short: -i. Pass on standard input (the default if it is a terminal or has data)."),
+                     "Short: -i. Pass on standard input (the default unless it is empty and closed)."),
                 kNoTty,
                 kOldNoTty,
                 kTty,

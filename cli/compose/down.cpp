@@ -77,7 +77,8 @@ core::model::Job without_services(core::model::Job job, Names gone) {
 
 core::Result<int> remove_services(const Call& call, const Stack& stack, core::model::Job rest,
                                   std::vector<ProjectVolume> volumes) {
-  auto removed = services_of(*stack.job);
+  // To submit a stopped job would start it.
+  auto removed = stack.job->stop ? Names() : services_of(*stack.job);
   for (const auto& name : services_of(rest)) removed.erase(name);
   for (const auto& name : removed)
     call.say((call.has("dry-run") ? "==> Would remove service " : "==> Removing service ") + name);

@@ -201,6 +201,10 @@ core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
   print_warnings(call, file.warnings);
   if (runs) keep_registered(file, *registered, updated, how.recreate);
   how.builds.services.assign(updated.begin(), updated.end());
+  // A push changes what an image's name means, so refusals come first.
+  if (std::ranges::any_of(read.root["services"].children,
+                          [](const auto& service) { return !service["build"].is_null(); }))
+    TRY(check_placement(call, read, file));
   if (!updated.empty()) TRY(project::provide_images(call, read, how.builds));
 
   TRY(const auto answer, plan_of(call, file));

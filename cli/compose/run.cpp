@@ -24,8 +24,8 @@ namespace {
 using Texts = std::vector<std::string>;
 using core::compose::Node;
 
-// How long `run` waits for the first bytes of a pipe, before it takes the pipe for one that nobody writes to.
-constexpr int kFirstInputMs = 1000;
+// How long `run` waits for a pipe to close. One that stays open may still bring input.
+constexpr int kFirstInputMs = 100;
 
 volatile std::sig_atomic_t interrupted_by = 0;
 
@@ -48,8 +48,8 @@ bool wants_input(const Call& call) {
   if (::isatty(STDIN_FILENO) != 0) return true;
   pollfd input{STDIN_FILENO, POLLIN, 0};
   int waiting = 0;
-  return ::poll(&input, 1, kFirstInputMs) > 0 && ::ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 &&
-         waiting > 0;
+  return ::poll(&input, 1, kFirstInputMs) == 0 ||
+         (::ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting > 0);
 }
 
 core::Result<int> run_in_container(const Call& call, const Container& container, const Texts& words,
@@ -288,12 +288,12 @@ core::Result<int> run(Call& call) {
       project::job_of(call, read, true, core::compose::OneOff{call.word(0), id, call.has("use-aliases")}));
   const auto file = project::as_job_file(call, std::move(translation));
   print_warnings(call, file.warnings);
+  TRY(check_placement(call, read, file));
   TRY(project::provide_images(call, read, builds));
   if (!call.has("no-deps")) {
     TRY(const int code, start_dependencies(call, options, files, builds));
     if (code != 0) return code;
   }
-  TRY(check_placement(call, read, file));
   note_interruptions();
   TRY(submit(call, file, {}));
   if (call.has("detach")) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/project/project.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <filesystem>
 
@@ -151,8 +153,10 @@ core::Result<core::compose::Translation> job_of(const Call& call, const Project&
   core::compose::Facts facts;
   facts.ns = call.api.names_namespace() ? call.api.name_space() : call.text("namespace");
   facts.one_off = std::move(one_off);
-  for (const auto& path : core::compose::local_paths(project))
+  for (const auto& path : core::compose::local_paths(project)) {
     facts.paths.emplace(path, read_attachment(path));
+    if (struct stat file{}; ::stat(path.c_str(), &file) == 0) facts.owners[path] = {file.st_uid, file.st_gid};
+  }
   if (asks_cluster) TRY(add_cluster_facts(call, facts));
   TRY(auto out, core::compose::translate(project, facts));
   out.warnings.insert(out.warnings.begin(), project.warnings.begin(), project.warnings.end());

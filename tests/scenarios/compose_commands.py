@@ -81,6 +81,8 @@ def commands_inside(results: Results, shop: Shop) -> None:
     results.equal('run', (done.stdout, done.returncode), ('started\nb entrypoint', 4))
     results.equal('run with input', shop.out('run', '--rm', '--no-deps', 'web', 'sh', '-c', 'cat; echo $BY', given='typed\n'), 'typed\nentrypoint\n')
     results.equal('the jobs after run --rm', ([one['ID'] for one in shop.api.get('/v1/jobs')], shop.version()), (['shop'], 0))
+    late = host.shell(f'cd {host.WORK}/shop; (sleep 2; echo late) | {shop.api.program} compose -address {shop.api.url} run --rm -q db cat')
+    results.equal('run with input that comes late', late, 'late\n')
     before = shop.ids()
     shop.out('restart', 'db')
     host.until('db has started again', lambda: shop.out('exec', 'db', 'cat', '/data/starts') == 'started\n' * 2)
@@ -103,7 +105,10 @@ def updates(results: Results, shop: Shop) -> None:
 
 
 def endings(results: Results, shop: Shop) -> None:
+    shop.out('up', '-d')
     shop.out('down')
+    shop.out('down', 'web')
+    results.equal('the job after down of a stopped service', shop.api.get('/v1/job/shop')['Stop'], True)
     results.equal('what down leaves', (shop.ids(), shop.volumes()), ({}, ['shop_data']))
     done = shop.run('up', '--exit-code-from', 'test', 'test')
     results.check(done.returncode == 5 and done.stdout.count('test-1  | started') == 4, f'--exit-code-from: {done}')
