@@ -125,7 +125,7 @@ void Tunnels::on(const Left&, Instant now, Output&) {
   has_remote_ = false;
 }
 
-// Agents that share a network namespace need no tunnel between them.
+// Agents that share a network namespace need no tunnel to each other.
 std::vector<const model::NetworkPeer*> Tunnels::remote_peers() const {
   std::vector<const model::NetworkPeer*> out;
   const auto range = list_.range();
