@@ -226,6 +226,9 @@ def private(results: Results) -> None:
     results.equal('an internal group', cache.get('10.8.0.254:7100'), '')
     host.start('own', *a.words(f'exec python3 -m http.server -d {host.WORK} 7200'))
     host.until('the node has a port of its own', lambda: host.http(f'http://{a.ip}:7200')[0] == 200)
+    run(a, 'claim', group('g', 'a', 'port "agent" { static = 4646 }', mode='host').replace('{ to = 8080 }', '{}'))
+    results.equal("the agent's port that a job names", web.run('curl', '-skm2', '-o/dev/null', '-w%{http_code}', f'https://{a.ip}:4646'), '000')
+    a.ok('nomad job stop -purge claim')
     results.equal("the node's own port, and a published one", [web.get(f'{a.ip}:7200'), app.get(a.ip)], ['', web.id])
 
     def from_outside(place: str) -> str:

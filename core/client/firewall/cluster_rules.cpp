@@ -179,7 +179,7 @@ class ClusterWriter {
       to_node.push_back(fmt::format("ct status dnat {} th dport {} accept", kWithPorts, rules_.dns_port));
     to_node.insert(to_node.end(),
                    {"fib daddr type != local drop", "ip saddr @internal_groups goto refuse",
-                    fmt::format("{} th dport @open_ports accept", kWithPorts),
+                    "jump never_open", fmt::format("{} th dport @open_ports accept", kWithPorts),
                     fmt::format("{} ip daddr . th dport @open_places accept", kWithPorts), "goto refuse"});
     chain("to_node", "", to_node);
     Texts input{fmt::format("{} ip saddr {} goto to_node", from_group_, subnet_),

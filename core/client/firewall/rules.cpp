@@ -57,6 +57,14 @@ RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>&
   return out;
 }
 
+// A job in the host's network could name these ports without listening, and so open them to all groups.
+RuleTexts never_open_rules(const Settings& settings) {
+  RuleTexts out{"tcp dport 22 goto refuse"};
+  for (const auto& port : settings.own_ports)
+    out.push_back(fmt::format("{} dport {} goto refuse", port.protocol, port.host));
+  return out;
+}
+
 RuleTexts masquerade_rules(const Settings& settings) {
   RuleTexts out{fmt::format(R"(ip saddr 127.0.0.0/8 oifname "{}" masquerade)", settings.bridge)};
   for (const auto family : kFamilies) {
@@ -162,6 +170,7 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
     body += chain_text(name, hook, rules);
     out.rules += rules.size();
   };
+  if (cluster) chain("never_open", "", never_open_rules(settings));
   auto published = published_rules(settings, endpoints);
   if (cluster && cluster->site.port != 0)
     published.insert(published.begin(), fmt::format("udp dport {} return", cluster->site.port));

@@ -49,9 +49,10 @@ class InstanceReadiness {
  public:
   InstanceReadiness(const TaskGroup& group, const TaskStates& tasks, bool stopping) : group_(group) {
     const auto* presence = presence_in(tasks);
+    // A variable could give a service the name of a host on the internet.
     if (presence != nullptr && has_any_service(group))
       for (const auto& name : presence->services)
-        if (is_cluster_name(name)) listed_.insert(name);
+        if (is_cluster_name(name) && name.find('.') == name.npos) listed_.insert(name);
     bool main_runs = false, main_waits = false;
     for (const auto& task : group.tasks) {
       const auto found = tasks.find(task.name);
