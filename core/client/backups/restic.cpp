@@ -155,6 +155,7 @@ std::vector<std::string> restic_arguments(const Work& work, const ResticPaths& p
       add({"tag", "--add", "complete,bytes=" + std::to_string(work.bytes), "--"});
       break;
     case Step::forget:
+      if (work.snapshots.empty()) return {"prune"};
       add({"forget", "--prune", "--cleanup-cache", "--"});
       break;
     default:

@@ -2,7 +2,7 @@
 // The steps of each stage. "open" is probe, and list with each password until one fits.
 //
 //   listing    open
-//   saving     open or init, store_key, unlock, then one of these, and check:
+//   saving     open or init, store_key, unlock, [forget], then one of these, and check:
 //                find_users, dump
 //                sync, first_pass, hold, (find_users, pause or stop)..., touch, last_pass
 //   keeping    mark, list
@@ -35,6 +35,21 @@ bool is_ready_for_dump(const User& user, WallTime now) {
 
 bool has_snapshot(const Snapshots& snapshots, const std::string& id) {
   return std::ranges::count(snapshots, id, &model::VolumeBackup::id) > 0;
+}
+
+// Removes from `snapshots` what earlier runs have left, and returns the ids. Otherwise a repository would
+// grow for as long as its backups fail.
+std::vector<std::string> take_leftovers(Snapshots& snapshots, const model::BackupOrder& order,
+                                        const std::string& parent) {
+  std::vector<std::string> ids;
+  for (auto& one : std::exchange(snapshots, {})) {
+    if (!one.complete && one.volume == order.volume.id && one.id != parent &&
+        one.time.at < order.run.started.at)
+      ids.push_back(one.id);
+    else
+      snapshots.push_back(std::move(one));
+  }
+  return ids;
 }
 
 }  // namespace
@@ -209,9 +224,14 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
     case Step::init:
       return on_open(run);
     case Step::store_key:
-      if (run.repository.exists) return ask(run, Step::unlock);
-      [[fallthrough]];
     case Step::unlock:
+    case Step::forget:
+      if (run.order->run.stage == BackupStage::tidying) return report(run, {});
+      if (step == Step::store_key && run.repository.exists) return ask(run, Step::unlock);
+      if (auto left = take_leftovers(run.snapshots, *run.order, run.parent);
+          !left.empty() ||
+          (step == Step::unlock && !policy.command.empty()))  // a failed dump leaves only data
+        return ask(run, Step::forget, {.snapshots = std::move(left)});
       if (!policy.command.empty()) return ask(run, Step::find_users);
       if (policy.quiesce == model::Quiesce::none) return pass(run, Step::last_pass);
       run.synced = now_.wall + -kFileTimeSlack;
@@ -246,7 +266,6 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
       const auto done = reply.as<Switched>().value();
       return report(run, {.host_path = done.host_path, .replaced = done.replaced});
     }
-    case Step::forget:
     case Step::feed:
       return report(run, {});
   }
@@ -262,6 +281,8 @@ void BackupRunner::on_step_failed(Run& run, Step step, const Error& error) {
                    .locked = true,
                    .sealed_password = run.repository.sealed_password});
   }
+  if (step == Step::forget && run.order->run.stage == BackupStage::saving)
+    return on_step(run, step, Replied{0, Response()});  // the backup matters more
   if (step == Step::pause) {
     run.can_pause = false;
     return ask(run, Step::find_users);

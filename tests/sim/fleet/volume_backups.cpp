@@ -273,10 +273,14 @@ core::Result<VolumeBackupChecks::Response> VolumeBackupChecks::finish(Machine& m
     case last_pass:
     case dump:
       return save(work, work.step == dump || (was_quiet && quiet));
-    case mark:
-      if (!repository_->contains(work.snapshots.front())) return backup_fault("no such snapshot");
-      repository_->at(work.snapshots.front()).listed.complete = true;
+    case mark: {  // restic gives it a new id
+      auto marked = repository_->extract(work.snapshots.front());
+      if (!marked) return backup_fault("no such snapshot");
+      marked.key() = marked.mapped().listed.id = core::hex(core::sha256(marked.key()));
+      marked.mapped().listed.complete = true;
+      repository_->insert(std::move(marked));
       return Response();
+    }
     case forget:
       for (const auto& id : work.snapshots) repository_->erase(id);
       return Response();

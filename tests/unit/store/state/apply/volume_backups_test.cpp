@@ -117,6 +117,8 @@ struct BackupNode {
   steps::User user{.task = {{test::uuid(8)}, "db"}, .running = true};
   std::optional<steps::Step> failing;
   std::vector<steps::Step> taken;
+  steps::Snapshots listed{{.id = "12345678"}};
+  std::vector<std::string> forgotten;
   bool released = false;
 
   Result<steps::Response> take(steps::Step step) {
@@ -128,7 +130,8 @@ struct BackupNode {
     if (step == probe) return steps::Response(steps::Repository{true});
     if (step == find_users) return steps::Response(steps::Users{user});
     if (step == look) return steps::Response(steps::Workplace{});
-    if (step == list || step == first_pass || step == last_pass || step == dump)
+    if (step == list) return steps::Response(listed);
+    if (step == first_pass || step == last_pass || step == dump)
       return steps::Response(steps::Snapshots{{.id = "12345678"}});
     return steps::Response();
   }
@@ -140,6 +143,7 @@ struct BackupNode {
       for (const auto& call : out.calls.started) {
         if (const auto* sent = std::get_if<steps::SendReport>(&call.request)) return sent->report;
         const auto* asked = std::get_if<steps::Work>(&call.request);
+        if (asked != nullptr && asked->step == steps::Step::forget) forgotten = asked->snapshots;
         inputs.emplace_back(steps::Replied{
             call.id, asked != nullptr ? take(asked->step) : steps::Response(steps::Orders{order})});
       }
@@ -279,6 +283,20 @@ TEST_CASE("a dump counts only if its command has succeeded", "[backups]") {
   CHECK_FALSE(node.took({steps::Step::hold}));
   CHECK(report.error.empty() == !node.failing);
   CHECK(report.snapshots.empty() == node.failing.has_value());
+}
+
+TEST_CASE("what failed backups have left is removed before the next one", "[backups]") {
+  BackupNode node;
+  const auto own = node.order.volume.id;
+  node.order.run.started = {test::kEpoch};
+  node.listed = {{.id = "good", .volume = own, .complete = true},
+                 {.id = "of a twin", .volume = test::uuid(9)},
+                 {.id = "left", .volume = own},
+                 {.id = "the parent of the next pass", .volume = own}};
+  node.failing = GENERATE(std::optional<steps::Step>(), steps::Step::forget);
+  CHECK(node.work().error.empty());
+  CHECK(node.forgotten == std::vector<std::string>{"left"});
+  CHECK(node.took({steps::Step::forget, steps::Step::first_pass}));
 }
 
 TEST_CASE("a backup that was fetched in part is thrown away", "[backups]") {
