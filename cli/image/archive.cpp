@@ -126,7 +126,9 @@ Result<ArchivedImage> archived_image(ArchiveMembers& members, const core::oci::S
   for (std::size_t i = 0; i < saved.layers.size(); ++i) {
     TRY(const auto layer, members.blob(saved.layers[i], out));
     const auto bytes = out.blobs.at(layer.digest);
-    const bool compressed = bytes.starts_with(kGzipBegins) || bytes.starts_with(kZstdBegins);
+    if (bytes.starts_with(kZstdBegins))
+      return core::invalid("its layers are compressed with zstd; save the image with plain or gzip layers");
+    const bool compressed = bytes.starts_with(kGzipBegins);  // the nodes check those
     if (!listed.empty() && !compressed && listed[i] != layer.digest)
       return core::invalid("layer " + core::quoted(saved.layers[i]) + " does not match its digest");
     out.content.layers.push_back(layer);

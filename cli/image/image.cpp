@@ -19,8 +19,15 @@ core::Result<image::OpenArchive> archive_to_push(const Call& call, const std::st
   const auto platform = call.text("platform");
   const auto architecture = platform.substr(platform.starts_with("linux/") ? 6 : 0);
   if (source == "-" || (exists(status) && !is_directory(status)) || source.starts_with('/') ||
-      source.starts_with('.') || source.ends_with(".tar") || source.ends_with(".tar.gz"))
-    return image::open_archive(call, source, architecture.substr(0, architecture.find('/')));
+      source.starts_with('.') || source.ends_with(".tar") || source.ends_with(".tar.gz")) {
+    const auto wanted = architecture.substr(0, architecture.find('/'));
+    TRY(auto archive, image::open_archive(call, source, wanted));
+    for (const auto& one : archive.images)
+      if (!wanted.empty() && one.content.architecture != wanted)
+        return core::invalid("the archive gives an image for " + core::quoted(one.content.architecture) +
+                             ", not for " + platform + "; save it with \"docker save --platform\"");
+    return archive;
+  }
   if (!platform.empty()) return call.misused("-platform is only for archives");
   const bool by_digest = source.starts_with("sha256:") || source.find('@') != source.npos;
   if (by_digest && !call.has("name")) return call.misused("an image that is given by its digest needs -name");

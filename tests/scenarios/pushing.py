@@ -35,13 +35,13 @@ BUILTIN = 'engine = "builtin"'
 NO_NETWORK = 'network_mode = "none"'
 
 
-def archive(name: str, layers: list[bytes], **config: Any) -> bytes:
-    """As `docker save` writes it."""
+def archive(name: str, layers: list[bytes], stored: list[bytes] | None = None, **config: Any) -> bytes:
+    """As `docker save` writes it. `stored`: the files of the layers, if they differ."""
     text = json.dumps({'os': 'linux', 'architecture': registry.ARCHITECTURE, 'config': config, 'created': CREATED,
                        'history': [{'created': CREATED} for _ in layers],
                        'rootfs': {'type': 'layers', 'diff_ids': [registry.digest(one) for one in layers]}})
     paths = [f'{number}/layer.tar' for number in range(len(layers))]
-    return layer([*map(entry, paths, layers), entry('config.json', text),
+    return layer([*map(entry, paths, stored or layers), entry('config.json', text),
                   entry('manifest.json', json.dumps([{'Config': 'config.json', 'RepoTags': [name], 'Layers': paths}]))])
 
 
@@ -105,6 +105,9 @@ def updates(results: Results, api: Member, nodes: dict[str, Member]) -> None:
     results.check('sent 0 of 3 layers' in push(api, archive('shop/web:1', edition('two')))[1], 'layers are sent again')
     submit(api, text)
     results.equal('the version after an unchanged push', api.get('/v1/job/shop')['Version'], 1)
+    stored = api.get('/v1/job/shop')
+    push(api, archive('shop/web:1', edition('later')))
+    results.equal('the stored job, sent back', (api.ask('/v1/jobs', {'Job': stored})[0], api.get('/v1/job/shop')['Version']), (200, 1))
     results.check('shop/web:1 (earlier)' in api.command('image', 'list')[1], 'the first image is not listed')
     api.command('job', 'revert', '-detach', 'shop', '0')
     host.until('the job is reverted', lambda: shown(api) == ['one'])
@@ -117,6 +120,7 @@ def refusals(results: Results, api: Member, node: Member) -> None:
                         (layer([entry('file')]), 'neither manifest.json nor index.json'), (archive('Bad', []), 'not a valid image name')):
         code, said = push(api, data)
         results.check(code == 1 and cause in said, f'{cause}: {said}')
+    results.check('not for linux/s390x' in (said := push(api, good, '-platform', 'linux/s390x')[1]), said)
     results.equal('an image that was refused', api.get('/v1/image?name=bad:1'), None)
     digest = registry.digest(b'right')
     results.equal('a blob that does not match', node.ask(f'/v1/client/images/blob?digest={digest}&size=5&offset=0', b'wrong')[0], 400)
@@ -144,6 +148,8 @@ def pushed_images(results: Results) -> None:
     lost.start()
     host.until('the node that is back has removed its copy', lambda: not blobs(lost))
     api.command('job', 'stop', '-detach', '-purge', 'shop')
+    code, said = api.command('cluster', 'remove', min(nodes))
+    results.equal(f'the copies when the removal has ended with {code}: {said}', holders(api, 'shop/web:1'), sorted([lost.name, max(nodes)]))
     results.equal('the deletion', api.command('image', 'delete', 'shop/web:1')[0], 0)
     host.until('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
 
@@ -186,12 +192,15 @@ def engines(results: Results) -> None:
     code, said = api.command('image', 'push', 'own')
     results.check(code == 0 and 'Pushed own:latest' in said, said)
     host.shell('docker rmi own')
-    push(api, archive('layered:1', edition('one')))
+    push(api, archive('layered:1', edition('one'), [gzip.compress(one, 1) for one in edition('one')]))
+    push(api, archive('claimed:1', edition('one'), [gzip.compress(layer([]))] * 3))
     for node, driver in nodes:
         for image, script, wanted in (('own', 'echo fine', 'fine'), ('layered:1', 'cat /edition', 'one')):
             name = f'{image[:3]}-{node.name}'
             batch(api, name, script, NO_NETWORK, on(node), image=image, driver=driver)
             results.equal(f'{image} on {node.name}', outcome(api, name), wanted)
+    batch(api, 'claimed', 'cat /edition', NO_NETWORK, on(nodes[1][0]), image='claimed:1')
+    results.check('is not the one that' in (said := outcome(api, 'claimed')), f'layers that an image only claims: {said}')
     stored = re.findall(r'archive.invalid/pushed/layered:\w+', host.shell('docker images --format "{{.Repository}}:{{.Tag}}"'))
     batch(api, 'by-name', 'echo fine', NO_NETWORK, on(nodes[1][0]), image=stored[0])
     results.check('as it was pushed' in (said := outcome(api, 'by-name')), said)

@@ -2,6 +2,7 @@
 #include "agent/client/images/depot_role.h"
 
 #include "agent/client/alloc_dir/alloc_data.h"
+#include "agent/client/images/layer_ids.h"
 #include "agent/client/link/server_link.h"
 #include "core/base/limits/images.h"
 #include "net/http/target.h"
@@ -43,7 +44,7 @@ DepotRole::DepotRole(net::uv::Loop& loop, std::string directory, ServerLink& lin
       other_agents_(std::move(other_agents)),
       log_(std::move(logger)),
       writer_(loop, {.name = "image-write", .queue_max = core::limits::kImagePartsQueuedMax}),
-      reader_(loop, {.name = "image-read", .queue_max = core::limits::kImagePartsQueuedMax}),
+      reader_(loop, {.name = "image-read", .queue_max = core::limits::kImagePartsQueuedMax, .threads = 4}),
       direct_(loop),
       tunneled_(loop),
       machine_(
@@ -113,12 +114,14 @@ void DepotRole::carry_out(depot::Output& out) {
     if (const auto waiter = waiters_.find(said.first); waiter != waiters_.end())
       loop_.defer([say = waiter->second.progress, text = said.second] { say(text); });
   for (const auto& [ticket, content] : out.ready)
-    if (const auto waiter = waiters_.extract(ticket)) {
-      const auto result =
-          content.ok() ? core::Result<Supplied>(Supplied{store_.directory_of(waiter.mapped().ns), *content})
-                       : content.error();
-      loop_.defer([done = waiter.mapped().done, result] { done(result); });
-    }
+    if (auto waiter = waiters_.extract(ticket))
+      reader_.submit(
+          [store = store_, ns = waiter.mapped().ns, got = content]() -> core::Result<Supplied> {
+            if (!got.ok()) return got.error();
+            TRY(check_layer_ids(store, ns, *got));
+            return Supplied{store.directory_of(ns), *got};
+          },
+          std::move(waiter.mapped().done));
 }
 
 template <class Answer, class Request>

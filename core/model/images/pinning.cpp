@@ -33,13 +33,24 @@ bool has_pushed_repository(const std::string& image, const std::string& ns, cons
   return found;
 }
 
+// A stored job that is sent back, such as the services that `compose up SERVICE` leaves alone.
+bool has_stored_pin(const JobPtr& stored, const std::string& group, const Task& task) {
+  const auto* before = stored && !task.pushed_image.empty() ? stored->group(group) : nullptr;
+  return before != nullptr && std::ranges::any_of(before->tasks, [&](const Task& old) {
+           return old.name == task.name && old.pushed_image == task.pushed_image &&
+                  image_option(old) == image_option(task);
+         });
+}
+
 }  // namespace
 
 std::vector<std::string> pin_images(Job& job, const StateView& view) {
   std::vector<std::string> warnings;
+  const auto stored = view.job(key(job));
   bool searched = false;  // once for a job, since it goes through the records
   for (auto& group : job.groups)
     for (auto& task : group.tasks) {
+      if (has_stored_pin(stored, group.name, task)) continue;
       const auto image = image_option(task);
       task.pushed_image = image.empty() ? "" : pushed_digest_for(image, job.ns, view);
       if (image.find("${") != image.npos && !std::exchange(searched, true) &&

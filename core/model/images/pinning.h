@@ -9,7 +9,8 @@
 
 namespace core::model {
 
-// Sets Task::pushed_image from the present names of the job's namespace, whatever it was. Returns warnings.
+// Sets Task::pushed_image from the present names of the job's namespace, unless the task comes with the value
+// that it is stored with. Returns warnings.
 std::vector<std::string> pin_images(Job& job, const StateView& view);
 
 }  // namespace core::model

@@ -115,6 +115,10 @@ TEST_CASE("a job is tied to the pushed content when it is registered", "[images]
     CHECK(s.pinned() == image_edition(1).digest());
     CHECK(s.image(1));
   }
+  SECTION("the stored job keeps its content when it is sent back") {
+    REQUIRE(s.submit(RegisterJob{.job = *first, .job_modify_index = {}}).ok());
+    CHECK(s.pinned() == image_edition(1).digest());
+  }
   SECTION("the old content goes with the last version that has it") {
     for (std::size_t i = 1; i < limits::kJobVersionsKept; ++i) s.run("web", std::to_string(i));
     CHECK(s.image(1));
