@@ -12,7 +12,9 @@ if [ "$(id -u)" != 0 ]; then
 elif [ "${2:-}" = --secluded ]; then
   no_containers=""
   ip link set lo up
-elif no_containers=$(unshare --net --mount true 2>&1); then
+elif ! unshare --net --mount true 2>/dev/null; then
+  no_containers="root may not make namespaces here, as in a container without --privileged"
+else
   # Another runtime is not installed beside one that is there: its package may replace that of Docker.
   runtime=runc
   ! { command -v runc || command -v crun; } >/dev/null || runtime=""

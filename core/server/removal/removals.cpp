@@ -6,6 +6,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
+#include "core/server/images/answers.h"
 #include "core/server/removal/stranded.h"
 #include "core/server/volume_moves/planning.h"
 
@@ -25,6 +26,14 @@ constexpr Duration kVoterHeardWithin = 3s;
 // An operator who repeats the command within this time learns that the removal is done.
 constexpr Duration kEndedRemovalKept = 7 * 24h;
 
+// Whether other nodes are still to copy a pushed image of which this node has a complete copy.
+bool hands_over_image(const model::StateView& view, const NodeId& node) {
+  return std::ranges::any_of(images_on(view, node).images, [&](const model::NodeImage& kept) {
+    const auto image = model::image_in(view.record(model::image_key(kept.key)));
+    return image && kept.copy == model::CopyState::complete && !shown_image(view, *image).settled;
+  });
+}
+
 RemovalFacts::Node node_facts(const model::StateView& view, const model::MachineIds& machine) {
   using enum RemovalFacts::Node;
   const auto& id = machine.node;
@@ -38,6 +47,7 @@ RemovalFacts::Node node_facts(const model::StateView& view, const model::Machine
   if (node->drain || !model::moves_off(view, id).empty()) return draining;
   const auto allocs = view.allocs_on(id);
   if (!std::ranges::all_of(allocs, &model::Allocation::terminal)) return busy;
+  if (hands_over_image(view, id)) return draining;
   return std::ranges::all_of(allocs, &model::Allocation::client_terminal) ? drained : draining;
 }
 
