@@ -69,8 +69,11 @@ core::Result<Mount> volume_mount(const TaskVolume& volume, Pins& pins) {
 
 // Only a directory whose path no task can change. An image's files may have the ids that the node denies.
 bool is_to_populate(const TaskVolume& volume, const Policy& policy) {
-  return volume.populate && volume.place().path.empty() && volume.propagation == "private" &&
-         policy.denied_ids.empty() && paths::open_root(volume.from).ok() && posix::list(volume.from).empty();
+  if (!volume.populate || !volume.place().path.empty() || volume.propagation != "private" ||
+      !policy.denied_ids.empty())
+    return false;
+  const auto directory = paths::open_root(volume.from);
+  return directory.ok() && paths::list(directory->number()).empty();
 }
 
 // A mount of the job at /alloc, /local or /secrets takes the place of the task's directory.
