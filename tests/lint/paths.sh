@@ -11,6 +11,9 @@ trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|net
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
 trusted="$trusted|backups/(confined|pauses|repository)|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 
+# The hosts files are in directories of the state that only the agent can change.
+trusted="$trusted|names/(hosts_files|names_role)"
+
 # These use the store of images and containers' own directories, whose links they do not follow.
 trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|runtime_host|apparmor|containers)|artifacts/confinement"
 # Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
