@@ -176,8 +176,11 @@ std::string check_no_vote(const core::ServerId& server, const Fleet& fleet) {
 
 std::string check_tasks_ended(const Machine& machine, bool plugins_too) {
   auto running = machine.running();
+  // A proxy has a longer kill_timeout than the other tasks, so it gets the time of the plugins.
   if (!plugins_too)
-    std::erase_if(running, [](const auto& alloc) { return service_of(*alloc) == Service::plugin; });
+    std::erase_if(running, [](const auto& alloc) {
+      return service_of(*alloc) == Service::plugin || service_of(*alloc) == Service::ingress;
+    });
   return running.empty()
              ? ""
              : "I24: " + machine.name + " knows that it is removed, and runs " + label(*running[0]);
