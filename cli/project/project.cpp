@@ -207,6 +207,11 @@ core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style sty
                  std::move(*given.text));
   TRY(const auto project, core::compose::read_project(options, files));
   TRY(auto translation, job_of(call, project, purpose != Purpose::check));
+  for (const char* ending : {".override.yml", ".override.yaml"}) {
+    const auto other = std::filesystem::path(path).replace_extension().string() + ending;
+    if (struct stat found{}; ::stat(other.c_str(), &found) == 0)
+      translation.warnings.push_back(other + " is not read; `nomad compose up` reads it");
+  }
   if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
   return as_job_file(call, std::move(translation));
 }

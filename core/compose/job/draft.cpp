@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
@@ -27,6 +28,14 @@ std::vector<std::pair<std::string, std::string>> variables_in(const Node& node, 
   std::ranges::stable_sort(out,
                            [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
   return out;
+}
+
+// Whether `text` is in what was written for the node. Splitting a command removes quotes and backslashes.
+bool is_written(std::string text, const Node& node) {
+  auto written = node.place.written ? *node.place.written : node.text;
+  for (auto* one : {&text, &written})
+    std::erase_if(*one, [](char c) { return std::string_view("\"'\\$").find(c) != std::string_view::npos; });
+  return written.find(text) != std::string::npos;
 }
 
 }  // namespace
@@ -105,7 +114,7 @@ Texts Draft::command_words(const Node& node, const std::string& name, Block& tas
     const bool holds_value =
         !word.text.empty() &&
         std::ranges::any_of(variables_in(word, project.variables), [&](const auto& variable) {
-          return word.text.find(variable.second) != std::string::npos ||
+          return !is_written(word.text, word) || word.text.find(variable.second) != std::string::npos ||
                  variable.second.find(word.text) != std::string::npos;
         });
     if (!holds_value) continue;
@@ -126,19 +135,28 @@ Duration Draft::time(const Node& node, Duration usual) {
 }
 
 // The node's text in Compose's syntax, without the values of its variables. What was written may be more than
-// the node, such as a whole command.
+// the node, such as a whole command. A node that has only a part of a value asks for a variable of its own.
 std::string Draft::with_variables(const Node& node) const {
   const auto variables = variables_in(node, project.variables);
-  std::string out;
+  std::string out, plain;
+  bool hidden = true;
   for (std::string_view rest = node.text; !rest.empty();) {
     const auto found = std::ranges::find_if(
         variables, [&](const auto& variable) { return rest.starts_with(variable.second); });
-    out += found != variables.end() ? "${" + found->first + "}"
-           : rest[0] == '$'         ? "$$"
-                                    : std::string(1, rest[0]);
-    rest.remove_prefix(found != variables.end() ? found->second.size() : 1);
+    if (found != variables.end()) {
+      hidden = is_written(std::exchange(plain, {}), node) && hidden;
+      out += "${" + found->first + "}";
+      rest.remove_prefix(found->second.size());
+    } else {
+      plain += rest[0];
+      out += rest[0] == '$' ? "$$" : std::string(1, rest[0]);
+      rest.remove_prefix(1);
+    }
   }
-  return out;
+  if (variables.empty() || (hidden && is_written(plain, node))) return out;
+  const auto& name = variables.front().first;
+  return fmt::format("${{{}_PART_{}:?set it to the word of the command that comes from {}}}", name,
+                     sources.size(), name);
 }
 
 void Draft::attach_value(const std::string& name, const Node& node, const std::string& variable) {

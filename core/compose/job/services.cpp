@@ -105,6 +105,8 @@ void draft_tags(Draft& draft, Service& service, ServedPorts& ports) {
   for (const auto& [key, label] : labels) {
     written.push_back(key + "=" + (key == "traefik.enable" ? "true" : label->text));
     tags.push_back(literal(written.back()));
+    if (label->source != Source::file && ascii::lower(key).find(".middlewares.") != std::string::npos)
+      draft.warn(*label, "the value of a variable becomes part of the job's text, which is not encrypted");
     if (port == 0 && ascii::lower(key).ends_with(".loadbalancer.server.port"))
       port = parse_integer<std::uint16_t>(label->text).value_or(0);
   }

@@ -52,6 +52,13 @@ std::string node_path(const Project& project, const Node& mount) {
   return mount["type"].text == "bind" && project_path(project, mount).empty() ? mount["source"].text : "";
 }
 
+// Whether the engine keeps the volume's data on the node, as for tmpfs or a disk.
+bool is_local_device(const Node& volume) {
+  const auto& type = volume["driver_opts"]["type"].text;
+  return (!is_given(volume["driver"]) || volume["driver"].text == "local") && !type.starts_with("nfs") &&
+         !type.starts_with("smb") && type != "cifs" && type != "ceph";
+}
+
 void draft_backup(Draft& draft, const Node& asked, Block& create) {
   if (asked.is_null()) return;
   if (!draft.take(asked).is_map())
@@ -188,6 +195,7 @@ class Mounts {
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     } else {
       if (auto* declared = declare(name)) draft_backup(draft_, volume["x-backup"], create(*declared, "0755"));
+      check_backup_task(entry, volume["x-backup"]);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     }
     draft_.refuse_rest(volume);
@@ -201,6 +209,7 @@ class Mounts {
     const auto& at = is_given(volume["driver_opts"]) ? volume["driver_opts"] : volume["driver"];
     group_.need_engine(at);
     group_.need_volumes(at, "this is a volume of the node's engine");
+    if (is_local_device(volume)) keep_with_users(entry);
     auto& mount =
         service_.config.add("mount").text("type", "volume").text("source", literal(volume["name"].text));
     mount.text("target", literal(entry.target)).flag("readonly", entry.read_only);
@@ -360,15 +369,43 @@ class Mounts {
     draft_.warn(entry.mount, "the engine knows only the containers of its own node, and not their networks");
   }
 
+  void pin(const Node& service) {
+    if (auto* declared = declare(volume_name(draft_.project.name + "_" + service.key + ".node")))
+      declared->add("create").flag("pinned");
+  }
+
+  // For a volume of the engine: all services that mount it stay on one node.
+  void keep_with_users(const Entry& entry) {
+    each_mount([&](const Node& service, const Node& mount) {
+      if (!group_.every_node && mount["type"].text == "volume" &&
+          mount["source"].text == entry.mount["source"].text &&
+          !service["deploy"]["mode"].text.starts_with("global"))
+        pin(service);
+    });
+  }
+
+  // The command of a backup runs in one service.
+  void check_backup_task(const Entry& entry, const Node& backup) {
+    std::set<std::string> users, writers;
+    each_mount([&](const Node& service, const Node& mount) {
+      if (mount["source"].text != entry.mount["source"].text) return;
+      users.insert(service.key);
+      if (!mount["read_only"].is_true()) writers.insert(service.key);
+    });
+    if (is_given(backup["task"]) && !users.contains(backup["task"].text) &&
+        !is_given(draft_.project.root["services"][backup["task"].text]["volumes_from"]) &&
+        !draft_.project.inactive[backup["task"].text].is_map())
+      draft_.refuse(backup["task"], "names no service that mounts the volume");
+    else if (!is_given(backup["task"]) && (writers.empty() ? users : writers).size() > 1)
+      draft_.refuse(backup["command"],
+                    "several services mount the volume; add `task` with the one that runs this");
+  }
+
   // An empty volume that cannot move keeps the service on the node, also after `down`. Services that share a
   // path, which one of them may change, ask for each other's.
   void keep_on_node(const Entry& entry, const std::string& path) {
     if (group_.every_node) return;
     if (group_.host_path == nullptr) group_.host_path = &entry.mount;
-    const auto pin = [&](const Node& service) {
-      if (auto* declared = declare(volume_name(draft_.project.name + "_" + service.key + ".node")))
-        declared->add("create").flag("pinned");
-    };
     pin(entry.service);
     each_mount([&](const Node& service, const Node& mount) {
       const auto other = node_path(draft_.project, mount);

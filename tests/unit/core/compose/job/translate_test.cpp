@@ -174,3 +174,21 @@ TEST_CASE("labels and x-ingress reach the ingress", "[compose][job]") {
                         .services.at(0);
   CHECK((tags.port_label == "3000" && tags.tags.size() == 2));
 }
+
+TEST_CASE("a value that a command splits or unquotes is not in the job's text", "[compose][job]") {
+  Shop shop;
+  shop.files = {{"/shop/.env", "ARGS='--requirepass hunter2'\nPW='open\\sesame'\n"}};
+  const auto made = shop.made("command: redis-server ${ARGS} --masterauth ${PW}");
+  CHECK_THAT(made.text, Contains("redis-server") && !Contains("hunter2") && !Contains("sesame"));
+}
+
+TEST_CASE("services that share a disk of the engine stay together", "[compose][job]") {
+  const std::string two =
+      "volumes: [data:/d]\n  job:\n    image: nginx\n    volumes: [data:/d]\nvolumes:\n  data: ";
+  CHECK(Shop().web(two + "{driver_opts: {type: ext4, device: /dev/sdb}}").volumes.contains("shop_job.node"));
+  CHECK(Shop().web(two + "{driver_opts: {type: nfs, device: ':/d'}}").volumes.empty());
+  const auto backup = two + "{x-backup: {to: 's3://b/p', command: dump, restore_command: load";
+  CHECK_THAT(Shop().refusal(backup + "}}"), Contains("add `task`"));
+  CHECK_THAT(Shop().refusal(backup + ", task: db}}"), Contains("names no service"));
+  CHECK(Shop().refusal(backup + ", task: job}}") == "accepted");
+}
