@@ -4,8 +4,8 @@
 //   backup {
 //     every           = "24h"
 //     keep            = 7
-//     to              = "s3://bucket/prefix"   # or "s3:https://host/bucket/prefix", or a directory of the
-//     node command         = ["pg_dump", "-U", "shop", "shop"]   # a single string is run by /bin/sh -c
+//     to              = "s3://bucket/prefix"   # or "s3:https://host/bucket/prefix", or a directory
+//     command         = ["pg_dump", "-U", "shop", "shop"]   # a single string is run by /bin/sh -c
 //     restore_command = ["psql", "-U", "shop", "shop"]
 //     task            = "db"
 //     quiesce         = "pause"                # or "stop", "none"; without `command`

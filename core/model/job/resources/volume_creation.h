@@ -16,7 +16,7 @@
 #include <string>
 
 #include "core/base/fields.h"
-#include "core/model/volume/backup_policy.h"
+#include "core/model/job/resources/backup_policy.h"
 
 namespace core::model {
 
