@@ -83,19 +83,21 @@ std::string check_deployments(const core::model::Job& job, const core::model::St
   return "";
 }
 
-// A deployment never has more replacements that are not healthy than `max_parallel` allows. Replacements of
-// lost or failed allocations do not count, nor of those that were stopped before the deployment began: it
-// took nothing away there.
+// A deployment never has more replacements in a group that are not healthy than `max_parallel` allows.
+// Replacements of lost or failed allocations do not count, nor of those that were stopped before the
+// deployment began: it took nothing away there.
 std::string check_pace(const core::model::Job& job, const core::model::StateView& state) {
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
-    std::int64_t unhealthy = 0;
+    std::map<std::string, std::int64_t> by_group;
     for (const auto& alloc : state.allocs_of(core::model::key(job))) {
       if (alloc->terminal() || *alloc->deployment_id != deployment->id || alloc->is_healthy()) continue;
       const auto before = state.alloc(*alloc->previous_allocation);
       if (!before || *before->desired_description != core::model::desired::kUpdating ||
           std::min(alloc->create_index, before->alloc_modify_index) < deployment->create_index)
         continue;
-      if (++unhealthy > core::model::update_of(*alloc->job, alloc->job->groups[0])->max_parallel)
+      const auto unhealthy = ++by_group[alloc->task_group];
+      if (unhealthy >
+          core::model::update_of(*alloc->job, *alloc->job->group(alloc->task_group))->max_parallel)
         return job.id.text + " has " + std::to_string(unhealthy) + " replacements that are not healthy";
     }
   }

@@ -106,6 +106,9 @@ std::string check_one_instance(const Allocation& alloc, const Machine& machine) 
     if (service == Service::plugin && !here) continue;
     for (const auto& running : other->running()) {
       if (running->name != alloc.name) continue;
+      // A job that the restored snapshot did not have does not wait ("Starts after a restore" in
+      // docs/operating.md).
+      if (!strict && running->job->create_index != alloc.job->create_index) continue;
       if (!strict && !here && (fleet.observed.was_away(*running) || fleet.observed.was_away(alloc))) continue;
       return "I19: " + label(alloc) + " starts on " + machine.name + " while " + label(*running) +
              " runs on " + other->name;
