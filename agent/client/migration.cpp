@@ -24,7 +24,9 @@ constexpr int kUnknownAlloc = 404, kStillRuns = 409;
 bool is_open_to_users(const AllocDir& dir) {
   struct stat info {};
   struct statvfs mount {};
-  if (::stat(dir.path().c_str(), &info) != 0 || ::statvfs(dir.path().c_str(), &mount) != 0) return true;
+  const auto root = paths::open_root(dir.path());
+  if (!root.ok() || ::fstat(root->number(), &info) != 0 || ::fstatvfs(root->number(), &mount) != 0)
+    return true;
   return (info.st_mode & (S_IXGRP | S_IXOTH)) != 0 && (mount.f_flag & ST_NOSUID) == 0;
 }
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """How long PostgreSQL is down while its volume moves. Needs root. The argument is its size in MB, by default 5000."""
 import contextlib
+import itertools
 import os
 import pathlib
 import random
@@ -69,7 +70,7 @@ def measure(megabytes: int, disk: str) -> None:
     kept = int(host.until('PostgreSQL answers', connect).ask('SELECT count(*) FROM log')[0])
     assert kept >= len(committed), f'{len(committed) - kept} commits are lost'
     move, = api.get('/v1/volumes/moves')
-    down = max(after - before for before, after in zip(committed, committed[1:]))
+    down = max(after - before for before, after in itertools.pairwise(committed))
     print(f'volume move of PostgreSQL with {size / 1e6:.0f} MB: down for {down:.1f} s of {moved - begun:.1f} s; '
           f'{move["Bytes"] / 1e6:.0f} MB sent while it ran, {move["LastBytes"] / 1e6:.0f} MB while it was down')
 

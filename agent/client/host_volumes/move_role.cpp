@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/host_volumes/move_role.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "agent/client/alloc_dir/volumes.h"
@@ -53,8 +51,8 @@ core::Status discard_folder(const VolumePlugins& plugins, const VolumeRecords& r
   if (move.failed()) volume.host_path = mark->host_path;
   if (may_discard(mark, move))
     TRY(plugins.remove(volume));
-  else if (const auto path = plugins.existing_folder(volume); mark->as == MarkedAs::making && !path.empty())
-    (void)::rmdir(path.c_str());  // only if it is empty
+  else if (mark->as == MarkedAs::making)
+    plugins.remove_if_empty(volume);
   return records.remove_mark(volume.id);
 }
 

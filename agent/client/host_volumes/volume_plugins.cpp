@@ -236,6 +236,10 @@ std::string VolumePlugins::existing_folder(const MadeVolume& volume) const {
   return volume.plugin_id == kMkdir && posix::exists(path) ? path : "";
 }
 
+void VolumePlugins::remove_if_empty(const MadeVolume& volume) const {
+  if (const auto path = existing_folder(volume); !path.empty()) ::rmdir(path.c_str());
+}
+
 core::Status VolumePlugins::remove(const MadeVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id.empty()) return core::ok_status();

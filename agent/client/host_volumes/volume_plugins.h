@@ -38,6 +38,8 @@ class VolumePlugins {
   core::Result<Made> make(const core::model::MadeVolume& volume) const;
   // The directory that "mkdir" would use for the volume, if that is there already; else empty.
   std::string existing_folder(const core::model::MadeVolume& volume) const;
+  // Removes existing_folder(), unless it has content.
+  void remove_if_empty(const core::model::MadeVolume& volume) const;
   // The directory of a registered volume stays.
   core::Status remove(const core::model::MadeVolume& volume) const;
   // The agent stops: whoever waits for a program, also one of a copy of this object, soon waits no longer.

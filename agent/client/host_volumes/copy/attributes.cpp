@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <tuple>
 
+#include "agent/client/paths/entries.h"
 #include "agent/client/posix.h"
 
 namespace agent::client::copy {
@@ -43,13 +43,12 @@ core::Status set_attributes(int parent, const std::string& name, const Entry& is
     return attribute_failure("chown " + wanted.path);
   const bool extended = is.attributes != wanted.attributes || (owner && !wanted.attributes.empty());
   if (extended && !link)
-    std::ignore = ::fchmodat(parent, name.c_str(), S_IRWXU, 0);  // an agent that is not root needs it
+    (void)paths::set_whole_mode(parent, name, S_IRWXU, wanted.path);  // an agent that is not root needs it
   if (extended) TRY(set_extended(paths::through(parent) + "/" + name, is, wanted, strict));
   // The bits must not pass to the agent's own user.
   const auto mode = wanted.mode & (owner && ::geteuid() != 0 && !S_ISDIR(is.mode) ? 01777U : 07777U);
-  if (!link && (owner || extended || is.mode != wanted.mode) &&
-      ::fchmodat(parent, name.c_str(), mode, 0) != 0)
-    return attribute_failure("chmod " + wanted.path);
+  if (!link && (owner || extended || is.mode != wanted.mode))
+    TRY(paths::set_whole_mode(parent, name, mode, wanted.path));
   const timespec times[] = {{wanted.accessed.seconds, wanted.accessed.nanoseconds},
                             {wanted.modified.seconds, wanted.modified.nanoseconds}};
   if ((is.modified != wanted.modified || is.accessed != wanted.accessed) &&

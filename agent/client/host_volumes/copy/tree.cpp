@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <memory>
 
+#include "agent/client/paths/entries.h"
 #include "agent/client/posix.h"
 #include "core/base/limits/volume_moves.h"
 
@@ -116,10 +117,8 @@ Result<Entry> read_entry(int parent, const std::string& name, std::string path, 
 }
 
 Result<std::vector<std::string>> names_in(int directory, const std::string& shown) {
-  constexpr int kFlags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
-  const auto path = paths::through(directory);
-  int opened = ::open(path.c_str(), kFlags | O_NOATIME);
-  if (opened < 0 && errno == EPERM) opened = ::open(path.c_str(), kFlags);
+  TRY(const auto readable, paths::open_found_directory(directory, shown));
+  const int opened = ::fcntl(readable.number(), F_DUPFD_CLOEXEC, 0);  // the stream closes it
   if (opened < 0) return posix::failure("read " + shown);
   const auto close = [](DIR* stream) { ::closedir(stream); };
   const std::unique_ptr<DIR, decltype(close)> stream(::fdopendir(opened), close);

@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include "agent/client/host_volumes/copy/attributes.h"
+#include "agent/client/paths/entries.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/limits/volume_moves.h"
@@ -150,8 +151,8 @@ Status TreeReceiver::link(int parent, const std::string& name, const Entry& entr
     return core::ok_status();
   auto* known = sums_.find(file);
   TRY(paths::remove_tree(parent, name));
-  if (::linkat(beside.number(), first.c_str(), parent, name.c_str(), 0) != 0 ||
-      ::fstatat(parent, name.c_str(), &own, AT_SYMLINK_NOFOLLOW) != 0)
+  TRY(paths::link_entry(beside.number(), first, parent, name, entry.path));
+  if (::fstatat(parent, name.c_str(), &own, AT_SYMLINK_NOFOLLOW) != 0)
     return posix::failure("link " + entry.path);
   BlockSums::restamp(known, own);
   return core::ok_status();
@@ -179,9 +180,8 @@ Status TreeReceiver::place(const Entry& entry) {
     return S_ISREG(entry.mode) && is->size != entry.size ? resize(entry) : core::ok_status();
   }
   directories_.push_back(entry);
-  if (::geteuid() != 0 && (is->mode & S_IRWXU) != S_IRWXU &&
-      ::fchmodat(parent.number(), name.c_str(), is->mode | S_IRWXU, 0) != 0)
-    return posix::failure("chmod " + entry.path);
+  if (::geteuid() != 0 && (is->mode & S_IRWXU) != S_IRWXU)
+    return paths::set_whole_mode(parent.number(), name, is->mode | S_IRWXU, entry.path);
   return core::ok_status();
 }
 
@@ -330,10 +330,8 @@ Status TreeReceiver::finish(bool verifies) {
     if (tree_.is_volume()) TRY(remove_others(directory.path));
   for (auto at = directories_.rbegin(); at != directories_.rend(); ++at) TRY(settle(*at));
   // One call for the file system costs far less than one for each of many small files.
-  const paths::Descriptor base(
-      ::open(paths::through(base_.number()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  auto done = base.number() >= 0 && ::syncfs(base.number()) == 0 ? core::ok_status()
-                                                                 : posix::failure("sync the copy");
+  TRY(const auto base, paths::open_found_directory(base_.number(), "the copy"));
+  auto done = ::syncfs(base.number()) == 0 ? core::ok_status() : posix::failure("sync the copy");
   if (done.ok() && verifies) done = verify();
   if (!done.ok()) sums_.clear();
   base_ = paths::Descriptor(-1);
