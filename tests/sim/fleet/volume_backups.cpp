@@ -73,6 +73,9 @@ void VolumeBackupChecks::look() {
   if (all == nullptr) return;
   if (!all->run && (all->torn || all->incomplete) && fleet_.world.rng().chance(200))
     ask(all->torn ? core::server::BackupWish::restore : core::server::BackupWish::backup, fleet_.world.rng());
+  // Few faults come after the first backup, so strike() alone would seldom restore one.
+  if (!calm_ && !all->run && !all->backups.empty() && fleet_.world.rng().chance(200))
+    ask(core::server::BackupWish::restore, fleet_.world.rng());
   // A snapshot of the cluster has the list of its time.
   if (!repository_) return;
   for (const auto& one : all->backups) {
