@@ -81,7 +81,7 @@ def round_trip(pid: int | str, ip: str) -> float:
 def compare(name: str, ours: Callable[[], float], other: Callable[[], float], beside: str) -> None:
     pairs = [(ours(), other()) for _ in range(ROUNDS)]
     ratios = sorted(one / two for one, two in pairs)
-    first, second = (statistics.median(column) for column in zip(*pairs))
+    first, second = (statistics.median(column) for column in zip(*pairs, strict=True))
     print(f'{name:44}{first:9.2f}, {beside} {second:.2f}: ratio {statistics.median(ratios):.2f} [{ratios[0]:.2f}, {ratios[-1]:.2f}]', flush=True)
 
 
@@ -117,7 +117,7 @@ def new_instance(admin: Machine, machines: list[Machine]) -> None:
         admin.write('target.hcl', f'job "target" {{\n{tunnels.group("g", python(INSTANCE) + f" $(date +%s.%N) {version}", service + place)}}}')
         admin.ok('nomad job run -detach target.hcl')
         host.until('all nodes have reached it', lambda: [len(one) for one in delays()] == [version + 1] * len(machines))  # noqa: B023
-    slowest = sorted(max(one) * 1000 for one in list(zip(*delays()))[1:])
+    slowest = sorted(max(one) * 1000 for one in list(zip(*delays(), strict=True))[1:])
     print(f'{f"a new instance is reached from {len(machines)} nodes (ms)":44}{statistics.median(slowest):9.2f} [{slowest[0]:.2f}, {slowest[-1]:.2f}]')
     admin.ok('nomad job stop -detach watchers')
 

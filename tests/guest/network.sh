@@ -8,11 +8,11 @@ cd "$(dirname "$0")/../.." || exit 1
 folder=build/guest/network
 fail() { echo "FAILED $*"; echo "0 passed, 1 failed"; exit 1; }
 
-needed="python3 nftables iptables wireguard-tools wireguard-go busybox-static tcpdump openssl postgresql redis-server pebble lego"
+needed=(python3 nftables iptables wireguard-tools wireguard-go busybox-static tcpdump openssl postgresql redis-server pebble lego)
 mkdir -p "$folder"
-made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
+made_of=$(cat tests/guest/machine.sh - <<<"${needed[*]}" | sha256sum)
 if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
-  tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||
+  tests/guest/machine.sh make "$folder/machine" "${needed[@]}" >"$folder/make.log" 2>&1 ||
     { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
   echo "$made_of" >"$folder/machine/made-of"
 fi

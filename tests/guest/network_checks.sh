@@ -35,7 +35,8 @@ ok "... whose device goes with the package" 0 "$(devices)"
 # The scenarios mount a /run of their own.
 mkdir /opt/test
 mv tests docs traefik /opt/test/
-for name in $(cat scenarios); do
+read -ra names <scenarios
+for name in "${names[@]}"; do
   (cd /opt/test && CERTIFICATE_SECONDS=900 NOMAD_BIN=/usr/local/bin/nomad OFFICIAL_TRAEFIK=/opt/test/traefik tests/scenarios/run.py "$name") 2>&1 | tee result
   ok "the scenario $name holds with the kernel's WireGuard" "1 passed, 0 failed" "$(tail -n 1 result)"
 done
