@@ -109,9 +109,13 @@ core::Status Call::check_words() const {
                        std::any_of(flags_.begin(), flags_.end(), [&](const Flag& flag) {
                          return flag.name == name.substr(0, name.find('='));
                        });
+    const bool takes_next =
+        i + 1 < words.size() && std::any_of(flags_.begin(), flags_.end(), [&](const Flag& flag) {
+          return flag.name == name && !flag.value.empty();
+        });
     if (meant)
       return misused("Flags must come before the arguments: nomad " + std::string(spelling) + " " + word +
-                     " " + words.front());
+                     (takes_next ? " " + words[i + 1] : "") + " " + words.front());
   }
   if (words.size() >= static_cast<std::size_t>(least) && (endless || words.size() <= spec.words.size()))
     return core::ok_status();

@@ -81,7 +81,8 @@ class Rewriter {
     const auto text = word.substr(word.starts_with("--") ? 2 : 1);
     const auto name = text.substr(0, text.find('='));
     if (const auto* flag = declared(name)) return write(*flag, text.substr(name.size()));
-    if (word.starts_with("--") || !is_cluster(text)) return written_.push_back(word);
+    if (word.starts_with("--") || text.starts_with("no-") || !is_cluster(text))
+      return written_.push_back(word);
     for (std::size_t i = 0; i < text.size(); ++i) {
       const auto& flag = *by_letter(text[i]);
       const auto rest = text.substr(i + 1);

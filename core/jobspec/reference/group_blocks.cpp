@@ -126,8 +126,8 @@ volume "data" {
       every           = "6h"
       keep            = 28
       to              = "s3://backups/shop"
-      command         = ["pg_dump", "--clean", "--if-exists", "-U", "shop", "shop"]
-      restore_command = ["psql", "--single-transaction", "-v", "ON_ERROR_STOP=1", "-U", "shop", "shop"]
+      command         = "pg_dump --clean --if-exists -U shop"
+      restore_command = "psql -1 -v ON_ERROR_STOP=1 -U shop"
     }
   }
 }

@@ -36,8 +36,9 @@ network {
 }
 
 service {
-  name = "shop"
-  port = "http"
+  name     = "shop"
+  port     = "http"
+  provider = "nomad"
 
   ingress {
     host = "shop.example.com"

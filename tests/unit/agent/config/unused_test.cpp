@@ -70,6 +70,8 @@ const std::set<std::string> kActs{
     "ports.http",
     "ports.rpc",
     "ports.serf",
+    "ports.wireguard",
+    "client.service_address",
     "addresses.http",
     "addresses.rpc",
     "addresses.serf",

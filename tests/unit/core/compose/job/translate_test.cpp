@@ -192,3 +192,9 @@ TEST_CASE("services that share a disk of the engine stay together", "[compose][j
   CHECK_THAT(Shop().refusal(backup + ", task: db}}"), Contains("names no service"));
   CHECK(Shop().refusal(backup + ", task: job}}") == "accepted");
 }
+
+TEST_CASE("a misspelled extension of ours is refused, and others' are left alone", "[compose][job]") {
+  CHECK_THAT(Shop().refusal("x-ingres: shop.example.com"), Contains("did you mean x-ingress?"));
+  CHECK_THAT(Shop().refusal("volumes: [d:/d]\nvolumes:\n  d: {x-backups: {to: /b}}"), Contains("x-backup?"));
+  CHECK(Shop().refusal("x-casaos: {index: /}") == "accepted");
+}
