@@ -8,6 +8,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
+#include "core/hcl/diagnostics.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -39,16 +40,8 @@ bool is_written(std::string text, const Node& node) {
 }
 
 // Other programs' extensions mean nothing here, but a typing error in one of ours would switch it off.
-const char* misspelled_extension(std::string_view key) {
-  for (const std::string_view ours : {"x-ingress", "x-backup"}) {
-    const auto head = std::ranges::mismatch(key, ours).in1 - key.begin();
-    const auto tail =
-        std::mismatch(key.rbegin(), key.rend(), ours.rbegin(), ours.rend()).first - key.rbegin();
-    if (key.starts_with("x-") &&
-        static_cast<std::size_t>(head + tail) + 2 >= std::max(key.size(), ours.size()))
-      return ours.data();
-  }
-  return nullptr;
+std::string_view misspelled_extension(std::string_view key) {
+  return key.starts_with("x-") ? hcl::closest(key, {"x-ingress", "x-backup"}) : "";
 }
 
 }  // namespace
@@ -98,8 +91,8 @@ void Draft::refuse_rest(const Node& node) {
       refuse(child, "belongs directly in a service");
     else if (child.key == "x-backup")
       refuse(child, "belongs in a volume that the project creates, or in the mount of a project folder");
-    else if (const auto* meant = misspelled_extension(child.key))
-      refuse(child, std::string("is not known; did you mean ") + meant + "?");
+    else if (const auto meant = misspelled_extension(child.key); !meant.empty())
+      refuse(child, "is not known; did you mean " + std::string(meant) + "?");
     else if (child.key.starts_with("x-"))
       continue;
     else if (child.is_list() || child.is_map())
