@@ -99,7 +99,10 @@ void BackupRunner::on_probed(Run& run, Repository repository) {
   if (run.repository.exists) return ask(run, Step::list, {.password = order.passwords.front()});
   if (order.run.stage == BackupStage::listing) return report(run, {});
   if (order.run.stage != BackupStage::saving)
-    return fail(run, "this node finds no backups of the volume in " + order.policy().to);
+    return fail(run, "this node finds no backups of the volume in " + order.policy().to +
+                         (order.policy().to.starts_with('/')
+                              ? ": name the node that has made them, as in `nomad volume restore NAME NODE`"
+                              : ""));
   run.password = order.passwords.front();
   ask(run, Step::init);
 }
@@ -132,8 +135,9 @@ void BackupRunner::on_open(Run& run) {
     case BackupStage::fetching:
     case BackupStage::switching:
       if (!has_snapshot(snapshots, ordered.backup.id))
-        return fail(run, "the backup " + ordered.backup.id.substr(0, 8) +
-                             " is not in the repository that this node reaches");
+        return fail(run,
+                    "the backup " + ordered.backup.id.substr(0, 8) +
+                        " is not in the repository that this node reaches: name the node that has made it");
       return run.fetches_later ? report(run, {}) : ask(run, Step::fetch);
     default:
       return report(run, {.snapshots = snapshots});
