@@ -9,10 +9,11 @@ client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapsh
 trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
+trusted="$trusted|mesh/(mesh_role|tunnel_host|wireguard_userspace)"
 trusted="$trusted|backups/(confined|pauses|repository)|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 
-# The hosts files are in directories of the state that only the agent can change.
-trusted="$trusted|names/(hosts_files|names_role)"
+# The hosts files and the blobs of pushed images are in directories of the state that only the agent can change.
+trusted="$trusted|names/(hosts_files|names_role)|images/(blob_store|saved_archive)"
 
 # These use the store of images and containers' own directories, whose links they do not follow.
 trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|runtime_host|apparmor|containers)|artifacts/confinement"
