@@ -143,7 +143,11 @@ void Mesh::look_at(Site& site) {
   if (std::exchange(site.boots, machine.boots) != machine.boots) site.host.lose_device();
   if (site.running && (!machine.agent || site.running->life != machine.agents)) site.running.reset();
   if (!machine.agent || machine.agent->paused()) return;
-  if (!site.running) site.running = std::make_unique<Running>(*this, site);
+  if (!site.running) {
+    site.running = std::make_unique<Running>(*this, site);
+    site.unreported.clear();  // a new agent begins to wait anew
+    site.surplus.clear();
+  }
   auto& running = *site.running;
   auto& tunnels = running.tunnels;
   if (std::exchange(running.look_waits, false)) tunnels.tell(Hosts::look(site.host));
@@ -191,6 +195,7 @@ void Mesh::strike(core::Rng rng) {
   if (rng.chance(300)) {
     fleet_.world.say("the WireGuard device of " + a.machine.name + " ends");
     a.host.lose_device();
+    a.unreported.clear();
     for (const auto& other : sites_) working_since_.erase(Hosts::pair_of(a.host, other->host));
     return hosts_.exchanged.clear();
   }
