@@ -30,7 +30,7 @@ echo "${*:-tunnels tunnels-blocked shop-on-five-hosts}" >"$files/scenarios"
 
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
-MEMORY=4096 LIMIT=${LIMIT:-3000} tests/guest/machine.sh run "$folder/machine" tests/guest/network_checks.sh "$files"/* | tr -d '\r' | tee "$out"
+MEMORY=4096 LIMIT=${LIMIT:-3000} tests/guest/machine.sh run "$folder/machine" tests/guest/network_checks.sh "$files"/* | stdbuf -oL tr -d '\r' | tee "$out"
 failed=$(grep -c '^FAILED ' "$out")
 grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $folder/machine/console"; failed=$((failed + 1)); }
 echo "$(grep -c '^ok ' "$out") passed, $failed failed"
