@@ -15,7 +15,7 @@ sys.dont_write_bytecode = True
 import shapes
 import streams
 from agents import CLIENT, SECRET, Agent, Count, help_text, server, until
-from provider import Provider
+from provider import Provider, openssl
 
 Route = collections.namedtuple('Route', 'path methods right answerer pattern')
 ABSENT = '0badc0de-0000-4000-8000-000000000000'
@@ -182,6 +182,14 @@ class Round:
                 self.proven.add(name)
 
 
+def own_certificate(directory: str) -> str:
+    """The body that adds a certificate for own.example.com to the ingress."""
+    key = directory + '/own.key'
+    chain = openssl('req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key,
+                    '-subj', '/CN=own.example.com', '-addext', 'subjectAltName=DNS:own.example.com')
+    return json.dumps({'Chain': chain.decode(), 'Key': open(key).read()})
+
+
 def main():
     count, routes = Count(), read_routes()
     calls, named, texts = read_calls('api.txt')
@@ -195,6 +203,7 @@ def main():
             until(lambda: us0.ask('GET', '/v1/status/peers?region=eu').text, lambda peers: peers.count('127.0.0.1') == 2)
             texts.update(SERF=str(eu1.serf), HERE=f'127.0.0.1:{eu0.rpc}', THERE=f'127.0.0.1:{eu1.rpc}', PROVIDER=provider.url,
                          JWT=provider.token(), PYTHON=sys.executable, PLUGIN=os.path.abspath('tests/surface/storage_plugin.py'))
+            texts.update(CERTIFICATE=own_certificate(directory), BACKUPS=directory + '/backups')
             rounds = []
             try:
                 # One of the region's two servers is a follower.

@@ -75,8 +75,8 @@ def main():
         os.symlink(PROGRAM, directory + '/nomad')
         open(directory + '/kept', 'w').close()
         provider = Provider(directory)
-        with (Agent(directory, 'one', config) as agent, Agent(directory, 'two', server(2)) as two,
-              Agent(directory, 'three', server(2, f'server_join {{ retry_join = ["127.0.0.1:{two.serf}"] }}')) as three):
+        with (Agent(directory, 'one', config) as agent, Agent(directory, 'two', server(2) + CLIENT) as two,
+              Agent(directory, 'three', server(2, f'server_join {{ retry_join = ["127.0.0.1:{two.serf}"] }}') + CLIENT) as three):
             until(lambda: agent.ask('GET', '/v1/status/leader').status, lambda status: status == 200)
             environment = {'PATH': f'{directory}:/usr/bin:/bin', 'HOME': directory, 'TZ': 'UTC', 'NOMAD_TOKEN': SECRET,
                            'NOMAD_ADDR': f'http://127.0.0.1:{agent.http}', 'SERF': f'127.0.0.1:{agent.serf}',
