@@ -79,7 +79,7 @@ std::vector<Candidate> candidates(const Host& host, const model::NetworkPeer& pe
     // A private address that this host has too is in another network.
     if (!own) out.push_back({text, near || is_public(text)});
   }
-  std::ranges::stable_partition(out, &Candidate::likely);
+  std::stable_partition(out.begin(), out.end(), [](const Candidate& one) { return one.likely; });
   // Private networks may be routed to each other.
   if (!out.empty() && peer.seen.empty()) out.front().likely = true;
   if (!peer.seen.empty()) out.push_back({peer.seen, false});

@@ -248,7 +248,7 @@ std::span<const BlockText> group_blocks() {
        "that namespace. See [who may connect](networking.md#who-may-connect).",
        kClusterExample,
        {{"namespace", "the job's", "The namespace of the groups; `\"*\"` is all."},
-        {"job", "all; with `group`, this job",
+        {"job", "all; with a group, this job",
          "Their job. It includes the runs of a periodic or parameterized job."},
         {"group", "all", "Their name."},
         {"ports", "all", "The ports that they may connect to, as the tasks listen on them."}}},

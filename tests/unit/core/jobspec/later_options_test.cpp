@@ -92,5 +92,5 @@ TEST_CASE("a job describes itself, and its tasks have actions", "[jobspec][actio
 
 TEST_CASE("a misplaced unsupported key is still known when the block is finished", "[jobspec]") {
   const auto error = test::jobspec::refusal(R"(job "j" { task "t" { max_run_duration = "1h" "?" = 1 } })");
-  CHECK_THAT(error, Catch::Contains(", max_run_duration, meta, "));
+  CHECK_THAT(error, Catch::Contains(", max_run_duration, may_complete, "));
 }

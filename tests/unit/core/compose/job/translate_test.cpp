@@ -195,6 +195,7 @@ TEST_CASE("services that share a disk of the engine stay together", "[compose][j
 
 TEST_CASE("a misspelled extension of ours is refused, and others' are left alone", "[compose][job]") {
   CHECK_THAT(Shop().refusal("x-ingres: shop.example.com"), Contains("did you mean x-ingress?"));
-  CHECK_THAT(Shop().refusal("volumes: [d:/d]\nvolumes:\n  d: {x-backups: {to: /b}}"), Contains("x-backup?"));
+  CHECK_THAT(Shop().refusal("volumes: [data:/d]\nvolumes:\n  data: {x-backups: {to: /b}}"),
+             Contains("x-backup?"));
   CHECK(Shop().refusal("x-casaos: {index: /}") == "accepted");
 }

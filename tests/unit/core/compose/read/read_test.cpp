@@ -332,7 +332,7 @@ TEST_CASE("a damaged Compose file gives an error with its place, or a project th
                                         "\ninclude: [other.yaml]\n"};
   core::Rng rng(61);
   int valid = 0;
-  for (int round = 0; round < 1500; ++round) {
+  for (int round = 0; round < 2500; ++round) {
     std::string text = kRichProject;
     for (auto changes = 1 + rng.below(3); changes > 0; --changes)
       text.replace(rng.below(text.size()), rng.below(4), pieces[rng.below(pieces.size())]);

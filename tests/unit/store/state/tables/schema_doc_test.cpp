@@ -66,7 +66,7 @@ TEST_CASE("every table, view and column is documented, and nothing that is not t
       CHECK(section->second.find("`" + column + "`") != std::string::npos);
     }
   }
-  CHECK(names.size() == 35);
+  CHECK(names.size() == 36);
   for (const auto& [name, text] : document.sections)
     if (!name.empty() && name[0] != '#') CHECK(names.count(name) == 1);
 }
