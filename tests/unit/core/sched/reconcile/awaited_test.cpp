@@ -4,6 +4,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
@@ -204,6 +205,16 @@ TEST_CASE("a job that waits for what is stopped goes on waiting", "[sched][after
 
 namespace {
 
+// Only nodes of this release run what a group's dependencies need.
+struct Project : Order {
+  Project() {
+    for (std::uint64_t n = 1; n <= 3; ++n) add_current(n);
+  }
+  void add_current(std::uint64_t n) {
+    add(test::NodeBuilder(n).attribute(kLevelAttribute, to_string(kLevel4)));
+  }
+};
+
 // The group "web" waits for "db", which may complete.
 JobBuilder project(const std::string& state, const std::string& version = "1") {
   return JobBuilder("shop").group("db", 1).task("t").group("web", 2).task("t").with([&](Job& j) {
@@ -216,7 +227,7 @@ JobBuilder project(const std::string& state, const std::string& version = "1") {
 }  // namespace
 
 TEST_CASE("a group waits for another of its job, in the same deployment", "[sched][depends_on]") {
-  Order c;
+  Project c;
   const auto job = c.add(project("healthy"));
   const auto first = c.run(*job);
   CHECK(names(c.live(*job)) == Texts{"db[0]"});
@@ -238,7 +249,7 @@ TEST_CASE("a group waits for another of its job, in the same deployment", "[sche
 }
 
 TEST_CASE("a group that has completed runs again only in a new version", "[sched][depends_on]") {
-  Order c;
+  Project c;
   const auto job = c.add(project("complete"));
   const auto first = c.run(*job);
   c.settle();
@@ -259,7 +270,7 @@ TEST_CASE("a group that has completed runs again only in a new version", "[sched
 }
 
 TEST_CASE("a group of a service job can run on every node", "[sched][every_node]") {
-  Order c;
+  Project c;
   const auto job =
       c.add(JobBuilder("shop").group("logs", 1).task("t").group("web", 1).task("t").with([](Job& j) {
         j.groups[0].every_node = true;
@@ -275,7 +286,7 @@ TEST_CASE("a group of a service job can run on every node", "[sched][every_node]
   c.heal();
   c.run(*job, trigger::kDeploymentWatcher);
   CHECK(c.deployment(*job)->status == DeploymentStatus::successful);
-  c.add_nodes(1, 4);
+  c.add_current(4);
   c.run(*job, trigger::kNodeUpdate);
   CHECK(c.live(*job).size() == 5);
 }

@@ -105,14 +105,14 @@ TEST_CASE("every field of a job either replaces its tasks or is known not to", "
         "Name Constraints Affinities Resources Meta Services RestartPolicy DispatchPayload Lifecycle "
         "KillTimeout "
         "KillSignal "
-        "LogConfig Leader ShutdownDelay ScalingPolicies Actions");
+        "LogConfig Leader ShutdownDelay ScalingPolicies Actions MayComplete");
   CHECK(unmarked([](auto visit) { TaskGroup::fields(visit); }) ==
         "Name Count Constraints Affinities Spreads Secrets Tasks Meta Update Migrate RestartPolicy "
         "ReschedulePolicy Networks Services "
         "Consul "
         "Scaling ShutdownDelay Disconnect StopAfterClientDisconnect MaxClientDisconnect "
         "PreventRescheduleOnLost "
-        "MaxRunDuration After");
+        "MaxRunDuration After DependsOn");
   CHECK(unmarked([](auto visit) { Job::spec_fields(visit); }) ==
         "ID Name Region Namespace ParentID Type Priority AllAtOnce Datacenters NodePool Constraints "
         "Affinities Spreads Secrets TaskGroups "

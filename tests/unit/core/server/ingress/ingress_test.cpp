@@ -145,13 +145,13 @@ struct IngressScene {
     const auto lego = run(state.job(ingress::job_key(certificate().order->job.text)), 21000);
     settle();
     REQUIRE(certificate().order->released);
-    REQUIRE(submit(server::ReportOrder{node->id,
-                                       node->secret_id,
-                                       lego->id,
-                                       "shop.example.com",
-                                       {.issued = std::move(issued), .sealed = {"key", "AAAA"}},
-                                       output})
-                .ok());
+    const auto reported = submit(server::ReportOrder{node->id,
+                                                     node->secret_id,
+                                                     lego->id,
+                                                     "shop.example.com",
+                                                     {.issued = std::move(issued), .sealed = {"key", "AAAA"}},
+                                                     output});
+    REQUIRE(reported.ok());
     settle();
   }
 };

@@ -69,7 +69,8 @@ struct ImageScene : test::Fed {
     task.driver = "docker";
     task.config = {{"image", {to_json(image)}}};
     task.pushed_image = image_edition(99).digest();
-    REQUIRE(submit(RegisterJob{.job = std::move(job), .job_modify_index = {}}).ok());
+    const auto registered = submit(RegisterJob{.job = std::move(job), .job_modify_index = {}});
+    REQUIRE(registered.ok());
     settle();
   }
   JobPtr job() const { return view().job({"default", {"shop"}}); }

@@ -83,7 +83,8 @@ struct BackupScene : test::Fed {
   }
   void report(BackupReport said) {
     REQUIRE(all().run);
-    REQUIRE(report_by(all().run->node, std::move(said)).ok());
+    const auto reported = report_by(all().run->node, std::move(said));
+    REQUIRE(reported.ok());
   }
   // The node does the backup that has begun, up to the removal of old ones.
   void save() {
