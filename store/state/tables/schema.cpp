@@ -74,7 +74,7 @@ constexpr const char* kVariableView = R"sql(
 CREATE VIEW variables AS
 SELECT namespace, path, length(items) * 3 / 4 AS bytes, key_id, datetime(create_time / 1000000000, 'unixepoch') AS created,
        datetime(modify_time / 1000000000, 'unixepoch') AS modified, create_index, modify_index
-FROM variable WHERE substr(path, 1, 1) <> '@' ORDER BY namespace, path;
+FROM variable ORDER BY namespace, path;
 )sql";
 
 constexpr const char* kCsiVolumeView = R"sql(
