@@ -17,6 +17,7 @@ TEST_CASE("a join in a cluster network of 5,000 nodes", "[bench][network][figure
     peers += news.peers.size();
     bytes += core::to_compact_json(news).size();
   }
+  CHECK(peers == 1);
   const auto whole = core::to_compact_json(core::server::first_peer_news(*scene.view(), "c", {}));
   bench::row("join among 5,000 nodes, peers sent to each other node", static_cast<double>(peers), "");
   bench::row("join among 5,000 nodes, sent to each other node", static_cast<double>(bytes), "bytes");
