@@ -14,9 +14,9 @@ constexpr Flag kBuild = flag("build", "Build the images of services with `build`
 constexpr Flag kPull =
     option("pull", "policy", "Override the services' pull_policy: always, missing or never.");
 constexpr Flag kQuietBuild = flag("quiet-build", "Do not print the builder's output.");
-constexpr Flag kQuietPull = flag("quiet-pull", "Do not print the progress of pulls (the default).");
+constexpr Flag kQuietPull = flag("quiet-pull", "Do not print the progress of pulls, as without this flag.");
 constexpr Flag kOrphans =
-    flag("remove-orphans", "Remove the services that the files no longer have (the default).");
+    flag("remove-orphans", "Remove the services that the files no longer have, as without this flag.");
 constexpr Flag kNoTty = flag("no-tty", "Short: -T. Allocate no terminal.");
 constexpr Flag kOldNoTty = flag("no-TTY", "The same as -no-tty.");
 constexpr Flag kTty = flag("tty", "Short: -t. Allocate a terminal (the default on a terminal).");
@@ -64,7 +64,7 @@ Command up_command() {
             option("exit-code-from", "service", "The same, when this service exits. End with its exit code."),
             kNoLogPrefix,
             flag("timestamps", "Begin log lines with their time."),
-            flag("yes", "Short: -y. Ask no questions (the default)."),
+            flag("yes", "Short: -y. Ask no questions, as without this flag."),
             unused("timeout", "seconds", kOwnGracePeriod)}),
        "Translates the project into a job with the project's name, builds and pushes its images, shows the "
        "plan, "

@@ -5,6 +5,7 @@
 # help says that it changes nothing needs no reader. -verbose counts as read by all that print through Call.
 # -at=<moment> is read by Call::parse for all that have it.
 import glob
+import os
 import re
 import sys
 
@@ -15,6 +16,7 @@ BY_TABLE = {'agent'}  # config_unused_test.cpp walks its flags
 
 def tokens(path):
     text = re.sub(r'^(namespace [\w:]* ?\{|\}  // namespace.*|class Call \{)$', '', open(path).read(), flags=re.M)
+    text = re.sub(r'(?<=\{)\.name = |\.synopsis = ', '', text)
     return [m[0] for m in TOKEN.finditer(text) if not m[0].startswith(('//', '#'))]
 
 
@@ -54,6 +56,13 @@ for path, words in files.items():
         defined.setdefault(name, []).append((path, body))
 
 
+def is_declared(name, path, user):
+    """Whether a header of their folder offers the function of `path` to `user`."""
+    folder = os.path.dirname(path)
+    return folder == os.path.dirname(user) and any(
+        (name, '(') in zip(words, words[1:]) for header, words in files.items() if header.endswith('.h') and os.path.dirname(header) == folder)
+
+
 def reached(path, words):
     found, seen, todo = set(), set(), [(path, words)]
     while todo:
@@ -62,7 +71,7 @@ def reached(path, words):
         for name in set(words) & defined.keys():
             if (path, name) not in seen:
                 seen.add((path, name))
-                todo += [one for one in defined[name] if one[0] == path or one[0] not in of_commands]
+                todo += [one for one in defined[name] if one[0] == path or one[0] not in of_commands or is_declared(name, one[0], path)]
     return found
 
 
