@@ -263,11 +263,11 @@ struct CommandKinds
             DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
             AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
-            ReportHostVolume, MoveAllocs,
-            TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket, RevokeTicket, AdmitMember,
-            RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence, StoreLedger, NoteBackup,
-            SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage, SwitchNetwork,
-            ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup, ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume> {};
+            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
+            RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
+            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
+            SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup,
+            ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.
