@@ -68,8 +68,12 @@ core::Result<std::vector<Stub>> matching(const Api& api, const Kind& kind, const
   const bool nodes = kind.path == kNodes.path;
   TRY(auto stubs,
       listed(api, kind.path, nodes ? Api::Parameters{} : Api::Parameters{{"prefix", even(kind, typed)}}));
-  std::erase_if(
-      stubs, [&](const Stub& stub) { return !stub.id.starts_with(typed) && !(nodes && stub.name == typed); });
+  // A name such as "db" may also begin another node's id.
+  const bool is_name =
+      nodes && std::ranges::any_of(stubs, [&](const Stub& stub) { return stub.name == typed; });
+  std::erase_if(stubs, [&](const Stub& stub) {
+    return is_name ? stub.name != typed && stub.id != typed : !stub.id.starts_with(typed);
+  });
   return stubs;
 }
 

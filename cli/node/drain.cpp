@@ -137,6 +137,12 @@ core::Result<int> monitor_only(const Call& call) {
   return watch_drain(call, id);
 }
 
+bool is_abbreviated(const Call& call, const std::string& id) {
+  if (call.has("self") || id == call.word(0) || !id.starts_with(call.word(0))) return false;
+  const auto node = call.read<core::model::Node>("", "/v1/node/" + path_id(id));
+  return !node.ok() || node->name != call.word(0);
+}
+
 core::Result<int> drain(Call& call) {
   if (call.has("monitor")) return monitor_only(call);
   const bool enable = call.has("enable");
@@ -156,8 +162,7 @@ core::Result<int> drain(Call& call) {
     return 0;
   }
   // Ask for confirmation only after an abbreviated id: it might match another node than the user expects.
-  const bool abbreviated = !call.has("self") && id != call.word(0) && id.starts_with(call.word(0));
-  if (abbreviated && !call.has("yes"))
+  if (!call.has("yes") && is_abbreviated(call, id))
     if (const auto end =
             unless_confirmed(call.context,
                              std::string("Are you sure you want to ") + (enable ? "enable" : "disable") +

@@ -115,5 +115,22 @@ def mixed_releases(results: Results) -> None:
     host.until('all members are bound', lambda: {member['Name']: member['NodeID'] for member in two.get('/v1/cluster/members') or []} == nodes)
 
 
-SCENARIOS = [Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate),
+def names_like_ids(results: Results) -> None:
+    """The name of each node is the beginning of both ids."""
+    api = fleet.Fleet(1, 0).api
+    for number, name in enumerate(('d', 'db')):
+        fleet.Member(name, 6000 + 10 * number, fleet.CLIENT.format(
+            servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=30000, last=30999, no_docker=',docker').replace(
+                'client {', f'client {{\nnode_id = "db{number}00000-0000-4000-8000-000000000000"'), '')
+    host.until('both nodes are ready', lambda: [node['Status'] for node in api.get('/v1/nodes')] == ['ready'] * 2)
+
+    def ineligible() -> list[str]:
+        return sorted(node['Name'] for node in api.get('/v1/nodes') if node['SchedulingEligibility'] == 'ineligible')
+    results.equal('the exit code of a drain by name', api.command('node', 'drain', '-enable', 'db')[0], 0)
+    results.equal('the ineligible nodes', ineligible(), ['db'])
+    api.command('node', 'eligibility', '-disable', 'db0')
+    results.equal('the ineligible nodes after a command with a short id', ineligible(), ['d', 'db'])
+
+
+SCENARIOS = [Scenario('names-like-ids', [], names_like_ids), Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate),
              Scenario('enrollment-mixed', [], mixed_releases, slow=True)]
