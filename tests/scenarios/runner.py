@@ -14,14 +14,21 @@ from scenario import Results, Scenario
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
 
+def one_line(error: Exception) -> str:
+    """The summary of a test run repeats only the first line of each failure."""
+    frames = traceback.extract_tb(error.__traceback__)[1:]
+    return f'{error!r} at {" > ".join(f"{os.path.basename(frame.filename)}:{frame.lineno}" for frame in frames)}'
+
+
 def run_inside(scenario: Scenario) -> int:
     results = Results()
     began = time.monotonic()
     try:
         host.prepare()
         scenario.run(results)
-    except Exception:
-        results.check(False, traceback.format_exc())
+    except Exception as error:
+        traceback.print_exc(file=sys.stdout)
+        results.check(False, one_line(error))
     if results.failures:
         host.print_logs()
     for failure in results.failures:
