@@ -14,7 +14,9 @@
 #include <string_view>
 #include <utility>
 
+#include "net/tls/groups.h"
 #include "net/tls/native.h"
+#include "net/tls/tickets.h"
 
 namespace net::tls {
 namespace {
@@ -152,6 +154,10 @@ std::unique_ptr<Context::Native> make_native(const SSL_METHOD* method) {
   ASSERT(context != nullptr);
   SSL_CTX_set_default_passwd_cb(context, no_passphrase);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
+  choose_groups(context);
+  // As strong as the groups, and most processors have instructions for SHA-256 but not for SHA-384.
+  SSL_CTX_set_ciphersuites(context,
+                           "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   // Idle connections give their buffers back.
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   // An authority may be trusted though another one has signed it.
@@ -173,6 +179,9 @@ void trust_system(SSL_CTX* context) {
 
 }  // namespace
 
+Context::Native::Native() = default;
+Context::Native::~Native() = default;
+
 Context::Context(std::unique_ptr<Native> native) : native_(std::move(native)) {}
 Context::~Context() = default;
 
@@ -180,20 +189,20 @@ std::vector<std::string> Context::own_names() const {
   return names_of(SSL_CTX_get0_certificate(native_->context.get()));
 }
 
+Context::Handshakes Context::handshakes() const {
+  return {.full = native_->full_handshakes, .resumed = native_->resumed_handshakes};
+}
+
 core::Result<ContextPtr> Context::of_server(const ServerOptions& options) {
   auto native = make_native(TLS_server_method());
   native->server = true;
   auto* context = native->context.get();
-  // Clients resume with tickets, which only they keep.
-  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  SSL_CTX_set_num_tickets(context, 1);
-  constexpr std::string_view kName = "nomad";
-  SSL_CTX_set_session_id_context(context, reinterpret_cast<const unsigned char*>(kName.data()), kName.size());
   if (options.prefer_own_ciphers) SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE);
   TRY(set_min_version(context, options.min_version));
   TRY(set_ciphers(context, options.cipher_suites));
   TRY(use_certificate(context, options.cert_file, options.key_file));
   if (options.verify_client) TRY(verify_clients(context, options.ca_file));
+  native->tickets = std::make_unique<Tickets>(context, options);
   return ContextPtr(new Context(std::move(native)));
 }
 
@@ -207,6 +216,7 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
     return core::invalid("a client certificate needs both a certificate file and a key file");
   if (!options.cert_file.empty()) TRY(use_certificate(context, options.cert_file, options.key_file));
   if (!options.cert_pem.empty()) TRY(use_certificate_text(context, options.cert_pem, options.key_pem));
+  if (options.resume) native->kept = std::make_unique<KeptSession>(context);
   if (options.skip_verify) return ContextPtr(new Context(std::move(native)));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
   if (!options.ca_pem.empty()) {

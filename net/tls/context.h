@@ -3,13 +3,28 @@
 // the context they began with, so a new one can replace it while they go on.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/base/time.h"
 
 namespace net::tls {
+
+// Who else accepts the session tickets of a server. See tickets.h.
+struct TicketOptions {
+  // Names the listener. Tickets are valid for all contexts with this scope, the same trusted authorities and
+  // the same secret, also in other processes. Empty: only for this context.
+  std::string scope = {};
+  // The secret is the key in this file of the first authority of `ca_file`. Without that, it is the server's
+  // own key.
+  std::string ca_key_file = {};
+  bool reused = false;  // clients use a ticket more than once, so a resumption needs no new one
+  std::function<core::WallTime()> clock = {};  // called on any thread; not set: the system's
+};
 
 struct ServerOptions {
   std::string cert_file, key_file;
@@ -18,6 +33,7 @@ struct ServerOptions {
   std::string min_version = {};    // "tls10" to "tls13"; empty: "tls12"
   std::string cipher_suites = {};  // IANA names, separated by commas, for TLS 1.2 and older; empty: OpenSSL's
   bool prefer_own_ciphers = false;  // this side's order counts, not the client's
+  TicketOptions tickets = {};
 };
 
 struct ClientOptions {
@@ -30,7 +46,10 @@ struct ClientOptions {
   std::string ca_pem = {};   // authorities as text; then ca_file and ca_path do not count
   std::string min_version = {}, cipher_suites = {};  // as in ServerOptions; empty: OpenSSL's
   bool also_system = false;                          // trust the system's authorities beside those of ca_pem
-  std::string cert_pem = {}, key_pem = {};           // as text, in place of cert_file and key_file
+  // Keep the newest session in memory, and offer it to the next server that is called by the same name. If
+  // that is another server, Session::peer_names() are still those of the first.
+  bool resume = false;
+  std::string cert_pem = {}, key_pem = {};  // as text, in place of cert_file and key_file
 };
 
 class Context;
@@ -47,6 +66,12 @@ class Context {
 
   // The DNS names and the common name of this side's own certificate.
   std::vector<std::string> own_names() const;
+
+  // The handshakes that were completed with this context.
+  struct Handshakes {
+    std::uint64_t full = 0, resumed = 0;
+  };
+  Handshakes handshakes() const;
 
   struct Native;
   const Native& native() const { return *native_; }

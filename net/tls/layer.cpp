@@ -67,7 +67,10 @@ struct Tunnel : std::enable_shared_from_this<Tunnel> {
       end = received.error();
       return;
     }
-    come += received->bytes;
+    if (come.empty())
+      come = std::move(received->bytes);
+    else
+      come += received->bytes;
     if (received->finished && !std::exchange(finished, true)) end = core::ok_status();
   }
   void on_wire_end(const core::Status& how) {
@@ -128,10 +131,11 @@ struct Tunnel : std::enable_shared_from_this<Tunnel> {
   }
   void encrypt_some() {
     uv::Done<core::Unit> done;
+    core::Bytes gathered;
     for (auto room = kAtOnce; room > 0 && !waiting.empty() && !done;) {
       auto& next = waiting.front();
       const auto part = next.piece.view().substr(next.sent, room);
-      session->send(part);
+      gather(gathered, part, waiting.size() == 1);
       next.sent += part.size();
       room -= part.size();
       waiting_bytes -= part.size();
@@ -139,7 +143,22 @@ struct Tunnel : std::enable_shared_from_this<Tunnel> {
       done = std::move(next.done);
       waiting.pop_front();
     }
+    session->send(gathered);
     wire->write(session->take_output(), std::move(done));
+  }
+  // A record costs both sides more than copying its bytes does, so small pieces share one.
+  void gather(core::Bytes& gathered, core::ByteView part, bool last) const {
+    if (!gathered.empty()) {
+      const auto fits = part.substr(0, kRecordBytes - gathered.size());
+      gathered += fits;
+      part.remove_prefix(fits.size());
+      if (gathered.size() < kRecordBytes) return;
+      session->send(gathered);
+      gathered.clear();
+    }
+    const auto at_once = last ? part.size() : part.size() - part.size() % kRecordBytes;
+    session->send(part.substr(0, at_once));
+    gathered = part.substr(at_once);
   }
   void on_wire_drained() {
     const auto self = shared_from_this();

@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <atomic>
 #include <memory>
 #include <string>
 
@@ -26,10 +27,19 @@ using OwnedKey = std::unique_ptr<EVP_PKEY, FreeWith<EVP_PKEY_free>>;
 using OwnedCertificate = std::unique_ptr<X509, FreeWith<X509_free>>;
 using OwnedNames = std::unique_ptr<GENERAL_NAMES, FreeWith<GENERAL_NAMES_free>>;
 
+class KeptSession;
+class Tickets;
+
 struct Context::Native {
+  Native();
+  ~Native();
+
   std::unique_ptr<SSL_CTX, FreeWith<SSL_CTX_free>> context;
   bool server = false;
-  ClientOptions client;  // of a client
+  ClientOptions client;               // of a client
+  std::unique_ptr<Tickets> tickets;   // of a server
+  std::unique_ptr<KeptSession> kept;  // of a client that resumes
+  mutable std::atomic<std::uint64_t> full_handshakes = 0, resumed_handshakes = 0;
 };
 
 // OpenSSL's newest error of this thread, and forgets all of them.

@@ -5,24 +5,65 @@
 #include <openssl/err.h>
 
 #include <array>
+#include <optional>
 #include <utility>
 
-#include "core/base/limits.h"
 #include "net/tls/native.h"
+#include "net/tls/tickets.h"
 
 namespace net::tls {
 namespace {
 
-constexpr std::size_t kRecordBytesMax = 16 * core::limits::kKiB;  // RFC 8446, 5.1
+// What OpenSSL takes for the connection. It reads the caller's bytes where they are, and writes into the
+// string that the caller gets.
+struct Wire {
+  core::ByteView unread;
+  core::Bytes rest;  // owns `unread` between calls: what came behind the handshake
+  core::Bytes written;
 
-// OpenSSL's buffers grow and never shrink: one that had more than a record is replaced, so that an idle
-// connection holds little memory.
-BIO* make_buffer() {
-  BIO* out = BIO_new(BIO_s_mem());
-  ASSERT(out != nullptr);
-  BIO_set_mem_eof_return(out, -1);  // an empty buffer is no end: more will come
-  return out;
-}
+  void begin(core::ByteView arrived) {
+    // An error that other code has left behind would be taken for this session's.
+    if (ERR_peek_error() != 0) ERR_clear_error();
+    unread = rest.empty() ? arrived : core::ByteView(rest.append(arrived));
+  }
+  void end() {
+    core::Bytes(unread).swap(rest);
+    unread = {};
+  }
+
+  static int read(BIO* bio, char* to, int most) {
+    auto& from = static_cast<Wire*>(BIO_get_data(bio))->unread;
+    BIO_clear_retry_flags(bio);
+    if (from.empty()) {
+      BIO_set_retry_read(bio);
+      return -1;
+    }
+    const auto size = from.copy(to, static_cast<std::size_t>(most));
+    from.remove_prefix(size);
+    return static_cast<int>(size);
+  }
+  static int write(BIO* bio, const char* bytes, int size) {
+    static_cast<Wire*>(BIO_get_data(bio))->written.append(bytes, static_cast<std::size_t>(size));
+    return size;
+  }
+  static long control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
+
+  BIO* make_bio() {
+    static const BIO_METHOD* const kMethod = [] {
+      BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "session");
+      ASSERT(made != nullptr);
+      BIO_meth_set_read(made, read);
+      BIO_meth_set_write(made, write);
+      BIO_meth_set_ctrl(made, control);
+      return made;
+    }();
+    BIO* out = BIO_new(kMethod);
+    ASSERT(out != nullptr);
+    BIO_set_data(out, this);
+    BIO_set_init(out, 1);
+    return out;
+  }
+};
 
 bool is_address(const std::string& host) {
   std::array<unsigned char, sizeof(in6_addr)> ignored{};
@@ -61,11 +102,11 @@ std::string other_name(const Subjects& shown, const ClientOptions& options, cons
 struct Session::State {
   ContextPtr context;
   std::string host;
+  Wire wire;
   std::unique_ptr<SSL, FreeWith<SSL_free>> ssl;
-  BIO* in = nullptr;  // both belong to `ssl`
-  BIO* out = nullptr;
-  bool any = false;  // something has arrived
-  Subjects shown;    // of a certificate that is for somebody else
+  std::optional<core::WallTime> ticket_due;  // of a server: when the client gets a new one
+  bool any = false;                          // something has arrived
+  Subjects shown;                            // of a certificate that is for somebody else
 
   // Called for each certificate of the peer. OpenSSL drops a certificate when it refuses it.
   static int on_verified(int fine, X509_STORE_CTX* store) {
@@ -110,9 +151,30 @@ struct Session::State {
         return std::string("x509: ") + X509_verify_cert_error_string(verified);
     }
   }
-  void take(core::ByteView arrived) const {
-    ERR_clear_error();
-    if (!arrived.empty()) BIO_write(in, arrived.data(), static_cast<int>(arrived.size()));
+  void on_complete() {
+    const auto& native = context->native();
+    ++(SSL_session_reused(ssl.get()) == 1 ? native.resumed_handshakes : native.full_handshakes);
+    if (native.server) ticket_due = native.tickets->first_renewal(ssl.get());
+  }
+  core::Result<Received> read_records() {
+    Received out;
+    std::array<char, kRecordBytes> piece;
+    // A read that finds nothing costs nearly as much as a small record.
+    while (!wire.unread.empty() || SSL_has_pending(ssl.get()) == 1) {
+      const int size = SSL_read(ssl.get(), piece.data(), static_cast<int>(piece.size()));
+      if (size > 0) {
+        if (out.bytes.empty()) out.bytes.reserve(static_cast<std::size_t>(size) + wire.unread.size());
+        out.bytes.append(piece.data(), static_cast<std::size_t>(size));
+        continue;
+      }
+      const int why = SSL_get_error(ssl.get(), size);
+      if (why == SSL_ERROR_WANT_READ) break;
+      wire.unread = {};
+      if (why != SSL_ERROR_ZERO_RETURN) return failure();
+      out.finished = true;
+      break;
+    }
+    return out;
   }
 };
 
@@ -122,9 +184,8 @@ Session::Session(const ContextPtr& context, const std::string& host) : state_(st
   s.host = host;
   s.ssl.reset(SSL_new(context->native().context.get()));
   ASSERT(s.ssl != nullptr);
-  s.in = make_buffer();
-  s.out = make_buffer();
-  SSL_set_bio(s.ssl.get(), s.in, s.out);
+  BIO* const bio = s.wire.make_bio();
+  SSL_set_bio(s.ssl.get(), bio, bio);
   if (context->native().server) {
     SSL_set_accept_state(s.ssl.get());
     return;
@@ -133,6 +194,7 @@ Session::Session(const ContextPtr& context, const std::string& host) : state_(st
   SSL_set_app_data(s.ssl.get(), &s);
   SSL_set_verify(s.ssl.get(), SSL_get_verify_mode(s.ssl.get()), State::on_verified);
   expect_name(s.ssl.get(), context->native().client, host);
+  if (const auto& kept = context->native().kept) kept->offer(s.ssl.get(), s.host);
 }
 Session::~Session() = default;
 
@@ -150,33 +212,26 @@ core::Result<bool> Session::shake_hands(core::ByteView arrived) {
     return core::Error{core::Errc::unsupported, s.context->native().server
                                                     ? "tls: first record does not look like a TLS handshake"
                                                     : "http: server gave HTTP response to HTTPS client"};
-  s.take(arrived);
+  s.wire.begin(arrived);
   const int done = SSL_do_handshake(s.ssl.get());
-  if (done == 1) return true;
+  s.wire.end();
+  if (done == 1) {
+    s.on_complete();
+    return true;
+  }
   if (SSL_get_error(s.ssl.get(), done) == SSL_ERROR_WANT_READ) return false;
   return s.failure();
 }
 
 core::Result<Session::Received> Session::receive(core::ByteView arrived) {
   auto& s = *state_;
-  s.take(arrived);
-  Received out;
-  std::array<char, kRecordBytesMax> piece;
-  while (true) {
-    const int size = SSL_read(s.ssl.get(), piece.data(), static_cast<int>(piece.size()));
-    if (size > 0) {
-      out.bytes.append(piece.data(), static_cast<std::size_t>(size));
-      continue;
-    }
-    const int why = SSL_get_error(s.ssl.get(), size);
-    if (why == SSL_ERROR_WANT_READ && arrived.size() > kRecordBytesMax && BIO_ctrl_pending(s.in) == 0)
-      SSL_set0_rbio(s.ssl.get(), s.in = make_buffer());
-    if (why == SSL_ERROR_WANT_READ) return out;
-    if (why != SSL_ERROR_ZERO_RETURN) return s.failure();
-    out.finished = true;
-    return out;
-  }
+  s.wire.begin(arrived);
+  auto out = s.read_records();
+  s.wire.end();
+  return out;
 }
+
+bool Session::resumed() const { return SSL_session_reused(state_->ssl.get()) == 1; }
 
 std::vector<std::string> Session::peer_names() const {
   return names_of(SSL_get0_peer_certificate(state_->ssl.get()));
@@ -184,9 +239,13 @@ std::vector<std::string> Session::peer_names() const {
 
 void Session::send(core::ByteView bytes) {
   if (bytes.empty()) return;
-  ERR_clear_error();
-  // The buffer takes everything. After a fatal error nothing is sent, and the peer knows why.
-  SSL_write(state_->ssl.get(), bytes.data(), static_cast<int>(bytes.size()));
+  auto& s = *state_;
+  if (s.ticket_due) s.ticket_due = s.context->native().tickets->renew(s.ssl.get(), *s.ticket_due);
+  constexpr std::size_t kAroundRecord = 32;  // the header, the tag and TLS 1.2's nonce
+  if (auto& to = s.wire.written; bytes.size() > kRecordBytes)
+    to.reserve(to.size() + bytes.size() + (bytes.size() / kRecordBytes + 1) * kAroundRecord);
+  // The wire takes everything. After a fatal error nothing is sent, and the peer knows why.
+  SSL_write(s.ssl.get(), bytes.data(), static_cast<int>(bytes.size()));
 }
 
 void Session::finish() {
@@ -194,13 +253,7 @@ void Session::finish() {
   SSL_shutdown(state_->ssl.get());
 }
 
-core::Bytes Session::take_output() {
-  auto& s = *state_;
-  core::Bytes out(BIO_ctrl_pending(s.out), '\0');
-  if (!out.empty()) BIO_read(s.out, out.data(), static_cast<int>(out.size()));
-  if (out.size() > kRecordBytesMax) SSL_set0_wbio(s.ssl.get(), s.out = make_buffer());
-  return out;
-}
+core::Bytes Session::take_output() { return std::exchange(state_->wire.written, {}); }
 
 bool begins_handshake(char first) { return first == SSL3_RT_HANDSHAKE || first == SSL3_RT_ALERT; }
 

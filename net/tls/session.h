@@ -15,6 +15,8 @@
 
 namespace net::tls {
 
+inline constexpr std::size_t kRecordBytes = 16384;  // the most that one record carries: RFC 8446, 5.1
+
 class Session {
  public:
   // `host`: the name or address by which a client calls the server. Servers leave it out.
@@ -37,6 +39,9 @@ class Session {
   core::Result<Received> receive(core::ByteView arrived);
   // The DNS names and the common name of the peer's certificate; empty if it has shown none.
   std::vector<std::string> peer_names() const;
+  // Whether the handshake took up an earlier session, so that no certificates were sent.
+  bool resumed() const;
+  // Each call makes at least one record.
   void send(core::ByteView bytes);
   // Says that nothing more is sent.
   void finish();
