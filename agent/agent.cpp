@@ -75,6 +75,13 @@ void Agent::warn_of(const config::Tls& tls) {
 void Agent::set_gauges() {
   if (server_) server_->set_gauges();
   if (client_) client_->set_gauges(streams_->worker);
+  if (const auto& port = rpc_tls_->settings.accepting; port && server_) {
+    const auto handshakes = port->handshakes();
+    telemetry_.registry().gauge("nomad.rpc.tls.full_handshakes").set(static_cast<double>(handshakes.full));
+    telemetry_.registry()
+        .gauge("nomad.rpc.tls.resumed_handshakes")
+        .set(static_cast<double>(handshakes.resumed));
+  }
   if (const auto end = certificate().certificate_expires.at; end.set())
     telemetry_.registry()
         .gauge("nomad.agent.tls.cert.expiration_seconds")

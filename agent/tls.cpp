@@ -10,14 +10,22 @@
 namespace agent {
 namespace {
 
-net::tls::ServerOptions port_options(const config::Tls& tls) {
+// Only servers share tickets: no secret of theirs is on a client.
+net::tls::TicketOptions ticket_options(const config::Config& config, const std::string& listener) {
+  if (!config.server.enabled) return {};
+  return {.scope = listener + " " + config.region, .ca_key_file = config.tls.ca_key_file};
+}
+
+net::tls::ServerOptions port_options(const config::Config& config, const std::string& listener) {
+  const auto& tls = config.tls;
   return {.cert_file = tls.cert_file,
           .key_file = tls.key_file,
           .ca_file = tls.ca_file,
           .verify_client = tls.verify_https_client,
           .min_version = tls.min_version,
           .cipher_suites = tls.cipher_suites,
-          .prefer_own_ciphers = tls.prefer_server_cipher_suites};
+          .prefer_own_ciphers = tls.prefer_server_cipher_suites,
+          .tickets = ticket_options(config, listener)};
 }
 
 // Agents are reached by address, which their certificates need not have if the cluster's own authority signs
@@ -44,12 +52,15 @@ std::string digest_of_file(const std::string& path) {
 core::Result<net::rpc::TlsSettings> rpc_settings(const config::Config& config) {
   net::rpc::TlsSettings out{.verify_names = config.tls.verify_server_hostname,
                             .upgrading = config.tls.rpc_upgrade_mode};
-  auto accepting = port_options(config.tls);
+  auto accepting = port_options(config, "rpc");
+  accepting.tickets.reused = true;
   accepting.verify_client = true;
   TRY(out.accepting, net::tls::Context::of_server(accepting));
   auto dialing = other_agents_options(config);
   dialing.names.clear();
   dialing.any_name = true;
+  // A server must see the certificate of the very server that it calls, since it refuses removed ones.
+  dialing.resume = !config.server.enabled;
   TRY(out.dialing, net::tls::Context::of_client(dialing));
   out.authority = digest_of_file(config.tls.ca_file);
   const auto role = config.server.enabled ? net::rpc::Role::server : net::rpc::Role::client;
@@ -91,7 +102,7 @@ config::Texts tls_warnings(const config::Tls& tls) {
 core::Result<Certificates> load_certificates(const config::Config& config) {
   Certificates out;
   if (config.tls.http) {
-    auto port = net::tls::Context::of_server(port_options(config.tls));
+    auto port = net::tls::Context::of_server(port_options(config, "http"));
     if (!port.ok()) return core::within("tls", std::move(port).error());
     out.port = std::move(*port);
   }

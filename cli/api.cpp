@@ -190,6 +190,7 @@ core::Status Api::use_tls() {
   tls_ = nullptr;
   TRY(const auto parsed, url());
   if (!parsed.https) return core::ok_status();
+  tls_options_.resume = true;  // each request of a command has a connection of its own
   TRY(tls_, net::tls::Context::of_client(tls_options_));
   return core::ok_status();
 }
