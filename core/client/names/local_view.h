@@ -19,7 +19,7 @@ struct LocalGroup {
 };
 using LocalGroups = std::map<AllocId, LocalGroup>;
 
-// Fills in all but `site`, `dns_port` and `open_ports`. REQUIRES: `site` is set.
+// Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. REQUIRES: `site` is set.
 void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules);
 // The ports that the allocation has on the node, as in ClusterRules::open_ports.
 std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);

@@ -43,6 +43,10 @@ Names::Names(const Saved& saved) {
   if (range && subnet) site_ = {*range, model::service_range(*range), *subnet, saved.device};
 }
 
+bool Names::needs_tasks(const model::Allocation& alloc) {
+  return model::cluster_network_of(alloc) != nullptr || ListenerWatch::concerns(alloc);
+}
+
 Saved Names::saved() const {
   if (!site_) return {};
   return {site_->range.text(), site_->subnet.text(), site_->device, catalogue_.whole()};
@@ -68,7 +72,7 @@ Names::Output Names::step(const Input& input, Now now) {
 
 std::optional<Instant> Names::next_deadline() const {
   if (!begun_) return std::nullopt;
-  auto next = earlier(save_at_, drains_.next());
+  auto next = earlier(earlier(save_at_, drains_.next()), listeners_.next_look());
   if (!groups_.empty() && !fetching_) next = earlier(next, fetch_at_);
   if (!local_.empty() && !reading_) next = earlier(next, read_at_);
   for (const auto& [id, group] : groups_)
@@ -103,7 +107,15 @@ void Names::on(const DnsOpened& in) {
   stale_ = true;
 }
 
+void Names::on(const NodeResolver& in) { stale_ |= std::exchange(node_resolver_, in.address) != in.address; }
+
+void Names::on(const ListenersRead& in) {
+  for (auto& change : listeners_.judge(in.id, in.listeners, now_.at))
+    out_.conditions.push_back(std::move(change));
+}
+
 void Names::on(const Seen& in) {
+  listeners_.see(in.id, in.stopping ? nullptr : in.alloc, in.tasks, now_.at);
   auto ports = in.alloc ? node_ports_of(*in.alloc) : decltype(node_ports_)::mapped_type();
   if (ports.empty())
     stale_ |= node_ports_.erase(in.id) > 0;
@@ -288,6 +300,7 @@ void Names::publish() {
   std::shared_ptr<firewall::ClusterRules> rules;
   if (site_ && (!local_.empty() || site_->port != 0)) {
     rules = std::make_shared<firewall::ClusterRules>(firewall::ClusterRules{*site_, dns_port_});
+    rules->node_resolver = node_resolver_;
     add_members(catalogue_, local_, *rules);
     for (const auto& [id, ports] : node_ports_) rules->open_ports.insert(ports.begin(), ports.end());
   }
@@ -308,6 +321,7 @@ void Names::follow() {
     save_at_.reset();
     out_.save = true;
   }
+  out_.read_listeners = listeners_.take_due(now_.at);
   for (const auto& id : drains_.take_due(now_.at)) {
     groups_.at(id).drain = Drain::reading;
     out_.read_use.push_back(id);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The step function for a node's groups in the cluster network. While there are any, it follows the servers'
 // directory, and says what the firewall, DNS and /etc/hosts must have. It lets a group start when the names
-// of its job resolve, and lets it stop when its requests are answered.
+// of its job resolve, and lets it stop when its requests are answered. It also runs the watch of listeners.h.
 //
 //   Ask ─link is ready─> Answer ─> (the agent makes the network) ─> Joined ─names are known─> Answer
 //
@@ -18,6 +18,7 @@
 #include "core/base/containers/deadlines.h"
 #include "core/client/io.h"
 #include "core/client/mesh/link.h"
+#include "core/client/names/listeners.h"
 #include "core/client/names/refusals.h"
 
 namespace core::client::names {
@@ -44,11 +45,15 @@ class Names {
   struct DnsOpened {
     std::uint16_t port = 0;
   };
+  // The node's first name server that groups can reach; 0: none.
+  struct NodeResolver {
+    model::Ipv4 address = 0;
+  };
   // Any allocation of the node. `alloc` is null once its tasks have ended.
   struct Seen {
     AllocId id;
     model::AllocPtr alloc = {};
-    model::TaskStates tasks = {};  // needed only in the cluster network
+    model::TaskStates tasks = {};  // needed only if needs_tasks()
     bool stopping = false;
   };
   // A network that an earlier agent made. No rules are given before the first Woke, so that none is missing.
@@ -79,9 +84,13 @@ class Names {
     AllocId id;
     Result<Use> use;
   };
+  struct ListenersRead {
+    AllocId id;
+    Result<Listeners> listeners;
+  };
   using Wake = Woke;
-  using Input =
-      std::variant<LinkChanged, DnsOpened, Seen, Found, Ask, Joined, Fetched, RefusalsRead, UseRead, Woke>;
+  using Input = std::variant<LinkChanged, DnsOpened, NodeResolver, Seen, Found, Ask, Joined, Fetched,
+                             RefusalsRead, UseRead, ListenersRead, Woke>;
 
   struct Answer {
     Ticket ticket = 0;
@@ -93,8 +102,10 @@ class Names {
     std::vector<Answer> answers;
     std::optional<model::NamesPlace> fetch;  // answered by Fetched
     bool save = false;
-    bool read_refusals = false;     // answered by RefusalsRead
-    std::vector<AllocId> read_use;  // answered by UseRead
+    bool read_refusals = false;           // answered by RefusalsRead
+    std::vector<AllocId> read_use;        // answered by UseRead
+    std::vector<AllocId> read_listeners;  // answered by ListenersRead
+    std::vector<ConditionChanged> conditions;
     std::vector<NetworkReported> reports;
     std::vector<TaskUnhealthy> unhealthy;
   };
@@ -103,6 +114,7 @@ class Names {
   [[nodiscard]] Output step(const Input& input, Now now);
   std::optional<Instant> next_deadline() const;
 
+  static bool needs_tasks(const model::Allocation& alloc);
   Saved saved() const;
   bool unsaved() const { return save_at_.has_value(); }
   const Catalogue& catalogue() const { return catalogue_; }
@@ -128,6 +140,7 @@ class Names {
 
   void on(const LinkChanged& in);
   void on(const DnsOpened& in);
+  void on(const NodeResolver& in);
   void on(const Seen& in);
   void on(const Found& in);
   void on(const Ask& in);
@@ -135,6 +148,7 @@ class Names {
   void on(const Fetched& in);
   void on(const RefusalsRead& in);
   void on(const UseRead& in);
+  void on(const ListenersRead& in);
   void on(const Woke& in);
   void end(const AllocId& id);
   void look_at(const AllocId& id, Group& group);
@@ -152,6 +166,7 @@ class Names {
   mesh::Link link_;
   std::optional<firewall::ClusterSite> site_;  // stays while groups have addresses in it
   std::uint16_t dns_port_ = 0;
+  model::Ipv4 node_resolver_ = 0;
   Catalogue catalogue_;
   std::map<AllocId, Group> groups_;
   LocalGroups local_;
@@ -164,6 +179,7 @@ class Names {
   Backoff retry_{250ms, 5s};
   std::optional<Instant> save_at_;
   Deadlines<AllocId> drains_;
+  ListenerWatch listeners_;
 };
 
 }  // namespace core::client::names

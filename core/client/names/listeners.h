@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MPL-2.0
+// Notices that nothing listens on the port to which the ingress sends a service's requests. Visitors then get
+// "Bad Gateway", and only a check would tell. It watches the services without a check, in groups that have a
+// network of their own, from each start of a task until their ports have been open once.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/containers/deadlines.h"
+#include "core/client/io.h"
+
+namespace core::client::names {
+
+// The TCP ports of a group.
+struct Listeners {
+  std::set<std::int64_t> open = {}, on_loopback = {};
+};
+
+class ListenerWatch {
+ public:
+  static bool concerns(const model::Allocation& alloc);
+
+  // `alloc` is null if it stops or has ended.
+  void see(const AllocId& id, const model::AllocPtr& alloc, const model::TaskStates& tasks, Instant now);
+  // The groups whose sockets are to be read; judge() takes each answer.
+  std::vector<AllocId> take_due(Instant now) { return looks_.take_due(now); }
+  std::vector<ConditionChanged> judge(const AllocId& id, const Result<Listeners>& found, Instant now);
+  std::optional<Instant> next_look() const { return looks_.next(); }
+
+ private:
+  struct Watched {
+    std::map<std::int64_t, std::string> ports;  // each with its service
+    std::string task;                           // that has the condition
+    std::uint64_t restarts = 0;                 // of all tasks
+    Instant since = {};
+    std::optional<std::string> reported = {};  // the detail of the condition
+  };
+  std::map<AllocId, Watched> watched_;
+  Deadlines<AllocId> looks_;
+};
+
+}  // namespace core::client::names
