@@ -7,7 +7,8 @@ import os
 import pathlib
 import shutil
 import threading
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import acme
@@ -41,6 +42,18 @@ WEB = f"""count = 2
       }}
     }}"""
 FIREWALL = 'flush ruleset\ntable inet filter {\nchain input { type filter hook input priority 0; }\n}\n'
+
+
+def until(what: str, attempt: Callable[[], Any], seconds: int = 300) -> Any:
+    """Leaves most of the time to the cluster, since on an emulated machine each attempt takes a processor for a second."""
+    deadline = time.monotonic() + seconds
+    while True:
+        began = time.monotonic()
+        if result := attempt():
+            return result
+        if began > deadline:
+            raise TimeoutError(f'waited {seconds} s until {what}')
+        time.sleep(min(3 * (time.monotonic() - began) + 0.1, 5))
 
 
 def on(operator: str, nodes: str) -> str:
@@ -80,15 +93,15 @@ def visitors(results: Results, what: str, ca: acme.Authority, machines: list[Mac
                 answers.update(ca.get(machine.ip, f'https://{SHOP}/{path}') for path in ('', 'orders'))
     visitor = threading.Thread(target=visit, daemon=True)
     visitor.start()
-    host.until('the first requests are answered', answers.total)
+    until('the first requests are answered', answers.total)
     try:
         yield
         before = answers.total()
-        host.until('further requests are answered', lambda: answers.total() > before + 4 * len(machines))
+        until('further requests are answered', lambda: answers.total() > before + 4 * len(machines))
     finally:
         done.set()
         visitor.join()
-    print(f'{what}: {answers.total()} requests')
+    print(f'{what}: {answers.total()} requests', flush=True)
     results.check(set(answers) == {(200, text) for text in wanted | {SECRET}}, f'during {what} the answers are {answers}')
 
 
@@ -110,12 +123,12 @@ def set_up() -> list[Machine]:
 def check_privacy(results: Results, ca: acme.Authority, machines: list[Machine]) -> None:
     admin = machines[0]
     capture = host.start('tcpdump', 'tcpdump', '-Z', 'root', '-i', 'any', '-U', '--immediate-mode', '-w', 'capture')
-    host.until('the capture runs', lambda: 'listening' in (host.WORK / 'tcpdump.log').read_text())
+    until('the capture runs', lambda: 'listening' in (host.WORK / 'tcpdump.log').read_text())
     results.equal('an order', ca.get(admin.ip, f'https://{SHOP}/order')[0], 200)
     for machine in machines:
-        host.until('the worker has stored it', lambda: ca.get(machine.ip, f'https://{SHOP}/orders') == (200, SECRET))  # noqa: B023
+        until('the worker has stored it', lambda: ca.get(machine.ip, f'https://{SHOP}/orders') == (200, SECRET))  # noqa: B023
     ca.get(admin.ip, f'http://{SHOP}/in-the-clear')
-    host.until('the capture shows what is not encrypted', lambda: b'in-the-clear' in (host.WORK / 'capture').read_bytes())
+    until('the capture shows what is not encrypted', lambda: b'in-the-clear' in (host.WORK / 'capture').read_bytes())
     capture.terminate()
     seen = (host.WORK / 'capture').read_bytes()
     results.equal('the clear text between the hosts', [word for word in (SECRET, 'SELECT', 'LPUSH', 'GET /order') if word.encode() in seen], [])
@@ -138,19 +151,19 @@ def check_changes(results: Results, ca: acme.Authority, machines: list[Machine])
     with visitors(results, 'an update', ca, machines, {'one', 'two'}):
         admin.write('shop.hcl', shop('two'))
         admin.ok('nomad job run -detach shop.hcl')
-        host.until('the update has ended', lambda: [
-            (one['JobVersion'], one['Status']) for one in [admin.get('/v1/job/shop/deployment') or {}] if one] == [(1, 'successful')], 300)
+        until('the update has ended', lambda: [
+            (one['JobVersion'], one['Status']) for one in [admin.get('/v1/job/shop/deployment') or {}] if one] == [(1, 'successful')])
     with visitors(results, 'a drain', ca, machines, {'two'}):
         drained = running(admin, 'web')[0]['NodeID']
         admin.ok(f'nomad node drain -enable -yes -ignore-system {drained}')
-        host.until('the instance has moved', lambda: [one['NodeID'] != drained for one in running(admin, 'web')] == [True, True]
-                   and admin.get('/v1/job/shop/health')['Health'] == 'healthy', 300)
+        until('the instance has moved', lambda: [one['NodeID'] != drained for one in running(admin, 'web')] == [True, True]
+                   and (admin.get('/v1/job/shop/health') or {}).get('Health') == 'healthy')
     with visitors(results, 'a reload of the firewall', ca, machines, {'two'}):
         for machine in machines:
             machine.write('firewall.nft', FIREWALL)
             machine.ok('nft -f firewall.nft')
         for machine in machines:
-            host.until('the rules are back', lambda: 'nomad' in machine.ok('nft list tables'))  # noqa: B023
+            until('the rules are back', lambda: 'nomad' in machine.ok('nft list tables'))  # noqa: B023
 
 
 def five_hosts(results: Results) -> None:
@@ -160,10 +173,10 @@ def five_hosts(results: Results) -> None:
     acme.point(SHOP, machines[1].ip)
     acme.point(OTHER_NAME, machines[3].ip)
     admin.ok(f'nomad ingress enable -detach {ca.flags} {acme.LOCAL_PROGRAMS}')
-    host.until('all proxies are ready', lambda: admin.get('/v1/ingress')['ProxiesReady'] == len(machines), 300)
+    until('all proxies are ready', lambda: (admin.get('/v1/ingress') or {}).get('ProxiesReady') == len(machines))
 
     # At first only the node behind NAT takes work, so lego runs there, and the challenges arrive elsewhere.
-    public = [one['ID'] for one in admin.get('/v1/nodes') if one['Name'] != 'e']
+    public = [one['ID'] for one in until('the nodes are listed', lambda: admin.get('/v1/nodes')) if one['Name'] != 'e']
     admin.write('shop.hcl', shop('one'))
     admin.ok(f'for node in {" ".join(public)}; do nomad node eligibility -disable $node; done')
     results.check(f'URL: https://{SHOP}' in admin.ok('nomad job run -detach shop.hcl'), 'job run prints no URL')
@@ -171,16 +184,16 @@ def five_hosts(results: Results) -> None:
     def serials(name: str) -> set[str]:
         return {ca.serial(machine.ip, name) for machine in machines}
     for name in (SHOP, OTHER_NAME):
-        host.until(f'every node serves one certificate of {name}', lambda: len(found := serials(name)) == 1 and all(found), 300)  # noqa: B023
+        until(f'every node serves one certificate of {name}', lambda: len(found := serials(name)) == 1 and all(found))  # noqa: B023
     first = serials(SHOP)
     results.equal('the certificates that the CA has issued', ca.issued(), 2)
     admin.ok(f'for node in {" ".join(public)}; do nomad node eligibility -enable $node; done')
-    host.until('the job is healthy', lambda: (admin.get('/v1/job/shop/deployment') or {}).get('Status') == 'successful', 300)
+    until('the job is healthy', lambda: (admin.get('/v1/job/shop/deployment') or {}).get('Status') == 'successful')
 
     check_privacy(results, ca, machines)
     check_changes(results, ca, machines)
     with visitors(results, 'a renewal', ca, machines, {'two'}):
-        host.until('every node serves a new certificate', lambda: len(found := serials(SHOP)) == 1 and all(found) and found != first,
+        until('every node serves a new certificate', lambda: len(found := serials(SHOP)) == 1 and all(found) and found != first,
                    CERTIFICATE_SECONDS)
     results.equal('the failed orders', [one['Failure'] for one in acme.certificates(admin).values()], ['', ''])
 

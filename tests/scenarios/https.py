@@ -6,6 +6,7 @@ import re
 import acme
 import host
 import programs
+import tunnels
 from fleet import Fleet, job, site, submit
 from machines import SWITCH, Machine, plug_in_switch, recovery_key
 from scenario import Results, Scenario
@@ -89,6 +90,39 @@ def routes(results: Results) -> None:
     results.equal('the certificates after a pause', ca.issued(), 2)
 
 
+def mistakes(results: Results) -> None:
+    one, _ = lone_machine()
+
+    def job_on(name: str, network: str, port: str = '') -> str:
+        service = f'service {{\nname = "{name}"\nport = "{port}"\ningress {{\nhost = "{name}.example.com"\nhttps = false\n}}\n}}' if port else ''
+        script = 'until [ -e local/go ]; do sleep 0.2; done & /bin/busybox httpd -p 8080 -h local; wait; exec /bin/busybox httpd -f -p 81 -h local'
+        group = tunnels.group('g', script, service + '\nupdate { min_healthy_time = "0s" }')
+        return f'job "{name}" {{\n' + group.replace('network { mode = "cluster" }', f'network {{\n{network}\n}}') + '}'
+
+    def await_cause(words: str, text: str) -> None:
+        host.until(f'why {words} says "{text}"', lambda: text in ' '.join(one.run(f'nomad why {words}')[1].split()))
+    public = 'mode = "cluster"\nport "web" { static = 80 }'
+    said = run_job(one, job_on('first', public + '\nallow { group = "wbe" }'))[1]
+    results.check('group "wbe": the job has no such group' in ' '.join(said.split()), f'job run prints {said}')
+    one.ok(f'nomad ingress enable -detach -no-acme {acme.LOCAL_PROGRAMS}')
+    await_cause('-namespace nomad-ingress proxy', 'job first in namespace default has port 80')
+    one.ok('nomad job stop -purge first')
+    host.until('the proxy runs', lambda: (one.get('/v1/ingress') or {}).get('ProxiesReady'))
+    for text in (job_on('second', public), job_on('shop', 'mode = "cluster"', '81'), job_on('right', 'mode = "cluster"', '8080'),
+                 job_on('bridged', 'mode = "bridge"\nport "http" { to = 81 }', 'http')):
+        one.write('job.hcl', text)
+        one.ok('nomad job run -detach job.hcl')
+    await_cause('second', 'the ingress has port 80')
+    for name in ('shop', 'bridged'):
+        await_cause(name, f'sends service {name} to port 81, but the group listens on 8080')
+
+    def closed() -> list[str]:
+        return sorted(problem['Name'] for problem in json.loads(one.ok('nomad operator api /v1/problems')) if problem['Cause'] == 'port_closed')
+    host.until('both are problems', lambda: closed() == ['bridged', 'shop'])
+    one.ok('for folder in /var/lib/nomad/alloc/*/t/local; do touch $folder/go; done')
+    host.until('the problems have ended', lambda: not closed())
+
+
 def hook_script() -> str:
     return f"""#!/bin/sh
         [ "$PASSWORD" = 'open "sesame"' ] || exit 1
@@ -160,4 +194,5 @@ def images(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('https', acme.NEEDS, routes, slow=True), Scenario('https-certificates', acme.NEEDS, certificates, slow=True),
+             Scenario('https-mistakes', [*acme.NEEDS, 'nft'], mistakes, slow=True),
              Scenario('https-images', [*acme.NEEDS, 'dockerd'], images)]

@@ -9,7 +9,7 @@ import containers
 import host
 import policies
 from fleet import submit
-from machines import Machine, join_command, plug_in_switch
+from machines import SWITCH, Machine, join_command, plug_in_switch
 from scenario import Results, Scenario
 from tunnels import NEEDS, await_nodes
 
@@ -74,6 +74,27 @@ udp.bind((sys.argv[2], 7000))
 udp.settimeout(1)
 udp.sendto(b'?', (sys.argv[1], 8080))
 print(udp.recv(99).decode())
+"""
+# Gives every name the address 192.0.2.7.
+OUTSIDE_NAMES = r"""
+import socket, sys
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind((sys.argv[1], 53))
+while True:
+    query, asker = udp.recvfrom(512)
+    question = query[12:query.index(0, 12) + 5]
+    udp.sendto(query[:2] + bytes.fromhex('8180 0001 0001 0000 0000') + question + bytes.fromhex('c00c 0001 0001 00000000 0004 c0000207'), asker)
+"""
+QUERY = r"""
+import socket, sys
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.settimeout(30)
+udp.connect((sys.argv[1], 53))
+udp.send(bytes.fromhex('0001 0100 0001 0000 0000 0000') + b'\7example\3com\0\0\1\0\1')
+try:
+    print(udp.recv(512) and 'answer')
+except ConnectionRefusedError:
+    print('refused')
 """
 
 
@@ -184,6 +205,8 @@ def names(results: Results) -> None:
         host.until('the table is back', lambda: machine.run('nft list table inet nomad')[0] == 0)  # noqa: B023
     host.until('the closed firewall is passed', lambda: db.get('web:8080') == web.id)
     lost(results, 'a reload of the firewalls', *loads)
+    b.ok('iptables -I FORWARD -j REJECT')
+    host.until('a refusal above the jump is passed', lambda: web.get('db:8080') == db.id)
 
     loads = web.load('db:8080'), db.load('api:8080'), db.load('web:8080/slow')
     a.crash()
@@ -263,6 +286,22 @@ def private(results: Results) -> None:
     host.until('a new allow block admits without a restart', lambda: web.get(f'{app.ip}:8080') == app.id, 10)
 
 
+def spare_server(results: Results) -> None:
+    """The second name server of a group must not answer beside the agent, since musl would take its "no such name"."""
+    plug_in_switch()
+    a = Machine('a', 1)
+    a.ok(f'rm -f /etc/resolv.conf; echo nameserver {SWITCH} >/etc/resolv.conf')
+    host.start('outside', 'python3', '-c', OUTSIDE_NAMES, SWITCH)
+    a.set_up('nomad cluster init')
+    run(a, 'shop', group('web'))
+    web = Instance(a, 'shop', 'web')
+    host.until('the agent forwards a name', lambda: web.address_of('example.com') == '192.0.2.7')
+    servers = re.findall(r'nameserver (\S+)', web.run('cat', '/etc/resolv.conf'))
+    results.equal('the name servers that answer', [web.run('python3', '-c', QUERY, one) for one in servers], ['answer', 'refused'])
+    a.crash()
+    host.until('the name resolves without the agent', lambda: web.address_of('example.com') == '192.0.2.7')
+
+
 def engine(results: Results, name: str) -> None:
     containers.push_tools()
     if name == 'docker':
@@ -300,6 +339,7 @@ def behind_nat(results: Results) -> None:
 
 ENGINE_NEEDS = [*containers.NEEDS, 'nft']
 SCENARIOS = [Scenario('names', NEEDS, names, slow=True), Scenario('names-private', NEEDS, private, slow=True),
+             Scenario('names-spare-server', NEEDS, spare_server, slow=True),
              Scenario('names-no-engine', ENGINE_NEEDS, lambda results: engine(results, 'builtin')),
              Scenario('names-docker', [*ENGINE_NEEDS, 'dockerd'], lambda results: engine(results, 'docker'), slow=True),
              Scenario('names-podman', [*ENGINE_NEEDS, 'podman'], lambda results: engine(results, 'podman'), slow=True),

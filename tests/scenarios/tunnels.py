@@ -194,7 +194,8 @@ def switch(results: Results) -> None:
     results.check(task.ip.startswith('172.20.') and task.reaches(task), f'a single node runs a task at {task.ip}')
 
     b.ok('ip route add 172.20.5.0/24 dev eth0')
-    b.set_up(join_command(printed, 'client'))
+    said = b.set_up(join_command(printed, 'client'))
+    results.check('172.20.5.0/24 on eth0' in said.partition('has joined')[0], f'join does not name the route: {said}')
     wanted = ['172.20.5.0/24 on eth0'] + ([] if has_module else ['package wireguard-go'])
     host.until('both nodes are problems', lambda: all(text in ' '.join(a.ok('nomad why').split()) for text in wanted))
     a.ok(f'umount {program}; nomad job stop -purge sites')
