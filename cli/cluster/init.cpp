@@ -137,7 +137,10 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
         recovery_key);
   else
     TRY(recall_clients(call, api, *backup, machine));
-  return print_tickets(call, api);
+  if (const auto printed = print_tickets(call, api); !printed.ok())
+    return core::within("The cluster runs, but has made no tickets; `nomad cluster ticket` makes them",
+                        printed.error());
+  return core::ok_status();
 }
 
 core::Result<int> init_cluster(Call& call) {

@@ -91,7 +91,7 @@ core::Result<Contact> contact_any(const Call& call, const TicketText& ticket) {
 }
 
 // Returns the node pool that the ticket fixes; empty: none.
-core::Result<std::string> request_admission(const Contact& server, const TicketText& ticket,
+core::Result<std::string> request_admission(const Call& call, const Contact& server, const TicketText& ticket,
                                             Machine& machine) {
   machine.key = net::tls::make_key();
   TRY(const auto public_key, net::tls::public_key_of(machine.key));
@@ -106,6 +106,10 @@ core::Result<std::string> request_admission(const Contact& server, const TicketT
   if (admission.secrets.has_value() != (ticket.role == core::server::MemberRole::server))
     return core::invalid(
         "The ticket was altered: its prefix does not match the role for which it was issued");
+  if (machine.client && !admission.network_range.empty())
+    if (const auto range = agent::free_network_range(admission.network_range); !range.ok())
+      call.err("Warning: this machine stays out of the cluster network: " + range.error().detail +
+               ". Remove the route, or choose another range with `nomad network enable -range`.");
   machine.name = std::move(admission.name);
   machine.region = server.info.region;
   machine.authority = server.info.authority;
@@ -161,7 +165,7 @@ core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, 
   machine.port = address.port;
   warn_of_unused_flags(call, installation, machine);
   TRY(installation.check_restart());
-  const auto node_pool = request_admission(found, ticket, machine);
+  const auto node_pool = request_admission(call, found, ticket, machine);
   if (!node_pool.ok()) return core::Error{node_pool.error().code, why + ". " + node_pool.error().detail};
   call.say(why + ". It gets a new certificate, and keeps its configuration and its volumes.");
   TRY(installation.replace_identity(machine, *node_pool, setup.data_dir));
@@ -203,7 +207,7 @@ core::Result<int> join_cluster(Call& call) {
   TRY(installation.begin());
   TRY(const auto found, contact_any(call, ticket));
   TRY(auto machine, choose_machine(call, server, found.server.host));
-  TRY(const auto node_pool, request_admission(found, ticket, machine));
+  TRY(const auto node_pool, request_admission(call, found, ticket, machine));
   TRY(installation.write_node_pool(node_pool));
   TRY(installation.write(machine));
   TRY(installation.start(

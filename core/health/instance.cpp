@@ -82,6 +82,8 @@ CauseKind kind_of_condition(ConditionKind kind) {
       return CauseKind::throttled;
     case ConditionKind::process_stopped:
       return CauseKind::process_stopped;
+    case ConditionKind::port_closed:
+      return CauseKind::port_closed;
     case ConditionKind::template_missing:
     case ConditionKind::template_source:
     case ConditionKind::template_failed:

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "core/model/job/ingress.h"
 #include "core/model/names/member.h"
 #include "core/model/network/cluster_network.h"
 #include "core/model/node/node.h"
@@ -53,6 +54,45 @@ std::string driver_fault(const model::StateView& view, const std::string& driver
   return out + example;
 }
 
+// Returns a port of the node that both groups reserve, or 0.
+std::int64_t shared_static_port(const model::TaskGroup& a, const model::TaskGroup& b) {
+  for (const auto& ours : a.networks)
+    for (const auto& theirs : b.networks)
+      for (const auto& one : ours.reserved_ports)
+        for (const auto& other : theirs.reserved_ports)
+          if (one.value <= other.last() && other.value <= one.last()) return std::max(one.value, other.value);
+  return 0;
+}
+
+// The proxies run on every node, so no further node helps. Only they may name a job of another namespace.
+std::string ingress_collision(const model::StateView& view, const model::Job& job,
+                              const model::TaskGroup& group) {
+  const bool is_proxy = job.ns == model::kIngressNamespace;
+  std::string out;
+  const auto look_at = [&](const model::JobPtr& other) {
+    if (!other || other->stop || other->status == model::JobStatus::dead ||
+        (other->ns == model::kIngressNamespace) == is_proxy)
+      return;
+    for (const auto& theirs : other->groups)
+      if (const auto port = shared_static_port(group, theirs); port != 0 && out.empty())
+        out = is_proxy
+                  ? fmt::format("; job {} in namespace {} has port {}", other->id.text, other->ns, port)
+                  : fmt::format(
+                        "; the ingress has port {} on its nodes: give the service an ingress block instead",
+                        port);
+  };
+  if (is_proxy) {
+    view.each_job(look_at);
+    return out;
+  }
+  const std::string ns(model::kIngressNamespace);
+  look_at(view.job({ns, {"proxy"}}));
+  for (const auto& network : group.networks)
+    for (const auto& port : network.reserved_ports)
+      look_at(view.job({ns, {fmt::format("tcp-{}", port.value)}}));
+  return out;
+}
+
 }  // namespace
 
 std::string unplaced_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
@@ -69,6 +109,7 @@ std::string unplaced_text(const model::StateView& view, const model::Job& job, c
     for (const auto& task : group.tasks)
       if (const auto fault = driver_fault(view, task.driver); out.find(fault) == std::string::npos)
         out += fault;
+  if (!metric.dimension_exhausted.empty()) out += ingress_collision(view, job, group);
   const bool bridge = !group.networks.empty() && group.networks.front().mode == model::NetworkMode::bridge;
   if (filtered("plugins.cni.version.consul-cni"))
     out += "; a transparent proxy needs the plugin consul-cni";

@@ -33,6 +33,7 @@ enum class CauseKind : std::uint8_t {
   child_oom_killed,
   throttled,
   process_stopped,
+  port_closed,
   node_lost,
   unplaced,
   unscheduled,
@@ -69,7 +70,7 @@ enum class CauseKind : std::uint8_t {
   host_refused,
   webhook_refuses
 };
-constexpr std::array<std::string_view, 46> words(CauseKind) {
+constexpr std::array<std::string_view, 47> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -83,6 +84,7 @@ constexpr std::array<std::string_view, 46> words(CauseKind) {
           "child_oom_killed",
           "throttled",
           "process_stopped",
+          "port_closed",
           "node_lost",
           "unplaced",
           "unscheduled",

@@ -39,6 +39,9 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
       return "Raise resources.cpu, or lift the task's CPU limit: nomad job usage " + job;
     case process_stopped:
       return "Continue the process with SIGCONT, or restart it: nomad job restart " + job;
+    case port_closed:
+      return "Give the service the port on which the task listens, or let the task listen there on all "
+             "addresses.";
     case template_stale:
       return "Restore the data or the access that the task needs. It runs on old data, and cannot start "
              "again.";

@@ -5,6 +5,7 @@
 
 #include "agent/client/names/hosts_files.h"
 #include "agent/client/networks/cluster_link.h"
+#include "agent/client/networks/task_dns.h"
 #include "core/model/names/admission.h"
 #include "net/rpc/answer.h"
 
@@ -40,6 +41,7 @@ NamesRole::NamesRole(net::uv::Loop& loop, Options options, NodeDriver& node, Ser
           loop, [this](Names::Output& out) { carry_out(out); }, saved_names(options_.state_dir)) {
   worker_.emplace(loop, net::uv::Worker::Options{.name = "names", .queue_max = kNamesJobsMax});
   node_.use_cluster({[this](const core::AllocId& id, auto done) {
+                       machine_.tell(Names::NodeResolver{first_ipv4_name_server()});
                        machine_.tell(Names::Ask{ticket_for(std::move(done)), id});
                      },
                      [this](const core::AllocId& id, const std::string& ip, auto done) {
@@ -53,6 +55,7 @@ NamesRole::NamesRole(net::uv::Loop& loop, Options options, NodeDriver& node, Ser
     if (const auto found = options_.networks->endpoint(id.text))
       machine_.tell(Names::Found{id, core::model::ipv4_from_text(found->address.ipv4).value_or(0)});
   }
+  machine_.tell(Names::NodeResolver{first_ipv4_name_server()});
   set_link(options_.link);
   machine_.tell(core::client::Woke{});
 }
@@ -69,7 +72,7 @@ void NamesRole::observe(const core::AllocId& id, const core::client::AllocRunner
   if (runner != nullptr && !runner->done()) {
     seen.alloc = runner->alloc();
     seen.stopping = runner->ending();
-    if (core::model::cluster_network_of(*seen.alloc) != nullptr) seen.tasks = runner->report().task_states;
+    if (Names::needs_tasks(*seen.alloc)) seen.tasks = runner->report().task_states;
   }
   machine_.tell(std::move(seen));
 }
@@ -98,6 +101,7 @@ void NamesRole::carry_out(Names::Output& out) {
         [done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] { done(link); }));
   for (auto& report : out.reports) node_.tell_soon(std::move(report));
   for (auto& unhealthy : out.unhealthy) node_.tell_soon(std::move(unhealthy));
+  for (auto& condition : out.conditions) node_.tell_soon(std::move(condition));
   if (out.fetch)
     servers_.ask(core::model::FetchNames{{}, {}, *out.fetch}, kNamesAnswerTimeout,
                  lifetime_.guard([this](const core::Result<core::Bytes>& body) {
@@ -117,6 +121,11 @@ void NamesRole::carry_out(Names::Output& out) {
     worker_->submit([path = options_.networks->container_name_space(id.text)] { return socket_use(path); },
                     [this, id](const core::Result<Names::Use>& use) {
                       machine_.tell(Names::UseRead{id, use});
+                    });
+  for (const auto& id : out.read_listeners)
+    worker_->submit([path = options_.networks->container_name_space(id.text)] { return tcp_listeners(path); },
+                    [this, id](const core::Result<core::client::names::Listeners>& found) {
+                      machine_.tell(Names::ListenersRead{id, found});
                     });
 }
 

@@ -64,11 +64,35 @@ core::Status add_link_route(netlink::Socket& socket, std::uint32_t link, const s
   return socket.ask(request, to.empty() ? "add the default route" : "add the route to " + to);
 }
 
-bool has_loopback_peer(const inet_diag_msg& socket) {
-  const auto* peer = socket.id.idiag_dst;
-  if (socket.idiag_family == AF_INET) return ntohl(peer[0]) >> 24 == IN_LOOPBACKNET;
-  return peer[0] == 0 && peer[1] == 0 &&
-         (peer[2] == 0 ? ntohl(peer[3]) == 1 : ntohl(peer[3]) >> 24 == IN_LOOPBACKNET);
+bool is_loopback_end(int family, const std::uint32_t* address) {
+  if (family == AF_INET) return ntohl(address[0]) >> 24 == IN_LOOPBACKNET;
+  return address[0] == 0 && address[1] == 0 &&
+         (address[2] == 0 ? ntohl(address[3]) == 1 : ntohl(address[3]) >> 24 == IN_LOOPBACKNET);
+}
+
+// `states` has a bit for each state of TCP.
+core::Status each_tcp_socket(const std::string& name_space, std::uint32_t states,
+                             const std::function<void(const inet_diag_msg&, const tcp_info&)>& visit) {
+  TRY(auto socket, netlink::Socket::open(NETLINK_SOCK_DIAG, name_space));
+  const auto note = [&](std::string_view header, const netlink::Attributes& attributes) {
+    inet_diag_msg one{};
+    std::memcpy(&one, header.data(), sizeof one);
+    tcp_info info{};
+    attributes.bytes(INET_DIAG_INFO).copy(reinterpret_cast<char*>(&info), sizeof info);
+    visit(one, info);
+  };
+  for (const int family : {AF_INET, AF_INET6}) {
+    inet_diag_req_v2 asked{};
+    asked.sdiag_family = static_cast<std::uint8_t>(family);
+    asked.sdiag_protocol = IPPROTO_TCP;
+    asked.idiag_ext = 1 << (INET_DIAG_INFO - 1);
+    asked.idiag_states = states;
+    std::string header(netlink::bytes_of(asked));
+    header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
+    netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
+    TRY(socket.ask(request, "list the sockets of a group", 0, note));
+  }
+  return core::ok_status();
 }
 
 }  // namespace
@@ -113,33 +137,27 @@ core::Status leave_cluster(const std::string& leases, const std::string& id, con
   return wiring::release_addresses(leases, id);
 }
 
+core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space) {
+  core::client::names::Listeners out;
+  const auto note = [&](const inet_diag_msg& one, const tcp_info&) {
+    (is_loopback_end(one.idiag_family, one.id.idiag_src) ? out.on_loopback : out.open)
+        .insert(ntohs(one.id.idiag_sport));
+  };
+  TRY(each_tcp_socket(name_space, 1 << TCP_LISTEN, note));
+  return out;
+}
+
 core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space) {
-  TRY(auto socket, netlink::Socket::open(NETLINK_SOCK_DIAG, name_space));
   std::set<std::uint16_t> listening, in_use;
-  const auto note = [&](std::string_view header, const netlink::Attributes& attributes) {
-    inet_diag_msg one{};
-    std::memcpy(&one, header.data(), sizeof one);
-    tcp_info info{};
-    const auto bytes = attributes.bytes(INET_DIAG_INFO);
-    bytes.copy(reinterpret_cast<char*>(&info), sizeof info);
+  const auto note = [&](const inet_diag_msg& one, const tcp_info& info) {
     if (one.idiag_state == TCP_LISTEN)
       listening.insert(one.id.idiag_sport);
-    else if (!has_loopback_peer(one) &&
+    else if (!is_loopback_end(one.idiag_family, one.id.idiag_dst) &&
              (info.tcpi_last_data_recv < info.tcpi_last_data_sent ||
               info.tcpi_last_data_sent < kQuietMilliseconds || one.idiag_wqueue > 0))
       in_use.insert(one.id.idiag_sport);
   };
-  for (const int family : {AF_INET, AF_INET6}) {
-    inet_diag_req_v2 asked{};
-    asked.sdiag_family = static_cast<std::uint8_t>(family);
-    asked.sdiag_protocol = IPPROTO_TCP;
-    asked.idiag_ext = 1 << (INET_DIAG_INFO - 1);
-    asked.idiag_states = 1 << TCP_LISTEN | 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT;
-    std::string header(netlink::bytes_of(asked));
-    header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
-    netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
-    TRY(socket.ask(request, "list the sockets of a group", 0, note));
-  }
+  TRY(each_tcp_socket(name_space, 1 << TCP_LISTEN | 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT, note));
   return core::client::names::Names::Use{
       !listening.empty(),
       std::ranges::any_of(in_use, [&](std::uint16_t port) { return listening.contains(port); })};

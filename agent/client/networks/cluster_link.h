@@ -24,5 +24,6 @@ core::Status leave_cluster(const std::string& leases, const std::string& id, con
 
 // Reads the TCP sockets of the namespace.
 core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space);
+core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space);
 
 }  // namespace agent::client

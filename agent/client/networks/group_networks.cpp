@@ -97,10 +97,10 @@ bool has_port_on_loopback(const std::vector<PortMapping>& ports) {
 void add_cluster_resolver(const core::model::Allocation& alloc, TaskNetwork& network) {
   auto& dns = network.dns;
   const auto* asked = core::model::cluster_network_of(alloc);
-  if (dns.servers.empty() && asked != nullptr && !core::model::is_internal(*asked)) {
-    dns.servers = task_name_servers();
-    std::erase(dns.servers, kTaskDnsAddress);
-  }
+  const auto gateway = core::model::ipv4_from_text(network.gateway);
+  if (dns.servers.empty() && asked != nullptr && !core::model::is_internal(*asked) && gateway &&
+      first_ipv4_name_server() != 0)
+    dns.servers = {core::model::ipv4_text(core::client::firewall::spare_resolver(*gateway))};
   dns.servers.insert(dns.servers.begin(), network.gateway);
   if (dns.searches.empty() && dns.options.empty()) dns.options = {"ndots:0"};
 }

@@ -49,6 +49,13 @@ std::vector<std::string> task_name_servers() {
   return out;
 }
 
+core::model::Ipv4 first_ipv4_name_server() {
+  for (const auto& server : task_name_servers())
+    if (const auto address = core::model::ipv4_from_text(server); address && server != kTaskDnsAddress)
+      return *address;
+  return 0;
+}
+
 bool is_task_address(const std::string& ip, const std::string& bridge) {
   constexpr std::size_t kDockerBridgeName = std::string_view("br-0123456789ab").size();
   const auto asker = addresses::parse_network(ip);

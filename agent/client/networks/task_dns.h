@@ -9,6 +9,7 @@
 
 #include "agent/client/networks/resolver.h"
 #include "core/base/result.h"
+#include "core/model/network/ipv4.h"
 
 namespace agent::client {
 
@@ -22,6 +23,8 @@ std::vector<std::string> node_name_servers();
 bool tasks_need_forwarder();
 // The name servers for a task's resolv.conf: the agent, then two of the node's servers.
 std::vector<std::string> task_name_servers();
+// The first of those, other than the agent, that has an IPv4 address; 0: none.
+core::model::Ipv4 first_ipv4_name_server();
 // Whether the address is the node's loopback, or on `bridge` or a bridge of a container engine. Others could
 // reach the address over the node's link.
 bool is_task_address(const std::string& ip, const std::string& bridge);

@@ -7,6 +7,7 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
+#include "core/model/network/cluster_network.h"
 #include "core/model/stored_record.h"
 #include "core/server/commands/members.h"
 #include "net/secure/keys.h"
@@ -152,6 +153,8 @@ core::Result<core::server::Admission> Authority::admission(const core::model::St
   TRY(const auto member, core::model::decode_record<ClusterMember>(*record));
   core::server::Admission out;
   out.node_pool = member.node_pool;
+  if (const auto network = core::model::ClusterNetwork::of(view); network.enabled)
+    out.network_range = network.range;
   out.name = member.name;
   TRY(out.certificate, certify(member, key));
   if (member.role == MemberRole::server) out.secrets = secrets();

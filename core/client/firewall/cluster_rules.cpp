@@ -129,6 +129,14 @@ class ClusterWriter {
     if (rules_.dns_port != 0)
       rules.push_back(fmt::format("{0} ip daddr {1} {2} th dport 53 dnat ip to {1}:{3}", from_group_, own_,
                                   kWithPorts, rules_.dns_port));
+    const auto to_spare =
+        fmt::format("{} ip daddr {}", from_group_, ipv4_text(spare_resolver(rules_.site.address())));
+    if (rules_.node_resolver != 0)
+      rules.push_back(fmt::format("{} {} th dport 53 dnat ip to {}", to_spare, kWithPorts,
+                                  ipv4_text(rules_.node_resolver)));
+    if (rules_.dns_port != 0)
+      out_.held_text = chain_text("agent_answers", "filter hook prerouting priority -290",
+                                  {to_spare + " udp dport 53 reject"});
     chain("cluster_names", "nat hook prerouting priority -102", rules);
     // The sender repeats a dropped packet, and so waits for the first instance that is ready.
     chain("cluster_waits", "filter hook prerouting priority -90",

@@ -32,6 +32,10 @@ struct ClusterSite {
   friend bool operator==(const ClusterSite&, const ClusterSite&) = default;
 };
 
+// The second name server of groups, by the address of their node. It leads to the node's own name server, but
+// only while the agent is stopped: musl asks all servers at once, and would take that one's "no such name".
+inline model::Ipv4 spare_resolver(model::Ipv4 node) { return node - 1; }
+
 struct ClusterRules {
   struct Admitted {
     std::string audience;
@@ -54,6 +58,7 @@ struct ClusterRules {
   std::map<model::Ipv4, std::vector<model::Ipv4>> backends = {};
   // The node's ports that jobs have, each with its address or with 0 for all.
   std::set<std::pair<model::Ipv4, std::int64_t>> open_ports = {};
+  model::Ipv4 node_resolver = 0;  // where spare_resolver() leads; 0: nowhere
   friend bool operator==(const ClusterRules&, const ClusterRules&) = default;
 };
 
@@ -65,6 +70,7 @@ struct ClusterPart {
   std::size_t rules = 0;
   Elements elements = {};
   std::set<std::pair<model::Ipv4, model::Ipv4>> translations = {};  // from a name's address to a backend
+  std::string held_text = {};                                       // chains that only held_table() has
 };
 std::shared_ptr<const ClusterPart> cluster_part(const ClusterRules& rules);
 

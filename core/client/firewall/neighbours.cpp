@@ -57,6 +57,18 @@ std::vector<Opening> cluster_openings(const Passage& passage, const ForeignChain
   return out;
 }
 
+// Of a rule that begins with its chain's name. A comment is no condition.
+bool refuses_all(std::string_view rule) {
+  constexpr std::string_view kComment = " -m comment --comment ";
+  rule.remove_prefix(std::min(rule.find(' '), rule.size()));
+  if (rule.starts_with(kComment)) {
+    rule.remove_prefix(kComment.size());
+    rule.remove_prefix(
+        std::min(rule.starts_with('"') ? rule.find("\" -", 1) + 1 : rule.find(' '), rule.size()));
+  }
+  return rule == " -j DROP" || rule == " -j REJECT" || rule.starts_with(" -j REJECT ");
+}
+
 // The lines of `iptables -S`, and the commands that change them.
 class Listing {
  public:
@@ -73,8 +85,15 @@ class Listing {
     return out;
   }
   void command(const std::string& line) { commands_ += line + "\n"; }
+  // Behind a rule that refuses every packet it would have no effect, so it moves to just before that one.
   void insert_once(const std::string& rule) {
-    if (!has("-A " + rule)) command("-I " + rule);
+    if (!has("-A " + rule)) return command("-I " + rule);
+    const auto chain = rule.substr(0, rule.find(' '));
+    const auto rules = rules_of(chain);
+    const auto refusal = std::ranges::find_if(rules, refuses_all);
+    if (std::find(rules.begin(), refusal, rule) != refusal) return;
+    command("-D " + rule);
+    command(fmt::format("-I {} {}{}", chain, refusal - rules.begin() + 1, rule.substr(chain.size())));
   }
   void remove(const std::string& rule) {
     if (has("-A " + rule)) command("-D " + rule);

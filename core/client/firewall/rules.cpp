@@ -190,7 +190,7 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
     out.held_script = fmt::format(
         "add table inet {0} {{ flags owner; }}\ndelete table inet {0}\ntable inet {0} {{\n  flags "
         "owner\n{1}}}\n",
-        held_table(settings), body);
+        held_table(settings), body + cluster->held_text);
   chain("forward", "filter hook forward priority 5", forward_rules(settings, guarded));
   out.script += fmt::format("table inet {} {{\n{}}}\n", settings.table, body);
   return out;

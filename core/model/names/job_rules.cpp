@@ -141,4 +141,21 @@ std::vector<std::string> cluster_mode_warnings(const TaskGroup& group) {
   return out;
 }
 
+std::vector<std::string> allow_warnings(const TaskGroup& group, const Job& job) {
+  std::vector<std::string> out;
+  if (group.networks.empty()) return out;
+  for (const auto& allow : group.networks.front().allow) {
+    const bool own_job =
+        (allow.ns.empty() || allow.ns == job.ns) && (allow.job.empty() || allow.job == job.id.text);
+    if (allow.group.empty() || !own_job) continue;
+    const auto* named = job.group(allow.group);
+    const auto start = "allow admits nobody as group " + quoted(allow.group);
+    if (named == nullptr)
+      out.push_back(start + ": the job has no such group");
+    else if (named->networks.empty() || !named->networks.front().in_cluster())
+      out.push_back(start + ": that group's network mode is not \"cluster\"");
+  }
+  return out;
+}
+
 }  // namespace core::model

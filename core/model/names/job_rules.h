@@ -13,6 +13,8 @@ namespace core::model {
 // Also refuses the keys of that mode in other networks, where they would protect nothing.
 void check_cluster_mode(const TaskGroup& group, Faults& faults);
 std::vector<std::string> cluster_mode_warnings(const TaskGroup& group);
+// Of `allow` blocks that name a group of this job from which no connection can come.
+std::vector<std::string> allow_warnings(const TaskGroup& group, const Job& job);
 // Whether DNS and /etc/hosts can carry it: letters, digits, '-' and '_', with single dots between.
 bool is_cluster_name(std::string_view name);
 

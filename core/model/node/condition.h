@@ -25,6 +25,7 @@ enum class ConditionKind : std::uint8_t {
   template_source,   // Vault or Consul fails a template's query; subject: what it asks for
   template_failed,   // a template does not render any more
   vault_token,       // the task's Vault token cannot be renewed or replaced
+  port_closed,       // nothing listens where the ingress sends its requests; subject: the port
   // Of a machine.
   disk_full,        // subject: the directory
   inodes_full,      // likewise
@@ -33,10 +34,10 @@ enum class ConditionKind : std::uint8_t {
   cluster_network,  // the node cannot take part in it
   unreachable       // in the cluster network; subject: the ids of some nodes, with commas
 };
-constexpr std::array<std::string_view, 13> words(ConditionKind) {
-  return {"oom_kills",       "cpu_throttled",   "process_stopped", "template_missing", "template_source",
-          "template_failed", "vault_token",     "disk_full",       "inodes_full",      "clock_wrong",
-          "firewall",        "cluster_network", "unreachable"};
+constexpr std::array<std::string_view, 14> words(ConditionKind) {
+  return {"oom_kills",       "cpu_throttled", "process_stopped", "template_missing", "template_source",
+          "template_failed", "vault_token",   "port_closed",     "disk_full",        "inodes_full",
+          "clock_wrong",     "firewall",      "cluster_network", "unreachable"};
 }
 
 struct Condition {

@@ -163,6 +163,7 @@ void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
           "kill_timeout of task " + quoted(task.name) +
               " is longer than progress_deadline: a deployment can fail while it waits for the task to stop");
   check_group_network(group, notes);
+  for (const auto& text : allow_warnings(group, job)) notes.add(true, text);
   check_consul(group.consul, notes);
   for (const auto& words : unfit_settings(group)) notes.add(true, words);
   notes.add(group.scaling.filled(),

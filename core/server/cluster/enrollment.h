@@ -90,6 +90,7 @@ struct Admission {
   std::vector<std::string> rpc, gossip;  // addresses of the servers
   std::optional<ServerSecrets> secrets;  // only for a server's ticket
   std::string node_pool = {};            // that the ticket fixes; empty: none
+  std::string network_range = {};        // empty: the cluster network is off
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Admission::name);
@@ -98,6 +99,7 @@ struct Admission {
     visit("Gossip", &Admission::gossip);
     visit("Secrets", &Admission::secrets);
     visit("NodePool", &Admission::node_pool);
+    visit("NetworkRange", &Admission::network_range);
   }
 };
 

@@ -72,3 +72,16 @@ COMMIT
              Contains("-D NOMAD-ADMIN -d 172.26.64.0/20") && Contains("-I FORWARD -j NOMAD-FWD-nomad"));
   CHECK_THAT(filter, !Contains("192.0.2.1") && !Contains("-N NOMAD-ADMIN") && !Contains("-F NOMAD-ADMIN"));
 }
+
+TEST_CASE("a jump behind a rule that refuses every packet moves before it", "[firewall]") {
+  const auto changes = [](const std::string& above) {
+    return iptables_filter_changes(
+        {}, {.bridge = true}, Family::ipv4,
+        "-A FORWARD -s 192.0.2.1/32 -j DROP\n-A FORWARD " + above + "\n-A FORWARD -j NOMAD-FWD-nomad\n");
+  };
+  for (const char* all : {"-j DROP", "-j REJECT --reject-with icmp-host-prohibited",
+                          "-m comment --comment last -j DROP", R"(-m comment --comment "the rest" -j DROP)"})
+    CHECK_THAT(changes(all), Contains("-D FORWARD -j NOMAD-FWD-nomad\n-I FORWARD 2 -j NOMAD-FWD-nomad\n"));
+  for (const char* some : {"-i eth1 -j REJECT --reject-with icmp-port-unreachable", "-j DROPPED"})
+    CHECK_THAT(changes(some), !Contains(" FORWARD "));
+}

@@ -386,3 +386,61 @@ TEST_CASE("keys of the cluster network that would protect nothing are refused", 
           network.allow = {{"", "shop", "", {}}};
         }) == 1);
 }
+
+TEST_CASE("an allow block for a group that cannot connect gets a warning", "[names]") {
+  const auto warnings = [](const cm::Allow& allow) {
+    const auto job = named_job("default", "shop", {"db", "web", "old"}, [&](cm::Job& made) {
+      made.groups[0].networks[0].allow = {allow};
+      made.groups[2].networks[0].mode = cm::NetworkMode::bridge;
+    });
+    const auto all = cm::allow_warnings(job->groups[0], *job);
+    return all.empty() ? std::string() : all.front();
+  };
+  CHECK(warnings({"", "", "web", {}}).empty());
+  CHECK(warnings({"", "crm", "wbe", {}}).empty());
+  CHECK(warnings({"other", "shop", "wbe", {}}).empty());
+  CHECK_THAT(warnings({"", "", "wbe", {}}), Catch::Contains("no such group"));
+  CHECK_THAT(warnings({"default", "shop", "old", {}}), Catch::Contains("network mode"));
+}
+
+TEST_CASE("an ingress port on which nothing listens is a condition", "[names]") {
+  using core::client::names::Listeners;
+  NamesScene s;
+  const auto shop = named_job("default", "shop", {"web", "checked"}, [](cm::Job& job) {
+    for (auto& group : job.groups) {
+      group.services[0].port_label = "80";
+      group.services[0].ingress.emplace_back().host = "shop.example.com";
+    }
+    job.groups[1].services[0].checks.emplace_back();
+  });
+  s.run(shop);
+  const auto web = s.start_here(shop, "web", "10.224.1.2");
+  s.start_here(shop, "checked", "10.224.1.3");
+  const auto said_after = [&](core::Duration time, const Listeners& found) -> std::string {
+    s.now += time;
+    if (s.tell(core::client::Woke{}).read_listeners != std::vector{web->id}) return "no look";
+    const auto changes = s.tell(Names::ListenersRead{web->id, found}).conditions;
+    return changes.empty() ? "nothing" : changes[0].condition ? changes[0].condition->detail : "ended";
+  };
+  CHECK(said_after(5s, {}) == "nothing");
+  CHECK_THAT(said_after(10s, {{8080}}), Catch::Contains("port 80, but the group listens on 8080"));
+  CHECK(said_after(2s, {{8080}}) == "nothing");
+  CHECK_THAT(said_after(2s, {{}, {80}}), Catch::Contains("only on the loopback address"));
+  CHECK(said_after(2s, {{80}}) == "ended");
+  CHECK(said_after(2s, {}) == "no look");
+}
+
+TEST_CASE("the node's name server answers groups only without the agent", "[names]") {
+  namespace fw = core::client::firewall;
+  NamesScene s;
+  const auto shop = named_job("default", "shop", {"web"});
+  s.run(shop);
+  s.tell(Names::NodeResolver{cluster_ip("192.0.2.53")});
+  s.start_here(shop, "web", "10.224.1.2");
+  const auto table = [&] { return fw::table_of({}, {}, {}, fw::cluster_part(*s.rules)); };
+  const std::string refusal = "10.224.1.0 udp dport 53 reject";
+  CHECK_THAT(table().held_script, Catch::Contains("dnat ip to 192.0.2.53") && !Catch::Contains(refusal));
+  s.tell(Names::DnsOpened{5300});
+  CHECK_THAT(table().held_script, Catch::Contains(refusal));
+  CHECK_THAT(table().script, Catch::Contains("dnat ip to 192.0.2.53") && !Catch::Contains(refusal));
+}
