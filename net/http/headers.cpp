@@ -9,6 +9,9 @@
 namespace net::http {
 namespace {
 
+// Most messages need no more for their fields.
+constexpr std::size_t kFirstFieldsBytes = 240;
+
 struct Field {
   std::size_t end = 0;  // after the "\r\n"
   std::string_view name;
@@ -22,7 +25,11 @@ Field field_at(std::string_view wire, std::size_t at) {
   const auto line = wire.substr(at, end - at);
   const auto colon = line.find(": ");
   ASSERT(colon != std::string_view::npos);
-  return {end + 2, line.substr(0, colon), core::ascii::trim(line.substr(colon + 2), " \t")};
+  auto value = line.substr(colon + 2);
+  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
+  while (!value.empty() && is_blank(value.front())) value.remove_prefix(1);
+  while (!value.empty() && is_blank(value.back())) value.remove_suffix(1);
+  return {end + 2, line.substr(0, colon), value};
 }
 
 // Where the first field of that name starts, from `at` on; else the end. Most names that a request is asked
@@ -50,14 +57,14 @@ void append_clean(core::Bytes& out, std::string_view value) {
 bool same_name(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   for (std::size_t i = 0; i < a.size(); ++i)
-    if (core::ascii::lower(a[i]) != core::ascii::lower(b[i])) return false;
+    if (a[i] != b[i] && core::ascii::lower(a[i]) != core::ascii::lower(b[i])) return false;
   return true;
 }
 
 void Headers::add(std::string_view name, std::string_view value) {
   ASSERT(!name.empty());
   for (const char c : name) ASSERT(static_cast<unsigned char>(c) > 0x20 && c != ':' && c != 0x7f);
-  wire_.reserve(wire_.size() + name.size() + value.size() + 4);
+  if (wire_.empty()) wire_.reserve(kFirstFieldsBytes);
   wire_.append(name).append(": ");
   append_clean(wire_, value);
   wire_.append("\r\n");
@@ -79,18 +86,25 @@ std::optional<std::string_view> Headers::find(std::string_view name) const {
   return field_at(wire_, at).value;
 }
 
+std::size_t Headers::count(std::string_view name) const {
+  std::size_t found = 0;
+  for (auto at = next_named(wire_, name, 0); at < wire_.size(); ++found)
+    at = next_named(wire_, name, wire_.find('\n', at) + 1);
+  return found;
+}
+
 bool Headers::has_token(std::string_view name, std::string_view token) const {
-  bool found = false;
-  for_each([&](std::string_view field, std::string_view value) {
-    if (found || !same_name(field, name)) return;
-    while (true) {
+  for (auto at = next_named(wire_, name, 0); at < wire_.size();) {
+    const auto field = field_at(wire_, at);
+    for (auto value = field.value;;) {
       const auto comma = value.find(',');
-      found = found || same_name(core::ascii::trim(value.substr(0, comma), " \t"), token);
-      if (comma == std::string_view::npos) return;
+      if (same_name(core::ascii::trim(value.substr(0, comma), " \t"), token)) return true;
+      if (comma == std::string_view::npos) break;
       value.remove_prefix(comma + 1);
     }
-  });
-  return found;
+    at = next_named(wire_, name, field.end);
+  }
+  return false;
 }
 
 void Headers::for_each(const std::function<void(std::string_view, std::string_view)>& visit) const {
@@ -99,6 +113,11 @@ void Headers::for_each(const std::function<void(std::string_view, std::string_vi
     visit(field.name, field.value);
     at = field.end;
   }
+}
+
+void FieldSink::name(std::string_view piece) {
+  if (wire_.empty()) wire_.reserve(kFirstFieldsBytes);
+  wire_.append(piece);
 }
 
 void FieldSink::value(std::string_view piece) { append_clean(wire_, piece); }

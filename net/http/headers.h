@@ -25,6 +25,8 @@ class Headers {
 
   // The first field of that name; valid until the headers change.
   std::optional<std::string_view> find(std::string_view name) const;
+  // How many fields have that name.
+  std::size_t count(std::string_view name) const;
   // Whether a comma-separated field ("Connection: a, b") holds the word, in any case.
   bool has_token(std::string_view name, std::string_view token) const;
   void for_each(const std::function<void(std::string_view name, std::string_view value)>& visit) const;
@@ -41,7 +43,7 @@ class Headers {
 class FieldSink {
  public:
   explicit FieldSink(Headers& into) : wire_(into.wire_) {}
-  void name(std::string_view piece) { wire_.append(piece); }
+  void name(std::string_view piece);
   void name_ends() { wire_.append(": "); }
   void value(std::string_view piece);
   void value_ends() { wire_.append("\r\n"); }

@@ -13,8 +13,8 @@ int hex_value(char c) {
 
 // Removes "http://host".
 std::string_view without_origin(std::string_view target) {
-  const auto scheme = target.find("://");
-  if (scheme == std::string_view::npos || target.starts_with('/')) return target;
+  const auto scheme = target.starts_with('/') ? std::string_view::npos : target.find("://");
+  if (scheme == std::string_view::npos) return target;
   target.remove_prefix(scheme + 3);
   const auto path = target.find_first_of("/?");
   return path == std::string_view::npos ? std::string_view("/") : target.substr(path);
@@ -50,20 +50,22 @@ std::vector<std::string_view> Query::all(std::string_view name) const {
 }
 
 core::Result<Target> parse_target(std::string_view text) {
-  const core::Error malformed{core::Errc::invalid, "malformed request target"};
+  const auto malformed = [] { return core::Error{core::Errc::invalid, "malformed request target"}; };
   if (text == "*") return Target{"*", ""};
   text = without_origin(text);
   const auto question = text.find('?');
   auto path = percent_decode(text.substr(0, question));
-  if (!path) return malformed;
+  if (!path) return malformed();
   if (path->empty() && question == 0) path = "/";
-  if (!path->starts_with('/')) return malformed;
+  if (!path->starts_with('/')) return malformed();
   return Target{
       std::move(*path),
       std::string(question == std::string_view::npos ? std::string_view{} : text.substr(question + 1))};
 }
 
 std::optional<std::string> percent_decode(std::string_view text, bool plus_is_space) {
+  if (text.find('%') == text.npos && (!plus_is_space || text.find('+') == text.npos))
+    return std::string(text);
   std::string out;
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {

@@ -88,7 +88,6 @@ void Connection::process(core::ByteView bytes) {
   }
   processing_ = false;
   if (phase_ == Phase::open) input_.assign(bytes);
-  set_deadline();
 }
 
 void Connection::refuse(const core::Error& why) {
@@ -119,7 +118,7 @@ void Connection::pass_body() {
   if (peer_finished_) pass(core::invalid("the request's body is shorter than announced"));
 }
 
-void Connection::dispatch(Request request) {
+void Connection::dispatch(Request&& request) {
   request.peer = peer_;
   auto exchange = std::make_shared<Exchange>();
   exchange->carrier = this;
@@ -141,7 +140,7 @@ void Connection::send(Exchange& exchange, Response response) {
                (response.body.size() <= kCopyBytesMax ? response.body.size() : 0));
   append_head(
       head, {.response = response, .date = owner_.date(), .keep_alive = keep, .http_1_0 = exchange.http_1_0});
-  append_text(head);
+  append_owned(std::move(head));
   if (!exchange.is_head && status_has_body(response.status)) append_body(response);
   if (!keep) phase_ = Phase::closing;
   end_exchange(exchange);
@@ -213,6 +212,13 @@ void Connection::end_exchange(Exchange& exchange) {
   if (!processing_) owner_.settle_later(*this);
 }
 
+// Takes over the memory, which may have room for what follows, unless there is a buffer to append to.
+void Connection::append_owned(core::Bytes&& text) {
+  if (!out_.empty()) return append_text(text);
+  out_bytes_ += text.size();
+  out_.emplace_back(std::move(text));
+}
+
 void Connection::append_text(core::ByteView text) {
   out_bytes_ += text.size();
   core::Bytes* last = out_.empty() ? nullptr : out_.back().owned();
@@ -235,10 +241,11 @@ void Connection::append_body(Response& response) {
 void Connection::flush() {
   if (out_.empty()) return;
   out_bytes_ = 0;
-  auto pieces = std::exchange(out_, {});
-  if (core::Bytes* only = pieces.size() == 1 ? pieces.front().owned() : nullptr)
-    return stream_.write(std::move(*only));
-  stream_.write(std::move(pieces));
+  core::Bytes* const only = out_.size() == 1 ? out_.front().owned() : nullptr;
+  if (only == nullptr) return stream_.write(std::exchange(out_, {}));
+  auto bytes = std::move(*only);
+  out_.clear();
+  stream_.write(std::move(bytes));
 }
 
 // ---- progress ------------------------------------------------------------------------------------

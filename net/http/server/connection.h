@@ -31,7 +31,7 @@ class ConnectionOwner {
   virtual std::string_view date() = 0;  // for responses; valid until the next call
   virtual core::Duration idle_timeout() const = 0;
   virtual core::Duration request_timeout() const = 0;
-  virtual void handle(Request request, Responder responder) = 0;
+  virtual void handle(Request&& request, Responder&& responder) = 0;
   // Calls settle() on the connection at the end of this turn.
   virtual void settle_later(Connection& connection) = 0;
   // Removes the connection from the server; it is destroyed with the returned pointer.
@@ -78,11 +78,12 @@ class Connection final : public Carrier {
   void on_end(core::Status status);
   void process(core::ByteView bytes);
   void refuse(const core::Error& why);
-  void dispatch(Request request);
+  void dispatch(Request&& request);
   bool body_wanted() const { return exchange_ != nullptr && exchange_->on_body != nullptr; }
   void pass_body();
   void on_sent();
   void end_exchange(Exchange& exchange);
+  void append_owned(core::Bytes&& text);
   void append_text(core::ByteView text);
   void append_body(Response& response);
   void flush();

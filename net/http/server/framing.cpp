@@ -17,23 +17,20 @@ int hex(char c) {
   return -1;
 }
 
-// How often the field occurs, and its last value. Callers refuse duplicates, because a proxy may use another
+// How often the field occurs, and its first value. Callers refuse duplicates, because a proxy may use another
 // one of them than we do.
 struct Fields {
   std::size_t count = 0;
   std::string_view value;
 };
 Fields fields(const Headers& headers, std::string_view name) {
-  Fields out;
-  headers.for_each([&](std::string_view field, std::string_view value) {
-    if (same_name(field, name)) ++out.count, out.value = value;
-  });
-  return out;
+  const auto count = headers.count(name);
+  return {count, count == 0 ? std::string_view() : *headers.find(name)};
 }
 
 bool in_host(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-         std::string_view("-._~:[]%!$&'()*+;=").find(c) != std::string_view::npos;
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '.' || c == ':' ||
+         std::string_view("-_~[]%!$&'()*+;=").find(c) != std::string_view::npos;
 }
 
 }  // namespace
@@ -59,6 +56,9 @@ std::size_t HeadLines::feed(core::ByteView bytes) {
   while (used < bytes.size() && !complete_) {
     if (!takes(bytes[used])) return bad_ = true, used;
     ++used;
+    // Inside a line, only its end changes anything.
+    if (before_ != '\r' && before_ != '\n')
+      while (used < bytes.size() && bytes[used] != '\r' && bytes[used] != '\n') ++used;
   }
   return used;
 }

@@ -12,7 +12,7 @@ namespace {
 
 // The path as received, still percent-encoded.
 std::string_view raw_path(std::string_view target) {
-  if (const auto scheme = target.find("://"); !target.starts_with('/') && scheme != std::string_view::npos) {
+  if (const auto scheme = target.starts_with('/') ? target.npos : target.find("://"); scheme != target.npos) {
     target.remove_prefix(scheme + 3);
     target.remove_prefix(std::min(target.find('/'), target.size()));
   }
@@ -28,6 +28,7 @@ std::string with_query(std::string_view path, const Request& request) {
 
 // Whether a segment of the path is "." or "..". Those sent as "%2E" are not dot segments.
 bool has_steps(std::string_view path) {
+  if (path.find('.') == std::string_view::npos) return false;
   while (!path.empty()) {
     path.remove_prefix(1);
     const auto part = path.substr(0, path.find('/'));
@@ -74,7 +75,7 @@ void Router::add(std::string_view path, Methods methods, Handler handler) {
   add(place->entries, methods, std::move(handler));
 }
 
-void Router::call(const std::vector<Entry>& entries, Request request, Responder responder) {
+void Router::call(const std::vector<Entry>& entries, Request&& request, Responder&& responder) {
   Methods all = 0;
   for (const auto& entry : entries) {
     if ((entry.methods & bit(request.method)) != 0)
@@ -92,9 +93,12 @@ const Router::Place* Router::find(std::string_view path) const {
   const Place* best = nullptr;
   for (const auto& place : places_) {
     const auto fixed = place.before.size() + place.behind.size();
-    if (path.size() < fixed + (place.behind.empty() ? 0 : 1) || !path.starts_with(place.before) ||
-        !path.ends_with(place.behind))
+    if (path.size() < fixed + (place.behind.empty() ? 0 : 1)) continue;
+    // Nearly all places differ from the path in one of these two characters.
+    if (path[place.before.size() - 1] != place.before.back() ||
+        (!place.behind.empty() && path.back() != place.behind.back()))
       continue;
+    if (!path.starts_with(place.before) || !path.ends_with(place.behind)) continue;
     if (path.size() > fixed && path[place.before.size()] == '/') continue;
     const auto id = path.substr(place.before.size(), path.size() - fixed);
     if (!place.inside.empty() && id.find(place.inside) == id.npos) continue;
@@ -115,7 +119,10 @@ void Router::dispatch(Request request, Responder responder) const {
   if (const auto* const place = has_steps(path) ? nullptr : find(path)) {
     const auto id =
         path.substr(place->before.size(), path.size() - place->before.size() - place->behind.size());
-    request.path = place->before + percent_decode(id).value_or("");
+    if (path == request.path && path.find('%') == path.npos)
+      request.path.resize(place->before.size() + id.size());
+    else
+      request.path = place->before + percent_decode(id).value_or("");
     request.rest_at = place->before.size();
     return call(place->entries, std::move(request), std::move(responder));
   }

@@ -45,7 +45,7 @@ class Router {
   };
 
   static void add(std::vector<Entry>& entries, Methods methods, Handler handler);
-  static void call(const std::vector<Entry>& entries, Request request, Responder responder);
+  static void call(const std::vector<Entry>& entries, Request&& request, Responder&& responder);
   const Place* find(std::string_view path) const;
 
   std::map<std::string, std::vector<Entry>, std::less<>> fixed_;

@@ -66,7 +66,7 @@ struct Server::State final : ConnectionOwner {
   }
   core::Duration idle_timeout() const override { return options.idle_timeout; }
   core::Duration request_timeout() const override { return options.request_timeout; }
-  void handle(Request request, Responder responder) override {
+  void handle(Request&& request, Responder&& responder) override {
     handler(std::move(request), std::move(responder));
   }
 
