@@ -19,7 +19,16 @@ constexpr Duration kBehindAgain = std::chrono::seconds(1);
 // There is a leader, and it has taken over.
 bool serves(const Leadership& seen) { return seen.leads || (seen.leader != nullptr && !seen.about_to_lead); }
 
+// A leader that is the only voter has applied all that it acknowledged, and no other server can have
+// acknowledged anything. But a server without a vote may have applied an entry first and shown it to a
+// reader: while the leader is still applying, it would answer the next reader with an older state.
+bool is_current(const Leadership& seen) { return seen.leads && seen.alone && !seen.applying; }
+
 }  // namespace
+
+bool Reading::at_once(const Query& query, const Leadership& seen) {
+  return query.min_index == 0 && (query.stale || is_current(seen));
+}
 
 Reading::Move Reading::ask(Ticket ticket, const Query& query, const Leadership& seen, Instant now) {
   const auto wait = query.wait <= Duration::zero() ? limits::kBlockingWaitMax
@@ -40,11 +49,8 @@ Reading::Move Reading::start(Ticket ticket, Asked asked, const Leadership& seen,
   return fresh(ticket, seen, now);
 }
 
-// A leader that is the only voter has applied all that it acknowledged, and no other server can have
-// acknowledged anything. But a server without a vote may have applied an entry first and shown it to a
-// reader: while the leader is still applying, it would answer the next reader with an older state.
 Reading::Move Reading::fresh(Ticket ticket, const Leadership& seen, Instant now) {
-  if (seen.leads && seen.alone && !seen.applying) return go_on(ticket, now);
+  if (is_current(seen)) return go_on(ticket, now);
   if (serves(seen)) return Confirm{};
   return wait_for_leader(ticket, asked_.at(ticket).leader_until, now);
 }

@@ -47,6 +47,9 @@ class Reading {
 
   explicit Reading(Rng rng) : rng_(rng) {}
 
+  // Whether ask() would say Read without a watch, and read() then Finish. A caller that has the answer at
+  // hand need not call them.
+  static bool at_once(const Query& query, const Leadership& seen);
   Move ask(Ticket ticket, const Query& query, const Leadership& seen, Instant now);
   // Reads nothing: Finish means that this server has applied all that was acknowledged before the call.
   Move confirm(Ticket ticket, const Leadership& seen, Instant now);
