@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "agent/http/blocking.h"
@@ -19,9 +20,12 @@ constexpr std::uint64_t kRowsInPiece = 400;
 // Whole allocations contain their job, which may have megabytes. So their first page is short, and the size
 // of each page follows from the bytes of the one before.
 constexpr std::uint64_t kWholeRowsInFirstPiece = 16;
-constexpr std::uint64_t kPieceBytes = core::limits::kMiB;
+constexpr std::uint64_t kWholePieceBytes = core::limits::kMiB;
+// The heap takes blocks of 256 KiB and more from the system each time, which costs as much as encoding them.
+constexpr std::uint64_t kPieceBytes = 160 * core::limits::kKiB;
 
-// Kept by the query or the compression under way, and by Streams while it waits for the client.
+// Reads the next page while the client receives a piece. Kept by the query or the compression under way, and
+// by Streams while it waits for the client.
 class LongList : public std::enable_shared_from_this<LongList> {
  public:
   LongList(const Call& call, core::server::Query query) : call_(call), query_(std::move(query)) {}
@@ -58,7 +62,8 @@ class LongList : public std::enable_shared_from_this<LongList> {
 
   void send(const QueryAnswer& page, char opening) {
     query_.next_token = page.next_token;
-    query_.per_page = std::clamp<std::uint64_t>(query_.per_page * kPieceBytes / page.json->size(), 1,
+    const auto bytes = query_.is<cs::ListNodeAllocs>() ? kWholePieceBytes : kPieceBytes;
+    query_.per_page = std::clamp<std::uint64_t>(query_.per_page * bytes / page.json->size(), 1,
                                                 std::min(2 * query_.per_page, kRowsInPiece));
     const bool last = page.next_token.empty();
     core::Bytes piece = *page.json;
@@ -74,22 +79,27 @@ class LongList : public std::enable_shared_from_this<LongList> {
 
   void write(core::Bytes piece) {
     const auto& responder = call_.responder();
-    const bool room = piece.empty() || responder.write(std::move(piece));
-    if (query_.next_token.empty()) return responder.finish();
     if (responder.gone()) return;
-    room ? read() : call_.api().streams.keep(shared_from_this());
+    if (full_) {
+      held_ = std::move(piece);
+      return call_.api().streams.keep(shared_from_this());
+    }
+    full_ = !piece.empty() && !responder.write(std::move(piece));
+    query_.next_token.empty() ? responder.finish() : read();
   }
 
   void resume() {
-    auto& streams = call_.api().streams;
-    if (!streams.talks.contains(this)) return;
-    streams.drop(this);
-    if (!call_.responder().gone()) read();
+    full_ = false;
+    if (!held_) return;
+    call_.api().streams.drop(this);
+    write(*std::exchange(held_, std::nullopt));
   }
 
   Call call_;
   core::server::Query query_;              // for the next page
   std::shared_ptr<net::http::Gzip> gzip_;  // null: not compressed; shared with the job on the thread
+  bool full_ = false;                      // the client has not read the last piece yet
+  std::optional<core::Bytes> held_;        // the next one, which waits for that
 };
 
 }  // namespace
