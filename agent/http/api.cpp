@@ -118,9 +118,11 @@ std::string token_in(const Request& request) {
 }
 
 Call::Call(const Api& api, Request request, Responder responder)
-    : api_(&api), request_(std::move(request)), responder_(std::move(responder)) {
-  if (request_.rest_at > 0) id_ = request_.rest();
-  asker_.token = token_in(request_);
+    : api_(&api),
+      request_(std::make_shared<const Request>(std::move(request))),
+      responder_(std::move(responder)) {
+  if (request_->rest_at > 0) id_ = request_->rest();
+  asker_.token = token_in(*request_);
 }
 
 Call Call::known_as(core::acl::IdentityPtr identity, Right right) const {
@@ -148,7 +150,7 @@ bool Call::permits(std::string_view where) const {
 }
 
 std::string Call::ns() const {
-  const auto asked = request_.query.get("namespace");
+  const auto asked = request_->query.get("namespace");
   return asked && !asked->empty() ? std::string(*asked) : "default";
 }
 
@@ -160,8 +162,8 @@ Call Call::with_id(std::string id) const {
 
 Call Call::with_request(Request request) const {
   auto call = *this;
-  call.request_ = std::move(request);
-  call.asker_ = {.token = token_in(call.request_)};
+  call.request_ = std::make_shared<const Request>(std::move(request));
+  call.asker_ = {.token = token_in(call.request())};
   return call;
 }
 
@@ -178,8 +180,8 @@ Call Call::in_past(std::shared_ptr<Gateway> past) const {
 }
 
 std::string Call::region() const {
-  if (is_for_authority(request_)) return api_->self.region;
-  const auto asked = request_.query.get("region");
+  if (is_for_authority(*request_)) return api_->self.region;
+  const auto asked = request_->query.get("region");
   return asked && !asked->empty() ? std::string(*asked) : api_->self.region;
 }
 
@@ -191,27 +193,27 @@ bool Call::elsewhere() const {
 
 // A request from another region is not forwarded to a third one.
 void Call::pass_on(const std::string& to) const {
-  if (request_.passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
-  relay(to, request_);
+  if (request_->passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
+  relay(to, *request_);
 }
 
 bool Call::passed_to_authority() const {
   const auto& self = api_->self;
   if (self.authority.empty()) return false;
-  if (is_for_authority(request_)) {
+  if (is_for_authority(*request_)) {
     fail(500, "region " + core::quoted(self.region) +
                   " is not authoritative: its servers have authoritative_region = " +
                   core::quoted(self.authority));
     return true;
   }
-  auto passed = request_;
+  auto passed = *request_;
   passed.headers.set(kForAuthority, "true");
   relay(self.authority, std::move(passed));
   return true;
 }
 
 void Call::relay(const std::string& region, Request passed) const {
-  passed.headers.set(kAskerAddress, asker_address(request_));
+  passed.headers.set(kAskerAddress, asker_address(*request_));
   auto hooks = relay_hooks();
   hooks.when_gone = without_waiting(passed);
   api_->pass_on(region, passed, responder_, std::move(hooks));
@@ -220,10 +222,10 @@ void Call::relay(const std::string& region, Request passed) const {
 // A client leaves the choice to a server.
 void Call::pass_to(const std::string& server) const {
   if (!api_->self.server) return pass_on(api_->self.region);
-  if (request_.passed == net::http::Passed::last || !api_->pass_to)
+  if (request_->passed == net::http::Passed::last || !api_->pass_to)
     return fail(
         500, "No path to server: this server cannot forward the request to server " + core::quoted(server));
-  api_->pass_to(server, request_, responder_, relay_hooks());
+  api_->pass_to(server, *request_, responder_, relay_hooks());
 }
 
 net::relay::Hooks Call::relay_hooks() const {
@@ -240,19 +242,19 @@ net::relay::Hooks Call::relay_hooks() const {
 // word as the command line of Nomad 1.11 does, which wants another answer: then `compat` must say who asks.
 bool Call::old_client() const {
   if (api_->compat != Compat::automatic) return api_->compat == Compat::v0_1_2;
-  const auto agent = request_.headers.find("User-Agent");
+  const auto agent = request_->headers.find("User-Agent");
   if (!agent || !agent->starts_with("Go 1.1 ")) return false;
-  if (!request_.keep_alive || request_.headers.find("Accept") || request_.headers.find("X-Nomad-Token"))
+  if (!request_->keep_alive || request_->headers.find("Accept") || request_->headers.find("X-Nomad-Token"))
     return false;
-  const auto& given = request_.query.parameters();
+  const auto& given = request_->query.parameters();
   return std::all_of(given.begin(), given.end(), [](const auto& parameter) {
     return std::find(kOldParameters.begin(), kOldParameters.end(), parameter.first) != kOldParameters.end();
   });
 }
 
 core::Result<core::json::Document> Call::body() const {
-  if (request_.body.empty()) return Error{Errc::invalid, "Request body is empty"};
-  const auto text = core::utf8::without_mark(request_.body);
+  if (request_->body.empty()) return Error{Errc::invalid, "Request body is empty"};
+  const auto text = core::utf8::without_mark(request_->body);
   if (core::utf8::find_invalid(text) == text.npos) return core::json::parse(text, {.allow_trailing = true});
   return core::json::parse(core::utf8::repaired(text), {.allow_trailing = true});
 }
@@ -267,14 +269,14 @@ Response Call::with_extra_headers(Response response) const {
   if (any_origin_) {
     // Browsers refuse "*" for requests with credentials, as Nomad's own pages make them. A proxy may turn
     // those into a token, so only a page that knows the whole id of the allocation gets the answer.
-    const bool knows_id = request_.rest_at > 0 && core::is_uuid(request_.rest());
-    const auto origin = knows_id ? request_.headers.find("Origin") : std::nullopt;
+    const bool knows_id = request_->rest_at > 0 && core::is_uuid(request_->rest());
+    const auto origin = knows_id ? request_->headers.find("Origin") : std::nullopt;
     response.headers.set("Access-Control-Allow-Origin", origin.value_or("*"));
     if (origin) response.headers.add("Vary", "Origin");
     response.headers.set("Access-Control-Allow-Credentials", "true");
   }
   // For a forwarded request, the agent that forwarded it adds its own headers.
-  if (request_.passed == net::http::Passed::no)
+  if (request_->passed == net::http::Passed::no && !api_->extra_headers.empty())
     api_->extra_headers.for_each([&](auto name, auto value) { response.headers.set(name, value); });
   return response;
 }
@@ -283,11 +285,12 @@ Response Call::with_extra_headers(Response response) const {
 // pieces must arrive at once.
 void Call::send(Response response) const {
   response = with_extra_headers(std::move(response));
+  if (response.body.size() < kCompressedLeast ||
+      !net::http::accepts_gzip(request_->headers.find("Accept-Encoding").value_or("")))
+    return responder_.send(std::move(response));
   const auto type = response.headers.find("Content-Type").value_or("");
   const bool text = type.starts_with("application/json") || type.starts_with("text/");
-  if (response.body.size() < kCompressedLeast || !text || response.headers.find("Content-Encoding") ||
-      !net::http::accepts_gzip(request_.headers.find("Accept-Encoding").value_or("")))
-    return responder_.send(std::move(response));
+  if (!text || response.headers.find("Content-Encoding")) return responder_.send(std::move(response));
   const auto plain = std::make_shared<Response>(std::move(response));
   const auto answer = [responder = responder_, plain](core::Result<core::Bytes> compressed) {
     if (compressed.ok()) {
@@ -304,13 +307,13 @@ void Call::send(Response response) const {
 void Call::start(Response head) const { responder_.start(with_extra_headers(std::move(head))); }
 
 void Call::ok(std::string json) const {
-  if (pretty(request_))
+  if (pretty(*request_))
     if (auto indented = core::json::pretty(json); indented.ok()) json = std::move(*indented);
   send(Response::json(std::move(json)));
 }
 
 void Call::ok(std::string json, core::Index index) const {
-  if (pretty(request_))
+  if (pretty(*request_))
     if (auto indented = core::json::pretty(json); indented.ok()) json = std::move(*indented);
   auto response = Response::json(std::move(json));
   response.headers.set("X-Nomad-Index", std::to_string(index.value));
@@ -334,7 +337,7 @@ void Call::fail(int status, std::string_view words) const { send(Response::text(
 
 core::model::Origin Call::origin() const {
   return {.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
-          .address = asker_address(request_),
+          .address = asker_address(*request_),
           .user = user_};
 }
 

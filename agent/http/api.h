@@ -167,7 +167,7 @@ class Call {
 
   const Api& api() const { return *api_; }
   Gateway& gateway() const { return past_ ? *past_ : api_->gateway; }
-  const Request& request() const { return request_; }
+  const Request& request() const { return *request_; }
   // For answers in several pieces. All others use the functions below.
   const Responder& responder() const { return responder_; }
   const Asker& asker() const { return asker_; }
@@ -180,7 +180,7 @@ class Call {
   // responder.
   Call with_request(Request request) const;
   Call through(Responder responder) const;
-  bool is(net::http::Method method) const { return request_.method == method; }
+  bool is(net::http::Method method) const { return request_->method == method; }
   bool writes() const { return is(net::http::Method::put) || is(net::http::Method::post); }
   // The region that the request names; by default this agent's.
   std::string region() const;
@@ -256,7 +256,7 @@ class Call {
   net::relay::Hooks relay_hooks() const;
 
   const Api* api_;
-  Request request_;
+  std::shared_ptr<const Request> request_;  // shared by the copies of the call
   Asker asker_;
   Right right_ = Right::none;  // the one that was checked
   std::string id_;

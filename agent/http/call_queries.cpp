@@ -101,7 +101,7 @@ core::Result<core::server::Query> query_from(const Request& request, cs::QueryRe
 }
 
 core::Result<core::server::Query> Call::query(cs::QueryRequest kind) const {
-  TRY(auto query, query_from(request_, std::move(kind)));
+  TRY(auto query, query_from(*request_, std::move(kind)));
   if (!query.is<cs::ListJobs>() || asker_.free() || looks_only_at_job_stubs(query.filter)) {
     narrow(query);
   } else {
@@ -163,7 +163,7 @@ void Call::answer(const core::server::QueryAnswer& answer, std::string_view miss
   }
   net::http::Body body(answer.json);
   if (wrap != nullptr) body = net::http::Body(wrap(answer));
-  if (pretty(request_))
+  if (pretty(*request_))
     if (auto indented = core::json::pretty(body.text()); indented.ok())
       body = net::http::Body(std::move(*indented));
   auto response = Response::json(std::move(body));

@@ -9,6 +9,7 @@
 #include "agent/http/node/exec_handshake.h"
 #include "agent/http/own_node.h"
 #include "agent/http/pages.h"
+#include "agent/http/reads/object_reads.h"
 #include "agent/http/routes.h"
 #include "agent/http/token_guard.h"
 #include "agent/http/web.h"
@@ -252,15 +253,16 @@ net::http::Router routes(const Api& api) {
   std::set<std::string_view> readable;
   for (const auto& route : all_routes()) {
     const bool by_all = route.answers == For::node;
-    const auto call_of = [&api, &route, by_all](Request request, Responder responder) {
-      const Call call(api, std::move(request), std::move(responder));
-      return by_all && is_safe_from_pages(call, route) ? call.for_any_origin() : call;
+    const auto call_of = [&api, &route, by_all](Request&& request, Responder&& responder) {
+      Call call(api, std::move(request), std::move(responder));
+      if (by_all && is_safe_from_pages(call, route)) call = call.for_any_origin();
+      return call;
     };
     router.add(route.path,
                by_all ? route.methods & ~net::http::bit(net::http::Method::options) : route.methods,
-               [call_of, &route](Request request, Responder responder) {
+               with_object_reads(api, route, [call_of, &route](Request&& request, Responder&& responder) {
                  answer_at_its_moment(call_of(std::move(request), std::move(responder)), route, answer);
-               });
+               }));
     if (by_all && readable.insert(route.path).second)
       router.add(route.path, net::http::bit(net::http::Method::options),
                  [call_of](Request request, Responder responder) {
