@@ -45,8 +45,8 @@ void Agent::reopen_audit() {
 }
 
 net::http::Handler Agent::logged(net::http::Handler handler) {
-  return [this, log = log_.named("http"), handler = std::move(handler)](net::http::Request request,
-                                                                        net::http::Responder responder) {
+  return [this, log = log_.named("http"), handler = std::move(handler)](net::http::Request&& request,
+                                                                        net::http::Responder&& responder) {
     LOG(log, debug, "request", {"method", net::http::to_string(request.method)},
         {"path", http::path_to_log(request.path)});
     if (audit_)
@@ -125,7 +125,7 @@ core::Status Agent::start_http() {
         {"error", why});
   };
   http_ = std::make_unique<net::http::Server>(
-      loop_, logged([this](net::http::Request request, net::http::Responder responder) {
+      loop_, logged([this](net::http::Request&& request, net::http::Responder&& responder) {
         router_->dispatch(std::move(request), std::move(responder));
       }),
       options);

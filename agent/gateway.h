@@ -98,6 +98,9 @@ class Gateway {
   virtual std::vector<std::string> names(core::model::RecordKind) const { return {}; }
   // Makes another server the leader: the named one, or without a name the most up-to-date one.
   virtual void hand_over(core::server::ServerName to, net::uv::Done<core::server::HandedOver> done) = 0;
+  // What identify() would answer at once, by this server's state: the same object while the token and all
+  // policies stay as they are. Null for a proof, a token that would be refused, and on other agents.
+  virtual core::acl::IdentityPtr identity_now(std::string_view /*secret*/) { return nullptr; }
 };
 
 }  // namespace agent

@@ -44,6 +44,7 @@ class LocalGateway final : public Gateway {
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) override {
     identities_.identify_forwarded(secret, std::move(done));
   }
+  core::acl::IdentityPtr identity_now(std::string_view secret) override { return identities_.now(secret); }
   std::shared_ptr<const std::string> prove(std::string_view secret, core::acl::ProofScope scope) override {
     return identities_.prove(secret, std::move(scope));
   }

@@ -234,6 +234,14 @@ bool has_surrogates(std::string_view json) {
 
 std::string with_controls_escaped(std::string json) {
   std::size_t at = 0;
+  // The compiler uses vector instructions for blocks of a known size.
+  constexpr std::size_t kBlock = 256;
+  for (; json.size() - at >= kBlock; at += kBlock) {
+    const char* const block = json.data() + at;
+    unsigned char least = 0xff;
+    for (std::size_t i = 0; i < kBlock; ++i) least = std::min(least, static_cast<unsigned char>(block[i]));
+    if (least < 0x20) break;
+  }
   while (at < json.size() && !has_below(word_at(json, at), 0x20)) at += sizeof(std::uint64_t);
   if (at >= json.size()) return json;
   std::string out(json, 0, at);

@@ -5,15 +5,14 @@
 
 #include "core/model/job/identity.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/rpc/identity_claims.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {
 namespace {
 
-// Tokens that are cached. When there are more, the cache is cleared.
-constexpr std::size_t kKnownMax = 16384;
+// Verified workload identities that are cached. When there are more, the cache is cleared.
+constexpr std::size_t kSignedMax = 4096;
 
 std::string digest_of(std::string_view secret) {
   return secret.empty() ? std::string() : net::secure::secret_digest(secret);
@@ -33,8 +32,11 @@ Identities::Identities(net::uv::Loop& loop, ServerDriver& driver, Queries& queri
                 report(shown, std::move(done));
               }) {}
 
-core::Result<core::acl::Report> Identities::report(const std::string& shown) const {
-  if (is_of_task(shown)) return task_of(shown);
+core::Result<core::acl::Report> Identities::report(const std::string& shown) {
+  if (is_of_task(shown)) {
+    TRY(const auto running, task_of(shown));
+    return report(running);
+  }
   TRY(auto found, core::acl::look_up(*driver_.view(), shown));
   if (found.expires.at.set() && found.expires.at <= loop_.wall())
     return core::Error{core::Errc::denied, "ACL token expired"};
@@ -42,48 +44,69 @@ core::Result<core::acl::Report> Identities::report(const std::string& shown) con
 }
 
 core::Result<core::acl::IdentityPtr> Identities::living(const core::acl::IdentityPtr& identity) const {
-  if (identity->expired(loop_.wall())) return core::Error{core::Errc::denied, "ACL token expired"};
+  if (identity->expires.at.set() && identity->expired(loop_.wall()))
+    return core::Error{core::Errc::denied, "ACL token expired"};
   return identity;
 }
 
-core::Result<core::acl::Report> Identities::task_of(std::string_view token) const {
-  const core::Error refused{
-      core::Errc::denied,
-      "Permission denied: the workload identity is not valid for this cluster, or its allocation has ended"};
+// Null if it is not for this cluster. The result is valid until the next call.
+Identities::Signed* Identities::verified(std::string_view token) {
+  if (auto keys = driver_.view()->root_keys(); keys != signing_keys_) {
+    signing_keys_ = std::move(keys);
+    signed_.clear();
+  }
+  if (const auto known = signed_.find(token); known != signed_.end()) return &known->second;
   const auto claims = secrets_.claims(token);
-  if (!claims.ok()) return refused;
-  const auto shown = core::from_json<core::server::TaskClaims>(*claims);
-  if (!shown.ok() || shown->audience != core::model::kOwnAudience) return refused;
-  const auto alloc = driver_.view()->alloc(shown->alloc);
-  if (!alloc || !alloc->job || alloc->client_terminal()) return refused;
-  auto out = core::acl::look_up(*driver_.view(), core::model::workload_of(*alloc, shown->task));
-  out.name = "task " + shown->task + " of allocation " + alloc->id.text;
+  if (!claims.ok()) return nullptr;
+  auto shown = core::from_json<core::server::TaskClaims>(*claims);
+  if (!shown.ok() || shown->audience != core::model::kOwnAudience) return nullptr;
+  if (signed_.size() >= kSignedMax) signed_.clear();
+  return &signed_.emplace(token, Signed{std::move(*shown), nullptr, nullptr}).first->second;
+}
+
+core::Result<Identities::Running> Identities::task_of(std::string_view token) {
+  auto* const shown = verified(token);
+  const auto alloc = shown == nullptr ? nullptr : driver_.view()->alloc(shown->claims.alloc);
+  if (!alloc || !alloc->job || alloc->client_terminal())
+    return core::Error{core::Errc::denied,
+                       "Permission denied: the workload identity is not valid for this cluster, or its "
+                       "allocation has ended"};
+  return Running{shown, core::model::workload_of(*alloc, shown->claims.task)};
+}
+
+core::acl::Report Identities::report(const Running& running) const {
+  auto out = core::acl::look_up(*driver_.view(), running.task);
+  out.name = "task " + running.token->claims.task + " of allocation " + running.token->claims.alloc.text;
   return out;
 }
 
-void Identities::forget_if_changed() {
-  const auto index = driver_.view()->records_index();
-  if (std::exchange(known_at_, index) == index && known_.size() + known_tasks_.size() < kKnownMax) return;
-  known_.clear();
-  known_tasks_.clear();
-}
-
 core::acl::IdentityPtr Identities::of_task(const core::model::Workload& task) {
-  forget_if_changed();
-  auto& known = known_tasks_[task];
-  if (!known) known = core::acl::identify(core::acl::look_up(*driver_.view(), task));
-  return known;
+  return known_.of_task(*driver_.view(), task);
 }
 
 core::Result<core::acl::IdentityPtr> Identities::find(std::string_view secret) {
   if (is_of_task(secret)) {
-    TRY(const auto task, task_of(secret));
-    return core::acl::identify(task);
+    TRY(const auto running, task_of(secret));
+    auto& token = *running.token;
+    if (auto rights = of_task(running.task); rights != token.rights) {
+      token.rights = std::move(rights);
+      token.identity = core::acl::identify(report(running));
+    }
+    return token.identity;
   }
-  forget_if_changed();
-  if (const auto known = known_.find(secret); known != known_.end()) return living(known->second);
-  TRY(const auto found, report(digest_of(secret)));
-  return known_.emplace(secret, core::acl::identify(found)).first->second;
+  const auto& view = *driver_.view();
+  if (const auto known = known_.find(view, secret)) return living(known);
+  const auto digest = digest_of(secret);
+  TRY(const auto found, report(digest));
+  auto identity = core::acl::identify(found);
+  known_.add(view, secret, digest, identity);
+  return identity;
+}
+
+core::acl::IdentityPtr Identities::now(std::string_view secret) {
+  if (core::acl::issuer_of(secret)) return nullptr;
+  auto found = find(secret);
+  return found.ok() ? std::move(*found) : nullptr;
 }
 
 void Identities::identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {

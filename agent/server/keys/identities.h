@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: MPL-2.0
-// Finds out who a token belongs to, by this server's state. Results are cached until operators change any
-// record of the state (policies, tokens, ...), so most requests need only one hash lookup.
+// Finds out who a token belongs to, by this server's state. Results are cached while they hold
+// (core/acl/known_tokens.h), and so are verified signatures, so most requests need only one hash lookup.
 #pragma once
 
 #include <map>
 #include <string>
 #include <string_view>
-#include <unordered_map>
+#include <vector>
 
 #include "agent/server/keys/proofs.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
-#include "core/acl/identity.h"
+#include "core/acl/known_tokens.h"
+#include "core/server/rpc/identity_claims.h"
 #include "net/uv/lifetime.h"
 
 namespace agent::server {
@@ -27,6 +28,8 @@ class Identities {
   // Errc::denied: the token does not exist or has expired. An unknown token is looked up again once this
   // server's state is current, since it may have been created a moment ago on another server.
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done);
+  // See Gateway::identity_now().
+  core::acl::IdentityPtr now(std::string_view secret);
   // Looks a token up in the state, for agents that have no state. `shown`: the digest of its secret, or
   // the whole identity of a task. Looked up again as by identify().
   void report(const std::string& shown, net::uv::Done<core::acl::Report> done);
@@ -38,27 +41,34 @@ class Identities {
   core::acl::IdentityPtr of_task(const core::model::Workload& task);
 
  private:
-  core::Result<core::acl::Report> report(const std::string& shown) const;
+  // A workload identity whose signature is right.
+  struct Signed {
+    core::server::TaskClaims claims;
+    core::acl::IdentityPtr rights;    // of the task, when `identity` was made; null: none was
+    core::acl::IdentityPtr identity;  // the same rights, with the task's name
+  };
+  struct Running {
+    Signed* token;
+    core::model::Workload task;
+  };
+  core::Result<core::acl::Report> report(const std::string& shown);
   core::Result<core::acl::IdentityPtr> find(std::string_view secret);
+  Signed* verified(std::string_view token);
   // Accepts the workload identity that servers signed for a task, while the task runs.
-  core::Result<core::acl::Report> task_of(std::string_view token) const;
-  void forget_if_changed();
+  core::Result<Running> task_of(std::string_view token);
+  core::acl::Report report(const Running& running) const;
   // Whether another server may know more than this one.
   bool may_be_behind() const { return !driver_.leads() || !driver_.alone(); }
   core::Result<core::acl::IdentityPtr> living(const core::acl::IdentityPtr& identity) const;
 
-  struct Hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>{}(text); }
-  };
   net::uv::Loop& loop_;
   ServerDriver& driver_;
   Queries& queries_;
   Secrets& secrets_;
   Proofs proofs_;
-  std::unordered_map<std::string, core::acl::IdentityPtr, Hash, std::equal_to<>> known_;  // by secret
-  std::map<core::model::Workload, core::acl::IdentityPtr> known_tasks_;
-  core::Index known_at_;
+  core::acl::KnownTokens known_;
+  std::map<std::string, Signed, std::less<>> signed_;  // by token
+  std::vector<core::model::RootKeyPtr> signing_keys_;  // with which those were verified
   net::uv::Lifetime lifetime_;
 };
 

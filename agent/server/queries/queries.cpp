@@ -8,6 +8,7 @@
 #include "core/base/json_text.h"
 #include "core/base/limits.h"
 #include "core/server/queries/view_answers.h"
+#include "store/state/read/from_view.h"
 
 namespace agent::server {
 namespace {
@@ -31,6 +32,10 @@ core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
   return converted(store::state::answer(db, query));
 }
 
+core::Result<QueryAnswer> from_view(const core::model::StateView& view, const Query& query) {
+  return converted(store::state::answer_from_view(view, query));
+}
+
 // So many instances of a service are encoded in less time than a round trip to a thread takes.
 constexpr std::size_t kInstancesOnLoopMax = 64;
 
@@ -42,8 +47,8 @@ InTurns::Lane lane_of(const Query& query) {
 
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
                                       const Query& query) {
-  if (query.is<cs::ListAllocs>() && !query.reverse)
-    return converted(store::state::list_allocs(db, view, query));
+  // In memory, a filter needs no decoding, and the state stays the same from page to page.
+  if (query.is<cs::ListAllocs>() && store::state::view_can_answer(query)) return from_view(view, query);
   const auto source = query.info().source;
   const bool in_memory = source == ReadFrom::view || source == ReadFrom::child;
   return in_memory ? cs::view_answer(view, query) : from_rows(db, query);
@@ -66,6 +71,7 @@ Queries::Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, co
       dry_runs_(loop),
       in_turns_(loop),
       kept_(loop),
+      confirm_all_(loop, [this] { confirm_all(); }),
       timer_(loop, [this] { act_on_due(); }) {
   driver_.on_leader([this] {
     reading_.leader_changed(driver_.leadership(), loop_.now());
@@ -87,7 +93,7 @@ core::Result<std::unique_ptr<Queries>> Queries::open(net::uv::Loop& loop, Server
   return queries;
 }
 
-Queries::Ticket Queries::admit(Query query, Done done, bool reads) {
+Queries::Ticket Queries::admit(Query&& query, Done&& done, bool reads) {
   open_.try_emplace(++last_ticket_, Asked{.query = std::move(query),
                                           .done = std::move(done),
                                           .at = loop_.now(),
@@ -98,6 +104,14 @@ Queries::Ticket Queries::admit(Query query, Done done, bool reads) {
 
 void Queries::ask(Query query, Done done) {
   driver_.meters().rpc_queries.add();
+  if (Reading::at_once(query, driver_.leadership())) {
+    const auto began = loop_.now();
+    if (auto found = kept_.object(*driver_.view(), query)) {
+      note_leader(*found);
+      driver_.meters().of(query.request).add(loop_.now() - began);
+      return done(std::move(*found));
+    }
+  }
   const auto ticket = admit(std::move(query), std::move(done), true);
   const auto& asked = open_.at(ticket).query;
   if (asked.cancellation)
@@ -137,9 +151,17 @@ void Queries::arm() {
 }
 
 void Queries::start(Ticket ticket, Reading::Confirm) {
-  driver_.barrier(lifetime_.guard([this, ticket](const core::Result<core::server::Answer>& current) {
-    act(ticket, reading_.confirmed(ticket, current.ok() ? core::ok_status() : current.error(), loop_.now()));
-  }));
+  unconfirmed_.push_back(ticket);
+  confirm_all_.schedule();
+}
+
+// The queries of one turn share a barrier, which is asked for after all of them.
+void Queries::confirm_all() {
+  driver_.barrier(lifetime_.guard(
+      [this, tickets = std::exchange(unconfirmed_, {})](const core::Result<core::server::Answer>& current) {
+        const auto status = current.ok() ? core::ok_status() : current.error();
+        for (const auto ticket : tickets) act(ticket, reading_.confirmed(ticket, status, loop_.now()));
+      }));
 }
 
 void Queries::start(Ticket ticket, const Reading::Read& read) {
@@ -163,8 +185,9 @@ void Queries::wake(Ticket ticket) {
   in_turns_.run(InTurns::blocking, [this, ticket, next = std::move(next)] { act(ticket, next); });
 }
 
-// A watch wakes as soon as a change is in memory, but this reads the database, which may not have it yet:
-// wait for that. If the disk is full the database stays behind; then only stale queries are answered.
+// A watch wakes as soon as a change is in memory, but the database may not have it yet. What only the
+// database can answer waits for that. If the disk is full it stays behind; then only stale queries are
+// answered.
 void Queries::read(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   if (auto found = kept_.object(*driver_.view(), query)) return end_read(ticket, std::move(*found));
@@ -175,7 +198,7 @@ void Queries::read(Ticket ticket) {
     return end_read(ticket, settings());
   const auto source = query.info().source;
   if (source == ReadFrom::child) return dry_run(ticket, query);
-  if (source == ReadFrom::view) return read_list(ticket, query);
+  if (source == ReadFrom::view || query.state || is_for_view(query)) return read_list(ticket, query);
   if (source == ReadFrom::keyring)
     return secrets_.keys(query, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
       end_read(ticket, std::move(keys));
@@ -189,6 +212,11 @@ void Queries::read(Ticket ticket) {
       read_stored(ticket);
     });
   }));
+}
+
+// A database that is up to date has most of the JSON ready.
+bool Queries::is_for_view(const Query& query) const {
+  return !driver_.stored() && store::state::view_can_answer(query);
 }
 
 void Queries::read_stored(Ticket ticket) {
@@ -233,8 +261,12 @@ void Queries::read_list(Ticket ticket, const Query& query) {
 
 Readers::Work Queries::begin_list_read(const std::shared_ptr<ListRead>& read) {
   by_key_.erase(read->key);
-  return [read, view = read->query.state ? read->query.state : driver_.view()](store::Connection& db) {
-    auto& answer = read->answer.emplace(answer_from(*view, db, read->query));
+  // The source is chosen only now, since the last asker may have come after changes that the first did not
+  // see.
+  return [read, view = read->query.state ? read->query.state : driver_.view(),
+          in_memory = is_for_view(read->query)](store::Connection& db) {
+    auto& answer =
+        read->answer.emplace(in_memory ? from_view(*view, read->query) : answer_from(*view, db, read->query));
     if (answer.ok() && read->query.is<cs::ListAllocs>() && !answer->next_token.empty()) answer->state = view;
   };
 }
@@ -309,19 +341,23 @@ void Queries::end_read(Ticket ticket, core::Result<QueryAnswer> answer) {
   act(ticket, std::move(next));
 }
 
+void Queries::note_leader(QueryAnswer& answer) const {
+  answer.known_leader = driver_.leads();
+  if (answer.known_leader) return;
+  const auto status = driver_.status();
+  answer.known_leader = status.leader.has_value();
+  if (status.heard_from_leader_at) answer.last_contact = loop_.now() - *status.heard_from_leader_at;
+}
+
 void Queries::start(Ticket ticket, Reading::Finish) {
   auto answer = std::move(open_.at(ticket).answer);
-  answer.known_leader = driver_.leads();
-  if (!answer.known_leader) {
-    const auto status = driver_.status();
-    answer.known_leader = status.leader.has_value();
-    if (status.heard_from_leader_at) answer.last_contact = loop_.now() - *status.heard_from_leader_at;
-  }
+  note_leader(answer);
   finish(ticket, std::move(answer));
 }
 
 void Queries::finish(Ticket ticket, core::Result<QueryAnswer> answer) {
-  const auto asked = std::move(open_.extract(ticket).mapped());
+  const auto node = open_.extract(ticket);
+  const auto& asked = node.mapped();
   if (asked.watch != 0) driver_.unwatch(asked.watch);
   if (asked.reads) driver_.meters().of(asked.query.request).add(loop_.now() - asked.at);
   if (asked.query.cancellation) asked.query.cancellation->on_cancel({});

@@ -4,7 +4,8 @@
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
-// the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h).
+// the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h), and
+// so are their lists while the database is behind (store/state/read/from_view.h).
 #pragma once
 
 #include <memory>
@@ -59,7 +60,7 @@ class Queries {
   struct ListRead;  // for all callers with the same query
 
   Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, core::Rng rng);
-  Ticket admit(core::server::Query query, Done done, bool reads);
+  Ticket admit(core::server::Query&& query, Done&& done, bool reads);
   void cancel(Ticket ticket, core::server::Cancellation::Mode mode);
   void stop_waiting(Ticket ticket);
   void act(Ticket ticket, Reading::Move move);
@@ -68,12 +69,14 @@ class Queries {
   void start(Ticket, Reading::Wait) { arm(); }
   void start(Ticket ticket, Reading::Finish);
   void start(Ticket ticket, Reading::GiveUp over) { finish(ticket, std::move(over.error)); }
+  void confirm_all();
   void watch(Ticket ticket, core::Instant until);
   void wake(Ticket ticket);
   void act_on_due();
   void arm();
 
   void read(Ticket ticket);
+  bool is_for_view(const core::server::Query& query) const;
   void read_stored(Ticket ticket);
   void read_service(Ticket ticket);
   void read_list(Ticket ticket, const core::server::Query& query);
@@ -81,6 +84,7 @@ class Queries {
   void end_list_read(const ListRead& read);
   void dry_run(Ticket ticket, const core::server::Query& query);
   void end_read(Ticket ticket, core::Result<core::server::QueryAnswer> answer);
+  void note_leader(core::server::QueryAnswer& answer) const;
   void finish(Ticket ticket, core::Result<core::server::QueryAnswer> answer);
   // All reads on the loop between two writes of the database share one transaction: locking and unlocking the
   // database took longer than finding a row.
@@ -102,6 +106,8 @@ class Queries {
   DryRuns dry_runs_;
   InTurns in_turns_;
   KeptAnswers kept_;
+  std::vector<Ticket> unconfirmed_;  // they need a barrier, which is not asked for yet
+  net::uv::Deferred confirm_all_;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };

@@ -132,34 +132,6 @@ Result<Answer> list_allocs(Connection& db, const ListOptions& options) {
   return std::move(page).finish(index);
 }
 
-// The database may be ahead of the view, and the index must not promise more than the list has.
-Result<Answer> list_allocs(Connection& db, const model::StateView& view, const core::server::Query& query) {
-  ASSERT(!query.reverse);
-  const auto& request = query.request.as<core::server::ListAllocs>();
-  TRY(const auto prefix, uuid_prefix("alloc", query.prefix));
-  TRY(const auto chosen, Chosen::by({.filter = query.filter}));
-  TRY(const auto index, last_index(db, Table::allocs));
-  Page page(query.per_page);
-  Result<bool> wanted = true;
-  core::json::Writer row;
-  view.scan_allocs(std::max(prefix, query.next_token), [&](const model::Allocation& alloc) {
-    if (!alloc.id.text.starts_with(prefix)) return false;
-    if (query.ns != "*" && alloc.ns != query.ns) return true;
-    wanted = chosen.has(alloc);
-    if (!wanted.ok() || !*wanted) return wanted.ok();
-    if (!page.begin_item(alloc.id.text)) return false;
-    model::write_alloc_stub(row, alloc, alloc.job->type, request.resources, request.task_states);
-    // Rows are of similar sizes: this saves copying a page each time it grows.
-    if (page.out().size() == 1)
-      page.out().reserve(std::min<std::size_t>(query.per_page, 1000) * row.view().size() * 9 / 8);
-    page.out() += row.view();
-    row.clear();
-    return true;
-  });
-  TRY(std::move(wanted));
-  return std::move(page).finish(std::min(index, view.index()));
-}
-
 Result<Answer> list_job_allocs(Connection& db, const model::JobKey& job, bool all,
                                const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));

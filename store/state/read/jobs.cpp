@@ -9,8 +9,6 @@
 namespace store::state {
 namespace {
 
-std::string token(std::string_view ns, std::string_view id) { return std::string(ns).append(".").append(id); }
-
 // Selects job versions joined with their job.
 std::string select_versions() {
   return "SELECT " + columns(kJobTable, "j") + ", " + columns(kVersionTable, "v") +
@@ -35,15 +33,6 @@ Result<model::Job> read_version_of_job(const Query& query) {
     TRY(take_current(job, row));
   }
   return job;
-}
-
-// The first job of a page. A token is "<namespace>.<id>"; namespaces contain no dot.
-model::JobKey first_key(const ListOptions& options) {
-  const auto dot = options.next_token.find('.');
-  if (dot != std::string::npos)
-    return {options.next_token.substr(0, dot), {options.next_token.substr(dot + 1)}};
-  if (options.reverse) return {"\xff", {""}};  // sorts after all others
-  return {options.ns == "*" ? "" : options.ns, {options.prefix}};
 }
 
 Result<bool> is_chosen(Connection& db, const JobRow& row, const Chosen& chosen) {
@@ -79,8 +68,20 @@ void append_job_stub(std::string& out, const JobRow& row, std::string_view meta)
 
 }  // namespace
 
+std::string job_token(std::string_view ns, std::string_view id) {
+  return std::string(ns).append(".").append(id);
+}
+
+model::JobKey first_job(const ListOptions& options) {
+  const auto dot = options.next_token.find('.');
+  if (dot != std::string::npos)
+    return {options.next_token.substr(0, dot), {options.next_token.substr(dot + 1)}};
+  if (options.reverse) return {"\xff", {""}};  // sorts after all others
+  return {options.ns == "*" ? "" : options.ns, {options.prefix}};
+}
+
 Result<Answer> list_jobs(Connection& db, const ListOptions& options) {
-  const auto first = first_key(options);
+  const auto first = first_job(options);
   const auto range = range_of(options.prefix, {});
   TRY(const auto chosen, Chosen::by(options));
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
@@ -95,7 +96,7 @@ Result<Answer> list_jobs(Connection& db, const ListOptions& options) {
     TRY(const auto row, read_row(kJobTable, rows));
     TRY(const bool wanted, is_chosen(db, row, chosen));
     if (!wanted) continue;
-    if (!page.begin_item(token(row.ns, row.id))) break;
+    if (!page.begin_item(job_token(row.ns, row.id))) break;
     std::string meta;
     if (options.resources) {
       TRY(const auto version,

@@ -44,6 +44,11 @@ class Chosen {
 };
 // Normalises a UUID prefix: lower case, with hyphens. `what` names the kind of object in error messages.
 Result<std::string> uuid_prefix(std::string_view what, std::string_view prefix);
+// Node ids need not be UUIDs, so no prefix is refused. Hyphens are added if they are missing.
+std::string node_prefix(const std::string& prefix);
+// The token of a page of jobs is "<namespace>.<id>"; namespaces contain no dot.
+std::string job_token(std::string_view ns, std::string_view id);
+model::JobKey first_job(const ListOptions& options);
 
 // Builds a JSON array of at most one page.
 class Page {

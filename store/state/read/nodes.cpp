@@ -5,14 +5,6 @@
 namespace store::state {
 namespace {
 
-// Node ids need not be UUIDs, so no prefix is refused. Hyphens are added if they are missing.
-std::string node_prefix(const std::string& prefix) {
-  const bool plain = prefix.size() <= 8 || prefix.find('-') != std::string::npos;
-  if (plain) return prefix;
-  auto uuid = uuid_prefix("node", prefix);
-  return uuid.ok() ? std::move(uuid).value() : prefix;
-}
-
 // For lists with members that the stored stub does not have, or with a filter on such members: decodes each
 // node.
 Result<Answer> list_whole(Connection& db, const Range& range, const Chosen& chosen,
@@ -36,6 +28,13 @@ Result<Answer> list_whole(Connection& db, const Range& range, const Chosen& chos
 }
 
 }  // namespace
+
+std::string node_prefix(const std::string& prefix) {
+  const bool plain = prefix.size() <= 8 || prefix.find('-') != std::string::npos;
+  if (plain) return prefix;
+  auto uuid = uuid_prefix("node", prefix);
+  return uuid.ok() ? std::move(uuid).value() : prefix;
+}
 
 Result<Answer> list_nodes(Connection& db, const ListOptions& options) {
   const auto range = range_of(node_prefix(options.prefix), options);

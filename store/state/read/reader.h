@@ -56,10 +56,6 @@ core::Result<core::raft::SnapshotMeta> read_meta(Connection& db);
 // (store/state/books.h).
 core::Result<core::Index> read_index(Connection& db);
 
-// The list of allocations from a state in memory, which needs no decoding for a filter, and stays the same
-// from page to page. REQUIRES: a ListAllocs, not reversed.
-core::Result<Answer> list_allocs(Connection& db, const core::model::StateView& view,
-                                 const core::server::Query& query);
 // The index at which the table last changed: X-Nomad-Index of a list of its objects.
 core::Result<core::Index> last_index(Connection& db, Table table);
 
