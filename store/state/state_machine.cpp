@@ -123,6 +123,7 @@ struct StateMachine::State {
   std::optional<Error> failed;
   Omitted omitted;
   bool migrated = false;
+  bool loaded = true;
 
   explicit State(Connection opened) : db(std::move(opened)) {}
 
@@ -274,7 +275,29 @@ struct StateMachine::State {
     return core::ok_status();
   }
 
+  Status load_outline() {
+    loaded = false;
+    TRY(load_meta(db, books));
+    TRY(load_nodes(db, cluster));
+    return load_records(db, cluster);
+  }
+
+  // The server runs meanwhile. The lock keeps other programs from writing between the reads of two tables.
+  Status load_rest(std::atomic<bool>& stop) {
+    TRY(const auto lock, Transaction::begin(db, Transaction::Kind::write));
+    const auto outlined = books.position.meta();
+    db.interrupt_by(&stop);
+    const auto read = load_all(db);
+    db.interrupt_by(nullptr);
+    TRY(read);
+    if (books.position.meta() != outlined)
+      return Error{Errc::corrupt, db.path() + ": the database has changed since the server started"};
+    loaded = true;
+    return core::ok_status();
+  }
+
   Status install(const std::string& image) {
+    ASSERT(loaded);
     TRY(db.copy_from(image));
     TRY(migrate(db));  // the image may come from an older release
     return load_all(db);
@@ -316,7 +339,10 @@ struct StateMachine::State {
   }
 };
 
-Result<StateMachine> StateMachine::open(const std::string& path) {
+Result<StateMachine> StateMachine::open(const std::string& path) { return open(path, false); }
+Result<StateMachine> StateMachine::open_outline(const std::string& path) { return open(path, true); }
+
+Result<StateMachine> StateMachine::open(const std::string& path, bool outline) {
   TRY(auto db, Connection::open(path, {.application_id = kApplicationId,
                                        .cache_kib = kCacheKib,
                                        .checkpoint_pages = kCheckpointPages}));
@@ -324,7 +350,10 @@ Result<StateMachine> StateMachine::open(const std::string& path) {
   TRY(migrate(db));
   auto state = std::make_unique<State>(std::move(db));
   state->migrated = version != 0 && version != kSchemaVersion;
-  TRY(load_rows(state->db, state->cluster, state->books));
+  if (outline && version == kSchemaVersion)
+    TRY(state->load_outline());
+  else
+    TRY(load_rows(state->db, state->cluster, state->books));
   state->publish();
   TRY(set_busy_timeout(state->db, kBusyTimeout));
   return StateMachine(std::move(state));
@@ -335,7 +364,16 @@ StateMachine::StateMachine(StateMachine&&) noexcept = default;
 StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 StateMachine::~StateMachine() = default;
 
+bool StateMachine::loaded() const { return state_->loaded; }
+
+Status StateMachine::load(std::atomic<bool>& stop) {
+  ASSERT(!state_->loaded);
+  if (state_->failed) return *state_->failed;
+  return state_->note(state_->load_rest(stop));
+}
+
 Result<Batch> StateMachine::advance(std::span<const raft::Entry> entries) {
+  ASSERT(state_->loaded);
   if (state_->failed) return *state_->failed;
   if (entries.empty()) return Batch{};
   auto batch = state_->advance(entries);

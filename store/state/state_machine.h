@@ -11,6 +11,7 @@
 // Used by one thread, the applier. Views are immutable and may be used on any thread.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <span>
@@ -57,9 +58,18 @@ class StateMachine {
   // inconsistent or of another kind: remove it and rebuild it. Errc::busy while another program has it
   // locked.
   static core::Result<StateMachine> open(const std::string& path);
+  // The same, but reads only an outline: the position in the log, the nodes and the records. Call load()
+  // before anything is applied or installed. A file of an earlier release is read whole.
+  static core::Result<StateMachine> open_outline(const std::string& path);
   StateMachine(StateMachine&&) noexcept;
   StateMachine& operator=(StateMachine&&) noexcept;
   ~StateMachine();
+
+  // False: view() is an outline.
+  bool loaded() const;
+  // Reads the whole state. Errors as for open(); after Errc::busy it may be called again. Fails soon after
+  // another thread has set `stop`. REQUIRES: !loaded().
+  core::Status load(std::atomic<bool>& stop);
 
   // Sets the entries to skip.
   void omit(Omitted omitted);
@@ -102,6 +112,7 @@ class StateMachine {
 
  private:
   struct State;
+  static core::Result<StateMachine> open(const std::string& path, bool outline);
   explicit StateMachine(std::unique_ptr<State> state);
   std::unique_ptr<State> state_;
 };
