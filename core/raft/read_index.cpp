@@ -39,6 +39,16 @@ void refuse(State& s, const WaitingRead& read, Errc code, const char* why, Outpu
   }
 }
 
+// A follower's request shows that the follower was still in this term after its read began, as an answer to a
+// round would. Among three voters that is the majority.
+bool is_confirmed_by_asker(const State& s, const WaitingRead& read) {
+  if (!read.asker) return false;
+  Quorum<int> quorum;
+  for (const auto& peer : s.configuration().peers)
+    if (peer.voter) quorum.add(peer.id == s.config.self || peer.id == *read.asker ? 1 : 0);
+  return quorum.reached() == 1;
+}
+
 void take_up(State& s, WaitingRead read, Output& out) {
   auto& lead = *s.lead;
   read.index = read_index(s);
@@ -166,7 +176,9 @@ void on_message(State& s, const ServerId& from, const HeartbeatReply& r, Output&
 void on_message(State& s, const ServerId& from, const ReadRequest& r, Output& out) {
   WaitingRead read{r.ticket, from, {}, 0};
   if (!s.lead || r.term != s.hard.term) return refuse(s, read, Errc::no_leader, "", out);
-  take_up(s, std::move(read), out);
+  if (!is_confirmed_by_asker(s, read)) return take_up(s, std::move(read), out);
+  read.index = read_index(s);
+  answer(s, read, out);
 }
 
 void on_message(State& s, const ServerId& from, const ReadReply& r, Output& out) {
