@@ -59,6 +59,8 @@ class Agent {
   // Leaves gracefully: a client marks its node as down, so that its work is placed elsewhere at once; a
   // server gives up its vote and leaves gossip.
   void leave(net::uv::Done<core::Unit> done);
+  // After `on_failed`: a new agent with the same configuration repairs what has made this one fail.
+  bool must_start_again() const { return server_ && server_->must_start_again(); }
 
  private:
   Agent(net::uv::Loop& loop, const config::Config& config, metrics::Telemetry& telemetry,
@@ -66,6 +68,7 @@ class Agent {
   core::Status start_roles(std::function<void(const core::Error&)> on_failed);
   core::Status start_audit();
   net::http::Handler logged(net::http::Handler handler);  // in the log, and the audit log if there is one
+  net::http::Handler once_loaded(net::http::Handler handler);  // holds requests while the server loads
   core::Status start_http();
   void start_tunnels(net::http::ServerOptions options);
   void start_task_api(net::http::ServerOptions options);

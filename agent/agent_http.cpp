@@ -44,9 +44,23 @@ void Agent::reopen_audit() {
     LOG(log_, error, "cannot reopen the audit log; writing to the old file", {"error", opened.error()});
 }
 
+// Even the token of a request may be unknown in the outline of the state, so only routes that need none pass.
+net::http::Handler Agent::once_loaded(net::http::Handler handler) {
+  if (!server_ || !server_->loading()) return handler;
+  return [this, handler = std::move(handler)](net::http::Request&& request,
+                                              net::http::Responder&& responder) {
+    if (!server_->loading() || request.path == "/v1/agent/health" || request.path == "/v1/metrics")
+      return handler(std::move(request), std::move(responder));
+    server_->when_loaded(lifetime_.guard([this, handler, request, responder](const core::Status& loaded) {
+      if (loaded.ok()) return handler(net::http::Request(request), net::http::Responder(responder));
+      http::Call(*api_, net::http::Request(request), net::http::Responder(responder)).fail(loaded.error());
+    }));
+  };
+}
+
 net::http::Handler Agent::logged(net::http::Handler handler) {
-  return [this, log = log_.named("http"), handler = std::move(handler)](net::http::Request&& request,
-                                                                        net::http::Responder&& responder) {
+  return [this, log = log_.named("http"), handler = once_loaded(std::move(handler))](
+             net::http::Request&& request, net::http::Responder&& responder) {
     LOG(log, debug, "request", {"method", net::http::to_string(request.method)},
         {"path", http::path_to_log(request.path)});
     if (audit_)

@@ -14,6 +14,7 @@
 #include "core/base/fields.h"
 #include "core/base/version.h"
 #include "core/server/commands/members.h"
+#include "core/server/still_loading.h"
 
 namespace agent {
 namespace {
@@ -151,7 +152,10 @@ http::Self Agent::self() {
   if (client_)
     self.client_health = [this, healthy] { return healthy(!client_->servers().empty(), "no known servers"); };
   if (server_)
-    self.server_health = [this, healthy] { return healthy(server_->has_leader(), "No cluster leader"); };
+    self.server_health = [this, healthy] {
+      if (server_->loading()) return healthy(false, core::server::kStillLoading);
+      return healthy(server_->has_leader(), "No cluster leader");
+    };
   offer_rendezvous(self);
   return self;
 }

@@ -124,9 +124,11 @@ class Run {
     repair_.reset();
     agent_.reset();
     signals_.clear();
-    if (started_) LOG(log_, info, "shutdown complete");
+    if (started_ && !again_) LOG(log_, info, "shutdown complete");
     return code_;
   }
+  // After go(): the agent has ended only to be started again.
+  bool again() const { return again_; }
 
  private:
   // Called just before the loop runs: until then, a signal ends the process by default.
@@ -204,6 +206,7 @@ class Run {
   void caught(std::string_view name, bool graceful, int code) {
     console_.out("==> Caught signal: " + std::string(name));
     manager_.stopping();
+    again_ = false;
     if (stopping_) return end(1);
     if (!agent_) return end(code);
     stopping_ = true;
@@ -238,6 +241,12 @@ class Run {
   }
 
   void failed(const core::Error& error) {
+    if (agent_ && agent_->must_start_again()) {
+      if (stopping_) return;
+      LOG(log_, info, "the agent starts again; its tasks keep running");
+      again_ = true;
+      return end(1);
+    }
     LOG(log_, error, "the agent cannot continue", {"error", error});
     end(1);
   }
@@ -292,7 +301,7 @@ class Run {
   std::unique_ptr<Agent> agent_;
   std::vector<std::unique_ptr<net::uv::Signal>> signals_;
   net::uv::Timer deadline_, alive_, patience_;
-  bool stopping_ = false, started_ = false, ended_ = false;
+  bool stopping_ = false, started_ = false, ended_ = false, again_ = false;
   int code_ = 1;
 };
 
@@ -341,7 +350,10 @@ int run_with(const config::Flags& flags, const Console& console) {
     config->data_dir = scratch.path();
     config::complete(*config);
   }
-  return Run(flags, loaded, std::move(*config), console).go();
+  for (;;) {
+    Run run(flags, loaded, *config, console);
+    if (const int code = run.go(); !run.again()) return code;
+  }
 }
 
 }  // namespace

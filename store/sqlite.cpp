@@ -450,6 +450,11 @@ Status Connection::copy_to(const std::string& path, const std::function<Status()
   return core::ok_status();
 }
 
+void Connection::interrupt_by(std::atomic<bool>* stop) {
+  const auto stopped = [](void* it) noexcept { return *static_cast<std::atomic<bool>*>(it) ? 1 : 0; };
+  sqlite3_progress_handler(state_->handle(), stop != nullptr ? kInstructionsBetween : 0, stopped, stop);
+}
+
 Status Connection::copy_from(const std::string& path) {
   TRY(auto source, open(path, {.access = Access::read_only}));
   return copy_from(source);

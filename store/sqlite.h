@@ -17,6 +17,7 @@
 // SQL). The detail names the file and the statement, never a bound value.
 #pragma once
 
+#include <atomic>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -190,6 +191,9 @@ class Connection {
 
   // Defines an SQL function `name(...)` for this connection; it takes any number of values.
   void define(const std::string& name, std::function<std::int64_t(std::span<const Value>)> function);
+
+  // Statements fail soon after another thread has set `*stop`. Null: they no longer look at it.
+  void interrupt_by(std::atomic<bool>* stop);
 
   core::Result<std::int32_t> user_version();
   core::Status set_user_version(std::int32_t version);

@@ -150,8 +150,9 @@ void Forwarder::carry_out(core::ByteView body, const net::rpc::Reply& reply) {
   if (!Forwarding::needed(seen, true))
     return driver_.submit(std::move(*command), request, std::move(done), std::move(origin));
   const auto ticket = ++last_ticket_;
+  const bool heartbeat = command->is<core::server::UpdateNodeStatus>();
   open_.try_emplace(ticket, Asked{std::move(*command), std::move(done), std::move(origin)});
-  act(ticket, forwarding_.take_over(ticket, request, seen, loop_.now()));
+  act(ticket, forwarding_.take_over(ticket, request, seen, loop_.now(), heartbeat));
 }
 
 }  // namespace agent::server

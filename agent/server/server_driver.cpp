@@ -130,6 +130,15 @@ void ServerDriver::barrier(AnswerDone done) {
   feed(core::server::BarrierAsked{ticket});
 }
 
+void ServerDriver::when_loaded(StatusDone done) {
+  const auto ticket = next_ticket_++;
+  const auto tell = [done = std::move(done)](const core::Result<core::server::Answer>& loaded) {
+    done(loaded.ok() ? core::ok_status() : loaded.error());
+  };
+  waiting_.emplace(ticket, Waiting{tell, {}, {}});
+  feed(core::server::LoadAwaited{ticket});
+}
+
 Ticket ServerDriver::watch(core::server::WatchKey key, core::Duration wait, std::function<void()> wake) {
   const auto ticket = next_ticket_++;
   watching_.emplace(ticket, std::move(wake));
@@ -143,6 +152,7 @@ void ServerDriver::unwatch(Ticket ticket) {
 
 void ServerDriver::state_damaged(const core::Error& error) {
   if (std::exchange(state_damaged_, true)) return;  // every reader may report it
+  if (loading() && hooks_.on_unloadable) return hooks_.on_unloadable(error);
   const auto aside = hooks_.set_state_aside ? hooks_.set_state_aside() : core::ok_status();
   if (aside.ok())
     LOG(log_, error, "state database is damaged: it is set aside, the next start rebuilds it",
@@ -301,6 +311,7 @@ void ServerDriver::carry_out(core::server::Output& out) {
   for (auto& post : out.alerts)
     if (on_alerts_) on_alerts_(std::move(post));
   tell_leadership(out.leadership);
+  if (std::exchange(was_loading_, loading()) && !was_loading_ && hooks_.on_loaded) hooks_.on_loaded();
 }
 
 void ServerDriver::tell_leadership(const std::optional<core::raft::LeadershipChanged>& changed) {

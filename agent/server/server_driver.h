@@ -53,6 +53,9 @@ class ServerDriver {
     std::function<void()> on_leadership;  // another server leads than before, or none
     std::function<void(const core::raft::Configuration&)> on_configuration;  // a new one is in force
     std::function<void(const core::Error&)> on_log_damaged = {};             // called repeatedly
+    std::function<void()> on_loaded = {};                                    // loading() has become false
+    // Instead of set_state_aside and on_failed, if the damage is found while the state is loaded.
+    std::function<void(const core::Error&)> on_unloadable = {};
   };
   // Not net::uv::Done: an answer is large, and by value it would be moved at every call, for each heartbeat.
   using AnswerDone = std::function<void(core::Result<core::server::Answer>&&)>;
@@ -68,6 +71,11 @@ class ServerDriver {
               core::model::Origin origin = {});
   // Answered when this server has applied every write that was acknowledged before the call.
   void barrier(AnswerDone done);
+  // Whether view() is only an outline of the state (core/server/loading.h). Nothing may be answered from
+  // that.
+  bool loading() const { return server_.loading(); }
+  // Answered when that is no longer so, or with an error after some seconds.
+  void when_loaded(StatusDone done);
   // Calls `wake` once: at the next change of the key, or when `wait` has passed.
   core::server::Ticket watch(core::server::WatchKey key, core::Duration wait, std::function<void()> wake);
   void unwatch(core::server::Ticket ticket);
@@ -165,7 +173,8 @@ class ServerDriver {
             .leads = leads(),
             .about_to_lead = about_to_lead(),
             .alone = alone(),
-            .applying = server_.applying()};
+            .applying = server_.applying(),
+            .takes_heartbeats = server_.takes_heartbeats()};
   }
   core::server::ClusterStatus cluster() const;
   const std::string& cluster_id() const { return state_.cluster_id(); }
@@ -216,6 +225,7 @@ class ServerDriver {
   bool stepping_ = false;
   bool snapshot_under_way_ = false;
   bool state_damaged_ = false;
+  bool was_loading_ = server_.loading();  // before the current step
   std::optional<core::ServerId> leader_;
   core::raft::Role role_ = core::raft::Role::follower;
   bool led_ = false, had_leader_ = false;  // before the current step

@@ -15,6 +15,7 @@
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/methods.h"
+#include "core/server/still_loading.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
 #include "store/state/image.h"
@@ -76,7 +77,8 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
                  "\"Replacing a lost server\" in docs/cluster.md"};
   std::unique_ptr<ServerRole> role(new ServerRole(loop, metrics, logger.named("server")));
   core::Rng rng(net::secure::random_seed());
-  TRY(auto recovered, recover(role->env_, config.server.data_dir, kTailBytes, rng, logger.named("server")));
+  TRY(auto recovered, recover(role->env_, config.server.data_dir, kTailBytes, rng, logger.named("server"), {},
+                              StateRead::outline_if_large));
   role->id_ = recovered.id;
   role->started_ = loop.wall();
   role->region_ = config.region;
@@ -134,6 +136,14 @@ void ServerRole::follow_revocations() {
   driver_->watch({core::server::Topic::records, {}}, std::chrono::minutes(1), lifetime_.guard(again));
 }
 
+core::Error ServerRole::discard_state(const core::Error& damage) {
+  const auto& path = driver_->state_path();
+  LOG(log_, warn, "state database is rebuilt", {"path", path}, {"reason", damage.detail});
+  const auto discarded = store::state::discard(env_, path);
+  must_start_again_ = discarded.ok();
+  return discarded.ok() ? damage : discarded.error();
+}
+
 core::FeatureLevel ServerRole::level() const { return core::model::cluster_level(*driver_->view()); }
 
 bool ServerRole::key_suffices(net::rpc::Role role) {
@@ -149,6 +159,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
   const auto advertised = advertised_rpc(config);
   ServerDriver::Options options;
   options.server = server_config(config, recovered.id, !recovered.machine->cluster_id().empty());
+  options.server.outline = !recovered.machine->loaded();
   options.seed = rng.next();
   options.trailing_entries = static_cast<std::uint64_t>(config.server.trailing_logs);
   options.events_kept = config.server.enable_event_broker.value_or(true)
@@ -193,7 +204,10 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
           .on_log_damaged =
               [this](const core::Error& error) {
                 if (log_repair_) log_repair_->repair(error);
-              }},
+              },
+          .on_loaded = [this] { announce_loaded(); },
+          .on_unloadable = [this,
+                            on_failed](const core::Error& damage) { on_failed(discard_state(damage)); }},
       logger);
 }
 
@@ -251,6 +265,9 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   TRY(listener_, RpcListener::listen(
                      loop_, rpc_address(config), listener_options(config, protection()), *service_,
                      [this](net::rpc::Dispatcher& dispatcher) {
+                       dispatcher.guard([this](net::rpc::Method method) {
+                         return loading() ? core::server::check_while_loading(method) : core::ok_status();
+                       });
                        wire_->serve(dispatcher);
                        forwarder_->serve(dispatcher);
                        formation_->serve(dispatcher);

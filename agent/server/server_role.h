@@ -126,6 +126,12 @@ class ServerRole {
   void on_passed(net::rpc::Dispatcher::OnRequest handler) { on_passed_ = std::move(handler); }
   const core::ServerId& id() const { return id_; }
   bool leads() const { return driver_->leads(); }
+  // As those of ServerDriver.
+  bool loading() const { return driver_->loading(); }
+  void when_loaded(net::uv::Done<core::Unit> done) { driver_->when_loaded(std::move(done)); }
+  // The server has failed, because its state database turned out damaged while it was loaded. The database is
+  // removed, so a new server in the same directory builds another.
+  bool must_start_again() const { return must_start_again_; }
   std::optional<core::ServerId> leader() const { return driver_->status().leader; }
   bool has_leader() const { return driver_->status().leader.has_value(); }
   // The Raft configuration as /v1/operator/raft/configuration shows it.
@@ -160,6 +166,9 @@ class ServerRole {
   void follow_revocations();
   void look_for_schedulers();
   void stopped();
+  void announce_loaded();
+  // Returns the error with which this server ends.
+  core::Error discard_state(const core::Error& damage);
   Protection protection() const { return {credentials_, tls_}; }
   bool key_suffices(net::rpc::Role role);
 
@@ -217,6 +226,7 @@ class ServerRole {
   net::uv::Loop& loop_;
   core::Logger log_;
   std::function<void()> on_stopped_;
+  bool must_start_again_ = false;
   net::rpc::Dispatcher::OnRequest on_passed_;
   core::Instant revocations_read_;
   net::uv::Timer patience_, revocations_;

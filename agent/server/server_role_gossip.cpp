@@ -27,6 +27,7 @@ core::Status ServerRole::start_gossip(const config::Config& config, const std::s
                                       const core::Logger& logger,
                                       std::function<void(const core::Error&)> on_failed) {
   TRY(auto options, gossip_options(config, id_, rpc));
+  options.gossip.tags = with_loading(std::move(options.gossip.tags), loading());
   options.keys = std::exchange(keys_, std::nullopt);
   auto started = GossipHost::start(
       loop_, env_, std::move(options), [this](const auto& events) { on_members(events); }, rng,
@@ -94,7 +95,12 @@ void ServerRole::move(const config::Config& config) {
   ASSERT(gossip.ok());  // as it was at the start
   wire_->move(rpc);
   formation_->move(rpc);
-  gossip_->announce(gossip->gossip.endpoint, with_schedulers_off(gossip->gossip.tags, schedulers_.off()));
+  gossip_->announce(gossip->gossip.endpoint,
+                    with_loading(with_schedulers_off(gossip->gossip.tags, schedulers_.off()), loading()));
+}
+
+void ServerRole::announce_loaded() {
+  gossip_->announce(gossip_->self().endpoint, with_loading(gossip_->self().tags, false));
 }
 
 void ServerRole::set_schedulers(config::Schedulers schedulers) {

@@ -17,6 +17,8 @@ bool is_report(const Command& command) {
 
 Forwarding::Move Forwarding::submit(Ticket ticket, const Command& command, const Leadership& seen,
                                     Instant now) {
+  if (command.is<UpdateNodeStatus>())
+    return start(ticket, {.id = {}, .until = now + kHold, .heartbeat = true, .asked = {}}, seen, now);
   if (is_report(command)) return submit_once(ticket, seen, now);
   return start(ticket, {.id = ids_.next(), .until = now + kHold, .asked = {}}, seen, now);
 }
@@ -27,8 +29,11 @@ Forwarding::Move Forwarding::submit_once(Ticket ticket, const Leadership& seen, 
 
 // If this server has just been elected, it first applies what earlier leaders committed. That takes
 // milliseconds, so the command waits.
-Forwarding::Move Forwarding::take_over(Ticket ticket, RequestId id, const Leadership& seen, Instant now) {
-  return start(ticket, {.id = id, .until = now + kHold, .passed_on = true, .asked = {}}, seen, now);
+Forwarding::Move Forwarding::take_over(Ticket ticket, RequestId id, const Leadership& seen, Instant now,
+                                       bool heartbeat) {
+  return start(ticket,
+               {.id = id, .until = now + kHold, .passed_on = true, .heartbeat = heartbeat, .asked = {}}, seen,
+               now);
 }
 
 Forwarding::Move Forwarding::start(Ticket ticket, Write write, const Leadership& seen, Instant now) {
@@ -38,7 +43,7 @@ Forwarding::Move Forwarding::start(Ticket ticket, Write write, const Leadership&
 }
 
 Forwarding::Move Forwarding::next(Ticket ticket, Write& write, const Leadership& seen, Instant now) {
-  if (seen.leads) return CarryOut{write.id};
+  if (seen.leads || (write.heartbeat && seen.takes_heartbeats)) return CarryOut{write.id};
   if (write.passed_on && !seen.about_to_lead)
     return give_up(ticket, {Errc::no_leader, "this server does not lead"});
   if (seen.about_to_lead || seen.leader == nullptr || now >= write.until) return wait(ticket, write, now);

@@ -31,6 +31,7 @@ struct Leadership {
   bool about_to_lead = false;        // it is elected, but has not applied all of that yet
   bool alone = false;                // it is the only voter, so no other server could lead
   bool applying = false;             // it knows of committed entries that it has not applied yet
+  bool takes_heartbeats = false;     // it is about to lead, and answers these already (loading.h)
 };
 
 // Reports of a client about its own node. The client repeats them with newer content; a retry of an older
@@ -74,7 +75,7 @@ class Forwarding {
   // The same for a request that has no id: it is only sent again if it was certainly not carried out.
   Move submit_once(Ticket ticket, const Leadership& seen, Instant now);
   // Another server takes this one for the leader and has sent a command. It is not sent any further.
-  Move take_over(Ticket ticket, RequestId id, const Leadership& seen, Instant now);
+  Move take_over(Ticket ticket, RequestId id, const Leadership& seen, Instant now, bool heartbeat = false);
   // The command of the last move was answered, or could not be sent.
   void settled(Ticket ticket) { writes_.erase(ticket); }
   Move failed(Ticket ticket, Error error, Instant now);
@@ -90,6 +91,7 @@ class Forwarding {
     RequestId id;
     Instant until;
     bool passed_on = false;
+    bool heartbeat = false;
     bool uncertain = false;         // an earlier attempt may have been carried out
     std::optional<ServerId> asked;  // the leader that has not answered yet
   };

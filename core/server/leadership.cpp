@@ -28,13 +28,6 @@ leader::GcConfig gc_config(const Config& config) {
           .interval = config.gc_interval};
 }
 
-leader::HeartbeatConfig heartbeat_config(const Config& config) {
-  return {.min_ttl = config.min_heartbeat_ttl,
-          .max_per_second = config.max_heartbeats_per_second,
-          .grace = config.heartbeat_grace,
-          .failover_ttl = config.failover_heartbeat_ttl};
-}
-
 // How much longer a node without heartbeats may still reconnect with allocations that are not lost yet.
 Duration time_to_return(const State& s, const model::Node& node) {
   const bool away = node.status == model::NodeStatus::disconnected;
@@ -306,9 +299,17 @@ void begin_duties(State& s) {
 
 }  // namespace
 
+leader::HeartbeatConfig heartbeat_config(const Config& config) {
+  return {.min_ttl = config.min_heartbeat_ttl,
+          .max_per_second = config.max_heartbeats_per_second,
+          .grace = config.heartbeat_grace,
+          .failover_ttl = config.failover_heartbeat_ttl};
+}
+
 void take_up_duties(State& s) {
   LOG(s.log, info, "cluster leadership acquired", {"term", *s.elected});
   begin_duties(s);
+  if (s.loading) s.loading->pass_on(s.duties->heartbeats, s.now);
   if (s.cluster_created) return;
   if (s.levels.raise()) s.duties->raise_level_at = s.now + kRetryRaise;
   propose(s, model::ClusterCreated{.cluster_id = make_uuid(s.rng),
@@ -334,6 +335,7 @@ void drop_duties(State& s, Output& out) {
 }
 
 void update_suspects(State& s) {
+  if (s.loading && !s.duties) s.loading->on_failed_servers(s.failed_servers);
   if (!s.duties) return;
   auto suspects = find_suspects(*s.view, s.failed_servers);
   s.duties->heartbeats.suspect(std::move(suspects.nodes), std::move(suspects.unhurried));

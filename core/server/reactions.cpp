@@ -195,6 +195,11 @@ void on_applied(State& s, Applied input, Output& out) {
   ASSERT(input.applied >= s.applied);
   s.view = std::move(input.view);
   s.applied = input.applied;
+  if (has_only_outline(s)) {
+    ASSERT(input.replaced && input.entries.empty());
+    LOG(s.log, info, "the state is loaded", {"index", s.applied});
+    s.loading->on_whole(out.replies);
+  }
   if (input.replaced || s.view->records_index() != s.records_seen) read_settings(s);
   step_raft(s, raft::Applied{s.applied}, out);
   Index before;

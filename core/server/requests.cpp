@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/server/state.h"
+#include "core/server/still_loading.h"
 
 namespace core::server {
 namespace {
@@ -159,15 +160,20 @@ Setting setting(State& s) {
 void on_requested(State& s, Requested input, Output& out) {
   out.replies.reserve(input.requests.size());
   for (auto& request : input.requests) {
-    if (!s.duties) {
+    if (s.duties) {
+      request.command.visit(Take{s, request, out});
+    } else if (const auto* beat = request.command.get_if<UpdateNodeStatus>();
+               beat != nullptr && s.loading && s.loading->takes_heartbeats()) {
+      out.replies.push_back({request.ticket, s.loading->heartbeat(*beat, s.now, s.wall)});
+    } else {
       out.replies.push_back({request.ticket, Error{Errc::no_leader, "No cluster leader"}});
-      continue;
     }
-    request.command.visit(Take{s, request, out});
   }
 }
 
 void on_barrier(State& s, const BarrierAsked& input, Output& out) {
+  if (has_only_outline(s))
+    return out.replies.push_back({input.ticket, Error{Errc::no_leader, kStillLoading}});
   step_raft(s, raft::ReadAsked{input.ticket | kReadBit}, out);
 }
 
@@ -240,10 +246,14 @@ struct OnOutcome {
       s.elected.reset();
       drop_duties(s, out);
     }
+    if (s.loading) s.loading->on_leadership(o);
     s.alerts.on_leader(o.leader, to_string(s.raft.status().last.index), s.now);
     out.leadership = o;
   }
-  void operator()(const raft::TransferDone& o) const { out.operations.push_back(o); }
+  void operator()(const raft::TransferDone& o) const {
+    if (s.loading) s.loading->on_transfer_done();
+    out.operations.push_back(o);
+  }
   void operator()(const raft::PeerChangeDone& o) const { out.operations.push_back(o); }
   void operator()(const raft::ConfigurationChanged& o) const {
     s.levels.use(o.configuration);
@@ -260,6 +270,7 @@ struct OnOutcome {
 void step_raft(State& s, const raft::Input& input, Output& out) {
   auto raft_out = s.raft.step(input, s.now);
   auto outcomes = std::exchange(raft_out.outcomes, {});
+  if (s.loading) s.loading->on_raft(raft_out);
   out.raft.push_back(std::move(raft_out));
   for (const auto& outcome : outcomes) std::visit(OnOutcome{s, out}, outcome);
 }

@@ -25,6 +25,15 @@ void advance_alerts(State& s, Output& out) {
   if (!actions.store.records.empty() || !actions.store.removed.empty()) propose(s, std::move(actions.store));
 }
 
+void advance_loading(State& s, Output& out) {
+  s.loading->advance(s.now, out.replies);
+  if (const auto successor = s.loading->take_successor(s.raft.status())) {
+    LOG(s.log, info, "this server is still loading its state: handing over the leadership");
+    step_raft(s, raft::TransferAsked{successor, 0}, out);
+  }
+  if (s.loading->whole() && (s.duties || !s.elected)) s.loading.reset();
+}
+
 }  // namespace
 
 void read_settings(State& s) {
@@ -67,6 +76,10 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
   state_->backups = BackupDuty(state_->config.backups);
   state_->names.rebuild(*state_->view);
   read_settings(*state_);
+  auto& s = *state_;
+  if (!s.config.outline) return;
+  s.loading.emplace(s.config.raft.self, s.view, heartbeat_config(s.config), s.rng.fork());
+  LOG(s.log, info, "loading the state; until then this server only takes part in Raft and takes heartbeats");
 }
 
 Server::~Server() = default;
@@ -83,6 +96,10 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     Output& out;
     void operator()(Requested& in) const { on_requested(s, std::move(in), out); }
     void operator()(BarrierAsked& in) const { on_barrier(s, in, out); }
+    void operator()(LoadAwaited& in) const {
+      if (has_only_outline(s)) return s.loading->await(in.ticket, s.now);
+      out.replies.push_back({in.ticket, Answer{}});
+    }
     void operator()(WatchAsked& in) const { s.reads.watch(in.ticket, std::move(in.key), in.deadline); }
     void operator()(WatchDropped& in) const { s.reads.drop(in.ticket); }
     void operator()(RaftInput& in) const {
@@ -113,13 +130,14 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(alert::Input& in) const { s.alerts.step(in, alert_moment(s)); }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
-      out.take_snapshot = s.compaction.take_due(s.applied, false);
+      out.take_snapshot = !has_only_outline(s) && s.compaction.take_due(s.applied, false);
     }
   };
   std::visit(Dispatch{s, out}, input);
   if (const auto deadline = s.raft.next_deadline(); deadline && *deadline <= now)
     step_raft(s, raft::Woke{}, out);
   for (const auto ticket : s.reads.take_expired(now)) out.woken.push_back(ticket);
+  if (s.loading) advance_loading(s, out);
   if (!s.restoring) {
     advance_removals(s, out);
     advance_duties(s);
@@ -134,7 +152,8 @@ Output Server::step(Input input, Instant now, WallTime wall) {
 }
 
 std::optional<Instant> Server::next_deadline() const {
-  const auto waiting = earlier(state_->reads.next_deadline(), state_->proposals_due);
+  auto waiting = earlier(state_->reads.next_deadline(), state_->proposals_due);
+  if (state_->loading) waiting = earlier(waiting, state_->loading->next_deadline());
   const auto next = earlier(earlier(state_->raft.next_deadline(), state_->backups.next_deadline()), waiting);
   return state_->restoring ? next
                            : earlier(next, earlier(next_duty(*state_), state_->alerts.next_deadline()));
@@ -143,6 +162,8 @@ std::optional<Instant> Server::next_deadline() const {
 raft::StatusReport Server::status() const { return state_->raft.status(); }
 const ServerLevels& Server::levels() const { return state_->levels; }
 bool Server::leads() const { return state_->duties.has_value(); }
+bool Server::loading() const { return has_only_outline(*state_); }
+bool Server::takes_heartbeats() const { return state_->loading && state_->loading->takes_heartbeats(); }
 bool Server::applying() const { return state_->applied < state_->raft.commit(); }
 
 Index Server::applied() const { return state_->applied; }

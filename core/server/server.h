@@ -57,6 +57,8 @@ struct Config {
   bool cluster_created = false;
   backup::Schedule backups = {};
   std::string name = {};  // of its agent
+  // The first view is only an outline of the state. The first Applied brings the whole (loading.h).
+  bool outline = false;
 };
 
 class NameDirectory;
@@ -77,6 +79,10 @@ class Server {
   raft::StatusReport status() const;
   // This server is the leader, and has applied all that earlier leaders committed.
   bool leads() const;
+  // view() is still the outline: it has the nodes and the records, and nothing else.
+  bool loading() const;
+  // It does not lead yet, because of the time that loading takes, but it is elected and answers heartbeats.
+  bool takes_heartbeats() const;
   Index applied() const;
   // Entries are committed that are not applied yet.
   bool applying() const;

@@ -29,6 +29,7 @@
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
 #include "core/server/ingress/duty.h"
+#include "core/server/loading.h"
 #include "core/server/mesh/subnets.h"
 #include "core/server/names/name_addresses.h"
 #include "core/server/proposals.h"
@@ -118,7 +119,10 @@ struct State {
   NameDirectory names = {};
   BackupDuty backups = {};  // not among the duties: any server makes a backup on request
   AlertDuty alerts = {};    // likewise: any server announces that there is no leader
+  std::optional<Loading> loading = {};
 };
+
+inline bool has_only_outline(const State& s) { return s.loading && !s.loading->whole(); }
 
 // server.cpp: reads the scheduler's settings and the feature level from the state.
 void read_settings(State& s);
@@ -163,6 +167,7 @@ void on_dismissed(State& s, const ServerDismissed& input);
 void on_certificate(State& s, CertificateRead input);
 
 // leadership.cpp
+leader::HeartbeatConfig heartbeat_config(const Config& config);
 void take_up_duties(State& s);
 // A restore replaced the state: builds the duties again from it.
 void renew_duties(State& s);

@@ -72,6 +72,11 @@ std::optional<Status> Storing::has(Index index) {
 
 Storing::Step Storing::next(Instant now, bool behind) {
   if (busy_) return Rest{};
+  if (load_) {
+    if (write_at_ && now < *write_at_) return Rest{};
+    busy_ = true;
+    return Load{};
+  }
   if (database_ == Database::written) return behind ? Step(Rest{}) : Step(Finish{});
   if (install_) {
     if (database_ == Database::writing || (trouble_ && write_at_ && now < *write_at_)) return Rest{};
@@ -110,13 +115,18 @@ bool Storing::must_wait() const {
 }
 
 std::optional<Instant> Storing::next_wake() const {
-  const bool waits = !busy_ && database_ == Database::rests && (install_ || stored_ < applied_);
+  const bool waits = !busy_ && database_ == Database::rests && (load_ || install_ || stored_ < applied_);
   return waits ? write_at_ : std::nullopt;
 }
 
 Duration Storing::write_after() const {
   if (large_log_) return kWriteAfterWithLargeLog;
   return std::clamp(write_took_ * kRestFactor, kWriteAfter, kWriteAfterUnderLoad);
+}
+
+void Storing::loaded() {
+  load_ = false;
+  installed(stored_);
 }
 
 void Storing::applied(Index index, Instant now) {
@@ -165,7 +175,7 @@ bool Storing::failed(const Error& error, Instant now) {
     database_ = Database::rests;
   } else {
     busy_ = false;
-    install_ = true;
+    install_ = install_ || !load_;
   }
   if (!trouble_) trouble_ = Trouble{};
   if (error.code == Errc::busy) {

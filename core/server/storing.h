@@ -6,7 +6,8 @@
 // meanwhile, unless the database falls far behind. If the disk is full or another program has the database
 // locked, the write is tried again, while entries are still applied.
 //
-//   next ─> Apply ──> applied
+//   next ─> Load ───> loaded or failed
+//        ─> Apply ──> applied
 //        ─> Install ─> installed or failed
 //        ─> Gather ─> gathered ─> (the write, beside all this) ─> written
 //        ─> Finish ─> finished or failed
@@ -29,6 +30,7 @@ namespace core::server {
 class Storing {
  public:
   struct Rest {};
+  struct Load {};  // the rest of a state of which there is only an outline; comes before all else
   struct Apply {
     std::vector<raft::Entry> entries;
     bool small = false;  // applied sooner than a thread would wake up
@@ -36,7 +38,7 @@ class Storing {
   struct Install {};  // the newest snapshot
   struct Gather {};   // what the database lacks; then write it
   struct Finish {};   // the write
-  using Step = std::variant<Rest, Apply, Install, Gather, Finish>;
+  using Step = std::variant<Rest, Load, Apply, Install, Gather, Finish>;
 
   // A message for operators, logged once or from time to time while it lasts.
   struct Notice {
@@ -46,7 +48,7 @@ class Storing {
   };
 
   // `stored`: what the database and the state hold at the start.
-  explicit Storing(Index stored) : applied_(stored), stored_(stored) {}
+  explicit Storing(Index stored, bool outline = false) : load_(outline), applied_(stored), stored_(stored) {}
 
   void add(std::vector<raft::Entry> entries);
   // A snapshot is to replace the state. Entries that were added are dropped: the snapshot includes them.
@@ -59,13 +61,14 @@ class Storing {
   Step next(Instant now, bool behind = false);
   std::optional<Instant> next_wake() const;
 
+  void loaded();
   void applied(Index index, Instant now);
   void installed(Index index);
   void gathered(Index up_to);
   // `large_log`: a reader keeps the database's write-ahead log from restarting, and it has grown large.
   void written(bool large_log, Instant now);
   void finished(Instant now);
-  // Installing or writing failed. False: for good, so the process must end.
+  // Loading, installing or writing failed. False: for good, so the process must end.
   [[nodiscard]] bool failed(const Error& error, Instant now);
 
   Index stored() const { return stored_; }
@@ -89,7 +92,7 @@ class Storing {
 
   std::vector<raft::Entry> queued_;
   bool busy_ = false;  // the state is in use, by all but the write
-  bool install_ = false;
+  bool load_ = false, install_ = false;
   Database database_ = Database::rests;
   Index applied_, stored_, writing_up_to_;
   std::size_t ungathered_bytes_ = 0;  // of the entries that were applied since the last write began

@@ -41,6 +41,10 @@ struct Requested {
 struct BarrierAsked {
   Ticket ticket = 0;
 };
+// Answered by a Reply when the whole state is loaded, or with an error if that takes long (loading.h).
+struct LoadAwaited {
+  Ticket ticket = 0;
+};
 // Wakes the ticket once: at the next change, or at the deadline. Set the watch before you read the state, or
 // you miss a change in between.
 struct WatchAsked {
@@ -92,9 +96,10 @@ struct CertificateRead {
   bool renews = false;
   friend bool operator==(const CertificateRead&, const CertificateRead&) = default;
 };
-using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
-                           Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured,
-                           ServersFailed, ServerDismissed, CertificateRead, backup::Input, alert::Input>;
+using Input =
+    std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled, Woke,
+                 DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured, ServersFailed,
+                 ServerDismissed, CertificateRead, backup::Input, alert::Input, LoadAwaited>;
 
 // ---- out ----
 

@@ -36,6 +36,8 @@ void Dispatcher::request(Inbound inbound) const {
     return inbound.reply.fail({core::Errc::denied, "method " + std::to_string(inbound.method) +
                                                        " is not for a " +
                                                        std::string(to_string(inbound.peer.hello.role))});
+  if (const auto open = check_ ? check_(inbound.method) : core::ok_status(); !open.ok())
+    return inbound.reply.fail(open.error());
   found->on_request(std::move(inbound));
 }
 

@@ -26,6 +26,8 @@ class Dispatcher {
   // REQUIRES: no handler for this method yet.
   void on_request(Method method, Roles allowed, OnRequest handler);
   void on_notice(Method method, Roles allowed, OnNotice handler);
+  // Requests for which `check` returns an error are answered with it, and do not reach their handler.
+  void guard(std::function<core::Status(Method)> check) { check_ = std::move(check); }
 
   // Errc::unsupported for an unknown method, denied if the peer's role may not call it.
   void request(Inbound inbound) const;
@@ -42,6 +44,7 @@ class Dispatcher {
   const Entry* find(Method method) const;
 
   std::vector<Entry> entries_;  // indexed by method: the numbers are small
+  std::function<core::Status(Method)> check_;
 };
 
 }  // namespace net::rpc

@@ -40,13 +40,22 @@ inline core::Result<core::server::Applied> advance(StateMachine& machine,
   return out;
 }
 
-inline core::Result<core::server::Applied> install(StateMachine& machine, const std::string& image) {
-  TRY(machine.install(image));
+inline core::server::Applied as_replaced(const StateMachine& machine) {
   return core::server::Applied{.entries = {},
                                .changes = {},
                                .view = machine.view(),
                                .applied = machine.applied().index,
                                .replaced = true};
+}
+
+inline core::Result<core::server::Applied> install(StateMachine& machine, const std::string& image) {
+  TRY(machine.install(image));
+  return as_replaced(machine);
+}
+
+inline core::Result<core::server::Applied> load(StateMachine& machine, std::atomic<bool>& stop) {
+  TRY(machine.load(stop));
+  return as_replaced(machine);
 }
 
 }  // namespace store::state

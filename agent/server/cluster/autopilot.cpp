@@ -97,12 +97,14 @@ core::server::ServerHealth Autopilot::judged(const core::raft::Peer& peer,
   out.leader = raft.leader == peer.id;
   out.gossip_status = "none";
   out.last_contact = core::format_duration(core::Duration::zero());  // clients read a duration in any case
+  bool loading = false;
   host_.members().for_each([&](const core::gossip::Member& member) {
     const auto server = server_in(member);
     if (!server || server->id != peer.id) return;
     out.name = member.name;
     out.gossip_status = to_string(member.standing());
     out.version = server->build;
+    loading = loading || (server->loading && member.lives());
   });
   auto since = rules_.healthy_since(peer.id);
   if (peer.id == driver_.self()) {
@@ -114,6 +116,7 @@ core::server::ServerHealth Autopilot::judged(const core::raft::Peer& peer,
     out.last_index = other.match;
     if (other.heard_at) out.last_contact = core::format_duration(loop_.now() - *other.heard_at);
   }
+  if (loading) since.reset();  // it votes, but could not take the place of the leader
   out.healthy = since.has_value();
   if (since) out.stable_since.at = loop_.wall() + (*since - loop_.now());
   // The leader knows the last index of the others' logs, and the term only where they reach its own end.

@@ -54,7 +54,15 @@ core::gossip::Tags to_tags(const ServerTags& server) {
                           {"raft_vsn", "3"}};
   if (server.expect == 1) tags["bootstrap"] = "1";
   if (server.expect > 0) tags["expect"] = std::to_string(server.expect);
-  return with_schedulers_off(std::move(tags), server.schedulers_off);
+  return with_loading(with_schedulers_off(std::move(tags), server.schedulers_off), server.loading);
+}
+
+core::gossip::Tags with_loading(core::gossip::Tags tags, bool loading) {
+  if (loading)
+    tags["loading"] = "1";
+  else
+    tags.erase("loading");
+  return tags;
 }
 
 core::gossip::Tags with_schedulers_off(core::gossip::Tags tags, const std::set<std::string>& types) {
@@ -73,6 +81,7 @@ std::optional<ServerTags> server_in(const core::gossip::Member& member) {
   out.region = tag("region");
   out.datacenter = tag("dc");
   out.build = tag("build");
+  out.loading = !tag("loading").empty();
   out.id.text = tag("id");
   out.rpc_host = tag("rpc_addr");
   if (out.rpc_host.empty()) out.rpc_host = member.endpoint.ip;

@@ -20,12 +20,14 @@ struct ServerTags {
   std::uint16_t rpc_port = 0;
   std::uint64_t expect = 0;                   // bootstrap_expect
   std::set<std::string> schedulers_off = {};  // types of jobs
+  bool loading = false;                       // its state
 
   std::string rpc_address() const;
 };
 
 core::gossip::Tags to_tags(const ServerTags& server);
 core::gossip::Tags with_schedulers_off(core::gossip::Tags tags, const std::set<std::string>& types);
+core::gossip::Tags with_loading(core::gossip::Tags tags, bool loading);
 // nullopt: the member is not a server of ours.
 std::optional<ServerTags> server_in(const core::gossip::Member& member);
 // The servers of the region that have failed or left.

@@ -103,6 +103,10 @@ Queries::Ticket Queries::admit(Query&& query, Done&& done, bool reads) {
 }
 
 void Queries::ask(Query query, Done done) {
+  if (driver_.loading())
+    return driver_.when_loaded(lifetime_.guard([this, query, done](const core::Status& loaded) {
+      loaded.ok() ? ask(query, done) : done(loaded.error());
+    }));
   driver_.meters().rpc_queries.add();
   if (Reading::at_once(query, driver_.leadership())) {
     const auto began = loop_.now();

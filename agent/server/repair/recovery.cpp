@@ -23,7 +23,7 @@ using store::state::StateMachine;
 
 constexpr std::string_view kIdFile = "/server-id";
 // A state database of this size takes 0.2 s to open. From there on, log and snapshots are read at the same
-// time on another thread.
+// time on another thread, and a server starts with an outline of the state.
 constexpr std::uint64_t kLargeState = 64 * core::limits::kMiB;
 
 }  // namespace
@@ -99,9 +99,9 @@ struct Read {
 };
 
 // The server cannot run without the state: if another program has it locked, wait for that program.
-Result<StateMachine> open_state(const std::string& path, const core::Logger& logger) {
+Result<StateMachine> open_state(const std::string& path, bool outline, const core::Logger& logger) {
   return store::when_free(
-      [&] { return StateMachine::open(path); },
+      [&] { return outline ? StateMachine::open_outline(path) : StateMachine::open(path); },
       [&](const Error& error) {
         LOG(logger, warn,
             "another program has the state database locked: waiting for the lock before starting",
@@ -110,12 +110,13 @@ Result<StateMachine> open_state(const std::string& path, const core::Logger& log
 }
 
 Result<Read> read(store::Env& env, const std::string& directory, const std::string& path,
-                  store::snapshot::Snapshots& snapshots, store::log::LogOptions options,
+                  store::snapshot::Snapshots& snapshots, store::log::LogOptions options, StateRead extent,
                   const core::Logger& logger) {
   Read out{Error{}, Error{}};
   const auto past = [&] { out.past = read_past(env, directory, snapshots, options); };
-  const auto state = [&] { out.state = open_state(path, logger); };
   TRY(const bool large, is_large(env, path));
+  const bool outline = extent == StateRead::outline || (extent == StateRead::outline_if_large && large);
+  const auto state = [&] { out.state = open_state(path, outline, logger); };
   if (large) {
     store::by_two(state, past);
     return out;
@@ -152,7 +153,7 @@ Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, st
     TRY(store::state::recover_from_image(env, past.snapshot->path, path));
   else
     TRY(store::state::discard(env, path));
-  auto rebuilt = open_state(path, logger);
+  auto rebuilt = open_state(path, false, logger);
   if (rebuilt.ok() && !agrees(*rebuilt, log, past.snapshot))
     return Error{Errc::corrupt, path + ": cannot be rebuilt: the log begins after entry " +
                                     std::to_string(log.before_first().index.value) +
@@ -180,7 +181,8 @@ void check_membership(const store::log::Recovered& recovered,
 }  // namespace
 
 Result<Recovered> recover(store::Env& env, const std::string& directory, std::size_t tail_bytes,
-                          core::Rng& rng, const core::Logger& logger, store::log::LogOptions log_options) {
+                          core::Rng& rng, const core::Logger& logger, store::log::LogOptions log_options,
+                          StateRead extent) {
   Recovered out;
   TRY(env.make_directories(directory));
   TRY(out.lock, env.lock(directory + "/lock"));
@@ -188,7 +190,7 @@ Result<Recovered> recover(store::Env& env, const std::string& directory, std::si
   TRY(auto snapshots,
       store::snapshot::Snapshots::open(env, directory + "/snapshots", store::state::check_image));
   out.state_path = directory + "/state.db";
-  TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, logger));
+  TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, extent, logger));
   for (const auto& sentence : snapshots.damaged())
     LOG(logger, warn, "skipped a snapshot", {"what", sentence});
   TRY(auto past, std::move(found.past));

@@ -28,12 +28,15 @@ struct Recovered {
   std::string state_path;
 };
 
+// How much of the state is read. If it is only an outline, the caller must call StateMachine::load().
+enum class StateRead { whole, outline_if_large, outline };
+
 // The id of the server that this directory belongs to. Errors: not_found, corrupt.
 core::Result<core::ServerId> read_id(store::Env& env, const std::string& directory);
 
 // Errors: in_use (another agent uses the directory), corrupt (the log, see above), permission, no_space, io.
 core::Result<Recovered> recover(store::Env& env, const std::string& directory, std::size_t tail_bytes,
                                 core::Rng& rng, const core::Logger& logger,
-                                store::log::LogOptions log_options = {});
+                                store::log::LogOptions log_options = {}, StateRead extent = StateRead::whole);
 
 }  // namespace agent::server

@@ -16,18 +16,21 @@ StateHost::StateHost(net::uv::Loop& loop, store::state::StateMachine machine, Ca
       callbacks_(std::move(callbacks)),
       machine_(std::make_shared<store::state::StateMachine>(std::move(machine))),
       cluster_id_(machine_->cluster_id()),
-      storing_(machine_->view()->index()),
+      storing_(machine_->view()->index(), !machine_->loaded()),
       timer_(loop,
              [this] {
                armed_.reset();
                next();
              }),
       worker_(std::in_place, loop, net::uv::Worker::Options{.name = "state"}),
-      store_worker_(std::in_place, loop, net::uv::Worker::Options{.name = "store"}) {}
+      store_worker_(std::in_place, loop, net::uv::Worker::Options{.name = "store"}) {
+  next();
+}
 
-// The workers finish their jobs first. Entries that cannot be stored now are applied again from the log at
-// the next start.
+// The workers finish their jobs first, but a load is given up. Entries that cannot be stored now are applied
+// again from the log at the next start.
 StateHost::~StateHost() {
+  stopping_ = true;
   worker_.reset();
   store_worker_.reset();
   static_cast<void>(machine_->commit());
@@ -63,6 +66,13 @@ void StateHost::arm() {
   timer_.arm(*at);
 }
 
+void StateHost::start(Storing::Load) {
+  const auto submitted = worker_->submit(
+      [machine = machine_, &stop = stopping_] { return store::state::load(*machine, stop); },
+      lifetime_.guard([this](core::Result<Applied> loaded) { tell_installed(std::move(loaded), true); }));
+  ASSERT(submitted.ok());  // one job at a time
+}
+
 void StateHost::start(Storing::Apply apply) {
   if (apply.small) return tell(store::state::advance(*machine_, apply.entries));
   const auto submitted = worker_->submit(
@@ -85,20 +95,22 @@ void StateHost::tell(core::Result<Applied> applied) {
 
 void StateHost::start(Storing::Install) {
   callbacks_.on_write();
-  const auto submitted = worker_->submit(
-      [machine = machine_, image = image_] { return store::state::install(*machine, image); },
-      lifetime_.guard([this](core::Result<Applied> installed) { tell_installed(std::move(installed)); }));
+  const auto submitted =
+      worker_->submit([machine = machine_, image = image_] { return store::state::install(*machine, image); },
+                      lifetime_.guard([this](core::Result<Applied> installed) {
+                        tell_installed(std::move(installed), false);
+                      }));
   ASSERT(submitted.ok());  // one job at a time
 }
 
-void StateHost::tell_installed(core::Result<Applied> installed) {
+void StateHost::tell_installed(core::Result<Applied> installed, bool loaded) {
   callbacks_.on_write();
   if (!installed.ok()) {
     if (!storing_.failed(installed.error(), loop_.now())) return callbacks_.on_failed(installed.error());
     look_at_database();
     return next();
   }
-  storing_.installed(installed->view->index());
+  loaded ? storing_.loaded() : storing_.installed(installed->view->index());
   tell(std::move(installed));
   look_at_database();
 }

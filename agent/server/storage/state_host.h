@@ -8,6 +8,7 @@
 // previous evaluation.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -38,6 +39,7 @@ class StateHost {
     std::function<void()> on_write;  // before and after a write: end read transactions
   };
 
+  // If `machine` has only an outline, the rest is loaded first, and on_applied is called with it.
   StateHost(net::uv::Loop& loop, store::state::StateMachine machine, Callbacks callbacks);
   ~StateHost();
 
@@ -57,13 +59,14 @@ class StateHost {
  private:
   using Storing = core::server::Storing;
   void next(bool behind = false);
+  void start(Storing::Load);
   void start(Storing::Apply apply);
   void start(Storing::Install);
   void start(Storing::Gather);
   void start(Storing::Finish);
   void start(Storing::Rest) {}
   void tell(core::Result<core::server::Applied> applied);
-  void tell_installed(core::Result<core::server::Applied> installed);
+  void tell_installed(core::Result<core::server::Applied> installed, bool loaded);
   void write(std::shared_ptr<store::state::Commit> commit);
   void look_at_database();
   void arm();
@@ -77,6 +80,7 @@ class StateHost {
   std::multimap<core::Index, std::function<void(core::Status)>> readers_;  // wait until the database has it
   std::uint64_t log_bytes_ = 0;  // size of the write-ahead log after the last commit
   std::optional<core::Instant> armed_;
+  std::atomic<bool> stopping_ = false;  // read by the job that loads
   net::uv::Timer timer_;
   std::optional<net::uv::Worker> worker_, store_worker_;
   net::uv::Lifetime lifetime_;
