@@ -20,6 +20,37 @@
 
 namespace core::model {
 
+// What a view can tell of an allocation without making it. Valid during the visit only.
+class AllocBrief {
+ public:
+  DesiredStatus desired_status = DesiredStatus::run;
+  ClientStatus client_status = ClientStatus::pending;
+  Index create_index, modify_index, alloc_modify_index;
+  WallTime create_time;
+  // If one of these is false, the whole allocation need not be looked at.
+  bool may_reserve = true;    // it has networks, cores or devices
+  bool may_wait = true;       // awaited_predecessor() finds one
+  bool may_keep_data = true;  // hand_over_of() is not `none`
+
+  bool server_terminal() const { return desired_status != DesiredStatus::run; }
+  bool client_terminal() const { return has_ended(client_status); }
+  bool terminal() const { return server_terminal() || client_terminal(); }
+  virtual AllocId id() const = 0;
+  virtual AllocPtr make() const = 0;
+  // Cheaper than make(), and valid as long as the brief.
+  virtual const Allocation& read() const = 0;
+
+ protected:
+  ~AllocBrief() = default;
+};
+using VisitBrief = std::function<void(const AllocBrief&)>;
+using PickAlloc = std::function<bool(const AllocBrief&)>;
+void visit_brief(const AllocPtr& alloc, const VisitBrief& visit);
+inline bool is_live(const AllocBrief& alloc) { return !alloc.terminal(); }
+inline bool holds_room(const AllocBrief& alloc) { return !alloc.client_terminal(); }
+
+// The view of the state makes a new Allocation for each call that returns one. Compare their ids, not their
+// addresses, and keep the pointer for as long as you refer to a member.
 class StateView {
  public:
   virtual ~StateView() = default;
@@ -48,9 +79,27 @@ class StateView {
   // Visits the allocations from this id on, while `visit` returns true. Only the view of the state itself
   // can.
   virtual void scan_allocs(std::string_view /*from*/, const std::function<bool(const Allocation&)>&) const {}
+  // The same for the other kinds; jobs are in the order of their namespace and id.
+  virtual void scan_jobs(const JobKey& /*from*/, const std::function<bool(const Job&)>&) const {}
+  virtual void scan_nodes(std::string_view /*from*/, const std::function<bool(const Node&)>&) const {}
+  virtual void scan_evals(std::string_view /*from*/, const std::function<bool(const Evaluation&)>&) const {}
+  virtual void scan_deployments(std::string_view /*from*/,
+                                const std::function<bool(const Deployment&)>&) const {}
+  // The index at which a table of the state (store::state::Table) last changed; 0 if that is unknown.
+  virtual Index table_index(std::size_t /*table*/) const { return {}; }
   virtual std::vector<AllocPtr> allocs_on(const NodeId& node) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const JobKey& job) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const EvalId& eval) const = 0;
+  // The same allocations in any order, without the cost of making them.
+  virtual void each_brief_on(const NodeId& node, const VisitBrief& visit) const;
+  virtual void each_brief_of(const JobKey& job, const VisitBrief& visit) const;
+  virtual void each_brief_of(const EvalId& eval, const VisitBrief& visit) const;
+  // Those of them for which `pick` returns true, in id order.
+  std::vector<AllocPtr> pick_on(const NodeId& node, const PickAlloc& pick) const;
+  std::vector<AllocPtr> pick_of(const JobKey& job, const PickAlloc& pick) const;
+  std::vector<AllocPtr> pick_of(const EvalId& eval, const PickAlloc& pick) const;
+  // Null if there is no such allocation. Views that return the same pointer have it in the same state.
+  virtual std::shared_ptr<const void> alloc_identity(const AllocId& id) const { return alloc(id); }
   // The allocations that were told to stop and whose end is not reported yet (core/model/cluster/stopping.h),
   // on a node and of a job with this name. The cluster has indexes for both.
   virtual std::vector<AllocPtr> stopping_on(const NodeId& node) const;

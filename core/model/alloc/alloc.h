@@ -29,6 +29,9 @@ enum class ClientStatus : std::uint8_t { pending, running, complete, failed, los
 constexpr std::array<std::string_view, 6> words(ClientStatus) {
   return {"pending", "running", "complete", "failed", "lost", "unknown"};
 }
+constexpr bool has_ended(ClientStatus status) {
+  return status == ClientStatus::complete || status == ClientStatus::failed || status == ClientStatus::lost;
+}
 
 namespace desired {  // Allocation.DesiredDescription
 inline constexpr const char* kNotNeeded = "alloc not needed due to job update";
@@ -97,8 +100,9 @@ struct AllocHealth {
   }
 };
 
-// A server may hold millions of these. Members that most leave empty are Shared, which is half the size of a
-// string.
+// The working value. A server stores small records instead (core/model/cluster/alloc_record.h), and makes
+// these on demand. Reading the metrics or the task states of one, or the resources of an ended one, may then
+// read the disk.
 struct Allocation {
   AllocId id;
   std::string ns = "default";
@@ -165,18 +169,13 @@ struct Allocation {
     visit("ModifyTime", &Allocation::modify_time);
   }
   bool server_terminal() const { return desired_status != DesiredStatus::run; }
-  bool client_terminal() const {
-    return client_status == ClientStatus::complete || client_status == ClientStatus::failed ||
-           client_status == ClientStatus::lost;
-  }
+  bool client_terminal() const { return has_ended(client_status); }
   bool terminal() const { return server_terminal() || client_terminal(); }
   JobKey job_key() const { return {ns, job_id}; }
   bool is_canary() const { return health.canary; }
   bool is_healthy() const { return health.healthy.value_or(false); }
   bool is_unhealthy() const { return !health.healthy.value_or(true); }
 };
-// With its reference counts it fits a block of 640 bytes; the next size of the server's heap is 768.
-static_assert(sizeof(Allocation) <= 624);
 using AllocPtr = std::shared_ptr<const Allocation>;
 
 // The allocation as it has to stop, because `by` takes its room.

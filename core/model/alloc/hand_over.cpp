@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/model/alloc/task_end.h"
 #include "core/model/view.h"
 
 namespace core::model {
@@ -11,11 +10,6 @@ namespace {
 
 bool has_migrating_disk(const TaskGroup* group) {
   return group != nullptr && group->ephemeral_disk && group->ephemeral_disk->migrate;
-}
-
-bool has_started_a_task(const Allocation& alloc) {
-  return std::ranges::any_of(alloc.task_states.unpack(),
-                             [](const auto& task) { return task.second.started_at.at.set(); });
 }
 
 bool node_responds(const Allocation& alloc, const StateView& view) {
@@ -40,9 +34,9 @@ bool awaits_replacement(const Allocation& alloc, const StateView& view) {
   if (!has_migrating_disk(group) || !ended_to_be_replaced(alloc, *group)) return false;
   if (job->status == JobStatus::dead && !had_to_go(alloc)) return false;  // it has used up its attempts
   if (job->ends() && alloc.job_version != job->version) return false;     // its work begins anew
-  const auto placed = std::ranges::count_if(view.allocs_of(alloc.job_key()), [&](const AllocPtr& other) {
-    return other->task_group == alloc.task_group && !other->terminal() && !other->is_canary();
-  });
+  const auto placed = std::ranges::count_if(
+      view.pick_of(alloc.job_key(), is_live),
+      [&](const AllocPtr& other) { return other->task_group == alloc.task_group && !other->is_canary(); });
   return placed < group->count.value_or(1);
 }
 
@@ -51,7 +45,7 @@ bool awaits_replacement(const Allocation& alloc, const StateView& view) {
 bool had_to_go(const Allocation& alloc) {
   const auto& why = *alloc.desired_description;
   return why == desired::kMigrating || why == desired::kLost || !alloc.preempted_by->empty() ||
-         interrupted(alloc.task_states.unpack());
+         alloc.task_states.interrupted();
 }
 
 bool disk_migrates(const Allocation& alloc) {
@@ -64,7 +58,7 @@ HandOver hand_over_of(const Allocation& alloc, const StateView& view) {
   AllocPtr last;
   for (const auto* at = &alloc; !at->next_allocation->empty(); at = last.get()) {
     last = view.alloc(*at->next_allocation);
-    if (!last || !disk_migrates(*last) || has_started_a_task(*last)) return HandOver::none;
+    if (!last || !disk_migrates(*last) || last->task_states.started()) return HandOver::none;
   }
   if (last && !last->terminal()) return node_responds(*last, view) ? HandOver::copying : HandOver::unplaced;
   const auto& ended = last ? *last : alloc;
@@ -77,7 +71,7 @@ AllocPtr data_holder(const Allocation& alloc, const StateView& view) {
   NodeId node_of_successor;
   for (auto at = view.alloc(*alloc.previous_allocation); at; at = view.alloc(*at->previous_allocation)) {
     if (at->node_id != node_of_successor && node_responds(*at, view)) holder = at;
-    if (has_started_a_task(*at) || !disk_migrates(*at)) break;
+    if (at->task_states.started() || !disk_migrates(*at)) break;
     node_of_successor = at->node_id;
   }
   return holder;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/binary_fields.h"
+#include "core/model/alloc/task_end.h"
 
 namespace core::model {
 namespace packing {
@@ -105,20 +106,30 @@ Status get(Unpacker& r, std::map<std::string, T>& out) {
   return ok_status();
 }
 
+// REQUIRES: there are tasks.
+std::uint8_t traits_of(const TaskStates& states) {
+  bool untroubled = true, succeeded = true, started = false;
+  for (const auto& [name, task] : states) {
+    untroubled = untroubled && task.state == TaskStatus::running && task.restarts == 0 &&
+                 task.checks.empty() && task.conditions.empty() && template_failure(task) == nullptr;
+    succeeded = succeeded && task.successful();
+    started = started || task.started_at.at.set();
+  }
+  unsigned out = PackedStates::kThere;
+  if (untroubled) out |= PackedStates::kUntroubled;
+  if (succeeded) out |= PackedStates::kSucceeded;
+  if (started) out |= PackedStates::kStarted;
+  if (interrupted(states)) out |= PackedStates::kInterrupted;
+  if (presence_in(states) != nullptr) out |= PackedStates::kInNetwork;
+  return static_cast<std::uint8_t>(out);
+}
+
 }  // namespace packing
 
 PackedStates::PackedStates(const TaskStates& states) {
   if (states.empty()) return;
+  traits_ = packing::traits_of(states);
   packing::Packer packer;
-  packer.u8(std::ranges::all_of(states,
-                                [](const auto& entry) {
-                                  const auto& task = entry.second;
-                                  return task.state == TaskStatus::running && task.restarts == 0 &&
-                                         task.checks.empty() && task.conditions.empty() &&
-                                         template_failure(task) == nullptr;
-                                })
-                ? 1
-                : 0);
   put(packer, states);
   bytes_ = SharedBytes(packer.bytes());
 }
@@ -126,7 +137,7 @@ PackedStates::PackedStates(const TaskStates& states) {
 TaskStates PackedStates::unpack() const {
   TaskStates out;
   if (empty()) return out;
-  packing::Unpacker unpacker(bytes_.view().substr(1));
+  packing::Unpacker unpacker(resolved().bytes_.view());
   const auto unpacked = get(unpacker, out);
   ASSERT(unpacked.ok());
   return out;

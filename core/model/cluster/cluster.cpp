@@ -5,13 +5,15 @@
 #include <map>
 #include <utility>
 
+#include "core/model/cluster/alloc_table.h"
 #include "core/model/cluster/cluster_sets.h"
-#include "core/model/cluster/stopping.h"
 
 namespace core::model {
 namespace {
 
 using namespace ordered;
+
+bool any_alloc(const AllocBrief&) { return true; }
 
 class ClusterView final : public StateView {
  public:
@@ -21,12 +23,7 @@ class ClusterView final : public StateView {
   Summaries::View summaries_;
   Evals::View evals_;
   EvalsByJob::View evals_by_job_;
-  Allocs::View allocs_;
-  AllocsByJob::View allocs_by_job_;
-  AllocsByNode::View allocs_by_node_;
-  AllocsByEval::View allocs_by_eval_;
-  AllocsByNode::View stopping_by_node_;
-  AllocsByName::View stopping_by_name_;
+  AllocTable::View allocs_;
   Deployments::View deployments_;
   DeploymentsByJob::View deployments_by_job_;
   Services::View services_;
@@ -38,6 +35,7 @@ class ClusterView final : public StateView {
   RootKeys::View root_keys_;
   Requests::View requests_;
   Uses::View uses_;
+  std::vector<Index> table_indexes_;
 
   Index index() const override { return index_; }
   NodePtr node(const NodeId& id) const override { return nodes_.find(id.text); }
@@ -54,7 +52,11 @@ class ClusterView final : public StateView {
     });
   }
   EvalPtr eval(const EvalId& id) const override { return evals_.find(id.text); }
-  AllocPtr alloc(const AllocId& id) const override { return allocs_.find(id.text); }
+  AllocPtr alloc(const AllocId& id) const override {
+    const auto record = allocs_.find(id);
+    return record ? unpack(record) : nullptr;
+  }
+  std::shared_ptr<const void> alloc_identity(const AllocId& id) const override { return allocs_.find(id); }
   RequestPtr request(const RequestId& id) const override { return requests_.find(id); }
   void each_node(const std::function<void(const NodePtr&)>& visit) const override { nodes_.each(visit); }
   void each_job(const std::function<void(const JobPtr&)>& visit) const override { jobs_.each(visit); }
@@ -62,27 +64,41 @@ class ClusterView final : public StateView {
     everywhere_.each(visit);
   }
   void each_eval(const std::function<void(const EvalPtr&)>& visit) const override { evals_.each(visit); }
+  void scan_jobs(const JobKey& from, const std::function<bool(const Job&)>& visit) const override {
+    jobs_.scan({from.ns, from.id.text}, [&](const JobPtr& job) { return visit(*job); });
+  }
+  void scan_nodes(std::string_view from, const std::function<bool(const Node&)>& visit) const override {
+    nodes_.scan(from, [&](const NodePtr& node) { return visit(*node); });
+  }
+  void scan_evals(std::string_view from, const std::function<bool(const Evaluation&)>& visit) const override {
+    evals_.scan(from, [&](const EvalPtr& eval) { return visit(*eval); });
+  }
+  void scan_deployments(std::string_view from,
+                        const std::function<bool(const Deployment&)>& visit) const override {
+    deployments_.scan(from, [&](const DeploymentPtr& deployment) { return visit(*deployment); });
+  }
+  Index table_index(std::size_t table) const override {
+    return table < table_indexes_.size() ? table_indexes_[table] : Index{};
+  }
   void scan_allocs(std::string_view from,
                    const std::function<bool(const Allocation&)>& visit) const override {
-    allocs_.scan(from, [&](const AllocPtr& alloc) { return visit(*alloc); });
+    allocs_.scan(from, visit);
   }
-  std::vector<AllocPtr> allocs_on(const NodeId& node) const override {
-    return owned<ByNode>(allocs_by_node_, node.text);
+  std::vector<AllocPtr> allocs_on(const NodeId& node) const override { return pick_on(node, any_alloc); }
+  std::vector<AllocPtr> allocs_of(const JobKey& job) const override { return pick_of(job, any_alloc); }
+  std::vector<AllocPtr> allocs_of(const EvalId& eval) const override { return pick_of(eval, any_alloc); }
+  void each_brief_on(const NodeId& node, const VisitBrief& visit) const override {
+    allocs_.each_on(node, visit);
   }
-  std::vector<AllocPtr> allocs_of(const JobKey& job) const override {
-    return of_job<Allocation>(allocs_by_job_, job);
+  void each_brief_of(const JobKey& job, const VisitBrief& visit) const override {
+    allocs_.each_of(job, visit);
   }
-  std::vector<AllocPtr> allocs_of(const EvalId& eval) const override {
-    return owned<ByEval>(allocs_by_eval_, eval.text);
+  void each_brief_of(const EvalId& eval, const VisitBrief& visit) const override {
+    allocs_.each_of(eval, visit);
   }
-  std::vector<AllocPtr> stopping_on(const NodeId& node) const override {
-    if (stopping_by_node_.size() == 0) return {};
-    return owned<ByNode>(stopping_by_node_, node.text);
-  }
+  std::vector<AllocPtr> stopping_on(const NodeId& node) const override { return allocs_.stopping_on(node); }
   std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const override {
-    auto out = while_true(stopping_by_name_, {name, {}}, [&](const Allocation& a) { return a.name == name; });
-    std::erase_if(out, [&](const AllocPtr& a) { return a->job_key() != job; });
-    return out;
+    return allocs_.stopping_named(job, name);
   }
   std::vector<EvalPtr> evals_of(const JobKey& job) const override {
     return of_job<Evaluation>(evals_by_job_, job);
@@ -168,18 +184,6 @@ class ClusterView final : public StateView {
   }
 };
 
-template <class Order>
-void fill_set(CowSet<Allocation, Order>& set, const std::vector<AllocPtr>& allocs) {
-  using Set = CowSet<Allocation, Order>;
-  std::vector<typename Set::Entry> entries;
-  entries.reserve(allocs.size());
-  for (const auto& alloc : allocs) entries.push_back({Set::head_of(Order::key(*alloc)), alloc});
-  std::sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
-    return a.head != b.head ? a.head < b.head : Order::key(*a.item) < Order::key(*b.item);
-  });
-  set.fill(std::move(entries));
-}
-
 }  // namespace
 
 struct Cluster::Tables {
@@ -190,12 +194,7 @@ struct Cluster::Tables {
   Summaries summaries;
   Evals evals;
   EvalsByJob evals_by_job;
-  Allocs allocs;
-  AllocsByJob allocs_by_job;
-  AllocsByNode allocs_by_node;
-  AllocsByEval allocs_by_eval;
-  AllocsByNode stopping_by_node;
-  AllocsByName stopping_by_name;
+  AllocTable allocs;
   Deployments deployments;
   DeploymentsByJob deployments_by_job;
   Services services;
@@ -207,7 +206,7 @@ struct Cluster::Tables {
   RootKeys root_keys;
   Requests requests;
   Uses uses;
-  std::map<NodeId, Amount> added_uses;      // by the changes that are being applied
+  std::vector<Index> table_indexes;
   std::shared_ptr<const StateView> newest;  // the last snapshot; reset by the next change
 
   void operator()(const JobChanged& c) {
@@ -234,43 +233,8 @@ struct Cluster::Tables {
     evals_by_job.erase(ByJob<Evaluation>::key(*before));
     evals.erase(c.eval.text);
   }
-  void operator()(const AllocChanged& c) {
-    const auto before = allocs.put(c.alloc);
-    if (before) forget(*before, *c.alloc);
-    allocs_by_job.put(c.alloc);
-    allocs_by_node.put(c.alloc);
-    allocs_by_eval.put(c.alloc);
-    if (before) forget_stopping(*before);
-    note_stopping(c.alloc);
-    if (before && before->node_id == c.alloc->node_id)
-      return add_use(before->node_id, use_of(*c.alloc), use_of(*before));
-    if (before) add_use(before->node_id, {}, use_of(*before));
-    add_use(c.alloc->node_id, use_of(*c.alloc), {});
-  }
-  void operator()(const AllocRemoved& c) {
-    const auto before = allocs.now().find(c.alloc.text);
-    if (!before) return;
-    allocs_by_job.erase(ByJob<Allocation>::key(*before));
-    allocs_by_node.erase(ByNode::key(*before));
-    allocs_by_eval.erase(ByEval::key(*before));
-    forget_stopping(*before);
-    allocs.erase(c.alloc.text);
-    add_use(before->node_id, {}, use_of(*before));
-  }
-  // The functions passed to one call of `together` only read shared data, and each writes to different
-  // objects.
-  void fill(const std::vector<AllocPtr>& all, const Together& together) {
-    together({[&] { fill_set(allocs, all); }, [&] { fill_set(allocs_by_job, all); },
-              [&] { fill_set(allocs_by_node, all); }, [&] { fill_set(allocs_by_eval, all); },
-              [&] { fill_uses(all); },
-              [&] {
-                for (const auto& alloc : all) note_stopping(alloc);
-              }});
-  }
-  void fill_uses(const std::vector<AllocPtr>& all) {
-    for (const auto& alloc : all) add_use(alloc->node_id, use_of(*alloc), {});
-    store_uses();
-  }
+  void operator()(const AllocChanged& c) { allocs.put(*c.alloc); }
+  void operator()(const AllocRemoved& c) { allocs.erase(c.alloc); }
   void operator()(const DeploymentChanged& c) {
     deployments.put(c.deployment);
     deployments_by_job.put(c.deployment);
@@ -307,32 +271,8 @@ struct Cluster::Tables {
   void operator()(const RequestSettled& c) { requests.put(c.request); }
   void operator()(const RequestForgotten& c) { requests.erase(c.request); }
 
-  // Removes the old version of an allocation from the indexes in which the new one has another key and so
-  // does not replace it.
-  void forget(const Allocation& before, const Allocation& after) {
-    if (before.job_id != after.job_id) allocs_by_job.erase(ByJob<Allocation>::key(before));
-    if (before.node_id != after.node_id) allocs_by_node.erase(ByNode::key(before));
-    if (before.eval_id != after.eval_id) allocs_by_eval.erase(ByEval::key(before));
-  }
-
-  void note_stopping(const AllocPtr& alloc) {
-    if (!is_stopping(*alloc)) return;
-    stopping_by_node.put(alloc);
-    stopping_by_name.put(alloc);
-  }
-
-  void forget_stopping(const Allocation& alloc) {
-    if (!is_stopping(alloc)) return;
-    stopping_by_node.erase(ByNode::key(alloc));
-    stopping_by_name.erase(ByName::key(alloc));
-  }
-
-  static Amount use_of(const Allocation& alloc) { return alloc.terminal() ? Amount{} : amount(alloc); }
-  void add_use(const NodeId& node, const Amount& more, const Amount& less) {
-    if (more != less) (added_uses[node] += more) -= less;
-  }
   void store_uses() {
-    for (auto& [node, amount] : std::exchange(added_uses, {})) {
+    for (auto& [node, amount] : allocs.take_added_uses()) {
       if (const auto before = uses.now().find(node.text)) amount += before->amount;
       if (amount == Amount{})
         uses.erase(node.text);
@@ -369,11 +309,27 @@ void Cluster::one_by_one(const std::vector<std::function<void()>>& works) {
 }
 
 void Cluster::fill(std::vector<AllocPtr> allocs, const Together& together) {
-  ASSERT(tables_->allocs.now().size() == 0);
-  tables_->newest.reset();
-  for (const auto& alloc : allocs) advance(alloc->modify_index);
-  tables_->fill(allocs, together);
+  for (auto& alloc : allocs) load(*std::exchange(alloc, nullptr));
+  end_loading(together);
 }
+
+void Cluster::load(const Allocation& alloc) {
+  advance(alloc.modify_index);
+  tables_->allocs.load(alloc);
+}
+
+void Cluster::end_loading(const Together& together) {
+  tables_->newest.reset();
+  tables_->allocs.fill(together);
+  tables_->store_uses();
+}
+
+void Cluster::keep_on(std::shared_ptr<const AllocDisk> disk, std::size_t recent) {
+  tables_->allocs.keep_on(std::move(disk), recent);
+}
+void Cluster::begin_write() { tables_->allocs.begin_write(); }
+void Cluster::end_write() { tables_->allocs.end_write(); }
+void Cluster::recall() { tables_->allocs.recall(); }
 
 void Cluster::advance(Index index) {
   if (index <= tables_->index) return;
@@ -385,6 +341,12 @@ void Cluster::advance_services(Index index) {
   if (index <= tables_->services_index) return;
   tables_->newest.reset();
   tables_->services_index = index;
+}
+
+void Cluster::set_table_indexes(std::span<const Index> by_table) {
+  if (std::ranges::equal(by_table, tables_->table_indexes)) return;
+  tables_->newest.reset();
+  tables_->table_indexes.assign(by_table.begin(), by_table.end());
 }
 
 Index Cluster::index() const { return tables_->index; }
@@ -401,11 +363,6 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->evals_ = t.evals.snapshot();
   view->evals_by_job_ = t.evals_by_job.snapshot();
   view->allocs_ = t.allocs.snapshot();
-  view->allocs_by_job_ = t.allocs_by_job.snapshot();
-  view->allocs_by_node_ = t.allocs_by_node.snapshot();
-  view->allocs_by_eval_ = t.allocs_by_eval.snapshot();
-  view->stopping_by_node_ = t.stopping_by_node.snapshot();
-  view->stopping_by_name_ = t.stopping_by_name.snapshot();
   view->deployments_ = t.deployments.snapshot();
   view->deployments_by_job_ = t.deployments_by_job.snapshot();
   view->services_ = t.services.snapshot();
@@ -417,6 +374,7 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->root_keys_ = t.root_keys.snapshot();
   view->requests_ = t.requests.snapshot();
   view->uses_ = t.uses.snapshot();
+  view->table_indexes_ = t.table_indexes;
   t.newest = view;
   return view;
 }

@@ -70,13 +70,6 @@ struct ByOwner {
 // Jobs of different namespaces may have the same id.
 template <class T>
 using ByJob = ByOwner<T, &T::job_id>;
-using ByNode = ByOwner<Allocation, &Allocation::node_id>;
-using ByEval = ByOwner<Allocation, &Allocation::eval_id>;
-struct ByName {
-  using Key = std::pair<Text, Text>;
-  static Key key(const Allocation& alloc) { return {alloc.name, alloc.id.text}; }
-  static Text head(const Key& key) { return key.first; }
-};
 
 struct DeploymentById {
   using Key = Text;
@@ -126,11 +119,6 @@ using Jobs = CowSet<Job, JobByKey>;
 using Summaries = CowSet<JobSummary, SummaryByJob>;
 using Evals = CowSet<Evaluation, ById<Evaluation>>;
 using EvalsByJob = CowSet<Evaluation, ByJob<Evaluation>>;
-using Allocs = CowSet<Allocation, ById<Allocation>>;
-using AllocsByJob = CowSet<Allocation, ByJob<Allocation>>;
-using AllocsByNode = CowSet<Allocation, ByNode>;
-using AllocsByEval = CowSet<Allocation, ByEval>;
-using AllocsByName = CowSet<Allocation, ByName>;
 using Deployments = CowSet<Deployment, DeploymentById>;
 using DeploymentsByJob = CowSet<Deployment, ByJob<Deployment>>;
 using Services = CowSet<ServiceRegistration, ServiceByAlloc>;

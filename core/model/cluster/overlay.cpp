@@ -55,7 +55,7 @@ bool Overlay::only_creates(const Plan& plan) const {
   if (!plan.stops.empty() || refers_to(plan.job)) return false;
   return std::all_of(plan.placements.begin(), plan.placements.end(), [&](const Placement& placement) {
     return version_of(plan, placement) == job->version && placement.preempted.empty() &&
-           !allocs_.contains(placement.id) && !base_.alloc(placement.id);
+           !allocs_.contains(placement.id) && !base_.alloc_identity(placement.id);
   });
 }
 
@@ -115,6 +115,16 @@ std::vector<AllocPtr> Overlay::allocs_of(const JobKey& job) const {
 std::vector<AllocPtr> Overlay::allocs_of(const EvalId& eval) const {
   unfold();
   return merged(base_.allocs_of(eval), allocs_, by_eval_, eval);
+}
+
+void Overlay::each_brief_on(const NodeId& node, const VisitBrief& visit) const {
+  unfold();
+  const auto own = by_node_.find(node);
+  if (own == by_node_.end()) return base_.each_brief_on(node, visit);
+  base_.each_brief_on(node, [&](const AllocBrief& alloc) {
+    if (!allocs_.contains(alloc.id())) visit(alloc);
+  });
+  for (const auto& id : own->second) visit_brief(allocs_.at(id), visit);
 }
 
 // Plans that are still folded stop nothing.

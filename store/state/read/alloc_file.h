@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MPL-2.0
+// Lets clusters leave the bulky parts of their allocations in the state database
+// (core/model/cluster/alloc_record.h), which they read through a connection of this object.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/model/cluster/cluster.h"
+
+namespace store::state {
+
+class AllocFile {
+ public:
+  // What has changed lately is most likely to be read or changed again. This many changes take about 10 MB.
+  static constexpr std::size_t kRecent = 16'384;
+
+  // `recent`: so many of the newest changes stay in memory whole.
+  static core::Result<std::unique_ptr<AllocFile>> open(const std::string& path, std::size_t recent);
+  AllocFile(const AllocFile&) = delete;
+  // Closes the connection. A view that is used after that opens the file again.
+  ~AllocFile();
+
+  // REQUIRES: the cluster has no allocations.
+  void serve(core::model::Cluster& cluster) const;
+
+ private:
+  class Rows;
+  AllocFile(std::shared_ptr<Rows> rows, std::size_t recent) : rows_(std::move(rows)), recent_(recent) {}
+
+  std::shared_ptr<Rows> rows_;
+  std::size_t recent_;
+};
+
+}  // namespace store::state
