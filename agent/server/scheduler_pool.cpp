@@ -49,7 +49,7 @@ bool is_small(const core::server::ScheduleBatch& batch) {
   std::size_t allocs = 0;
   for (const auto& task : batch.tasks) {
     if (task.eval->type == core::model::core_job::kType) return false;
-    allocs += batch.view->allocs_of(task.eval->job_key()).size();
+    batch.view->each_brief_of(task.eval->job_key(), [&](const core::model::AllocBrief&) { ++allocs; });
     const auto job = batch.view->job(task.eval->job_key());
     if (!job) continue;
     if (!is_simple(*job)) return false;

@@ -167,8 +167,8 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
 
 void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view job_type,
                       bool with_resources, bool with_task_states) {
-  const auto member = [&](std::string_view name, const auto& value) {
-    w.key(name);
+  const auto member = [&](json::Name name, const auto& value) {
+    w.field(name);
     encode(w, value);
   };
   w.begin_object();
@@ -179,7 +179,7 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
   member("NodeID", alloc.node_id);
   member("NodeName", alloc.node_name);
   member("JobID", alloc.job_id);
-  w.key("JobType");
+  w.field("JobType");
   w.string(job_type);
   member("JobVersion", alloc.job_version);
   member("TaskGroup", alloc.task_group);
@@ -188,9 +188,14 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
   member("DesiredTransition", alloc.desired_transition);
   member("ClientStatus", alloc.client_status);
   member("ClientDescription", alloc.client_description);
-  w.key("TaskStates");
-  with_task_states ? write_task_states(w, alloc.task_states.unpack()) : w.null();
-  w.key("DeploymentStatus");
+  w.field("TaskStates");
+  if (!with_task_states)
+    w.null();
+  else if (const auto stored = alloc.task_states.stored_json())
+    w.raw(*stored);
+  else
+    write_task_states(w, alloc.task_states.unpack());
+  w.field("DeploymentStatus");
   if (core::detail::is_zero(alloc.health))
     w.null();
   else
@@ -205,7 +210,7 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
   member("CreateTime", alloc.create_time);
   member("ModifyTime", alloc.modify_time);
   if (with_resources) {
-    w.key("AllocatedResources");
+    w.field("AllocatedResources");
     write_allocated(w, alloc);
   }
   w.end_object();

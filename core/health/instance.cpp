@@ -102,7 +102,8 @@ class Examination {
     if (alloc_.client_status == ClientStatus::lost || alloc_.client_status == ClientStatus::unknown) {
       out_.node_lost = true;
       find(Condition::failing, CauseKind::node_lost, "", "node " + alloc_.node_name + " sends no heartbeats");
-    } else if (!alloc_.task_states.untroubled()) {
+    } else if (!alloc_.task_states.untroubled() &&
+               !(alloc_.client_status == ClientStatus::complete && alloc_.task_states.succeeded())) {
       group_ = alloc_.job ? alloc_.job->group(alloc_.task_group) : nullptr;
       examine_tasks(model::by_leader_clock(alloc_.task_states));
     }

@@ -190,7 +190,7 @@ class Judge {
   bool is_done(const model::Allocation& alloc) const {
     const auto* group = job_.group(alloc.task_group);
     return group != nullptr && alloc.job_version == job_.version && model::may_complete(*group) &&
-           !model::interrupted(alloc.task_states.unpack());
+           !alloc.task_states.interrupted();
   }
 
   static bool has_ended_badly(const model::Allocation& alloc) {

@@ -75,11 +75,11 @@ class Collector {
       const auto job = view_.job(deployment->job_key());
       if (job && model::is_of(*deployment, *job) && deployment->status == model::DeploymentStatus::failed)
         return;
-      const auto allocs = view_.allocs_of(deployment->job_key());
-      if (std::none_of(allocs.begin(), allocs.end(), [&](const auto& alloc) {
-            return *alloc->deployment_id == deployment->id && !alloc->terminal();
-          }))
-        deployments_.insert(deployment->id);
+      bool used = false;
+      view_.each_brief_of(deployment->job_key(), [&](const model::AllocBrief& alloc) {
+        used = used || (!alloc.terminal() && *alloc.read().deployment_id == deployment->id);
+      });
+      if (!used) deployments_.insert(deployment->id);
     });
   }
   // A node that may still write to a single-writer volume stays: without it, its claim would be released.
@@ -92,9 +92,7 @@ class Collector {
     view_.each_node([&](const model::NodePtr& node) {
       if (writers.contains(node->id)) return;
       if (node->status != model::NodeStatus::down || !cutoff.reached(node->status_updated_at)) return;
-      const auto allocs = view_.allocs_on(node->id);
-      if (std::all_of(allocs.begin(), allocs.end(), [](const auto& alloc) { return alloc->terminal(); }))
-        nodes_.push_back(node->id);
+      if (view_.pick_on(node->id, model::is_live).empty()) nodes_.push_back(node->id);
     });
   }
   std::vector<model::Event> events() const;
@@ -126,7 +124,9 @@ class Collector {
     bool all = !keeps_results(job) ||
                (job->type == model::JobType::batch && job->status == model::JobStatus::running &&
                 batch_cutoff_.reached(eval.modify_time));
-    for (const auto& alloc : view_.allocs_of(eval.id)) all = try_alloc(*alloc, job, cutoff) && all;
+    view_.each_brief_of(eval.id, [&](const model::AllocBrief& alloc) {
+      all = alloc.terminal() && try_alloc(alloc.read(), job, cutoff) && all;
+    });
     if (all) evals_.insert(eval.id);
   }
 

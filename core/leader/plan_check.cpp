@@ -166,8 +166,8 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
   if (!job || job->everywhere()) return out;
   if (!has_canaries(*job) && std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
     return out;
-  for (auto& alloc : view.allocs_of(plan.job))
-    if (!alloc->terminal() && !alloc->is_canary() && !alloc->desired_transition.surge.value_or(false) &&
+  for (auto& alloc : view.pick_of(plan.job, model::is_live))
+    if (!alloc->is_canary() && !alloc->desired_transition.surge.value_or(false) &&
         !job->everywhere(alloc->task_group))
       out.emplace(alloc->name, std::move(alloc));
   return out;
@@ -237,24 +237,28 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
     if (const auto alloc = view.alloc(id); alloc && alloc->node_id == node.id && !alloc->terminal())
       used -= amount(*alloc);
 
+  const auto add_reserved = [&](auto& index) {
+    view.each_brief_on(node.id, [&](const model::AllocBrief& brief) {
+      if (!brief.may_reserve || brief.terminal()) return;
+      if (const auto& alloc = brief.read(); !gone.contains(alloc.id)) index.add(alloc);
+    });
+  };
   const bool network = asks_for_network(part.placements);
   std::optional<sched::PortIndex> ports;
   if (network) {
     ports.emplace(node);
-    for (const auto& alloc : view.allocs_on(node.id))
-      if (!alloc->terminal() && !gone.contains(alloc->id)) ports->add(*alloc);
+    add_reserved(*ports);
   }
   std::optional<sched::HoldIndex> holds;
   if (asks_to_hold(part.placements)) {
     holds.emplace(node);
-    for (const auto& alloc : view.allocs_on(node.id))
-      if (!alloc->terminal() && !gone.contains(alloc->id)) holds->add(*alloc);
+    add_reserved(*holds);
   }
   std::optional<VolumeUse> volumes;
   if (asks_for_host_volumes(part.placements, plan, view)) {
     volumes.emplace(view, node);
-    for (const auto& alloc : view.allocs_on(node.id))
-      if (!alloc->terminal() && !gone.contains(alloc->id)) volumes->add(*alloc);
+    for (const auto& alloc : view.pick_on(node.id, model::is_live))
+      if (!gone.contains(alloc->id)) volumes->add(*alloc);
   }
   used += part.added;
   for (const auto& other : others) {

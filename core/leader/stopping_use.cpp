@@ -4,8 +4,8 @@
 namespace core::leader {
 
 StoppingUse::StoppingUse(const model::StateView& view, const model::Node& node) : view_(view), node_(node) {
-  for (const auto& alloc : view.allocs_on(node.id))
-    if (!alloc->client_terminal()) members_.emplace(alloc->id, Member{alloc, model::occupant_of(*alloc)});
+  for (const auto& alloc : view.pick_on(node.id, model::holds_room))
+    members_.emplace(alloc->id, Member{alloc, model::occupant_of(*alloc)});
 }
 
 void StoppingUse::add(const Step& step) {

@@ -112,8 +112,9 @@ void add_drivers(const Fleet& fleet, const model::Job& job, std::size_t group,
 bool fits(const Fleet& fleet, const model::Job& job, std::size_t group, const SelectOptions& options,
           Rng& rng) {
   const auto peers = fleet.view().allocs_of(model::key(job));
+  const auto released = older(fleet.view(), job, group);  // the selector refers to them
   Selector selector(fleet, job, peers, options, rng);
-  for (const auto& alloc : older(fleet.view(), job, group)) selector.release(*alloc);
+  for (const auto& alloc : released) selector.release(*alloc);
   const auto found = selector.place({.group = group, .name = {}, .penalty = {}, .preferred = std::nullopt});
   return std::holds_alternative<Selector::Choice>(found);
 }

@@ -93,11 +93,14 @@ KeptAnswers::Json KeptAnswers::job_json(const core::model::JobPtr& job) {
 
 // Only the database knows whether an earlier version of a job is stable or tagged.
 std::optional<QueryAnswer> KeptAnswers::alloc(const core::model::StateView& view, const core::AllocId& id) {
+  const auto identity = view.alloc_identity(id);
+  if (!identity) return std::nullopt;
   const auto found = view.alloc(id);
-  const auto job = found && found->job ? view.job(found->job_key()) : nullptr;
+  const auto job = found->job ? view.job(found->job_key()) : nullptr;
   if (!job || job->job_modify_index != found->job->job_modify_index) return std::nullopt;
-  return answer_at(found->modify_index,
-                   encoded({found, job}, [&] { return core::model::alloc_to_api(*found, *job_json(job)); }));
+  return answer_at(found->modify_index, encoded({identity, job}, [&] {
+                     return core::model::alloc_to_api(*found, *job_json(job));
+                   }));
 }
 
 std::optional<QueryAnswer> KeptAnswers::object(const core::model::StateView& view, const Query& query) {

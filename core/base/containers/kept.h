@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/containers/shared.h"
 #include "core/base/containers/shared_bytes.h"
 #include "core/base/fields.h"
 
@@ -24,9 +25,19 @@ class Kept {
     return out;
   }
 
+  // As those of Shared. REQUIRES: what `read` returns is neither empty nor deferred.
+  using Read = const Kept& (*)(const void* source);
+  static Kept deferred(std::shared_ptr<const void> source, Read read) {
+    Kept out;
+    out.deferred_ = Shared<Kept>::deferred(std::move(source), read);
+    return out;
+  }
+  const void* source(Read read) const { return deferred_.source(read); }
+  const Kept& resolved() const { return deferred_.is_deferred() ? *deferred_ : *this; }
+
   T value() const {  // T{} if the text does not decode, which only happens in a state that was edited by hand
     if (empty()) return {};
-    auto decoded = from_json<T>(text_.view());
+    auto decoded = from_json<T>(text());
     return decoded.ok() ? std::move(decoded).value() : T{};
   }
   // Sets a member without decoding. REQUIRES: it and all members after it have their default, which for this
@@ -39,11 +50,12 @@ class Kept {
     if (!empty()) longer += ',';
     longer += '"' + std::string(name) + "\":" + to_compact_json(member) + '}';
     text_ = SharedBytes(longer);
+    deferred_ = {};
   }
-  std::string_view text() const { return empty() ? kNothing : text_.view(); }
-  bool empty() const { return text_.empty(); }
+  std::string_view text() const { return empty() ? kNothing : resolved().text_.view(); }
+  bool empty() const { return text_.empty() && !deferred_.is_deferred(); }
   // Equal values have the same compact text.
-  friend bool operator==(const Kept&, const Kept&) = default;
+  friend bool operator==(const Kept& a, const Kept& b) { return a.text() == b.text(); }
 
   friend void encode(json::Writer& w, const Kept& v) {
     if (w.compact())
@@ -61,6 +73,7 @@ class Kept {
  private:
   static constexpr std::string_view kNothing = "{}";
   SharedBytes text_;
+  Shared<Kept> deferred_;
 };
 
 }  // namespace core::model

@@ -21,7 +21,24 @@ class Shared {
     value_ = std::make_shared<const T>(std::move(value));
   }
 
-  const T& operator*() const { return value_ ? *value_ : nothing(); }
+  // A value that is fetched when it is used. `read` gets `source`, which owns what it returns.
+  using Read = const T& (*)(const void* source);
+  static Shared deferred(std::shared_ptr<const void> source, Read read) {
+    Shared out;
+    out.value_ = std::move(source);
+    out.read_ = read;
+    return out;
+  }
+  bool is_deferred() const { return read_ != nullptr; }
+  // Null unless the value is deferred to this function.
+  const void* source(Read read) const { return read_ == read ? value_.get() : nullptr; }
+  // The same value, and not deferred.
+  Shared resolved() const { return is_deferred() ? Shared(**this) : *this; }
+
+  const T& operator*() const {
+    if (!value_) return nothing();
+    return is_deferred() ? read_(value_.get()) : *static_cast<const T*>(value_.get());
+  }
   const T* operator->() const { return &**this; }
   // Replaces the value by a changed copy; other holders keep the old value.
   template <class Change>
@@ -35,7 +52,7 @@ class Shared {
   bool empty() const requires requires(const T& t) { t.empty(); }
   { return (**this).empty(); }
   friend bool operator==(const Shared& a, const Shared& b) {
-    return a.value_ == b.value_ || detail::equal(*a, *b);
+    return (a.value_ == b.value_ && a.read_ == b.read_) || detail::equal(*a, *b);
   }
 
  private:
@@ -43,7 +60,8 @@ class Shared {
     static const T none{};
     return none;
   }
-  std::shared_ptr<const T> value_;
+  std::shared_ptr<const void> value_;  // a T, or the source for read_
+  Read read_ = nullptr;
 };
 
 template <class T>

@@ -22,7 +22,7 @@ void Fleet::count_stopping(HostIndex host) {
   with_stopping_.erase(host);
   if (view_.stopping_on(node).empty()) return;
   with_stopping_.insert(host);
-  used_[host] = model::occupied(view_.allocs_on(node));
+  used_[host] = model::occupied(view_.pick_on(node, model::holds_room));
 }
 
 model::Amount Fleet::lingering(HostIndex host) const {
@@ -49,8 +49,9 @@ namespace {
 template <class Index>
 Index index_of(const model::Node& node, const model::StateView& view) {
   Index index(node);
-  for (const auto& alloc : view.allocs_on(node.id))
-    if (!alloc->client_terminal()) index.add(*alloc);
+  view.each_brief_on(node.id, [&](const model::AllocBrief& alloc) {
+    if (alloc.may_reserve && !alloc.client_terminal()) index.add(alloc.read());
+  });
   return index;
 }
 

@@ -35,8 +35,7 @@ bool has_pending_eval(const model::StateView& view, const model::JobKey& job) {
 bool is_in_state(model::GroupState state, const model::Allocation& alloc) {
   if (state != model::GroupState::started)
     return has_ended_well(alloc) || (state == model::GroupState::healthy && is_up(alloc));
-  return std::ranges::any_of(alloc.task_states.unpack(),
-                             [](const auto& task) { return task.second.started_at.at.set(); });
+  return alloc.task_states.started();
 }
 
 // Whether each instance of the group, in the job's current version, is as far. Of a job that runs everywhere

@@ -10,11 +10,8 @@
 namespace core::sched {
 
 bool ran_successfully(const model::Allocation& alloc) {
-  const auto states = alloc.task_states.unpack();
-  if (model::interrupted(states) || !alloc.preempted_by->empty()) return false;
-  if (alloc.client_status == model::ClientStatus::complete) return true;
-  return !states.empty() &&
-         std::ranges::all_of(states, [](const auto& entry) { return entry.second.successful(); });
+  if (alloc.task_states.interrupted() || !alloc.preempted_by->empty()) return false;
+  return alloc.client_status == model::ClientStatus::complete || alloc.task_states.succeeded();
 }
 
 bool has_completed(const model::Allocation& alloc, const model::TaskGroup& group) {

@@ -125,7 +125,7 @@ class EverywherePass {
   // Whether the slot stays empty: the job is done there, or has failed for good and this evaluation does not
   // ask for another attempt.
   bool rests(const AllocPtr& last) {
-    if (!last->terminal() || model::interrupted(last->task_states.unpack())) return false;
+    if (!last->terminal() || last->task_states.interrupted()) return false;
     if (!is_current(*last, job_) && !stands_still(group_, setting_)) return false;
     if (last->server_terminal() || last->client_status == ClientStatus::lost) return false;
     if (job_.ends() || has_completed(*last, group_)) return true;

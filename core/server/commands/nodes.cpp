@@ -54,8 +54,8 @@ bool ends_absence(const model::Allocation& alloc, const model::AllocClientUpdate
 // The jobs with allocations on the node that have not ended, in their current versions.
 std::map<model::JobKey, model::JobPtr> jobs_on(const NodeId& node, const Setting& s) {
   std::map<model::JobKey, model::JobPtr> jobs;
-  for (const auto& alloc : s.view.allocs_on(node)) {
-    if (alloc->client_terminal() || jobs.contains(alloc->job_key())) continue;
+  for (const auto& alloc : s.view.pick_on(node, model::holds_room)) {
+    if (jobs.contains(alloc->job_key())) continue;
     const auto current = s.view.job(alloc->job_key());
     jobs.emplace(alloc->job_key(), current ? current : alloc->job);
   }

@@ -16,7 +16,7 @@ namespace {
 
 // Differs after every change by the servers, and from that of an allocation in a snapshot of another cluster.
 // It leaves out the id, which would be one more miss of the cache for each allocation.
-std::uint64_t digest_of(const model::Allocation& alloc) {
+std::uint64_t digest_of(const model::AllocBrief& alloc) {
   const std::array parts{alloc.create_index.value, alloc.alloc_modify_index.value,
                          static_cast<std::uint64_t>(alloc.create_time.ns)};
   return std::hash<std::string_view>{}({reinterpret_cast<const char*>(parts.data()), sizeof parts});
@@ -32,12 +32,17 @@ std::optional<model::Predecessor> wait_of(const model::Allocation& alloc, const 
 
 std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
                                                  const std::string& host_volumes) {
-  const auto allocs = view.allocs_on(node_);
-  const auto is_new = [this](const model::Allocation& alloc) {
+  const auto is_new = [this](const model::AllocBrief& alloc) {
     return !sent_ || alloc.create_index > sent_->index;
   };
   std::uint64_t of_old = 0, of_new = 0;
-  for (const auto& alloc : allocs) (is_new(*alloc) ? of_new : of_old) += digest_of(*alloc);
+  const bool restored = view.record(model::kRestoreRollRecord) != nullptr;
+  // Only those that may wait or keep data.
+  const auto allocs = view.pick_on(node_, [&](const model::AllocBrief& alloc) {
+    (is_new(alloc) ? of_new : of_old) += digest_of(alloc);
+    const bool may_wait = alloc.may_wait && alloc.client_status == model::ClientStatus::pending;
+    return alloc.may_keep_data || (!alloc.terminal() && (restored || may_wait));
+  });
   const auto epochs = view.record(model::kEpochsRecord);
   const auto epoch = epochs ? epochs->create_index : Index{};
   const bool only_added = sent_ && sent_->digest == of_old && epoch <= sent_->index;
@@ -59,9 +64,10 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
     return std::nullopt;
   Assignment out{
       .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
-  for (const auto& alloc : allocs)
-    if (!out.added || is_new(*alloc))
-      out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
+  view.each_brief_on(node_, [&](const model::AllocBrief& alloc) {
+    if (!out.added || is_new(alloc))
+      out.allocs.emplace_hint(out.allocs.end(), alloc.id(), alloc.alloc_modify_index);
+  });
   out.waits = waits;
   out.epoch = epoch;
   out.images = images;

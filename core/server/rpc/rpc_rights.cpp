@@ -61,10 +61,9 @@ constexpr RpcRequest kRpcRequests[] = {
 constexpr std::uint64_t kIdsForNodeMax = 2;
 
 bool runs_on(const model::StateView& view, const model::Workload& task, const NodeId& node) {
-  const auto allocs = view.allocs_on(node);
+  const auto allocs = view.pick_on(node, model::holds_room);
   return std::any_of(allocs.begin(), allocs.end(), [&](const model::AllocPtr& alloc) {
-    if (alloc->client_terminal() || !alloc->job || model::workload_of(*alloc, task.task) != task)
-      return false;
+    if (!alloc->job || model::workload_of(*alloc, task.task) != task) return false;
     const auto* group = alloc->job->group(alloc->task_group);
     return group != nullptr && std::any_of(group->tasks.begin(), group->tasks.end(),
                                            [&](const model::Task& one) { return one.name == task.task; });
