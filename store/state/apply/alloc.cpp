@@ -47,15 +47,31 @@ bool is_late(const model::AllocClientUpdate& update, const model::Allocation& st
 
 // Whether an instance of a service passes its checks is stored with its allocation. The instance gets a new
 // index when that changes, so that its watchers wake.
-void touch_services(const model::Allocation& stored, const model::Allocation& now,
+void touch_services(const model::PackedStates& stored, const model::Allocation& now,
                     const model::TaskStates& states, Draft& draft) {
-  if (now.client_terminal() || (stored.task_states.untroubled() && now.task_states.untroubled())) return;
-  const auto services = draft.services_of(stored.id);
-  const auto before = services.empty() ? model::TaskStates() : stored.task_states.unpack();
+  if (now.client_terminal() || (stored.untroubled() && now.task_states.untroubled())) return;
+  const auto services = draft.services_of(now.id);
+  const auto before = services.empty() ? model::TaskStates() : stored.unpack();
   for (const auto& service : services)
     if (model::has_unpassed_check(before, service->service_name) !=
         model::has_unpassed_check(states, service->service_name))
       draft.put(*service, true);
+}
+
+void take_report(model::AllocClientUpdate& update, model::AllocPtr stored, Draft& draft) {
+  const bool reconnects = stored->client_status == model::ClientStatus::unknown && !stored->server_terminal();
+  const auto report = [&](model::Allocation& alloc) {
+    if (reconnects) {
+      alloc.desired_description = {};  // it said that the client is disconnected
+      alloc.followup_eval = {};
+    }
+    alloc.client_status = update.client_status;
+    alloc.client_description = std::move(update.client_description);
+    const auto states = std::exchange(alloc.task_states, model::PackedStates(update.task_states));
+    note_health(alloc, update.health, draft);
+    touch_services(states, alloc, update.task_states, draft);
+  };
+  draft.put_report(std::move(stored), reconnects ? Extent::changing : Extent::reported, std::cref(report));
 }
 
 void merge(std::optional<bool>& into, const std::optional<bool>& from) {
@@ -66,21 +82,11 @@ void merge(std::optional<bool>& into, const std::optional<bool>& from) {
 
 Status apply(model::AllocsUpdatedByClient event, Draft& draft, Applied& applied) {
   for (auto& update : event.allocs) {
-    const auto stored = draft.alloc(update.id);
+    auto stored = draft.alloc(update.id);
     if (!stored) continue;  // deleted by garbage collection meanwhile
     if (is_late(update, *stored)) continue;
     complete_events(update.task_states);
-    auto alloc = *stored;
-    if (stored->client_status == model::ClientStatus::unknown && !stored->server_terminal()) {
-      alloc.desired_description = {};  // it said that the client is disconnected
-      alloc.followup_eval = {};
-    }
-    alloc.client_status = update.client_status;
-    alloc.client_description = std::move(update.client_description);
-    alloc.task_states = update.task_states;
-    note_health(alloc, update.health, draft);
-    touch_services(*stored, alloc, update.task_states, draft);
-    draft.put(std::move(alloc), stored, Extent::changing, false);
+    take_report(update, std::move(stored), draft);
   }
   put_evals(std::move(event.evals), draft, applied);
   return core::ok_status();

@@ -11,14 +11,6 @@
 #include "store/state/apply/summary.h"
 
 namespace store::state {
-namespace {
-
-template <class Object>
-bool belongs_to(const Object& object, const model::JobKey& job) {
-  return object.job_id == job.id && object.ns == job.ns;
-}
-
-}  // namespace
 
 void Draft::begin_entry(const raft::Entry& entry) {
   named_ = entry.request.set();
@@ -144,46 +136,7 @@ void Draft::remove(const model::EvalPtr& gone) {
   emit(model::EvalRemoved{gone->id, gone->job_key()});
 }
 
-// ---- allocations -----------------------------------------------------------------------------------
-
-void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent extent, bool server_side) {
-  ASSERT(next.job != nullptr);
-  next.modify_index = index_;
-  next.modify_time = time_;
-  next.create_index = before ? before->create_index : index_;
-  next.create_time = before ? before->create_time : time_;
-  if (server_side) next.alloc_modify_index = index_;
-  count_deployed(next, before);
-  const auto key = next.job_key();
-  auto& book = touch_job(key);
-  book.count(next);
-  if (before) (belongs_to(*before, key) ? book : books_.jobs[before->job_key()]).discount(*before);
-  if (is_counted(next, book) &&
-      (before ? on_moved(book.summary, *before, next) : on_placed(book.summary, next)))
-    summary_changed(key, book);
-  if (before && before->job != next.job) forget_versions(key, book);
-  auto now = std::make_shared<const model::Allocation>(std::move(next));
-  note(dirty_.allocs, now->id, before, now, extent);
-  touch_table(Table::allocs);
-  emit(model::AllocChanged{now, server_side});
-  if (now->client_terminal()) drop_services(now->id);
-}
-
-void Draft::remove(const model::AllocPtr& gone) {
-  const auto key = gone->job_key();
-  auto& book = touch_job(key);
-  if (is_counted(*gone, book) && on_forgotten(book.summary, *gone)) summary_changed(key, book);
-  book.discount(*gone);
-  forget_versions(key, book);
-  note(dirty_.allocs, gone->id, gone, nullptr, Extent::whole);
-  touch_table(Table::allocs);
-  emit(model::AllocRemoved{gone->id, gone->node_id, key});
-  drop_services(gone->id);
-}
-
-bool Draft::is_counted(const model::Allocation& alloc, const JobBook& book) const {
-  return job(alloc.job_key()) != nullptr && alloc.create_index >= book.summary.create_index;
-}
+// ---- summaries ---------------------------------------------------------------------------------------
 
 void Draft::summary_changed(const model::JobKey& key, JobBook& book) {
   book.summary.modify_index = index_;
@@ -230,12 +183,11 @@ void Draft::remove(const model::DeploymentPtr& gone) {
   emit(model::DeploymentRemoved{gone});
 }
 
-// Updates the deployment's counts if the allocation joins the deployment or its health changed.
-void Draft::count_deployed(model::Allocation& next, const model::AllocPtr& before) {
+// Updates the deployment's counts if the allocation joins the deployment or its health changed. `known`: its
+// health before.
+void Draft::count_deployed(model::Allocation& next, bool joins, std::optional<bool> known) {
   const auto& id = *next.deployment_id;
   if (id.empty()) return;
-  const bool joins = !before || *before->deployment_id != id;
-  const auto known = joins ? std::nullopt : before->health.healthy;
   if (!joins && known == next.health.healthy) return;  // the usual case
   if (!joins) next.health.modify_index = index_;
   auto counted = counted_.find(id);
@@ -340,23 +292,6 @@ bool Draft::any_record(model::RecordKind kind, const std::function<bool(const mo
   return found || std::any_of(dirty_.records.begin(), dirty_.records.end(), [&](const auto& record) {
            return record.first.kind == kind && record.second.now && is(*record.second.now);
          });
-}
-
-// Allocations never change their node.
-std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
-  auto out = before_.allocs_of(job);
-  std::erase_if(out, [&](const auto& alloc) { return dirty_.allocs.contains(alloc->id); });
-  for (const auto& [id, alloc] : dirty_.allocs)
-    if (alloc.now && belongs_to(*alloc.now, job)) out.push_back(alloc.now);
-  return out;
-}
-
-void Draft::each_alloc_on(const core::NodeId& node,
-                          const std::function<void(const model::Allocation&)>& visit) const {
-  for (const auto& alloc : before_.allocs_on(node))
-    if (!dirty_.allocs.contains(alloc->id)) visit(*alloc);
-  for (const auto& [id, alloc] : dirty_.allocs)
-    if (alloc.now && alloc.now->node_id == node) visit(*alloc.now);
 }
 
 // ---- variables ------------------------------------------------------------------------------------

@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -24,8 +25,8 @@
 
 namespace store::state {
 
-// Which columns a change of an object affects: only those that change often, or any.
-enum class Extent { changing, whole };
+// Which columns a change of an object affects: those of a client's report, those that change often, or any.
+enum class Extent { reported, changing, whole };
 
 // What a commit must write.
 struct Dirty {
@@ -34,6 +35,7 @@ struct Dirty {
     Ptr now;             // null: removed
     bool fresh = false;  // has no row in the file yet
     bool whole = false;
+    bool only_reported = false;
   };
   using NodeMark = Mark<model::NodePtr>;
   using EvalMark = Mark<model::EvalPtr>;
@@ -49,7 +51,7 @@ struct Dirty {
   std::map<core::NodeId, NodeMark> nodes;
   std::map<model::JobKey, JobMark> jobs;
   std::map<core::EvalId, EvalMark> evals;
-  std::map<core::AllocId, AllocMark> allocs;
+  std::unordered_map<core::AllocId, AllocMark> allocs;  // go through them with allocs_by_id()
   std::map<std::pair<core::AllocId, std::string>, ServiceMark> services;  // by allocation and id
   std::map<model::RecordKey, RecordMark> records;
   std::map<core::DeploymentId, DeploymentMark> deployments;
@@ -68,6 +70,9 @@ struct Dirty {
   };
   bool drop_pieces = false;  // delete the pieces stored earlier
   std::vector<Piece> pieces;
+
+  using MarkedAlloc = std::pair<const core::AllocId, AllocMark>;
+  std::vector<const MarkedAlloc*> allocs_by_id(const std::function<bool(const AllocMark&)>& wanted) const;
 };
 
 class Draft {
@@ -140,6 +145,12 @@ class Draft {
   // `before` is the stored allocation, null if there is none. alloc_modify_index is updated only if
   // server_side.
   void put(model::Allocation next, const model::AllocPtr& before, Extent extent, bool server_side = true);
+  // A client's report. `stored` is what alloc() returned. It is changed in place; only an object that
+  // somebody else still reads, such as an earlier Change, is replaced by a new one. `report` must not look
+  // the allocation up, and with Extent::reported it sets only the client's status, description, task states
+  // and health.
+  void put_report(model::AllocPtr stored, Extent extent,
+                  const std::function<void(model::Allocation&)>& report);
   void remove(const model::AllocPtr& gone);
   // Changes of allocations also change the counts in their deployments; count_deployments() stores these
   // counts, and end_entry() calls it. When a deployment becomes successful, its job version is marked stable.
@@ -198,7 +209,7 @@ class Draft {
   void emit(model::Fact fact);
   void forget_requests();
   void drop_services(const core::AllocId& alloc);
-  void count_deployed(model::Allocation& next, const model::AllocPtr& before);
+  void count_deployed(model::Allocation& next, bool joins, std::optional<bool> known);
   void touch_table(Table table);
   // The job's book, made if there is none. end_entry() will derive the job's status.
   JobBook& touch_job(const model::JobKey& key);

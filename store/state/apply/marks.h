@@ -9,6 +9,11 @@
 
 namespace store::state {
 
+template <class Object>
+bool belongs_to(const Object& object, const model::JobKey& job) {
+  return object.job_id == job.id && object.ns == job.ns;
+}
+
 // The object as changed by this draft, or else as it was before.
 template <class Marks, class Key, class Before>
 auto find(const Marks& marks, const Key& key, Before&& before) {
@@ -23,6 +28,7 @@ auto& note(Marks& marks, const Key& key, const Ptr& before, std::type_identity_t
   auto& mark = at->second;
   if (added) mark.fresh = before == nullptr;
   mark.whole = mark.whole || before == nullptr || extent == Extent::whole;
+  mark.only_reported = extent == Extent::reported && (added || mark.only_reported);
   mark.now = std::move(now);
   return mark;
 }

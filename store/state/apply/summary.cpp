@@ -63,10 +63,10 @@ bool on_placed(model::JobSummary& summary, const model::Allocation& alloc) {
   return true;
 }
 
-bool on_moved(model::JobSummary& summary, const model::Allocation& before, const model::Allocation& after) {
-  if (before.client_status == after.client_status) return false;
+bool on_moved(model::JobSummary& summary, ClientStatus before, const model::Allocation& after) {
+  if (before == after.client_status) return false;
   auto& group = summary.summary[after.task_group];
-  if (!is_total(before.client_status)) take_one(count_of(group, before.client_status));
+  if (!is_total(before)) take_one(count_of(group, before));
   ++count_of(group, after.client_status);
   return true;
 }

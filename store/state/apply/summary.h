@@ -21,7 +21,7 @@ void add_groups(core::model::JobSummary& summary, const core::model::Job& job);
 // Call these when an allocation is placed, changes its client status or is deleted, and when an evaluation
 // leaves allocations unplaced. Each returns true if a count changed.
 bool on_placed(core::model::JobSummary& summary, const core::model::Allocation& alloc);
-bool on_moved(core::model::JobSummary& summary, const core::model::Allocation& before,
+bool on_moved(core::model::JobSummary& summary, core::model::ClientStatus before,
               const core::model::Allocation& after);
 bool on_forgotten(core::model::JobSummary& summary, const core::model::Allocation& alloc);
 bool on_queued(core::model::JobSummary& summary, const std::map<std::string, std::int64_t>& by_group);

@@ -49,48 +49,56 @@ std::optional<std::string> transition_json(const model::DesiredTransition& trans
   return text;
 }
 
-Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put how) {
-  return rows.put(how, kAllocTable,
-                  {.id = a.id.text,
-                   .ns = a.ns,
-                   .name = a.name,
-                   .eval_id = a.eval_id.text,
-                   .node_id = a.node_id.text,
-                   .node_name = a.node_name,
-                   .job_id = a.job_id.text,
-                   .job_type = a.job->type,
-                   .job_version = a.job_version,
-                   .job_modify_index = a.job->job_modify_index.value,
-                   .task_group = a.task_group,
-                   .desired_status = core::to_word(a.desired_status),
-                   .desired_description = *a.desired_description,
-                   .desired_transition = transition_json(a.desired_transition),
-                   .client_status = core::to_word(a.client_status),
-                   .client_description = a.client_description,
-                   .task_states = states_json(a),
-                   .previous_allocation = a.previous_allocation->text,
-                   .next_allocation = a.next_allocation->text,
-                   .followup_eval = a.followup_eval->text,
-                   .reschedule = json_if(a.reschedule_tracker.has_value(), a.reschedule_tracker),
-                   .create_index = a.create_index.value,
-                   .modify_index = a.modify_index.value,
-                   .alloc_modify_index = a.alloc_modify_index.value,
-                   .create_time = a.create_time.ns,
-                   .modify_time = a.modify_time.ns,
-                   .deployment_id = a.deployment_id->text,
-                   .health = json_if(!core::detail::is_zero(a.health), a.health),
-                   .preempted = json_if(!a.preempted_allocations.empty(), a.preempted_allocations),
-                   .preempted_by = a.preempted_by->text});
+// The row borrows texts that live only during the call of `use`.
+template <class Use>
+Result<std::int64_t> with_row(const model::Allocation& a, const Use& use) {
+  return use(AllocRow{.id = a.id.text,
+                      .ns = a.ns,
+                      .name = a.name,
+                      .eval_id = a.eval_id.text,
+                      .node_id = a.node_id.text,
+                      .node_name = a.node_name,
+                      .job_id = a.job_id.text,
+                      .job_type = a.job->type,
+                      .job_version = a.job_version,
+                      .job_modify_index = a.job->job_modify_index.value,
+                      .task_group = a.task_group,
+                      .desired_status = core::to_word(a.desired_status),
+                      .desired_description = *a.desired_description,
+                      .desired_transition = transition_json(a.desired_transition),
+                      .client_status = core::to_word(a.client_status),
+                      .client_description = a.client_description,
+                      .task_states = states_json(a),
+                      .previous_allocation = a.previous_allocation->text,
+                      .next_allocation = a.next_allocation->text,
+                      .followup_eval = a.followup_eval->text,
+                      .reschedule = json_if(a.reschedule_tracker.has_value(), a.reschedule_tracker),
+                      .create_index = a.create_index.value,
+                      .modify_index = a.modify_index.value,
+                      .alloc_modify_index = a.alloc_modify_index.value,
+                      .create_time = a.create_time.ns,
+                      .modify_time = a.modify_time.ns,
+                      .deployment_id = a.deployment_id->text,
+                      .health = json_if(!core::detail::is_zero(a.health), a.health),
+                      .preempted = json_if(!a.preempted_allocations.empty(), a.preempted_allocations),
+                      .preempted_by = a.preempted_by->text});
 }
 
 Status insert_alloc(RowWriter& rows, const model::Allocation& a) {
-  TRY(const auto seq, put_alloc(rows, a, Put::insert));
+  TRY(const auto seq, with_row(a, [&](const AllocRow& row) { return rows.insert(kAllocTable, row); }));
   TRY(rows.insert(kAllocDocTable, {.alloc = seq, .doc = doc_of(a)}));
   return core::ok_status();
 }
 
-Status update_alloc(RowWriter& rows, const model::Allocation& a) {
-  TRY(put_alloc(rows, a, Put::update));
+// A transition is always written again: an earlier release may have stored it in another form than the one
+// that the digest gets now.
+Status update_alloc(RowWriter& rows, const model::Allocation& a, bool only_reported) {
+  static const auto kReport = update_of(kAllocTable, {"client_status", "client_description", "task_states",
+                                                      "health", "modify_index", "modify_time"});
+  TRY(with_row(a, [&](const AllocRow& row) {
+    return only_reported && !row.desired_transition ? rows.update(kAllocTable, row, kReport)
+                                                    : rows.update(kAllocTable, row);
+  }));
   return core::ok_status();
 }
 
@@ -184,7 +192,7 @@ Status AllocReader::read_doc(std::string_view doc, model::Allocation& out) {
 }
 
 Status write_alloc(RowWriter& rows, const core::AllocId& id, const Dirty::AllocMark& mark) {
-  if (mark.now && !mark.whole) return update_alloc(rows, *mark.now);
+  if (mark.now && !mark.whole) return update_alloc(rows, *mark.now, mark.only_reported);
   if (!mark.fresh) TRY(delete_alloc(rows, id.text));
   return mark.now ? insert_alloc(rows, *mark.now) : core::ok_status();
 }

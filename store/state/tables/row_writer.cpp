@@ -46,17 +46,22 @@ Result<std::int64_t> RowWriter::next_seq(const TableSpec& table) {
   return ++last;
 }
 
-Status RowWriter::write(const TableSpec& table, std::string_view sql, std::span<const Bound> values,
-                        std::int64_t seq) {
-  bound_.assign(values.begin(), values.end());
-  if (table.has_seq()) bound_.emplace_back(seq);
+std::int64_t RowWriter::digest_of_row(const TableSpec& table, std::span<const Bound> values,
+                                      std::int64_t seq) {
   digested_.clear();
-  for (const auto& value : bound_) digested_.push_back(value.value());
-  const auto digest = row_digest(table, digested_);
-  bound_.emplace_back(digest);
-  TRY(db_.run_all(sql, bound_));
-  written(table).change.add(digest);
-  return core::ok_status();
+  for (const auto& value : values) digested_.push_back(value.value());
+  if (table.has_seq()) digested_.push_back(Bound(seq).value());
+  return row_digest(table, digested_);
+}
+
+const Update& RowWriter::usual_update(const TableSpec& table) {
+  static const auto kUpdates = [] {
+    std::array<Update, kTables.size()> out;
+    for (std::size_t i = 0; i < kTables.size(); ++i)
+      if (kTables[i]->has_seq()) out[i] = update_of(*kTables[i]);
+    return out;
+  }();
+  return kUpdates[place_of(table)];
 }
 
 Result<std::int64_t> RowWriter::insert_values(const TableSpec& table, std::span<const Bound> values) {
@@ -65,12 +70,18 @@ Result<std::int64_t> RowWriter::insert_values(const TableSpec& table, std::span<
   if (table.has_seq()) {
     TRY(seq, next_seq(table));
   }
-  TRY(write(table, kTexts.of(table), values, seq));
+  const auto digest = digest_of_row(table, values, seq);
+  bound_.assign(values.begin(), values.end());
+  if (table.has_seq()) bound_.emplace_back(seq);
+  bound_.emplace_back(digest);
+  TRY(db_.run_all(kTexts.of(table), bound_));
+  written(table).change.add(digest);
   return seq;
 }
 
-Result<std::int64_t> RowWriter::update_values(const TableSpec& table, std::span<const Bound> values) {
-  static const Texts kFind(find_sql, true), kUpdate(update_sql, true);
+Result<std::int64_t> RowWriter::update_values(const TableSpec& table, std::span<const Bound> values,
+                                              const Update& update) {
+  static const Texts kFind(find_sql, true);
   std::int64_t seq = 0, before = 0;
   {
     TRY(auto row, db_.query_all(kFind.of(table), values.first(table.keys())));
@@ -81,7 +92,13 @@ Result<std::int64_t> RowWriter::update_values(const TableSpec& table, std::span<
     seq = row.integer(0);
     before = row.integer(1);
   }
-  TRY(write(table, kUpdate.of(table), values, seq));
+  const auto digest = digest_of_row(table, values, seq);
+  bound_.clear();
+  for (const auto column : update.columns) bound_.push_back(values[column]);
+  bound_.emplace_back(digest);
+  bound_.emplace_back(seq);
+  TRY(db_.run_all(update.sql, bound_));
+  written(table).change.add(digest);
   written(table).change.drop(before);
   return seq;
 }

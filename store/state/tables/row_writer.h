@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "store/state/tables/row_digest.h"
+#include "store/state/tables/table_sql.h"
 #include "store/state/tables/tables.h"
 
 namespace store::state {
@@ -30,7 +31,12 @@ class RowWriter {
   // Errc::corrupt if no row has that key.
   template <class Table>
   Result<std::int64_t> update(const Table& table, const typename Table::Row& row) {
-    return update_values(table, table.bound(row));
+    return update_values(table, table.bound(row), usual_update(table));
+  }
+  // The same for fewer columns. REQUIRES: the others are stored exactly as `row` has them.
+  template <class Table>
+  Result<std::int64_t> update(const Table& table, const typename Table::Row& row, const Update& some) {
+    return update_values(table, table.bound(row), some);
   }
   template <class Table>
   Result<std::int64_t> put(Put how, const Table& table, const typename Table::Row& row) {
@@ -50,9 +56,11 @@ class RowWriter {
     std::int64_t last_seq = 0;  // 0: unknown
   };
   Result<std::int64_t> insert_values(const TableSpec& table, std::span<const Bound> values);
-  Result<std::int64_t> update_values(const TableSpec& table, std::span<const Bound> values);
-  // Runs the statement with the values, `seq` if the table has one, and their digest.
-  Status write(const TableSpec& table, std::string_view sql, std::span<const Bound> values, std::int64_t seq);
+  Result<std::int64_t> update_values(const TableSpec& table, std::span<const Bound> values,
+                                     const Update& update);
+  static const Update& usual_update(const TableSpec& table);
+  // `seq` counts only if the table has one.
+  std::int64_t digest_of_row(const TableSpec& table, std::span<const Bound> values, std::int64_t seq);
   Written& written(const TableSpec& table);
   Result<std::int64_t> next_seq(const TableSpec& table);
 

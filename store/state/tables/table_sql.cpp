@@ -82,16 +82,22 @@ std::string insert_sql(const TableSpec& table) {
          joined(parameters, ", ") + ")";
 }
 
-std::string update_sql(const TableSpec& table) {
+Update update_of(const TableSpec& table, std::initializer_list<std::string_view> names) {
   ASSERT(table.has_seq());
+  Update out;
   std::vector<std::string> sets;
-  for (std::size_t i = 0; i < table.columns.size(); ++i)
-    if (table.columns[i].is == Is::changing)
-      sets.push_back(std::string(table.columns[i].name) + " = " + parameter(i + 1));
-  const auto seq = table.values();
-  sets.push_back("digest = " + parameter(seq + 1));
-  return "UPDATE " + std::string(table.name) + " SET " + joined(sets, ", ") +
-         " WHERE seq = " + parameter(seq);
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    const auto& column = table.columns[i];
+    if (column.is != Is::changing) continue;
+    if (names.size() > 0 && std::find(names.begin(), names.end(), column.name) == names.end()) continue;
+    out.columns.push_back(i);
+    sets.push_back(std::string(column.name) + " = " + parameter(out.columns.size()));
+  }
+  ASSERT(names.size() == 0 || names.size() == out.columns.size());
+  sets.push_back("digest = " + parameter(out.columns.size() + 1));
+  out.sql = "UPDATE " + std::string(table.name) + " SET " + joined(sets, ", ") +
+            " WHERE seq = " + parameter(out.columns.size() + 2);
+  return out;
 }
 
 std::string find_sql(const TableSpec& table) {

@@ -3,8 +3,10 @@
 // ones (row_digest.h).
 #pragma once
 
+#include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "store/table.h"
 
@@ -19,9 +21,14 @@ std::string columns(const TableSpec& table, std::string_view alias = {});
 std::string select_sql(const TableSpec& table);
 // The parameters are the row's values, then the digest.
 std::string insert_sql(const TableSpec& table);
-// Same parameters. Updates the columns that may change, in the row with that `seq`. REQUIRES: the table has a
-// `seq`.
-std::string update_sql(const TableSpec& table);
+// Sets some columns and the digest of one row. The parameters are the values of these columns, the digest,
+// and the row's `seq`.
+struct Update {
+  std::string sql;
+  std::vector<std::size_t> columns;  // their places in the table
+};
+// Of the named columns; without names, of all that may change. REQUIRES: the table has a `seq`.
+Update update_of(const TableSpec& table, std::initializer_list<std::string_view> names = {});
 // Selects `seq` and `digest` of a row; the parameters are its key. REQUIRES: the table has a `seq`.
 std::string find_sql(const TableSpec& table);
 

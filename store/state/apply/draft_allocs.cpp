@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: MPL-2.0
+// The draft's allocations, and what their changes do to the counts of their jobs.
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "core/base/containers/cow_set.h"
+#include "store/state/apply/draft.h"
+#include "store/state/apply/marks.h"
+#include "store/state/apply/summary.h"
+
+namespace store::state {
+namespace {
+
+// Views and drafts make their allocations without `const`. The cast changes the count of references, which
+// orders the caller's writes after the reads of threads that have dropped theirs.
+std::shared_ptr<model::Allocation> writable(const model::AllocPtr& alloc) {
+  if (alloc.use_count() == 1) return std::const_pointer_cast<model::Allocation>(alloc);
+  return std::make_shared<model::Allocation>(*alloc);
+}
+
+}  // namespace
+
+// Sorts by the first bytes, so that few comparisons read the ids.
+std::vector<const Dirty::MarkedAlloc*> Dirty::allocs_by_id(
+    const std::function<bool(const AllocMark&)>& wanted) const {
+  std::vector<std::pair<std::uint64_t, const MarkedAlloc*>> found;
+  for (const auto& one : allocs)
+    if (wanted(one.second)) found.emplace_back(model::text_head(one.first.text), &one);
+  std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
+    return a.first != b.first ? a.first < b.first : a.second->first < b.second->first;
+  });
+  std::vector<const MarkedAlloc*> out;
+  out.reserve(found.size());
+  for (const auto& one : found) out.push_back(one.second);
+  return out;
+}
+
+void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent extent, bool server_side) {
+  ASSERT(next.job != nullptr);
+  next.modify_index = index_;
+  next.modify_time = time_;
+  next.create_index = before ? before->create_index : index_;
+  next.create_time = before ? before->create_time : time_;
+  if (server_side) next.alloc_modify_index = index_;
+  const bool joins = !before || *before->deployment_id != *next.deployment_id;
+  count_deployed(next, joins, joins ? std::nullopt : before->health.healthy);
+  const auto key = next.job_key();
+  auto& book = touch_job(key);
+  book.count(next);
+  if (before) (belongs_to(*before, key) ? book : books_.jobs[before->job_key()]).discount(*before);
+  if (is_counted(next, book) &&
+      (before ? on_moved(book.summary, before->client_status, next) : on_placed(book.summary, next)))
+    summary_changed(key, book);
+  if (before && before->job != next.job) forget_versions(key, book);
+  const model::AllocPtr now = std::make_shared<model::Allocation>(std::move(next));
+  note(dirty_.allocs, now->id, before, now, extent);
+  touch_table(Table::allocs);
+  emit(model::AllocChanged{now, server_side});
+  if (now->client_terminal()) drop_services(now->id);
+}
+
+void Draft::put_report(model::AllocPtr stored, Extent extent,
+                       const std::function<void(model::Allocation&)>& report) {
+  auto& mark = note(dirty_.allocs, stored->id, stored, nullptr, extent);  // drops the draft's own reference
+  const auto alloc = writable(std::exchange(stored, nullptr));
+  const auto status = alloc->client_status;
+  const auto healthy = alloc->health.healthy;
+  const auto key = alloc->job_key();
+  auto& book = touch_job(key);
+  book.discount(*alloc);
+  report(*alloc);
+  alloc->modify_index = index_;
+  alloc->modify_time = time_;
+  count_deployed(*alloc, false, healthy);
+  book.count(*alloc);
+  if (status != alloc->client_status && is_counted(*alloc, book) && on_moved(book.summary, status, *alloc))
+    summary_changed(key, book);
+  mark.now = alloc;
+  touch_table(Table::allocs);
+  emit(model::AllocChanged{alloc, false});
+  if (alloc->client_terminal()) drop_services(alloc->id);
+}
+
+void Draft::remove(const model::AllocPtr& gone) {
+  const auto key = gone->job_key();
+  auto& book = touch_job(key);
+  if (is_counted(*gone, book) && on_forgotten(book.summary, *gone)) summary_changed(key, book);
+  book.discount(*gone);
+  forget_versions(key, book);
+  note(dirty_.allocs, gone->id, gone, nullptr, Extent::whole);
+  touch_table(Table::allocs);
+  emit(model::AllocRemoved{gone->id, gone->node_id, key});
+  drop_services(gone->id);
+}
+
+bool Draft::is_counted(const model::Allocation& alloc, const JobBook& book) const {
+  return job(alloc.job_key()) != nullptr && alloc.create_index >= book.summary.create_index;
+}
+
+std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
+  auto out = before_.allocs_of(job);
+  std::erase_if(out, [&](const auto& alloc) { return dirty_.allocs.contains(alloc->id); });
+  const auto of_job = [&](const Dirty::AllocMark& mark) { return mark.now && belongs_to(*mark.now, job); };
+  for (const auto* marked : dirty_.allocs_by_id(of_job)) out.push_back(marked->second.now);
+  return out;
+}
+
+// Allocations never change their node.
+void Draft::each_alloc_on(const core::NodeId& node,
+                          const std::function<void(const model::Allocation&)>& visit) const {
+  for (const auto& alloc : before_.allocs_on(node))
+    if (!dirty_.allocs.contains(alloc->id)) visit(*alloc);
+  const auto on_node = [&](const Dirty::AllocMark& mark) { return mark.now && mark.now->node_id == node; };
+  for (const auto* marked : dirty_.allocs_by_id(on_node)) visit(*marked->second.now);
+}
+
+}  // namespace store::state
