@@ -74,7 +74,7 @@ Replica::~Replica() {
   for (const auto* suffix : {"", "-wal", "-shm"}) static_cast<void>(env_.remove(path_ + suffix));
 }
 
-// Decoding is a quarter of the work, so a second thread does it for the next call.
+// Reading and decoding are two fifths of the work, so a second thread does them for the next call.
 Result<core::server::Applied> Replica::advance(const Archive& archive, Index last) {
   auto entries = std::exchange(ahead_, {});
   if (entries.empty() || entries.back().id.index > last) {
@@ -91,13 +91,15 @@ Result<core::server::Applied> Replica::advance(const Archive& archive, Index las
   if (unwritten_ >= kUnwrittenMax) TRY(database());
   unwritten_ += entries.size();
   const auto end = entries.back().id.index;
-  auto next = end < last ? entries_.read(archive, end.next(), last)
-                         : Result<std::vector<log::Entry>>(std::vector<log::Entry>());
-  if (!next.ok() || next->empty())
-    return state::advance(*machine_, entries);  // the next call meets the error
-  ahead_ = std::move(*next);
+  if (end == last) return state::advance(*machine_, entries);
   std::optional<Result<core::server::Applied>> out;
-  by_two([&] { out = state::advance(*machine_, entries); }, [&] { decode(ahead_); });
+  by_two([&] { out = state::advance(*machine_, entries); },
+         [&] {
+           auto next = entries_.read(archive, end.next(), last);
+           if (!next.ok()) return;  // the next call meets the error
+           ahead_ = std::move(*next);
+           decode(ahead_);
+         });
   return std::move(*out);
 }
 
