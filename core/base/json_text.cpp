@@ -2,6 +2,7 @@
 #include "core/base/json_text.h"
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cstdint>
 #include <cstring>
@@ -39,6 +40,31 @@ constexpr std::uint64_t special_bytes(std::uint64_t word) {
   return (word & repeat(0x80)) | has_below(word, 0x20) | has_below(word ^ repeat('"'), 1) |
          has_below(word ^ repeat('\\'), 1);
 }
+
+// 1 in each byte of the word that is `byte`, 0 in the others.
+constexpr std::uint64_t ones_at(std::uint64_t word, std::uint64_t byte) {
+  const auto other = word ^ repeat(byte);
+  return (~(((other & repeat(0x7f)) + repeat(0x7f)) | other) & repeat(0x80)) >> 7;
+}
+
+struct Nesting {
+  std::size_t depth = 0;
+  bool in_string = false;
+
+  // Takes eight bytes at once, unless they have an escape, or may pass the limit or close what is not open.
+  bool skip(std::uint64_t word, std::size_t limit) {
+    // A product with repeat(1) has in each byte the sum of the bytes up to it.
+    const auto quotes = ones_at(word, '"') * repeat(1) + (in_string ? repeat(1) : 0);
+    const auto count = [&](char brace) {  // of it and its square bracket, which differs in one bit
+      return (ones_at(word | repeat(0x20), static_cast<std::uint64_t>(brace)) & ~quotes) * repeat(1) >> 56;
+    };
+    const auto opened = count('{'), closed = count('}');
+    if (ones_at(word, '\\') != 0 || depth + opened > limit || closed > depth) return false;
+    depth = depth + opened - closed;
+    in_string = (quotes >> 56 & 1) != 0;
+    return true;
+  }
+};
 
 void append_escape(std::string& out, unsigned char c) {
   constexpr std::string_view kHex = "0123456789ABCDEF";
@@ -159,23 +185,21 @@ std::string place(std::string_view text, std::size_t offset) {
 // and keeps the parser, which recurses, within the stack.
 Status check_depth(std::string_view text, const Glance& seen, std::size_t limit) {
   if (seen.openings <= limit) return ok_status();
-  std::size_t depth = 0;
-  bool in_string = false;
+  static_assert(std::endian::native == std::endian::little);
+  constexpr auto kWord = sizeof(std::uint64_t);
+  Nesting at;
   for (std::size_t i = 0; i < text.size(); ++i) {
+    while (text.size() - i > kWord && at.skip(load<std::uint64_t>(text, i), limit)) i += kWord;
     const char c = text[i];
-    if (in_string) {
-      while (i < text.size() && text[i] != '"' && text[i] != '\\') ++i;
-      if (i < text.size() && text[i] == '\\')
-        ++i;
-      else
-        in_string = false;
+    if (c == '"') at.in_string = !at.in_string;
+    if (at.in_string) {
+      if (c == '\\') ++i;
       continue;
     }
-    if (c == '"') in_string = true;
-    if ((c == '{' || c == '[') && ++depth > limit)
+    if ((c == '{' || c == '[') && ++at.depth > limit)
       return Error{Errc::invalid,
                    place(text, i) + ": nested deeper than " + std::to_string(limit) + " levels"};
-    if ((c == '}' || c == ']') && depth > 0) --depth;
+    if ((c == '}' || c == ']') && at.depth > 0) --at.depth;
   }
   return ok_status();
 }

@@ -74,13 +74,15 @@ class Judge {
   bool was(Health health) const { return stored_ != nullptr && stored_->health == health; }
 
   void conclude() {
+    if (!findings_.empty()) out_.health = std::ranges::max_element(findings_, {}, &Finding::health)->health;
+    // Each instance that is only starting has a finding without a text.
+    std::erase_if(findings_, [](const Finding& one) { return one.cause.text.empty(); });
     std::ranges::stable_sort(findings_, std::ranges::greater(), [](const Finding& one) {
       return std::pair(one.health, one.cause.kind != CauseKind::none);
     });
-    if (!findings_.empty()) out_.health = findings_.front().health;
     out_.since = was(out_.health) ? stored_->since : Timestamp{std::min(changed_, now_)};
     for (auto& [health, cause] : findings_) {
-      if (cause.text.empty() || out_.causes.size() == limits::kHealthCausesMax) continue;
+      if (out_.causes.size() == limits::kHealthCausesMax) break;
       if (needs_attention(health) && !cause.alloc.empty() && !cause.template_change)
         add_template_change(cause);
       out_.causes.push_back(std::move(cause));
@@ -139,6 +141,9 @@ class Judge {
     std::map<std::string_view, Tally> tallies;
     for (const auto& alloc : current(allocs)) count(alloc, tallies[alloc->task_group]);
     read_evals();
+    std::size_t affected = 0;
+    for (const auto& [group, tally] : tallies) affected += tally.affected.size();
+    findings_.reserve(findings_.size() + affected + 1);
     for (const auto& group : job_.groups) judge_group(group, tallies[group.name]);
     if (!job_.ends()) {
       take(judge_emptiness(view_, job_, allocs, now_));

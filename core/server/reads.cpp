@@ -183,15 +183,16 @@ std::vector<Ticket> Reads::take_woken(const std::vector<model::Change>& changes)
   std::set<Ticket> woken;
   if (watches_.empty()) return {};
   const auto topics = watched_topics();
-  std::vector<WatchKey> last;  // a plan or a report touches the same keys many times in a row
+  std::vector<WatchKey> keys, last;  // a plan or a report touches the same keys many times in a row
   for (const auto& change : changes) {
-    auto keys = touched(change, topics);
+    keys.clear();
+    change.fact.visit(Touch{topics, keys});
     for (const auto& key : keys) {
       if (std::find(last.begin(), last.end(), key) != last.end()) continue;
       if (const auto it = watches_.find(key); it != watches_.end())
         woken.insert(it->second.begin(), it->second.end());
     }
-    last = std::move(keys);
+    last.swap(keys);
   }
   for (const auto ticket : woken) forget(ticket);
   return {woken.begin(), woken.end()};

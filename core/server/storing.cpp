@@ -19,6 +19,10 @@ constexpr std::uint64_t kUnstoredMax = 4096;
 // changed twice only once. So under load the next write waits this many times as long as the last one took.
 constexpr int kRestFactor = 5;
 constexpr Duration kWriteAfterUnderLoad = std::chrono::milliseconds(500);
+// After a write of this many bytes of entries it may wait longer still. In a wave of placements most
+// allocations are then reported as running before they have a row, which is written once and not twice.
+constexpr std::size_t kBulkBytes = 4 * limits::kMiB;
+constexpr Duration kWriteAfterBulk = std::chrono::seconds(2);
 // At this lag the database cannot keep up, and applying waits for it.
 constexpr std::uint64_t kUnstoredLimit = 4 * kUnstoredMax;
 // The same in bytes of the entries that wait for the next write: one plan may hold thousands of allocations.
@@ -121,7 +125,7 @@ std::optional<Instant> Storing::next_wake() const {
 
 Duration Storing::write_after() const {
   if (large_log_) return kWriteAfterWithLargeLog;
-  return std::clamp(write_took_ * kRestFactor, kWriteAfter, kWriteAfterUnderLoad);
+  return std::clamp(write_took_ * kRestFactor, kWriteAfter, bulk_ ? kWriteAfterBulk : kWriteAfterUnderLoad);
 }
 
 void Storing::loaded() {
@@ -147,6 +151,7 @@ void Storing::gathered(Index up_to) {
   busy_ = false;
   database_ = Database::writing;
   writing_up_to_ = up_to;
+  bulk_ = ungathered_bytes_ >= kBulkBytes;
   ungathered_bytes_ = 0;
 }
 

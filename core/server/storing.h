@@ -100,6 +100,7 @@ class Storing {
   std::optional<Instant> write_at_;   // at the latest
   Instant write_begun_;
   Duration write_took_{};  // of the last write
+  bool bulk_ = false;      // likewise
   std::optional<Trouble> trouble_;
   std::optional<Error> refusal_;
   bool large_log_ = false;
