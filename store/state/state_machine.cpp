@@ -8,6 +8,7 @@
 #include "core/model/log/payload.h"
 #include "store/state/apply/apply.h"
 #include "store/state/commit.h"
+#include "store/state/read/alloc_file.h"
 #include "store/state/restoration.h"
 #include "store/state/tables/dump.h"
 #include "store/state/tables/rows.h"
@@ -112,6 +113,7 @@ Status apply_entry(const raft::Entry& entry, const Omitted& omitted, Draft& draf
 
 struct StateMachine::State {
   Connection db;
+  std::unique_ptr<AllocFile> alloc_file;  // null: allocations stay in memory whole
   model::Cluster cluster;
   Books books;
   std::shared_ptr<const model::StateView> view;
@@ -129,6 +131,7 @@ struct StateMachine::State {
 
   void publish() {
     cluster.advance(books.position.index());
+    cluster.set_table_indexes(books.table_indexes);
     view = cluster.snapshot();
   }
 
@@ -251,6 +254,7 @@ struct StateMachine::State {
 
   // All that the entry writes goes into the image first, so that the file gets it in one transaction.
   Status take_over(Connection& image, const raft::Entry& entry, Applied& applied) {
+    cluster.recall();
     TRY(load_all(image));
     open_draft();
     draft->begin_entry(entry);
@@ -270,6 +274,7 @@ struct StateMachine::State {
     draft_begin.reset();
     cluster = {};
     books = {};
+    if (alloc_file) alloc_file->serve(cluster);
     TRY(load_rows(from, cluster, books));
     publish();
     return core::ok_status();
@@ -298,6 +303,7 @@ struct StateMachine::State {
 
   Status install(const std::string& image) {
     ASSERT(loaded);
+    cluster.recall();
     TRY(db.copy_from(image));
     TRY(migrate(db));  // the image may come from an older release
     return load_all(db);
@@ -307,6 +313,7 @@ struct StateMachine::State {
     ASSERT(!commit_under_way);
     if (!commit && draft) {
       commit = std::make_shared<Commit>(db, seal(draft->take_dirty(), books));
+      cluster.begin_write();
       draft.reset();
       draft_begin.reset();
     }
@@ -319,6 +326,7 @@ struct StateMachine::State {
     commit_under_way = false;
     ASSERT(commit->outcome().has_value());
     TRY(*commit->outcome());
+    cluster.end_write();
     release_bodies(commit->with_older_versions(), books);
     commit.reset();
     return core::ok_status();
@@ -339,10 +347,14 @@ struct StateMachine::State {
   }
 };
 
-Result<StateMachine> StateMachine::open(const std::string& path) { return open(path, false); }
-Result<StateMachine> StateMachine::open_outline(const std::string& path) { return open(path, true); }
+Result<StateMachine> StateMachine::open(const std::string& path, Recent recent) {
+  return open(path, false, recent);
+}
+Result<StateMachine> StateMachine::open_outline(const std::string& path, Recent recent) {
+  return open(path, true, recent);
+}
 
-Result<StateMachine> StateMachine::open(const std::string& path, bool outline) {
+Result<StateMachine> StateMachine::open(const std::string& path, bool outline, Recent recent) {
   TRY(auto db, Connection::open(path, {.application_id = kApplicationId,
                                        .cache_kib = kCacheKib,
                                        .checkpoint_pages = kCheckpointPages}));
@@ -350,6 +362,10 @@ Result<StateMachine> StateMachine::open(const std::string& path, bool outline) {
   TRY(migrate(db));
   auto state = std::make_unique<State>(std::move(db));
   state->migrated = version != 0 && version != kSchemaVersion;
+  if (recent) {
+    TRY(state->alloc_file, AllocFile::open(path, *recent));
+    state->alloc_file->serve(state->cluster);
+  }
   if (outline && version == kSchemaVersion)
     TRY(state->load_outline());
   else

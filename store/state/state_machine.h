@@ -54,13 +54,17 @@ class Commit;
 
 class StateMachine {
  public:
+  // If set, the bulky parts of allocations are left in the file (read/alloc_file.h), but for those of so many
+  // of the newest changes. Views then read the file, and the process ends if they cannot.
+  using Recent = std::optional<std::size_t>;
+
   // Opens or creates the file, updates its schema and reads all of it. Errc::corrupt if the file is damaged,
   // inconsistent or of another kind: remove it and rebuild it. Errc::busy while another program has it
   // locked.
-  static core::Result<StateMachine> open(const std::string& path);
+  static core::Result<StateMachine> open(const std::string& path, Recent recent = {});
   // The same, but reads only an outline: the position in the log, the nodes and the records. Call load()
   // before anything is applied or installed. A file of an earlier release is read whole.
-  static core::Result<StateMachine> open_outline(const std::string& path);
+  static core::Result<StateMachine> open_outline(const std::string& path, Recent recent = {});
   StateMachine(StateMachine&&) noexcept;
   StateMachine& operator=(StateMachine&&) noexcept;
   ~StateMachine();
@@ -112,7 +116,7 @@ class StateMachine {
 
  private:
   struct State;
-  static core::Result<StateMachine> open(const std::string& path, bool outline);
+  static core::Result<StateMachine> open(const std::string& path, bool outline, Recent recent);
   explicit StateMachine(std::unique_ptr<State> state);
   std::unique_ptr<State> state_;
 };
