@@ -127,7 +127,7 @@ PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan, const model::State
     auto& part = parts[placement.node_id];
     part.placements.push_back(&placement);
     part.added += amount(plan, placement);
-    if (view.alloc(placement.id)) part.gone.insert(placement.id);
+    if (view.alloc_identity(placement.id)) part.gone.insert(placement.id);
     part.gone.insert(placement.preempted.begin(), placement.preempted.end());
   }
   return parts;
@@ -178,7 +178,8 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
 bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bearers& bearers,
                                 const model::StateView& view) const {
   return std::any_of(part.placements.begin(), part.placements.end(), [&](const auto* placement) {
-    const auto previous = view.alloc(placement->previous_allocation);
+    const auto& named = placement->previous_allocation;
+    const auto previous = named.empty() ? nullptr : view.alloc(named);
     if (previous && !previous->desired_transition.surge.value_or(false) && runs_on(*previous, parts, view))
       return true;
     if (placement->canary || (!previous && !takes_free_name(*placement))) return false;

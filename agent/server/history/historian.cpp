@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/server/history/past_thread.h"
+#include "agent/server/history/remembered.h"
 #include "agent/server/queries/answer_from.h"
 #include "agent/server/queries/sql_on_snapshot.h"
 #include "core/base/json_members.h"
@@ -154,6 +155,8 @@ class Historian final : public History {
                      [query = std::move(query)](store::history::Past& past, Index at,
                                                 const Late& late) -> Result<QueryAnswer> {
                        TRY(auto* const replica, past.state_at(at, late));
+                       if (auto known = answer_from_memory(*replica->machine().view(), query))
+                         return std::move(*known);
                        TRY(auto* const db, replica->database());
                        return answer_from(*replica->machine().view(), *db, query);
                      });
