@@ -104,6 +104,11 @@ class StateView {
   // on a node and of a job with this name. The cluster has indexes for both.
   virtual std::vector<AllocPtr> stopping_on(const NodeId& node) const;
   virtual std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const;
+  // Visits each node on which an allocation is stopping, in any order; perhaps also others, and several
+  // times.
+  virtual void each_stopping_node(const std::function<void(const NodeId&)>& visit) const {
+    each_node([&](const NodePtr& node) { visit(node->id); });
+  }
   virtual std::vector<EvalPtr> evals_of(const JobKey& job) const = 0;
   virtual DeploymentPtr deployment(const DeploymentId& id) const = 0;
   virtual std::vector<DeploymentPtr> deployments_of(const JobKey& job) const = 0;

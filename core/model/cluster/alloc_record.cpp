@@ -59,26 +59,27 @@ bool states_are_watched(const AllocRecord& record) {
 
 template <class Ptr>
 Ptr read_guarded(const AllocPlace& place, const Ptr& member) {
-  const std::lock_guard lock(place.batch->mutex);
+  if (!place.batch->disk) return member;
+  const std::lock_guard lock(*place.batch->mutex);
   return member;
 }
 
 template <class Ptr>
 void set_guarded(const AllocPlace& place, Ptr& member, Ptr value) {
-  const std::lock_guard lock(place.batch->mutex);
+  const std::lock_guard lock(*place.batch->mutex);
   member.swap(value);
 }
 
-// A wrong answer would be worse, and the next start rebuilds a damaged database.
-[[noreturn]] void cannot_read(const AllocPlace& place, const std::string& why) {
-  PANIC("cannot read allocation " + place.text_id().text + " from the state database: " + why);
+[[noreturn]] void cannot_read(const AllocPlace& place, const Error& why) {
+  place.batch->disk->give_up(place.text_id(), why);
+  UNREACHABLE();
 }
 
 template <class Row>
 Row& row_of(const AllocRecord& record, Result<Row>& read) {
-  if (!read.ok()) cannot_read(*record.place, read.error().detail);
+  if (!read.ok()) cannot_read(*record.place, read.error());
   if (read->modify_index != record.modify_index)
-    cannot_read(*record.place, "another program has changed its row");
+    cannot_read(*record.place, {Errc::corrupt, "its row is of another index"});
   return *read;
 }
 
@@ -123,18 +124,18 @@ class BulkReader final : public PackedStates::Source {
     if (!has_doc()) {
       const auto read = place().batch->disk->read(place().text_id());
       if (has_doc()) return *doc_;
-      if (!read.ok()) cannot_read(place(), read.error().detail);
+      if (!read.ok()) cannot_read(place(), read.error());
       keep(*read);
     }
     return *doc_;
   }
   bool has_states() const {
-    const std::lock_guard lock(place().batch->mutex);
+    const std::lock_guard lock(*place().batch->mutex);
     if (!states_) states_ = record_->states;
     return states_ != nullptr;
   }
   bool has_doc() const {
-    const std::lock_guard lock(place().batch->mutex);
+    const std::lock_guard lock(*place().batch->mutex);
     if (!doc_ && place().doc && place().doc->metrics) doc_ = place().doc;
     return doc_ != nullptr;
   }
@@ -142,7 +143,7 @@ class BulkReader final : public PackedStates::Source {
   void keep(const Allocation& row) const {
     auto doc = doc_in(row);
     auto states = std::make_shared<const PackedStates>(row.task_states);
-    const std::lock_guard lock(place().batch->mutex);
+    const std::lock_guard lock(*place().batch->mutex);
     if (!doc_) doc_ = std::move(doc);
     if (!states_ && !record_->states && row.modify_index == record_->modify_index)
       states_ = std::move(states);
@@ -241,13 +242,15 @@ std::shared_ptr<const AllocPlace> make_place(const Allocation& alloc, std::share
     out->odd = std::move(odd);
   }
   out->has_metrics = !alloc.metrics.empty();
-  out->own_resources = !batch->resources.are_those_of(alloc);
-  out->reserves = !alloc.held.empty() || !alloc.shared->networks.empty() ||
+  // Without a disk, what is deferred is another cluster's. It stays readable, and is left unread.
+  const bool unread = !batch->disk && alloc.shared.is_deferred();
+  out->own_resources = unread || !batch->resources.are_those_of(alloc);
+  out->reserves = unread || !alloc.held.empty() || !alloc.shared->networks.empty() ||
                   std::ranges::any_of(*alloc.task_resources,
                                       [](const auto& task) { return !task.second.networks.empty(); });
   if (written ? out->own_resources && !alloc.client_terminal() : out->own_resources || out->has_metrics) {
-    AllocDoc doc{.metrics = std::nullopt, .resources = AllocResources::of(alloc)};
-    // Without a disk, deferred scores are another cluster's, and stay readable.
+    AllocDoc doc{.metrics = std::nullopt, .resources = {alloc.task_resources, alloc.shared, alloc.held}};
+    if (!unread) doc.resources = AllocResources::of(alloc);
     if (!written) doc.metrics = batch->disk ? alloc.metrics.resolved() : alloc.metrics;
     out->doc = std::make_shared<const AllocDoc>(std::move(doc));
   }
@@ -325,7 +328,7 @@ void recall_bulk(const AllocRecord& record, bool whole) {
       whole && (place.has_metrics || place.own_resources) && !(place.doc && place.doc->metrics);
   if (!lacks_states && !lacks_doc) return;
   auto read = place.batch->disk->read(place.text_id());
-  if (!read.ok()) cannot_read(place, read.error().detail);
+  if (!read.ok()) cannot_read(place, read.error());
   if (lacks_doc) set_guarded(place, place.doc, doc_in(*read));
   if (lacks_states)
     set_guarded(place, record.states, std::make_shared<const PackedStates>(row_of(record, read).task_states));

@@ -10,7 +10,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <mutex>
 
 #include "core/base/containers/shared_bytes.h"
 #include "core/model/cluster/alloc_disk.h"
@@ -40,7 +39,7 @@ struct AllocBatch {
   Amount amount;             // of these
   bool migrates = false, has_volumes = false;
   std::shared_ptr<const AllocDisk> disk;  // null: everything stays in memory
-  mutable std::mutex mutex;               // for AllocPlace::doc and AllocRecord::states
+  std::mutex* mutex = nullptr;            // the disk's, for AllocPlace::doc and AllocRecord::states
   mutable std::size_t members = 0;        // only for the thread that writes
 
   bool is_that_of(const Allocation& alloc) const;

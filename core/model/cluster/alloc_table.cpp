@@ -137,6 +137,15 @@ std::vector<AllocPtr> AllocTable::View::stopping_named(const JobKey& job, std::s
   return out;
 }
 
+void AllocTable::View::each_stopping_node(const std::function<void(const NodeId&)>& visit) const {
+  std::uint64_t last = 0;
+  stopping_by_node_.scan_entries({0, IdKey::of("")}, [&](std::uint64_t head, const RecordOfAlloc& record) {
+    const auto serial = head >> ordered::BySerial::kIdBits;
+    if (std::exchange(last, serial) != serial) visit(record->place->node->id);
+    return true;
+  });
+}
+
 // ---- writing ---------------------------------------------------------------------------------
 
 void AllocTable::put(const Allocation& alloc) {
@@ -201,6 +210,7 @@ std::shared_ptr<const AllocBatch> AllocTable::batch_for(const Allocation& alloc)
     const auto* const group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
     made->has_volumes = group != nullptr && !group->volumes.empty();
     made->disk = disk_;
+    if (disk_) made->mutex = &disk_->mutex_of(made->serial);
     if (made->migrates) ++migrating_batches_;
     batches_by_job_.put(made);
     batches_by_eval_.put(made);

@@ -71,6 +71,7 @@ class AllocTable {
     void each_of(const EvalId& eval, const VisitBrief& visit) const;
     std::vector<AllocPtr> stopping_on(const NodeId& node) const;
     std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const;
+    void each_stopping_node(const std::function<void(const NodeId&)>& visit) const;
 
    private:
     friend AllocTable;

@@ -100,6 +100,9 @@ class ClusterView final : public StateView {
   std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const override {
     return allocs_.stopping_named(job, name);
   }
+  void each_stopping_node(const std::function<void(const NodeId&)>& visit) const override {
+    allocs_.each_stopping_node(visit);
+  }
   std::vector<EvalPtr> evals_of(const JobKey& job) const override {
     return of_job<Evaluation>(evals_by_job_, job);
   }

@@ -134,6 +134,11 @@ std::vector<AllocPtr> Overlay::stopping_on(const NodeId& node) const {
   return out;
 }
 
+void Overlay::each_stopping_node(const std::function<void(const NodeId&)>& visit) const {
+  base_.each_stopping_node(visit);
+  for (const auto& [node, ids] : by_node_) visit(node);
+}
+
 Amount Overlay::used_on(const NodeId& node) const {
   auto used = base_.used_on(node);
   if (const auto it = added_.find(node); it != added_.end()) used += it->second;

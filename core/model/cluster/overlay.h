@@ -39,6 +39,7 @@ class Overlay final : public StateView {
   std::vector<AllocPtr> allocs_of(const EvalId& eval) const override;
   void each_brief_on(const NodeId& node, const VisitBrief& visit) const override;
   std::vector<AllocPtr> stopping_on(const NodeId& node) const override;
+  void each_stopping_node(const std::function<void(const NodeId&)>& visit) const override;
   std::vector<EvalPtr> evals_of(const JobKey& job) const override { return base_.evals_of(job); }
   // Deployments come from the base: an evaluation of a job is processed only after the plans of the job's
   // earlier evaluations were applied.

@@ -3,6 +3,7 @@
 // (core/model/cluster/alloc_record.h), which they read through a connection of this object.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -23,6 +24,13 @@ class AllocFile {
 
   // REQUIRES: the cluster has no allocations.
   void serve(core::model::Cluster& cluster) const;
+
+  // A fork of the process must not use SQLite, and the file moves on without it. So the fork calls
+  // read_through() and then uses one view only, and its parent answers each request from that same view.
+  using Parent = std::function<core::Result<std::string>(const std::string& request)>;
+  static void read_through(Parent parent);
+  static core::Result<std::string> answer_fork(const core::model::StateView& view,
+                                               const std::string& request);
 
  private:
   class Rows;
