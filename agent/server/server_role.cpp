@@ -19,6 +19,7 @@
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
 #include "store/state/image.h"
+#include "store/state/read/alloc_file.h"
 
 namespace agent::server {
 namespace {
@@ -78,7 +79,7 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   std::unique_ptr<ServerRole> role(new ServerRole(loop, metrics, logger.named("server")));
   core::Rng rng(net::secure::random_seed());
   TRY(auto recovered, recover(role->env_, config.server.data_dir, kTailBytes, rng, logger.named("server"), {},
-                              StateRead::outline_if_large));
+                              StateRead::outline_if_large, store::state::AllocFile::kRecent));
   role->id_ = recovered.id;
   role->started_ = loop.wall();
   role->region_ = config.region;

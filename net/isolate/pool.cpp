@@ -5,9 +5,12 @@
 
 namespace net::isolate {
 
-void Pool::fork(Limits limits, Closure work, Done done) {
+void Pool::fork(Limits limits, Closure work, Done done, Service service) {
   submit(
-      std::move(limits), [work = std::move(work)](const Limits& within) { return run_forked(within, work); },
+      std::move(limits),
+      [work = std::move(work), service = std::move(service)](const Limits& within) {
+        return run_forked(within, work, service);
+      },
       std::move(done));
 }
 

@@ -28,7 +28,7 @@ class Pool {
   Pool(uv::Loop& loop, Options options) : loop_(loop), options_(std::move(options)) {}
 
   // Both call `done` at once with Errc::busy if the queue is full.
-  void fork(Limits limits, Closure work, Done done);
+  void fork(Limits limits, Closure work, Done done, Service service = {});
   // `program` empty: the function runs in a fork, for programs that have no `compute` command.
   void spawn(Limits limits, std::string program, Function function, Arguments arguments, Done done);
 

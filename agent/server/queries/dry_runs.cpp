@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/server/queries/dry_run.h"
 #include "core/server/queries/view_answers.h"
+#include "store/state/read/alloc_file.h"
 
 namespace agent::server {
 namespace {
@@ -37,6 +38,13 @@ net::isolate::Pool::Done unpacking(DryRuns::Done done) {
   };
 }
 
+// The child reads through this what the view has left on disk.
+net::isolate::Service allocs_from(DryRuns::View view) {
+  return [view = std::move(view)](const std::string& request) {
+    return store::state::AllocFile::answer_fork(*view, request);
+  };
+}
+
 }  // namespace
 
 DryRuns::DryRuns(net::uv::Loop& loop)
@@ -54,23 +62,24 @@ void DryRuns::plan(View view, const core::server::Query& query, core::model::Sch
                    core::Rng rng, Done done) {
   plans_.fork(
       dry_run_limits("planning the job", core::limits::kPlanTimeMax),
-      [view = std::move(view), config = std::move(config),
-       request = query.request.as<core::server::PlanJob>(), rng,
-       now = loop_.wall()](const net::isolate::Service&) -> net::isolate::Output {
+      [view, config = std::move(config), request = query.request.as<core::server::PlanJob>(), rng,
+       now = loop_.wall()](const net::isolate::Service& parent) -> net::isolate::Output {
+        store::state::AllocFile::read_through(parent);
         TRY(auto planned, core::server::dry_run(*view, request, rng, now, config));
         return with_index(std::move(planned.json), planned.job_modify_index);
       },
-      unpacking(std::move(done)));
+      unpacking(std::move(done)), allocs_from(view));
 }
 
 void DryRuns::simulate(View view, const core::server::Query& query, Done done) {
   simulations_.fork(
       dry_run_limits("the simulation", core::limits::kSimulationTimeMax),
-      [view = std::move(view), query](const net::isolate::Service&) -> net::isolate::Output {
+      [view, query](const net::isolate::Service& parent) -> net::isolate::Output {
+        store::state::AllocFile::read_through(parent);
         TRY(const auto answer, core::server::view_answer(*view, query));
         return with_index(*answer.json, answer.index);
       },
-      unpacking(std::move(done)));
+      unpacking(std::move(done)), allocs_from(view));
 }
 
 }  // namespace agent::server

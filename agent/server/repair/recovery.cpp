@@ -99,9 +99,10 @@ struct Read {
 };
 
 // The server cannot run without the state: if another program has it locked, wait for that program.
-Result<StateMachine> open_state(const std::string& path, bool outline, const core::Logger& logger) {
+Result<StateMachine> open_state(const std::string& path, bool outline, StateMachine::Recent recent,
+                                const core::Logger& logger) {
   return store::when_free(
-      [&] { return outline ? StateMachine::open_outline(path) : StateMachine::open(path); },
+      [&] { return outline ? StateMachine::open_outline(path, recent) : StateMachine::open(path, recent); },
       [&](const Error& error) {
         LOG(logger, warn,
             "another program has the state database locked: waiting for the lock before starting",
@@ -111,12 +112,12 @@ Result<StateMachine> open_state(const std::string& path, bool outline, const cor
 
 Result<Read> read(store::Env& env, const std::string& directory, const std::string& path,
                   store::snapshot::Snapshots& snapshots, store::log::LogOptions options, StateRead extent,
-                  const core::Logger& logger) {
+                  StateMachine::Recent recent, const core::Logger& logger) {
   Read out{Error{}, Error{}};
   const auto past = [&] { out.past = read_past(env, directory, snapshots, options); };
   TRY(const bool large, is_large(env, path));
   const bool outline = extent == StateRead::outline || (extent == StateRead::outline_if_large && large);
-  const auto state = [&] { out.state = open_state(path, outline, logger); };
+  const auto state = [&] { out.state = open_state(path, outline, recent, logger); };
   if (large) {
     store::by_two(state, past);
     return out;
@@ -132,7 +133,8 @@ Result<Read> read(store::Env& env, const std::string& directory, const std::stri
 // Returns the state that was read if it agrees with the log. Else rebuilds it from the snapshot, if there is
 // one, and the log.
 Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, store::Env& env,
-                              const std::string& path, const core::Logger& logger) {
+                              const std::string& path, StateMachine::Recent recent,
+                              const core::Logger& logger) {
   auto& log = *past.recovered.log;
   if (machine.ok() && agrees(*machine, log, past.snapshot)) {
     if (machine->applied().index.value == 0 && log.last().index.value > 0)
@@ -153,7 +155,7 @@ Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, st
     TRY(store::state::recover_from_image(env, past.snapshot->path, path));
   else
     TRY(store::state::discard(env, path));
-  auto rebuilt = open_state(path, false, logger);
+  auto rebuilt = open_state(path, false, recent, logger);
   if (rebuilt.ok() && !agrees(*rebuilt, log, past.snapshot))
     return Error{Errc::corrupt, path + ": cannot be rebuilt: the log begins after entry " +
                                     std::to_string(log.before_first().index.value) +
@@ -182,7 +184,7 @@ void check_membership(const store::log::Recovered& recovered,
 
 Result<Recovered> recover(store::Env& env, const std::string& directory, std::size_t tail_bytes,
                           core::Rng& rng, const core::Logger& logger, store::log::LogOptions log_options,
-                          StateRead extent) {
+                          StateRead extent, StateMachine::Recent recent) {
   Recovered out;
   TRY(env.make_directories(directory));
   TRY(out.lock, env.lock(directory + "/lock"));
@@ -190,7 +192,7 @@ Result<Recovered> recover(store::Env& env, const std::string& directory, std::si
   TRY(auto snapshots,
       store::snapshot::Snapshots::open(env, directory + "/snapshots", store::state::check_image));
   out.state_path = directory + "/state.db";
-  TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, extent, logger));
+  TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, extent, recent, logger));
   for (const auto& sentence : snapshots.damaged())
     LOG(logger, warn, "skipped a snapshot", {"what", sentence});
   TRY(auto past, std::move(found.past));
@@ -198,7 +200,7 @@ Result<Recovered> recover(store::Env& env, const std::string& directory, std::si
     LOG(logger, warn, "log corrected", {"what", sentence});
   check_membership(past.recovered, past.meta(), out.id, logger);
   out.fresh = past.recovered.log->last().index.value == 0 && !past.snapshot;
-  TRY(auto machine, agreeing(std::move(found.state), past, env, out.state_path, logger));
+  TRY(auto machine, agreeing(std::move(found.state), past, env, out.state_path, recent, logger));
   out.migrated =
       machine.migrated() || (past.snapshot && store::state::has_earlier_schema(past.snapshot->path));
   TRY(auto omitted, store::state::Omitted::read(env, directory));

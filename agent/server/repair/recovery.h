@@ -37,6 +37,7 @@ core::Result<core::ServerId> read_id(store::Env& env, const std::string& directo
 // Errors: in_use (another agent uses the directory), corrupt (the log, see above), permission, no_space, io.
 core::Result<Recovered> recover(store::Env& env, const std::string& directory, std::size_t tail_bytes,
                                 core::Rng& rng, const core::Logger& logger,
-                                store::log::LogOptions log_options = {}, StateRead extent = StateRead::whole);
+                                store::log::LogOptions log_options = {}, StateRead extent = StateRead::whole,
+                                store::state::StateMachine::Recent recent = {});
 
 }  // namespace agent::server

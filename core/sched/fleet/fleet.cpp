@@ -14,7 +14,11 @@ Fleet::Fleet(const model::StateView& view, std::shared_ptr<const Roster> earlier
   view.each_use([&](const NodeId& node, const model::Amount& used) {
     if (const auto host = find(node)) used_[*host] += used;
   });
-  for (HostIndex host = 0; host < used_.size(); ++host) count_stopping(host);
+  std::set<HostIndex> stopping;
+  view_.each_stopping_node([&](const NodeId& node) {
+    if (const auto host = find(node)) stopping.insert(*host);
+  });
+  for (const auto host : stopping) count_stopping(host);
 }
 
 void Fleet::count_stopping(HostIndex host) {
