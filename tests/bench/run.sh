@@ -1,25 +1,43 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
 # bench: prints the table and what changed against the saved baseline; bench-save: makes it the baseline;
-# bench-compare: the scenarios that need only the HTTP API, with this agent and with the one named by PEER.
+# bench-compare: the scenarios that need only the HTTP API, in turn with this agent and the one named by PEER;
+# bench-quick and bench-released: five rows, or a million allocations, in turn with the last release.
 set -eu
 mode=$1
 baseline=build/bench.medians
 table=build/bench.table
+runner=
 ours=${NOMAD_BIN:-$PWD/build/nomad}
 if [ "$mode" = bench-compare ] && [ ! -x "${PEER:-}" ]; then
   echo "PEER=/path/to/agent must name the program to compare with" >&2
   exit 1
 fi
 echo "$(uname -srm), $(nproc) processors, load $(cut -d' ' -f1-3 /proc/loadavg)"
-echo "median [lowest, highest] of ${BENCH_ROUNDS:-3} rounds"
-if [ "$mode" = bench-compare ]; then
-  for agent in "$ours" "$PEER"; do
-    echo "--- $agent"
-    NOMAD_BIN=$agent build/release/nomad-load start idle register objects tasks
-  done
+# beside PROGRAM SCENARIO...
+beside() {
+  echo "medians of ${BENCH_ROUNDS:-3} rounds; this: $ours, other: $1"
+  NOMAD_BIN=$ours $runner build/release/nomad-load --beside "$@"
+}
+case $mode in
+bench-compare)
+  beside "$PEER" portable first-list plain start idle objects tasks
   exit
-fi
+  ;;
+bench-released)
+  beside "$NOMAD_RELEASED_BIN" place-1m
+  exit
+  ;;
+bench-quick)
+  # `timeout` signals its whole process group, and so the agents too. check_all.py shows the file again.
+  runner="timeout 280"
+  mkdir -p build
+  { beside "$NOMAD_RELEASED_BIN" quick 2>&1 || echo "the comparison with the last release did not finish"; } |
+    tee build/bench-quick.txt
+  exit
+  ;;
+esac
+echo "median [lowest, highest] of ${BENCH_ROUNDS:-3} rounds"
 rm -f "$table"
 BENCH_TABLE=$table NOMAD_BIN=$ours build/release/nomad-load
 BENCH_TABLE=$table build/release/bench --benchmark-samples 30

@@ -27,8 +27,10 @@ struct ApiServer {
                .data_dir = data.path(),
                .ports = {}}) {
     agent.start();
-    const HttpRequest first{"/v1/jobs", integration::api_job("first", "sleep 1"), tls};
-    integration::await([&] { return http_load(port(), 1, 1, [&](auto) { return first; }).failed == 0; });
+    const HttpRequest first{"/v1/jobs", integration::api_job("first", "sleep 1")};
+    integration::await([&] {
+      return http_load({port(), tls}, 1, 1, [&](auto) { return first; }).failed == 0;
+    });
   }
   int port() const { return agent.ports().http; }
 
@@ -53,19 +55,13 @@ void https() {
   const ApiServer plain(unlimited), secure(unlimited + "tls {\n  http = true\n  cert_file = \"" + own +
                                                ".pem\"\n  key_file = \"" + own + "-key.pem\"\n}\n",
                                            tls);
-  const auto reads = [](const ApiServer& server, std::uint64_t count, const HttpRequest& request) {
-    return http_load(server.port(), count, 16, [&](auto) { return request; });
+  const auto reads = [](const Target& server) {
+    return http_load(server, 100'000, 16, [](auto) { return HttpRequest{"/v1/job/first", ""}; });
   };
-  const auto without = reads(plain, 100'000, {"/v1/job/first", ""}),
-             with = reads(secure, 100'000, {"/v1/job/first", "", tls});
+  const auto without = reads(plain.port()), with = reads({secure.port(), tls});
   row("reads of a job on 16 kept connections, plain", without.per_second, "/s", failures(without));
   row("reads of a job on 16 kept connections, TLS against plain", 100 * with.per_second / without.per_second,
       "%", failures(with));
-  const auto before = cpu_of(secure.agent.pid());
-  const auto anew = reads(secure, 4000, {"/v1/job/first", "", tls, true});
-  row("reads of a job, each on a new TLS connection", anew.per_second, "/s", failures(anew));
-  row("reads of a job, each on a new TLS connection, server CPU each",
-      (cpu_of(secure.agent.pid()) - before).count() / 4000 * 1e6, "us");
 }
 
 // The server has all queries when it answers one that was sent after them.

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
-// nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
-// With arguments, runs only these scenarios: start idle register register-batch heartbeat nodes read objects
-// tasks logs job-logs exec containers reattach artifact commits three failover handover form leave crowd
-// https woken events slow list place-100k place-10k place-rate place-small lost system reconnect place-1m
-// services dns templates jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each
-// is measured, every time with new agents (default 3; the last four scenarios run once).
+// nomad-load [--beside PROGRAM] [SCENARIO...]: starts real agents and measures their performance on this
+// machine. NOMAD_BIN names the binary, and main() lists the scenarios. With --beside, the two programs take
+// turns, and the table has their ratios. BENCH_ROUNDS sets how often each scenario is measured, every time
+// with new agents (default 3; the longest run once). BENCH_SCALE=0.05 shrinks the large ones to a twentieth.
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <span>
 #include <thread>
 
 #include "core/base/fields.h"
@@ -17,6 +16,7 @@
 #include "tests/bench/load/api_load.h"
 #include "tests/bench/load/consensus.h"
 #include "tests/bench/load/crowd.h"
+#include "tests/bench/load/headline.h"
 #include "tests/bench/load/history.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/placing.h"
@@ -24,6 +24,7 @@
 #include "tests/bench/load/recovery.h"
 #include "tests/bench/load/services.h"
 #include "tests/bench/load/workloads.h"
+#include "tests/bench/load/year.h"
 #include "tests/integration/harness/cluster.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/secluded.h"
@@ -322,10 +323,27 @@ void isolated_tasks() {
   beside_tasks(dev.agent, "exec", 10);
 }
 
+// One round with the other program of a comparison.
+void run_beside(const std::string& program, void (*scenario)()) {
+  const auto own = integration::nomad({})[0];
+  ::setenv("NOMAD_BIN", program.c_str(), 1);
+  measuring_beside = true;
+  scenario();
+  measuring_beside = false;
+  ::setenv("NOMAD_BIN", own.c_str(), 1);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::vector<std::pair<std::string, void (*)()>> scenarios{{"start", start},
+  const std::vector<std::pair<std::string, void (*)()>> scenarios{{"secured", secured},
+                                                                  {"secured-place", secured_placement},
+                                                                  {"year", after_a_year},
+                                                                  {"portable", portable},
+                                                                  {"first-list", first_list},
+                                                                  {"plain", plain},
+                                                                  {"quick", quick},
+                                                                  {"start", start},
                                                                   {"idle", idle},
                                                                   {"register", registrations},
                                                                   {"register-batch", batch_registrations},
@@ -370,19 +388,33 @@ int main(int argc, char** argv) {
                                                                   {"history-10m", history_of_ten_million},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
-  for (const std::string asked : std::span(argv + 1, argv + argc))
+  std::vector<std::string> names(argv + 1, argv + argc);
+  std::string beside;
+  if (names.size() >= 2 && names[0] == "--beside") {
+    beside = names[1];
+    names.erase(names.begin(), names.begin() + 2);
+    if (::access(beside.c_str(), X_OK) != 0) {
+      std::fprintf(stderr, "--beside: %s is not a program\n", beside.c_str());
+      return 2;
+    }
+  }
+  for (const auto& asked : names)
     if (std::none_of(scenarios.begin(), scenarios.end(),
                      [&](const auto& one) { return one.first == asked; })) {
       std::fprintf(stderr, "no scenario is called %s\n", asked.c_str());
       return 2;
     }
+  if (!beside.empty()) print_comparison_head();
   for (const auto& [name, run] : scenarios) {
-    if (argc > 1 && std::find(argv + 1, argv + argc, name) == argv + argc) continue;
-    if (argc == 1 && run == history_of_ten_million) continue;  // only if it is named
-    const bool long_one =
-        run == long_log || run == large_state || run == history_of_a_million || run == history_of_ten_million;
-    for (int round = 0; round < (long_one ? 1 : rounds()); ++round) run();
-    print_rows();
+    const bool only_if_named = run == history_of_ten_million || run == portable || run == quick;
+    if (names.empty() ? only_if_named : std::ranges::find(names, name) == names.end()) continue;
+    const bool long_one = run == long_log || run == large_state || run == history_of_a_million ||
+                          run == history_of_ten_million || run == after_a_year;
+    for (int round = 0; round < (long_one ? 1 : rounds()); ++round) {
+      run();
+      if (!beside.empty()) run_beside(beside, run);
+    }
+    beside.empty() ? print_rows() : print_comparison();
   }
   return 0;
 }

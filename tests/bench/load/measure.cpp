@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/measure.h"
 
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -46,10 +51,10 @@ Memory memory_of(pid_t pid) {
 void forget_peak(pid_t pid) { std::ofstream("/proc/" + std::to_string(pid) + "/clear_refs") << "5"; }
 
 Seconds cpu_of(pid_t pid) {
-  const auto fields = stat_fields(pid);
-  if (fields.size() < 13) return Seconds(0);
-  return Seconds((std::stod(fields[11]) + std::stod(fields[12])) /
-                 static_cast<double>(::sysconf(_SC_CLK_TCK)));
+  clockid_t clock{};
+  timespec used{};
+  if (::clock_getcpuclockid(pid, &clock) != 0 || ::clock_gettime(clock, &used) != 0) return Seconds(0);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
 }
 
 std::vector<pid_t> descendants(pid_t pid) {
@@ -77,6 +82,47 @@ std::string command_of(pid_t pid) {
   auto text = slurp("/proc/" + std::to_string(pid) + "/cmdline");
   std::replace(text.begin(), text.end(), '\0', ' ');
   return text;
+}
+
+Output run_and_read(std::vector<std::string> command, std::vector<std::string> environment) {
+  std::vector<char*> words, variables;
+  for (auto& word : command) words.push_back(word.data());
+  for (auto& variable : environment) variables.push_back(variable.data());
+  for (char** entry = environ; *entry != nullptr; ++entry) variables.push_back(*entry);
+  words.push_back(nullptr);
+  variables.push_back(nullptr);
+  std::array<int, 2> pipe{};
+  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return {};
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_adddup2(&files, pipe[1], STDOUT_FILENO);
+  pid_t pid = -1;
+  const bool started = posix_spawn(&pid, words[0], &files, nullptr, words.data(), variables.data()) == 0;
+  posix_spawn_file_actions_destroy(&files);
+  ::close(pipe[1]);
+  Output out;
+  std::array<char, 4096> piece{};
+  for (ssize_t size = 0; (size = ::read(pipe[0], piece.data(), piece.size())) > 0;)
+    out.text.append(piece.data(), static_cast<std::size_t>(size));
+  ::close(pipe[0]);
+  int status = -1;
+  out.ok = started && ::waitpid(pid, &status, 0) == pid && status == 0;
+  return out;
+}
+
+std::string with_commas(std::uint64_t number) {
+  auto text = std::to_string(number);
+  for (auto at = text.size(); at > 3;) text.insert(at -= 3, ",");
+  return text;
+}
+
+bool Round::expect(bool ok, const std::string& what) {
+  if (!ok && valid()) note_ = "NOT VALID: " + what + " failed";
+  return ok;
+}
+
+void Round::add(const std::string& name, double value, const std::string& unit) const {
+  row(valid() ? name : name + " (failed round)", value, unit, note_);
 }
 
 double percentile(std::vector<double> samples, double percent) {

@@ -29,6 +29,29 @@ Seconds cpu_of(pid_t pid);
 std::vector<pid_t> descendants(pid_t pid);
 std::string command_of(pid_t pid);
 
+struct Output {
+  bool ok = false;
+  std::string text;  // of standard output
+};
+// Runs a program, and returns as soon as it has ended. `environment` overrides that of this process.
+Output run_and_read(std::vector<std::string> command, std::vector<std::string> environment);
+
+inline double seconds_since(Clock::time_point begun) { return Seconds(Clock::now() - begun).count(); }
+// "20,000".
+std::string with_commas(std::uint64_t number);
+
+// The rows of one round. Those after a failure get names of their own, so that they spoil no median.
+class Round {
+ public:
+  // Returns `ok`.
+  bool expect(bool ok, const std::string& what);
+  bool valid() const { return note_.empty(); }
+  void add(const std::string& name, double value, const std::string& unit) const;
+
+ private:
+  std::string note_;
+};
+
 // The value below which `percent` percent of the samples are.
 double percentile(std::vector<double> samples, double percent);
 

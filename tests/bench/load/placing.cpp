@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <csignal>
+#include <future>
 #include <optional>
 #include <thread>
 
@@ -10,9 +11,9 @@
 #include "core/server/rpc/methods.h"
 #include "net/http/client/client.h"
 #include "tests/bench/load/clients.h"
+#include "tests/bench/load/cluster.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
-#include "tests/integration/harness/secluded.h"
 
 namespace bench {
 namespace {
@@ -22,7 +23,7 @@ using namespace std::chrono_literals;
 using core::model::GroupSummary;
 using integration::await;
 
-constexpr std::uint64_t kNodes = 5000;
+const std::uint64_t kNodes = scaled(5000);
 constexpr std::uint64_t kUsers = 32;  // who submit jobs, and wait for them, at the same time
 constexpr auto kPatience = 5min;      // for all jobs of one measurement
 
@@ -55,33 +56,32 @@ std::int64_t placed(const GroupSummary& group) { return group.starting + group.r
 std::int64_t running(const GroupSummary& group) { return group.running; }
 std::int64_t replaced(const GroupSummary& group) { return std::min(group.lost, placed(group)); }
 
-class Site {
+class Site : public Round {
  public:
-  // Returns when so many clients are connected.
-  explicit Site(std::uint64_t nodes = kNodes) {
-    start();
+  // Returns when so many clients are connected. Users send their requests to a follower, if there is one.
+  explicit Site(std::uint64_t nodes = kNodes, Cluster::Kind kind = Cluster::Kind::plain)
+      : cluster(kind, *this), agent(cluster.server(cluster.leader())), api(cluster.api(cluster.follower())) {
     if (nodes > 0) connect(clients, 0, nodes);
   }
 
-  void start() {
-    agent.start();
-    expect(await([&] { return agent.get("/v1/jobs?prefix=none").status == 200; }, kPatience),
-           "the server's start");
-  }
   void connect(std::optional<Clients>& played, std::uint64_t first, std::uint64_t count) {
-    played.emplace(agent.ports().rpc, first, count);
+    if (!valid()) return;
+    played.emplace(Clients::Options{.rpc_ports = cluster.rpc_ports(),
+                                    .first = first,
+                                    .count = count,
+                                    .tls = cluster.certify_clients(count)});
     expect(await([&] { return played->counts().connected >= count; }, kPatience), "connecting the clients");
   }
 
   // Starts the clock.
   void begin() { begun_ = Clock::now(); }
-  double seconds() const { return Seconds(Clock::now() - begun_).count(); }
+  double seconds() const { return seconds_since(begun_); }
 
   // Starts the clock too.
   void submit(const Jobs& jobs) {
     begin();
-    const auto rate = http_load(agent.ports().http, jobs.jobs, kUsers,
-                                [&](std::uint64_t number) { return jobs.request(number); });
+    const auto rate =
+        http_load(api, jobs.jobs, kUsers, [&](std::uint64_t number) { return jobs.request(number); });
     expect(rate.failed == 0, "registering the jobs");
   }
 
@@ -90,40 +90,28 @@ class Site {
   double until(const Jobs& jobs, Counted counted) {
     std::atomic<std::uint64_t> next = 0, failed = 0;
     std::vector<std::jthread> users;
-    while (users.size() < std::min(kUsers, jobs.jobs))
+    while (valid() && users.size() < std::min(kUsers, jobs.jobs))
       users.emplace_back([&] {
+        User user(api);
         for (auto number = next++; number < jobs.jobs && failed == 0; number = next++)
-          if (!await_job(jobs.id(number), jobs.count, counted)) ++failed;
+          if (!await_job(user, jobs.id(number), jobs.count, counted)) ++failed;
       });
     users.clear();
     expect(failed == 0, "waiting for the jobs");
     return seconds();
   }
 
-  // After a failure, the rows say so.
-  void expect(bool ok, const std::string& what) {
-    if (!ok && note_.empty()) note_ = "NOT VALID: " + what + " failed";
-  }
-  void add(const std::string& name, double value, const std::string& unit) const {
-    row(note_.empty() ? name : name + " (failed round)", value, unit, note_);
-  }
   Memory memory() const { return memory_of(agent.pid()); }
 
-  integration::Directory data;
-  integration::Agent agent{{.arguments = {},
-                            .config = integration::without_consul() +
-                                      "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nlimits {\n"
-                                      "  rpc_max_conns_per_client = 0\n  http_max_conns_per_client = 0\n}\n"
-                                      "log_level = \"WARN\"\n",
-                            .data_dir = data.path(),
-                            .ports = {},
-                            .patience = kPatience}};
+  Cluster cluster;
+  integration::Agent& agent;  // the leader
+  Target api;
   std::optional<Clients> clients;
 
  private:
-  bool await_job(const std::string& id, std::int64_t count, Counted counted) const {
+  bool await_job(User& user, const std::string& id, std::int64_t count, Counted counted) const {
     for (std::uint64_t index = 0; Clock::now() - begun_ < kPatience;) {
-      const auto answer = agent.get("/v1/job/" + id + "/summary?wait=2s&index=" + std::to_string(index));
+      const auto answer = user.ask("/v1/job/" + id + "/summary?wait=2s&index=" + std::to_string(index));
       auto summary = core::from_json<core::model::JobSummary>(answer.body);
       if (!summary.ok()) return false;
       if (counted(summary->summary["g"]) >= count) return true;
@@ -133,23 +121,78 @@ class Site {
   }
 
   Clock::time_point begun_;
-  std::string note_;
 };
 
-void thousands(Site& site, std::uint64_t count, const std::string& what) {
-  const Jobs jobs{.name = "large", .jobs = count, .count = 1000};
+Jobs large_jobs(std::uint64_t count) { return {.name = "large", .jobs = scaled(count), .count = 1000}; }
+
+std::string describe(const Jobs& jobs, std::uint64_t nodes = kNodes) {
+  return with_commas(jobs.jobs) + " jobs of 1,000 on " + with_commas(nodes) + " nodes";
+}
+
+// Returns the servers' processor time for each allocation, in microseconds.
+double thousands(Site& site, const Jobs& jobs, const std::string& what) {
+  const auto allocs = static_cast<double>(jobs.jobs) * static_cast<double>(jobs.count);
+  const auto cpu_before = site.cluster.cpu();
+  const auto memory_before = site.memory().resident_mb;
   site.submit(jobs);
   site.add(what + ", placed", site.until(jobs, placed), "s");
   site.add(what + ", reported running", site.until(jobs, running), "s");
-  site.add(what + ", server's memory", site.memory().resident_mb, "MB");
-  site.add(what + ", server's most memory", site.memory().peak_mb, "MB");
+  const auto cpu_each = (site.cluster.cpu() - cpu_before).count() / allocs * 1e6;
+  const auto memory = site.memory();
+  site.add(what + ", server's memory", memory.resident_mb, "MB");
+  site.add(what + ", server's most memory", memory.peak_mb, "MB");
+  site.add(what + ", CPU for each allocation", cpu_each, "us");
+  site.add(what + ", memory for each allocation", (memory.resident_mb - memory_before) * 1048576 / allocs,
+           "B");
+  return cpu_each;
+}
+
+double cpu_at_hundred_thousand() {
+  Site site;
+  const auto jobs = large_jobs(100);
+  return thousands(site, jobs, describe(jobs));
+}
+
+// The clients come back meanwhile, at their own pace. One of their nodes also asks again and again.
+void restart(Site& site, const std::string& what) {
+  const auto self = node(0);
+  const RpcRequest heartbeat{
+      cs::kMethodOf<cs::UpdateNodeStatus>,
+      core::to_compact_json(cs::UpdateNodeStatus{self.id, self.secret_id, core::model::NodeStatus::ready})};
+  site.agent.signal(SIGKILL);
+  site.agent.wait();
+  site.begin();
+  site.agent.start();
+  const auto first_success = [&](const std::function<bool()>& attempt) {
+    return std::async(std::launch::async, [&site, attempt] {
+      return await(attempt, kPatience) ? std::optional(site.seconds()) : std::nullopt;
+    });
+  };
+  auto beating = first_success(
+      [&] { return rpc_load(site.agent.ports().rpc, 1, 1, [&](auto) { return heartbeat; }).failed == 0; });
+  auto serving = first_success([&] { return User(site.api).ask("/v1/job/large-0/summary").ok(); });
+  const auto beat = beating.get(), served = serving.get();
+  site.expect(beat && served, "the restart");
+  site.add(what + ", killed, until a heartbeat is answered", beat.value_or(0), "s");
+  site.add(what + ", killed, until it serves", served.value_or(0), "s");
 }
 
 }  // namespace
 
-void hundred_thousand() {
-  Site site;
-  thousands(site, 100, "100 jobs of 1,000 on 5,000 nodes");
+void hundred_thousand() { cpu_at_hundred_thousand(); }
+
+void secured_placement() {
+  Site site(kNodes, Cluster::Kind::initialized);
+  const auto jobs = large_jobs(100);
+  thousands(site, jobs, "secured: " + describe(jobs));
+}
+
+void quick_placement() {
+  const auto nodes = scaled(500);
+  Site site(nodes, Cluster::Kind::portable);
+  const auto jobs = large_jobs(50);
+  site.submit(jobs);
+  site.add("secured: " + describe(jobs, nodes) + ", reported running", site.until(jobs, running), "s");
 }
 
 void long_lists() {
@@ -178,14 +221,13 @@ void long_lists() {
 }
 
 void million() {
-  const std::string what = "1,000 jobs of 1,000 on 5,000 nodes";
+  const auto cpu_at_a_tenth = cpu_at_hundred_thousand();
+  const auto jobs = large_jobs(1000);
+  const auto what = describe(jobs);
   Site site;
-  thousands(site, 1000, what);
-  site.agent.signal(SIGKILL);
-  site.agent.wait();
-  site.begin();
-  site.start();
-  site.add(what + ", killed, until it serves", site.seconds(), "s");
+  const auto cpu = thousands(site, jobs, what);
+  site.add(what + ", CPU for each, against a tenth of the jobs", cpu / cpu_at_a_tenth, "x");
+  restart(site, what);
 }
 
 void ten_thousand() {
@@ -211,8 +253,7 @@ void small_jobs() {
   const Jobs jobs{.name = "small", .jobs = 10'000};
   Site site;
   const auto rate = http_placements(
-      site.agent.ports().http, jobs.jobs, 64, [&](std::uint64_t number) { return jobs.request(number); },
-      20s);
+      site.api, jobs.jobs, 64, [&](std::uint64_t number) { return jobs.request(number); }, 20s);
   site.expect(rate.failed == 0, "placing " + std::to_string(rate.failed) + " jobs");
   site.add("small jobs submitted and placed, 64 in flight", rate.per_second, "/s");
   site.add("small jobs submitted and placed, 64 in flight, p99", rate.p99_ms, "ms");
@@ -241,10 +282,11 @@ void lost_node() {
 }
 
 void system_job() {
-  const Jobs jobs{.name = "everywhere", .type = "system", .count = kNodes};
+  const Jobs jobs{.name = "everywhere", .type = "system", .count = static_cast<std::int64_t>(kNodes)};
   Site site;
   site.submit(jobs);
-  site.add("a system job on 5,000 nodes, submitted until placed", site.until(jobs, placed), "s");
+  site.add("a system job on " + with_commas(kNodes) + " nodes, submitted until placed",
+           site.until(jobs, placed), "s");
 }
 
 void reconnect() {
@@ -252,6 +294,7 @@ void reconnect() {
   constexpr auto kLongestSilence = 31s;  // by default: twice min_heartbeat_ttl, and heartbeat_grace
   const std::string what = "10,000 nodes reconnect within a second";
   Site site(kMany);
+  if (!site.valid()) return site.add(what, 0, "s");
   const auto& counts = site.clients->counts();
   const auto steady = site.memory().resident_mb;
   forget_peak(site.agent.pid());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// How fast one durable server places allocations on played clients (clients.h): 5,000, unless stated. An
+// How fast servers place allocations on played clients (clients.h): one server and 5,000, unless stated. An
 // allocation counts as placed, or as running, when the summary of its job shows it over HTTP.
 #pragma once
 
@@ -7,7 +7,12 @@ namespace bench {
 
 // 100 jobs of 1,000 allocations.
 void hundred_thousand();
-// 1,000 jobs of 1,000 allocations, and a restart after kill -9. Takes minutes, and gigabytes of memory.
+// The same on three servers from `cluster init`. The clients have joined with tickets, and use TLS.
+void secured_placement();
+// 50 such jobs on 500 clients with TLS, and three secured servers. Adds one row.
+void quick_placement();
+// hundred_thousand(), then 1,000 jobs of 1,000 allocations, and a restart after kill -9. Takes minutes, and
+// gigabytes of memory.
 void million();
 // Reads the list of 100,000 allocations, whole and with a filter.
 void long_lists();

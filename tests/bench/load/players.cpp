@@ -3,6 +3,7 @@
 
 #include <sys/resource.h>
 
+#include <charconv>
 #include <memory>
 
 #include "core/base/fields.h"
@@ -80,21 +81,27 @@ class Driver {
   std::vector<double> samples_;
 };
 
-Rate http_driven(int port, std::uint64_t count, const std::function<HttpRequest(std::uint64_t)>& make,
+void send(net::http::Client& client, const Target& server, HttpRequest request,
+          net::uv::Done<net::http::Response> done) {
+  net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
+                          .target = std::move(request.target)};
+  out.body = std::move(request.body);
+  out.tls = server.tls;
+  if (!server.token.empty()) out.headers.set("X-Nomad-Token", server.token);
+  if (request.connect_anew) out.headers.set("Connection", "close");
+  out.connect_anew = request.connect_anew;
+  out.timeout = 5min;
+  client.send({"127.0.0.1", static_cast<std::uint16_t>(server.port)}, std::move(out), std::move(done));
+}
+
+Rate http_driven(const Target& server, std::uint64_t count,
+                 const std::function<HttpRequest(std::uint64_t)>& make,
                  const std::function<Rate(Driver&)>& run) {
   net::uv::Loop loop;
   net::http::Client client(loop);
-  const net::uv::HostPort server{"127.0.0.1", static_cast<std::uint16_t>(port)};
   Driver driver(loop, count, [&](std::uint64_t number, std::function<void(bool)> done) {
-    auto request = make(number);
-    net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
-                            .target = std::move(request.target)};
-    out.body = std::move(request.body);
-    out.tls = std::move(request.tls);
-    if (request.connect_anew) out.headers.set("Connection", "close");
-    out.connect_anew = request.connect_anew;
-    client.send(server, std::move(out),
-                [done = std::move(done)](auto response) { done(response.ok() && response->status == 200); });
+    send(client, server, make(number),
+         [done = std::move(done)](auto response) { done(response.ok() && response->status == 200); });
   });
   return run(driver);
 }
@@ -120,34 +127,43 @@ std::optional<Evaluated> evaluated(const core::Result<net::http::Response>& resp
 }
 
 // Waits with blocking queries until the evaluation has ended.
-void follow(net::http::Client& client, const net::uv::HostPort& server, const std::string& id,
-            std::uint64_t index, const std::function<void(bool)>& done) {
-  client.send(server, {.target = "/v1/evaluation/" + id + "?wait=30s&index=" + std::to_string(index)},
-              [&client, &server, id, index, done](auto response) {
-                const auto eval = evaluated(response);
-                if (eval && eval->status == "pending" && eval->modified > index)
-                  return follow(client, server, id, eval->modified, done);
-                done(eval && eval->status == "complete" && eval->blocked.empty());
-              });
+void follow(net::http::Client& client, const Target& server, const std::string& id, std::uint64_t index,
+            const std::function<void(bool)>& done) {
+  send(client, server, {"/v1/evaluation/" + id + "?wait=30s&index=" + std::to_string(index), ""},
+       [&client, &server, id, index, done](auto response) {
+         const auto eval = evaluated(response);
+         if (eval && eval->status == "pending" && eval->modified > index)
+           return follow(client, server, id, eval->modified, done);
+         done(eval && eval->status == "complete" && eval->blocked.empty());
+       });
 }
 
 }  // namespace
 
-Rate http_load(int port, std::uint64_t count, std::size_t in_flight,
-               const std::function<HttpRequest(std::uint64_t)>& make, std::chrono::seconds limit) {
-  return http_driven(port, count, make, [&](Driver& driver) { return driver.run(in_flight, limit); });
+User::Answer User::ask(const std::string& path, const std::string& body) {
+  Answer answer;
+  send(client_, target_, {path, body}, [&](const core::Result<net::http::Response>& response) {
+    loop_.stop();
+    if (!response.ok()) return;
+    answer = {response->status, response->body.text()};
+    if (const auto index = response->headers.find("X-Nomad-Index"))
+      std::from_chars(index->data(), index->data() + index->size(), answer.index);
+  });
+  loop_.run();
+  return answer;
 }
 
-Rate http_placements(int port, std::uint64_t count, std::size_t in_flight,
+Rate http_load(const Target& server, std::uint64_t count, std::size_t in_flight,
+               const std::function<HttpRequest(std::uint64_t)>& make, std::chrono::seconds limit) {
+  return http_driven(server, count, make, [&](Driver& driver) { return driver.run(in_flight, limit); });
+}
+
+Rate http_placements(const Target& server, std::uint64_t count, std::size_t in_flight,
                      const std::function<HttpRequest(std::uint64_t)>& make, std::chrono::seconds limit) {
   net::uv::Loop loop;
   net::http::Client client(loop);
-  const net::uv::HostPort server{"127.0.0.1", static_cast<std::uint16_t>(port)};
   Driver driver(loop, count, [&](std::uint64_t number, std::function<void(bool)> done) {
-    auto request = make(number);
-    net::http::Outgoing out{.method = net::http::Method::put, .target = std::move(request.target)};
-    out.body = std::move(request.body);
-    client.send(server, std::move(out), [&, done = std::move(done)](auto response) {
+    send(client, server, make(number), [&, done = std::move(done)](auto response) {
       const auto registered = evaluated(response);
       registered ? follow(client, server, registered->id, registered->created, done) : done(false);
     });
@@ -155,9 +171,9 @@ Rate http_placements(int port, std::uint64_t count, std::size_t in_flight,
   return driver.run(in_flight, limit);
 }
 
-Rate http_load_paced(int port, std::uint64_t count, std::chrono::milliseconds between,
+Rate http_load_paced(const Target& server, std::uint64_t count, std::chrono::milliseconds between,
                      const std::function<HttpRequest(std::uint64_t)>& make) {
-  return http_driven(port, count, make, [&](Driver& driver) { return driver.run_paced(between); });
+  return http_driven(server, count, make, [&](Driver& driver) { return driver.run_paced(between); });
 }
 
 Rate rpc_load(int port, std::uint64_t count, std::size_t in_flight,
@@ -175,6 +191,10 @@ Rate rpc_load(int port, std::uint64_t count, std::size_t in_flight,
 std::string uuid(std::uint64_t number) {
   core::Rng rng(number);
   return core::make_uuid(rng);
+}
+
+std::string node_ip(std::uint64_t number) {
+  return "198.18." + std::to_string(number / 250) + "." + std::to_string(number % 250 + 1);
 }
 
 core::model::Node node(std::uint64_t number) {
