@@ -26,6 +26,7 @@ MUTANTS_PER_STEP = 10
 class Step:
     name: str
     command: list[str]
+    report: pathlib.Path | None = None  # the step only writes this file, which is shown at the end; it never fails
 
 
 @dataclasses.dataclass
@@ -69,7 +70,8 @@ def all_steps() -> list[Step]:
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
         make('build-sanitized', SANITIZED, 'build/address-undefined/fuzz'), make('sanitized', SANITIZED, 'unit'),
         make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=5'),
-        *mutant_steps()]
+        *mutant_steps(),
+        make('build-bench', 'bench-programs'), Step('bench-quick', ['make', 'bench-quick'], ROOT / 'build/bench-quick.txt')]
 
 
 def other_tests() -> str:
@@ -130,13 +132,24 @@ def run(step: Step, seconds_max: float) -> str:
 
 def run_and_record(step: Step, seconds_max: float) -> str:
     commit, began = clean_commit(), time.monotonic()
+    if step.report:
+        step.report.unlink(missing_ok=True)
     outcome = run(step, seconds_max)
+    if step.report and outcome != 'passed':
+        print(f'{step.name} {outcome}, which does not count: it is a report')
+        outcome = 'passed'
     if commit and commit == clean_commit():
         if outcome == 'passed':
             write_record(step, Record(commit, datetime.date.today().isoformat(), round(time.monotonic() - began)))
         elif not is_due(step, commit):
             (RECORDS / step.name).unlink()
     return outcome
+
+
+def print_reports(steps: list[Step]) -> None:
+    for step in steps:
+        if step.report and step.report.exists():
+            print(f'=== the report of {step.name}\n{step.report.read_text()}')
 
 
 def print_table(steps: list[Step], outcomes: dict[str, str], commit: str | None) -> None:
@@ -169,6 +182,7 @@ def main(steps: list[Step], arguments: list[str], seconds_max: float = STEP_SECO
             outcomes[step.name] = run_and_record(step, seconds_max)
     except KeyboardInterrupt:
         print('interrupted; the next run goes on with the steps that are due')
+    print_reports(chosen if options.names else steps)
     print_table(steps, outcomes, commit)
     failed = sum(outcomes.get(step.name) != 'passed' for step in chosen)
     print(f'{len(chosen if options.names else steps) - failed} passed, {failed} failed')
