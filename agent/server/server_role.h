@@ -27,6 +27,7 @@
 #include "agent/server/keys/keyrings.h"
 #include "agent/server/local_gateway.h"
 #include "agent/server/mesh/peer_streams.h"
+#include "agent/server/metrics/health_gauges.h"
 #include "agent/server/metrics/job_gauges.h"
 #include "agent/server/metrics/server_gauges.h"
 #include "agent/server/node_tunnels.h"
@@ -40,7 +41,6 @@
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
 #include "core/base/feature_level.h"
-#include "core/metrics/gauge_set.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/key_admission.h"
 #include "net/uv/loop.h"
@@ -173,7 +173,7 @@ class ServerRole {
   bool key_suffices(net::rpc::Role role);
 
   ServerGauges gauges_;
-  core::metrics::GaugeSet health_gauges_;
+  HealthGauges health_gauges_;
   std::function<core::server::AgentFacts()> own_certificate_;
   store::PosixEnv env_;
   core::ServerId id_;

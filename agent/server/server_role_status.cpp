@@ -2,7 +2,6 @@
 // The status of a server: statistics, gauges, schedulers and the Raft configuration.
 #include "agent/server/cluster/server_tags.h"
 #include "agent/server/enrollment/backups.h"
-#include "agent/server/metrics/health_gauges.h"
 #include "agent/server/server_role.h"
 #include "core/base/fields.h"
 
@@ -41,8 +40,7 @@ void ServerRole::set_gauges() {
   gauges_.set(*driver_, loop_.now());
   job_gauges_->set(leads());
   backups_->set_gauges();
-  if (leads()) set_health_gauges(health_gauges_, *driver_->view(), autopilot_->report().health);
-  health_gauges_.sweep();
+  leads() ? health_gauges_.set(*driver_->view(), autopilot_->report().health) : health_gauges_.clear();
 }
 
 // Only the leader's workers have work.
