@@ -33,6 +33,8 @@ Test
   make fuzz FUZZ=job-file      input that a parser fails on
   make standalone              each file compiles by itself
   make bench                 performance figures; bench-save, bench-compare
+  make bench-quick           five of them beside the last release, in five
+                             minutes; bench-released: a million allocations
 
 Options
   VARIANT=debug|release      debug is the default of `unit` and `integration`

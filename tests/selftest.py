@@ -85,6 +85,14 @@ class CheckAll(WithFolder):
         code, _, states = self.run_steps('one', hangs='tail -f /dev/null')
         self.assertEqual((code, states), (1, ['timed out']))
 
+    def test_a_report_is_shown_at_the_end_and_fails_nothing(self):
+        report = self.folder / 'report'
+        steps = [Step('speed', ['sh', '-c', f'echo half as fast >{report}; false'], report)]
+        with (mock.patch.multiple(check_all, RECORDS=self.folder / 'records', clean_commit=lambda: 'one'),
+              contextlib.redirect_stdout(io.StringIO()) as out):
+            self.assertEqual(check_all.main(steps, []), 0)
+        self.assertIn('half as fast', out.getvalue())
+
 
 if __name__ == '__main__':
     result = unittest.main(exit=False, verbosity=0).result

@@ -137,13 +137,15 @@ $(OUT)/bench: $(filter-out $(LOAD),$(call objects,tests/bench)) $(SUPPORT) \
 # The load generator drives real agents with the harness of the integration tests.
 $(OUT)/nomad-load: $(LOAD) $(patsubst %,$(OUT)/tests/integration/harness/%.o, \
   cluster container_engine gossip jobs other_process servers sockets work) \
-  $(call libs,net core)
+  $(OUT)/agent/client/link/server_rounds.o $(call libs,net core)
 	$(call link,$(LIBS))
 bench-programs: build/nomad
 	@$(MAKE) --no-print-directory SAN= VARIANT=release \
 	  build/release/nomad-load build/release/bench
 bench bench-save bench-compare: bench-programs
 	@tests/bench/run.sh $@
+bench-quick bench-released: bench-programs | $(RELEASED)
+	@$(WITH_PROGRAM) tests/bench/run.sh $@
 
 # ---- checks of the sources ----
 
@@ -156,4 +158,5 @@ check-all:
 
 .PHONY: released test-deps bench-programs \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
-  scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all
+  scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare \
+  bench-quick bench-released lint standalone check-all
