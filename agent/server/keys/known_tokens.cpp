@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/acl/known_tokens.h"
+#include "agent/server/keys/known_tokens.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace core::acl {
+namespace agent::server {
 namespace {
 
 // Identities that are remembered. When there are more, all are forgotten.
@@ -13,15 +13,15 @@ constexpr std::size_t kKnownMax = 16384;
 }  // namespace
 
 // Records are immutable and those compared with are held, so the same address means the same content.
-void KnownTokens::follow(const model::StateView& view) {
+void KnownTokens::follow(const core::model::StateView& view) {
   const auto index = view.records_index();
   if (round_ > 0 && index == records_index_) return;
   records_index_ = index;
   ++round_;
-  std::vector<model::RecordPtr> rules;
+  std::vector<core::model::RecordPtr> rules;
   rules.reserve(rules_.size());
-  for (const auto kind : {model::RecordKind::acl_role, model::RecordKind::acl_policy})
-    view.each_record(kind, [&](const model::RecordPtr& record) { rules.push_back(record); });
+  for (const auto kind : {core::model::RecordKind::acl_role, core::model::RecordKind::acl_policy})
+    view.each_record(kind, [&](const core::model::RecordPtr& record) { rules.push_back(record); });
   if (rules == rules_) return;
   rules_ = std::move(rules);
   tokens_.clear();
@@ -34,12 +34,12 @@ void KnownTokens::make_room() {
   tasks_.clear();
 }
 
-IdentityPtr KnownTokens::find(const model::StateView& view, std::string_view secret) {
+core::acl::IdentityPtr KnownTokens::find(const core::model::StateView& view, std::string_view secret) {
   follow(view);
   const auto found = tokens_.find(secret);
   if (found == tokens_.end()) return nullptr;
   auto& known = found->second;
-  const auto is_current = [&](const model::RecordPtr& record) {
+  const auto is_current = [&](const core::model::RecordPtr& record) {
     return view.record({record->kind, record->name}) == record;
   };
   if (std::exchange(known.checked_in, round_) == round_ || std::ranges::all_of(known.records, is_current))
@@ -48,23 +48,24 @@ IdentityPtr KnownTokens::find(const model::StateView& view, std::string_view sec
   return nullptr;
 }
 
-void KnownTokens::add(const model::StateView& view, std::string_view secret, const std::string& secret_digest,
-                      IdentityPtr identity) {
+void KnownTokens::add(const core::model::StateView& view, std::string_view secret,
+                      const std::string& secret_digest, core::acl::IdentityPtr identity) {
   follow(view);
   make_room();
-  std::vector<model::RecordPtr> records;
+  std::vector<core::model::RecordPtr> records;
   if (!secret_digest.empty())
-    records = {view.record({model::RecordKind::acl_secret, secret_digest}),
-               view.record({model::RecordKind::acl_token, identity->accessor})};
+    records = {view.record({core::model::RecordKind::acl_secret, secret_digest}),
+               view.record({core::model::RecordKind::acl_token, identity->accessor})};
   if (std::ranges::count(records, nullptr) > 0) return;
   tokens_[std::string(secret)] = {std::move(identity), std::move(records), round_};
 }
 
-IdentityPtr KnownTokens::of_task(const model::StateView& view, const model::Workload& task) {
+core::acl::IdentityPtr KnownTokens::of_task(const core::model::StateView& view,
+                                            const core::model::Workload& task) {
   follow(view);
   if (const auto found = tasks_.find(task); found != tasks_.end()) return found->second;
   make_room();
-  return tasks_.emplace(task, identify(look_up(view, task))).first->second;
+  return tasks_.emplace(task, core::acl::identify(core::acl::look_up(view, task))).first->second;
 }
 
-}  // namespace core::acl
+}  // namespace agent::server
