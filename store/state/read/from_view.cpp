@@ -100,19 +100,35 @@ struct AnswerFromView {
     return ViewPage(std::move(chosen), query.per_page);
   }
 
-  // The page of the objects of one job, evaluation or deployment, which are in the order of their ids.
-  template <class T, class... Request>
-  Result<Answer> list_of(std::vector<std::shared_ptr<const T>> objects, Table table,
-                         const Request&... request) const {
+  bool is_before_page(const std::string& id) const {
+    return !query.next_token.empty() && (query.reverse ? id > query.next_token : id < query.next_token);
+  }
+
+  // The page of a job's evaluations or deployments, which are in the order of their ids.
+  template <class T>
+  Result<Answer> list_of(std::vector<std::shared_ptr<const T>> objects, Table table) const {
     TRY(auto page, begin());
     if (query.reverse) std::ranges::reverse(objects);
-    const auto& token = query.next_token;
-    for (const auto& object : objects) {
-      const auto& id = object->id.text;
-      if (!token.empty() && (query.reverse ? id > token : id < token)) continue;
-      if (!add_row(page, *object, request...)) break;
-    }
+    for (const auto& object : objects)
+      if (!is_before_page(object->id.text) && !add_row(page, *object)) break;
     return std::move(page).finish(index_of(table));
+  }
+
+  // The page of those allocations of a job or an evaluation that `pick` chooses. There may be very many, so
+  // only their ids are collected.
+  template <class Owner, class AllocList>
+  Result<Answer> allocs_of(const Owner& owner, const model::PickAlloc& pick, const AllocList& request) const {
+    TRY(auto page, begin());
+    std::vector<core::AllocId> ids;
+    view.each_brief_of(owner, [&](const model::AllocBrief& alloc) {
+      if (!pick(alloc)) return;
+      if (auto id = alloc.id(); !is_before_page(id.text)) ids.push_back(std::move(id));
+    });
+    std::sort(ids.begin(), ids.end());
+    if (query.reverse) std::ranges::reverse(ids);
+    for (const auto& id : ids)
+      if (!add_row(page, *view.alloc(id), request)) break;
+    return std::move(page).finish(index_of(Table::allocs));
   }
 
   Result<Answer> operator()(const cs::ListJobs& request) const {
@@ -202,21 +218,22 @@ struct AnswerFromView {
   }
 
   Result<Answer> operator()(const cs::ListJobAllocs& request) const {
-    auto found = view.allocs_of(job(request.id));
     const auto since = request.all ? Index{} : registered_at(request.id);
-    std::erase_if(found, [&](const auto& alloc) { return alloc->create_index < since; });
-    return list_of(std::move(found), Table::allocs, request);
+    const auto is_current = [&](const model::AllocBrief& alloc) { return alloc.create_index >= since; };
+    return allocs_of(job(request.id), is_current, request);
   }
 
   Result<Answer> operator()(const cs::ListEvalAllocs& request) const {
-    return list_of(view.allocs_of(core::EvalId{request.id}), Table::allocs, request);
+    const auto any = [](const model::AllocBrief&) { return true; };
+    return allocs_of(core::EvalId{request.id}, any, request);
   }
 
   Result<Answer> operator()(const cs::ListDeploymentAllocs& request) const {
     const auto deployment = view.deployment(core::DeploymentId{request.id});
-    auto found = deployment ? view.allocs_of(deployment->job_key()) : std::vector<model::AllocPtr>();
-    std::erase_if(found, [&](const auto& alloc) { return *alloc->deployment_id != deployment->id; });
-    return list_of(std::move(found), Table::allocs, request);
+    const auto is_deployed = [&](const model::AllocBrief& alloc) {
+      return deployment && *alloc.read().deployment_id == deployment->id;
+    };
+    return allocs_of(deployment ? deployment->job_key() : model::JobKey{}, is_deployed, request);
   }
 
   template <class Kind>
