@@ -14,7 +14,7 @@ void fill_for_lists(test::Scene& s) {
   for (const char* ns : {"apps", "default", "shop"})
     for (const char* id : {"a", "we", "web/1", "x\"y"}) {
       auto job = test::JobBuilder(id).with([&](Job& one) { one.ns = ns; }).build();
-      job.meta = StringMap({{"team", id}});
+      job.meta["team"] = id;
       auto event = s.registration(job, ++eval);
       event.evals[0].ns = ns;
       s.done(event);
