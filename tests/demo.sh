@@ -111,6 +111,7 @@ await "the job is done" dead primes
 show alloc logs "$(alloc_of primes)"
 
 say "All of it is in a database that anybody can read."
+"$nomad" job history primes >/dev/null  # waits until the database has the newest changes
 echo; echo "\$ sqlite3 state.db \"select job_id, name, status from allocations\""
 sqlite3 -header -column "$work/data/server/state.db" "select job_id, name, status from allocations"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Finds out who a token belongs to, by this server's state. Results are cached while they hold
-// (core/acl/known_tokens.h), and so are verified signatures, so most requests need only one hash lookup.
+// (known_tokens.h), and so are verified signatures, so most requests need only one hash lookup.
 #pragma once
 
 #include <map>
@@ -8,10 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/server/keys/known_tokens.h"
 #include "agent/server/keys/proofs.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
-#include "core/acl/known_tokens.h"
+#include "core/acl/identity.h"
 #include "core/server/rpc/identity_claims.h"
 #include "net/uv/lifetime.h"
 
@@ -66,7 +67,7 @@ class Identities {
   Queries& queries_;
   Secrets& secrets_;
   Proofs proofs_;
-  core::acl::KnownTokens known_;
+  KnownTokens known_;
   std::map<std::string, Signed, std::less<>> signed_;  // by token
   std::vector<core::model::RootKeyPtr> signing_keys_;  // with which those were verified
   net::uv::Lifetime lifetime_;

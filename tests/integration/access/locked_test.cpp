@@ -74,10 +74,11 @@ TEST_CASE("while a shell has the state database locked the server goes on, and s
     REQUIRE(agent.put("/v1/jobs", api_job("meanwhile", "exit 0")).status == 200);
     CHECK(agent.says("another program has the state database locked"));
     CHECK(agent.put("/v1/jobs", api_job("later", "exit 0")).status == 200);
-    const auto list = agent.get("/v1/jobs");
-    CHECK(list.status == 500);
-    CHECK(list.body.find("locked") != std::string::npos);
-    CHECK(agent.get("/v1/jobs?stale").status == 200);
+    CHECK(agent.get("/v1/jobs").body.find("\"later\"") != std::string::npos);
+    const auto versions = agent.get("/v1/job/later/versions");  // only the database has them
+    CHECK(versions.status == 500);
+    CHECK(versions.body.find("locked") != std::string::npos);
+    CHECK(agent.get("/v1/job/later/versions?stale").status == 404);
   }
   CHECK(agent.says("the state database is free again"));
   for (const auto* job : {"meanwhile", "later"})

@@ -9,6 +9,7 @@
 #include "tests/sim/checks/job_checkers.h"
 #include "tests/sim/checks/move_checkers.h"
 #include "tests/sim/checks/order_checkers.h"
+#include "tests/support/same_lists.h"
 
 namespace sim {
 namespace {
@@ -122,6 +123,19 @@ std::string summaries_of(const core::model::StateView& state) {
   return out;
 }
 
+// REQUIRES: the database has all that is applied.
+std::string compare_lists(Node& node) {
+  auto db = store::state::open_reader(node.name() + "/state.db");
+  if (!db.ok()) return db.error().detail;
+  const auto view = node.machine().view();
+  for (auto& query : test::list_queries(*view, 4)) {
+    query.per_page = 20;
+    if (auto difference = test::list_difference(*view, *db, std::move(query), 3); !difference.empty())
+      return node.name() + " has two answers to " + difference;
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string check_past(const Cluster& cluster, const Ledger& ledger) {
@@ -151,7 +165,7 @@ std::string check_replay(const Cluster& cluster, const Ledger& ledger) {
     if (summaries_of(*node->machine().view()) != summaries_of(*fresh->view()))
       return "a replay of the log gives other summaries than " + node->name() + " has in memory";
   }
-  return "";
+  return compare_lists(*cluster.nodes()[ledger.entries().size() % cluster.nodes().size()]);
 }
 
 }  // namespace sim

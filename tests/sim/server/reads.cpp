@@ -2,7 +2,7 @@
 // Queries of the state: does what core/server/queries/reading decides, as agent/server/queries/queries does.
 #include <utility>
 
-#include "store/state/read/reader.h"
+#include "store/state/read/from_view.h"
 #include "tests/sim/server/node.h"
 
 namespace sim {
@@ -58,6 +58,16 @@ void Node::watch(core::server::WatchKey key, core::Duration wait, std::function<
 void Node::read_state(core::server::Ticket ticket, std::optional<core::Instant> watch_until) {
   if (watch_until)
     feed(core::server::WatchAsked{ticket, core::server::watch_key(reads_.at(ticket).query), *watch_until});
+  // The agent always takes such a list from memory. Here every other one waits, as the other queries do.
+  if (const auto& query = reads_.at(ticket).query; ticket % 2 == 0 &&
+                                                   storing_->stored() < server_->view()->index() &&
+                                                   store::state::view_can_answer(query)) {
+    const auto answer = store::state::answer_from_view(*server_->view(), query);
+    core::Result<Found> found =
+        Found{.state = server_->applied(), .answer = answer.ok() ? answer->index : core::Index{}};
+    if (!answer.ok()) found = answer.error();
+    return later(options_.timings.apply, [this, ticket, found] { end_read(ticket, found); });
+  }
   when_stored(server_->view()->index(), [this, ticket](const core::Status& stored) {
     if (!stored.ok() && !reads_.at(ticket).query.stale) return end_read(ticket, stored.error());
     later(options_.timings.apply, [this, ticket, behind = !stored.ok()] {

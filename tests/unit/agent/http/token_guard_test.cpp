@@ -25,6 +25,10 @@ struct BlockingGateway final : FakeGateway {
     loop->defer(meanwhile);
   }
   std::vector<std::string> names(core::model::RecordKind) const override { return {"shop", "bank"}; }
+  core::acl::IdentityPtr identity_now(std::string_view secret) override {
+    const auto found = people.find(std::string(secret));
+    return found == people.end() ? nullptr : found->second;
+  }
   void wake() {
     cs::QueryAnswer answer;
     answer.json = std::make_shared<const std::string>(R"(["secret"])");
@@ -132,4 +136,64 @@ TEST_CASE("a server that has yet to learn of its cluster's ACLs lets nothing thr
   SECTION("a read") { CHECK(rig.ask("/v1/jobs")->status == 403); }
   SECTION("a write") { CHECK(rig.ask("/v1/job/web", Method::delete_)->status == 403); }
   CHECK(rig.gateway.commands.empty());
+}
+
+TEST_CASE("a read of one object is judged by the token as it is when the answer comes", "[http][acl]") {
+  BlockingRig rig;
+  auto& people = rig.gateway.people;
+  rig.gateway.answers[test::kKind<cs::GetJob>] = "{}";
+  std::function<void()> change = [] {};
+  std::string wanted = "Permission denied";
+  SECTION("it is the same") { wanted = "secret"; }
+  SECTION("it has lost the right") {
+    change = [&] { people["t"] = with_rules(R"(node { policy = "read" })"); };
+  }
+  SECTION("it is deleted") {
+    change = [&] { people.clear(); };
+    wanted = "ACL token not found";
+  }
+  SECTION("it has changed, and still has the right") {
+    change = [&] { people["t"] = with_rules(R"(namespace "default" { policy = "read" })"); };
+    wanted = "{}";
+  }
+  rig.gateway.meanwhile = [&] {
+    change();
+    rig.gateway.wake();
+  };
+  CHECK_THAT(rig.ask("/v1/job/web")->body.text(), Catch::Contains(wanted));
+}
+
+// Only the usual way takes the parameter `consistent`, which changes nothing else.
+TEST_CASE("a read of one object has the same answer on the short way and on the usual one", "[http][acl]") {
+  BlockingRig rig;
+  rig.gateway.blocked = true;
+  rig.api.extra_headers.add("X-Extra", "1");
+  const std::string rules =
+      GENERATE(R"(namespace "default" { policy = "read" })", R"(namespace "shop" { policy = "read" })",
+               R"(node { policy = "read" })");
+  rig.gateway.people["t"] = with_rules(rules);
+  rig.api.acl = GENERATE(true, false);
+  if (GENERATE(true, false))
+    for (const auto kind : {test::kKind<cs::GetJob>, test::kKind<cs::GetJobSummary>, test::kKind<cs::GetNode>,
+                            test::kKind<cs::GetAlloc>})
+      rig.gateway.answers[kind] = R"({"Namespace":"shop"})";
+  const auto outcome = [&](const std::string& target) {
+    rig.gateway.queries.clear();
+    auto response = rig.ask(target).value();
+    response.headers.remove("Date");
+    auto text = std::to_string(response.status) + std::string(response.headers.wire()) + response.body.text();
+    for (const auto& query : rig.gateway.queries)
+      text +=
+          std::string(query.info().name) + std::string(query.id()) + query.ns + (query.stale ? " stale" : "");
+    return text;
+  };
+  const std::string id = "0b7a52c1-90cd-4e16-8b3a-5c2d7e4f6a10";
+  for (const auto& path : std::vector<std::string>{"job/web", "job/a/b", "job/", "job/web/summary",
+                                                   "node/" + id, "node/0b7a", "allocation/" + id})
+    for (const char* parameters : {"", "stale", "stale=false", "namespace=shop", "namespace=", "namespace=*",
+                                   "region=global", "region=other", "namespace=%zz", "nope=1"}) {
+      const auto target = "/v1/" + path + "?" + parameters;
+      CAPTURE(target);
+      CHECK(outcome(target) == outcome(target + "&consistent"));
+    }
 }

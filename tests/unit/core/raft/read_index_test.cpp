@@ -168,3 +168,21 @@ TEST_CASE("a cluster of one answers reads without asking anybody", "[raft][raft-
   REQUIRE(cluster.outcome(ticket) != nullptr);
   CHECK(std::holds_alternative<ReadReady>(*cluster.outcome(ticket)));
 }
+
+TEST_CASE("the leader and the follower that asks need no round if they are a majority", "[raft][raft-6.4]") {
+  const bool five = GENERATE(false, true);
+  auto raft = RaftBuilder{}
+                  .peers(five ? test::voters({"a", "b", "c", "d", "e"}) : test::voters({"a", "b", "c"}))
+                  .log({1, 1})
+                  .build();
+  core::Instant now = kStart;
+  (void)test::make_leader(raft, now);
+  const auto replies = [&](const std::string& who, Term term) {
+    return all<ReadReply>(raft.step(from(who, ReadRequest{term, 7}), now));
+  };
+  CHECK(replies("no-voter", raft.term()).empty());
+  for (const auto& [to, reply] : replies("b", Term{1})) CHECK_FALSE(reply.confirmed);
+  const auto at_once = replies("b", raft.term());
+  REQUIRE(at_once.size() == (five ? 0 : 1));
+  for (const auto& [to, reply] : at_once) CHECK((reply.confirmed && reply.index == Index{3}));
+}

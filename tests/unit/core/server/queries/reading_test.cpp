@@ -175,3 +175,14 @@ TEST_CASE("a blocking query reads a database that is behind again soon", "[serve
   REQUIRE_FALSE(watches(reading.ask(2, stale(), kLeaderless, kStart)));
   CHECK_FALSE(reading.behind(2, kStart));
 }
+
+TEST_CASE("a query is answered at once only if it would neither be confirmed nor watch", "[reading]") {
+  auto applying = kAlone;
+  applying.applying = true;
+  for (const auto& seen : {kLeads, kAlone, applying, kElected, kFollows, kLeaderless})
+    for (const auto& query : {Query{}, stale(), blocking(3), stale(blocking(3))}) {
+      Reading reading(core::Rng(1));
+      const auto move = reading.ask(1, query, seen, kStart);
+      CHECK(Reading::at_once(query, seen) == (is<Reading::Read>(move) && !watches(move)));
+    }
+}
