@@ -148,6 +148,8 @@ Status verify_clients(SSL_CTX* context, const std::string& ca_file) {
 
 std::unique_ptr<Context::Native> make_native(const SSL_METHOD* method) {
   auto out = std::make_unique<Context::Native>();
+  // Freeing OpenSSL's tables at exit only delays the end of a command.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   ERR_clear_error();
   out->context.reset(SSL_CTX_new(method));
   auto* context = out->context.get();

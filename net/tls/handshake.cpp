@@ -56,7 +56,9 @@ Handshake::Step Handshake::take_step(std::unique_ptr<Session> session, const cor
 
 void Handshake::advance() {
   auto arrived = std::exchange(arrived_, {});
-  if (options_.worker == nullptr || arrived.empty()) return on_step(take_step(std::move(session_), arrived));
+  // To hand a small step to the worker would cost the loop as much as the step.
+  if (options_.worker == nullptr || arrived.empty() || session_->only_confirms())
+    return on_step(take_step(std::move(session_), arrived));
   wire_->pause();
   const auto submitted = options_.worker->submit(
       [session = std::move(session_), arrived = std::move(arrived)]() mutable -> core::Result<Step> {

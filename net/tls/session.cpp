@@ -223,6 +223,13 @@ core::Result<bool> Session::shake_hands(core::ByteView arrived) {
   return s.failure();
 }
 
+bool Session::only_confirms() const {
+  const auto* ssl = state_->ssl.get();
+  char ignored = 0;
+  const bool finished_here = SSL_get_finished(ssl, &ignored, 1) > 0;
+  return finished_here && (SSL_get_verify_mode(ssl) == SSL_VERIFY_NONE || resumed());
+}
+
 core::Result<Session::Received> Session::receive(core::ByteView arrived) {
   auto& s = *state_;
   s.wire.begin(arrived);

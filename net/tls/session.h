@@ -30,6 +30,8 @@ class Session {
   // The first step of a client is without bytes. Returns whether the handshake is complete. The texts of
   // errors are those of Go, which people look for.
   core::Result<bool> shake_hands(core::ByteView arrived);
+  // Whether what remains of a server's handshake needs no public keys: the client has only to confirm it.
+  bool only_confirms() const;
 
   struct Received {
     core::Bytes bytes;
