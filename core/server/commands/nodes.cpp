@@ -40,7 +40,11 @@ bool wants_replacement(const model::Allocation& alloc, const model::AllocClientU
   if (alloc.job->everywhere(alloc.task_group) && !model::interrupted(update.task_states)) return false;
   // The follow-up of one that had not ended yet was for a disconnect of its node, and may be canceled.
   const bool seen_to = alloc.client_terminal() && !alloc.followup_eval->empty();
-  return over && !alloc.server_terminal() && alloc.next_allocation->empty() && !seen_to;
+  if (!over || alloc.server_terminal() || !alloc.next_allocation->empty() || seen_to) return false;
+  // A restarted client reports its ends again. Another evaluation would show a dead job as pending.
+  return alloc.client_status != update.client_status ||
+         (alloc.client_status == model::ClientStatus::complete &&
+          !model::interrupted(alloc.task_states.unpack()));
 }
 
 // Whether the report settles an allocation whose node was away. Its job is evaluated, which also cancels the
