@@ -49,11 +49,11 @@ std::string logs(const Agent& agent, const std::string& job) {
   return agent.cli({"alloc", "logs", newest_alloc(agent, job)}).out;
 }
 
-bool driver_is_healthy(const Agent& agent) {
+bool driver_is_healthy(const Agent& agent, const char* driver = "docker") {
   const auto nodes = core::json::parse(agent.get("/v1/nodes").body);
   const auto node = core::json::parse(
       agent.get("/v1/node/" + std::string(nodes->root().element(0).find("ID").value.string())).body);
-  return node->root().find("Drivers").value.find("docker").value.find("Healthy").value.boolean();
+  return node->root().find("Drivers").value.find(driver).value.find("Healthy").value.boolean();
 }
 
 // The tests share the engine; each has its own agents.
@@ -376,8 +376,12 @@ TEST_CASE("podman runs the same job under its own name", "[integration][docker][
                     endpoint + "\"");
   auto job = container_job("pod", shell("echo one; sleep 0.1; echo two; exec sleep 1000"));
   job.replace(job.find("\"docker\""), 8, "\"podman\"");
+  // On a busy machine Podman may miss the agent's first question, and the node is ready without it.
+  REQUIRE(await([&] { return driver_is_healthy(node.agent, "podman"); }, 60s));
   submit(node.agent, job);
-  CHECK(await([&] { return logs(node.agent, "pod") == "one\ntwo\n"; }));
+  const bool printed = await([&] { return logs(node.agent, "pod") == "one\ntwo\n"; });
+  INFO(node.agent.cli({"job", "status", "pod"}).out << story(node.agent, "pod"));
+  CHECK(printed);
   CHECK(node.agent.cli({"job", "stop", "-detach", "pod"}).code == 0);
   CHECK(await([&] { return client_status(node.agent, "pod") == "complete"; }));
   CHECK(run({"/usr/bin/docker", "-H", endpoint, "ps", "-aq"}).out.empty());

@@ -13,7 +13,7 @@ using core::Error;
 using core::Result;
 
 constexpr core::Duration kLookEvery = std::chrono::seconds(30);
-constexpr core::Duration kLookSooner = std::chrono::seconds(5);  // when the engine was running before
+constexpr core::Duration kLookSooner = std::chrono::seconds(5);  // when the engine is slow, or ran before
 
 Result<docker::Endpoint> endpoint_of(const Docker::Kind& kind, const config::DockerSettings& settings) {
   if (!settings.endpoint.empty()) return docker::parse_endpoint(settings.endpoint);
@@ -65,7 +65,7 @@ void Docker::begin(const core::NodeId& node, std::function<void()> changed) {
   changed_ = std::move(changed);
   if (settings_.end_dangling) remains_ = std::make_unique<docker::Remains>(hub_, node);
   timer_.emplace(loop_, [this] { look(); });
-  timer_->arm(loop_.now() + kLookEvery);
+  timer_->arm(loop_.now() + (health_.expected() ? kLookSooner : kLookEvery));
 }
 
 // While the engine is healthy, a ping is enough.
@@ -81,7 +81,7 @@ void Docker::look_closely() {
   engine_.set_version("");  // the engine may have been upgraded
   const auto found = [this](const Result<docker::EngineFound>& now) {
     if (now.ok()) take(*now);
-    timer_->arm(loop_.now() + (health_.info().detected ? kLookSooner : kLookEvery));
+    timer_->arm(loop_.now() + (health_.expected() ? kLookSooner : kLookEvery));
   };
   if (!looks_.submit(docker::looking_at(engine_, kind_.name, settings_), lifetime_.guard(found)).ok())
     timer_->arm(loop_.now() + kLookEvery);

@@ -111,6 +111,7 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
         answer.ok() ? core::from_json<EngineVersion>(*answer) : core::Result<EngineVersion>(answer.error());
     if (!said.ok()) {
       out.info.health_description = said.error().detail;
+      out.timed_out = said.error().code == core::Errc::timeout;
       return out;
     }
     out.api_version = known_to_both(said->api);
@@ -142,6 +143,7 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
 }
 
 bool Health::take(const EngineFound& found) {
+  timed_out_ = found.timed_out;
   auto info = found.info;
   // An engine that stopped is still reported as detected.
   if (!info.healthy) info.detected = info_.detected;

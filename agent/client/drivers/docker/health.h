@@ -15,6 +15,7 @@ namespace agent::client::docker {
 struct EngineFound {
   std::string api_version;  // empty: the engine does not answer
   core::model::DriverInfo info;
+  bool timed_out = false;  // something listens, but has not answered in time
 };
 
 // The node's attributes that follow from the settings. `driver`: "driver.docker".
@@ -32,9 +33,12 @@ class Health {
   // Returns true if the node's information about the driver changed.
   bool take(const EngineFound& found);
   const core::model::DriverInfo& info() const { return info_; }
+  // Whether the node has an engine, even if that does not answer now.
+  bool expected() const { return info_.detected || timed_out_; }
 
  private:
   core::model::DriverInfo info_;
+  bool timed_out_ = false;
 };
 
 }  // namespace agent::client::docker
