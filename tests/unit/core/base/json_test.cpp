@@ -5,6 +5,8 @@
 #include <limits>
 
 #include "core/base/fields.h"
+#include "core/base/json_text.h"
+#include "core/base/rng.h"
 
 namespace {
 
@@ -48,6 +50,28 @@ TEST_CASE("nesting deeper than the limit is refused before it is parsed", "[json
 
 TEST_CASE("brackets inside strings do not count as nesting", "[json]") {
   CHECK(core::json::parse("\"" + std::string(1000, '[') + "\\\"" + std::string(1000, '{') + "\"").ok());
+}
+
+TEST_CASE("the depth is found wherever quotes, escapes and brackets stand in a word", "[json]") {
+  core::Rng rng(1);
+  for (int round = 0; round < 5000; ++round) {
+    const std::string_view letters = round % 2 == 0 ? "[{[{]}\"\"ab;=\xdb\xa2\\" : "[{]}\"ab";
+    std::string text(rng.next() % 80, ' ');
+    for (auto& c : text) c = letters[rng.next() % letters.size()];
+    std::size_t depth = 0, deepest = 0;
+    bool in_string = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+      const char c = text[i];
+      if (in_string && c == '\\') ++i;
+      if (c == '"') in_string = !in_string;
+      if (!in_string && (c == '[' || c == '{')) deepest = std::max(deepest, ++depth);
+      if (!in_string && (c == ']' || c == '}') && depth > 0) --depth;
+    }
+    INFO(text);
+    const auto seen = core::json::glance(text);
+    REQUIRE(core::json::check_depth(text, seen, deepest).ok());
+    if (deepest > 0) REQUIRE(!core::json::check_depth(text, seen, deepest - 1).ok());
+  }
 }
 
 TEST_CASE("text after the value is refused unless allowed", "[json]") {

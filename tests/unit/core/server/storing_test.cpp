@@ -131,6 +131,21 @@ TEST_CASE("after a long write the next one waits longer, but only half a second"
   gather(storing, 2, now);  // a reader does not wait for that
 }
 
+TEST_CASE("after a long write of megabytes the next one waits up to two seconds", "[storing]") {
+  Storing storing{Index{0}};
+  storing.add(entries(4, 1 << 20));
+  REQUIRE(is<Storing::Apply>(storing.next(kStart)));
+  storing.applied(Index{4}, kStart);
+  gather(storing, 4, kStart + 100ms);
+  finish(storing, kStart + 1s);
+  apply(storing, 5, kStart + 1s);
+  CHECK(storing.next_wake() == kStart + 3s);
+  gather(storing, 5, kStart + 3s);
+  finish(storing, kStart + 4s);
+  apply(storing, 6, kStart + 4s);
+  CHECK(storing.next_wake() == kStart + 4500ms);
+}
+
 TEST_CASE("the database is written when many changes have gathered", "[storing]") {
   Storing storing{Index{0}};
   apply(storing, 4095);
