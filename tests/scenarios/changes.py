@@ -17,12 +17,12 @@ QUICK = 'update { min_healthy_time = "0s" }'
 def job_logs(results: Results) -> None:
     fleet = Fleet(1, 2)
     api = fleet.api
-    script = 'echo hello $NOMAD_ALLOC_INDEX; echo oops >&2; while :; do date +"tick %s.%N"; sleep 0.2; done'
+    script = 'echo hello $NOMAD_ALLOC_INDEX; echo oops >&2; while :; do date +"tick %s.%N of $NOMAD_ALLOC_INDEX"; sleep 0.2; done'
     submit(api, job('talk', script, top=QUICK + '\nspread { attribute = "${node.unique.id}" }', group='count = 2'))
 
     def printed(*flags: str) -> list[str]:
         return re.findall(r'\| (.*)', api.command('job', 'logs', *flags, 'talk')[1])
-    host.until('both have ticked for a while', lambda: len(printed('-grep=^tick')) > 30)
+    host.until('both have ticked for a while', lambda: all(len(printed(f'-grep=^tick .* of {index}')) > 15 for index in (0, 1)))
     results.equal('-grep', sorted(printed('-grep', 'hel+o')), ['hello 0', 'hello 1'])
     results.equal('-stderr', printed('-stderr'), ['oops', 'oops'])
     results.equal('-n', len(printed('-n=3', '-stdout')), 6)
@@ -32,7 +32,7 @@ def job_logs(results: Results) -> None:
 
     follower = fleet.follow('job', 'logs', '-f', '-grep=hello', '-since=1h', 'talk')
     api.command('job', 'scale', '-detach', 'talk', '3')
-    host.until('a new instance is followed', lambda: 'hello 2' in (host.WORK / 'followed.log').read_text())
+    host.until('the old instances and a new one are followed', lambda: all(f'hello {index}' in (host.WORK / 'followed.log').read_text() for index in range(3)))
     follower.kill()
     results.equal('what was followed', (host.WORK / 'followed.log').read_text().count('hello'), 3)
     api.command('job', 'stop', 'talk')
