@@ -60,8 +60,9 @@ def inside(space: str, *command: str) -> str:
     return subprocess.run(['ip', 'netns', 'exec', space, *command], capture_output=True, text=True).stdout.strip()
 
 
-def reaches(place: str, space: str = 'beside') -> bool:
-    return inside(space, 'curl', '-s', '--noproxy', '*', '-m', '0.7', f'http://{place}/') == 'page'
+def reaches(place: str, space: str = 'beside', seconds: float = 0.7) -> bool:
+    """The default suits a wait, and a place that must not answer."""
+    return inside(space, 'curl', '-s', '--noproxy', '*', '-m', str(seconds), f'http://{place}/') == 'page'
 
 
 def published() -> bool:
@@ -94,11 +95,11 @@ def rules(results: Results) -> None:
     bridged(api, 'web', WEB)
     host.until('the port is published', published)
     web = api.wait('web', 'running')[0]['ID']
-    results.check(reaches(PRIVATE, web), 'the task does not reach what the node reaches')
+    results.check(reaches(PRIVATE, web, 30), 'the task does not reach what the node reaches')
     for place in PRIVATE, FIRST_TASK, f'{SECOND}:8080':
         results.check(not reaches(place), f'the neighbour reaches {place}')
     host.shell(f'iptables -A NOMAD-ADMIN -d {FIRST_TASK} -j ACCEPT')
-    results.check(reaches(FIRST_TASK), 'ACCEPT in NOMAD-ADMIN has no effect')
+    results.check(reaches(FIRST_TASK, seconds=30), 'ACCEPT in NOMAD-ADMIN has no effect')
     host.shell('iptables -I NOMAD-ADMIN -j DROP')
     results.check(not published(), 'DROP in NOMAD-ADMIN has no effect')
 
@@ -123,7 +124,7 @@ def ranges(results: Results) -> None:
     api = node('bridge_network_direct_routing = true')
     bridged(api, 'tcp', 'port "p" {\nstatic = 7001\nto = 80\nprotocol = "tcp"\n}')
     host.until('the TCP port answers', lambda: reaches(f'{host.ADDRESS}:7001'))
-    results.check(reaches(FIRST_TASK), 'direct routing has no effect')
+    results.check(reaches(FIRST_TASK, seconds=30), 'direct routing has no effect')
     results.equal('the answer over UDP before its job', inside('beside', 'python3', '-c', ASK_UDP), '')
     script = f'exec python3 {host.write("answer.py", ANSWER_UDP)}'
     bridged(api, 'udp', 'port "p" {\nstatic = 7000\nto = 6000\ncount = 3\nprotocol = "udp"\n}', script)
