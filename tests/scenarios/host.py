@@ -10,6 +10,7 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable
+from http.client import HTTPException
 from typing import Any
 
 import programs
@@ -56,18 +57,19 @@ def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
 
 
 def http(url: str, body: Any = None, method: str | None = None, headers: dict[str, str] | None = None) -> tuple[int, Any]:
-    """The status, 0 without an answer, and the body as JSON or text."""
+    """The status, 0 without a whole answer, and the body as JSON or text."""
     data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
     request = urllib.request.Request(url, data, headers or {}, method=method or ('GET' if data is None else 'PUT'))
     tls = ssl.create_default_context(cafile=WORK / 'ca/ca.pem') if url.startswith('https') else None
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
     try:
-        answer = opener.open(request, timeout=60)
-    except urllib.error.HTTPError as refusal:
-        answer = refusal
-    except OSError as error:
+        try:
+            answer = opener.open(request, timeout=60)
+        except urllib.error.HTTPError as refusal:
+            answer = refusal
+        text = answer.read().decode(errors='replace')
+    except (OSError, HTTPException) as error:
         return 0, str(error)
-    text = answer.read().decode(errors='replace')
     try:
         return answer.status, json.loads(text)
     except ValueError:
