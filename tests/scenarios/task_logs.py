@@ -110,7 +110,7 @@ def syslog(results: Results) -> None:
     run(api, 'loud', f'seq -f "%08g {line}" 30000', 'logs {\nmax_files = 2\nmax_file_size = 1\n}')
     host.until('the loss is counted', lambda: counted(node, 'dropped_bytes') > 0)
     receiver.send_signal(signal.SIGCONT)
-    host.until('the last line has arrived', lambda: any('00030000 ' in one for one in received('loud')))
+    host.until('the last line has arrived', lambda: any(f'00030000 {line}' in one for one in received('loud')))
     told = sum(int(found[1]) for one in received('loud') if (found := re.search(r'^warning .* about (\d+) bytes', one)))
     missing = 30_000_000 - 1000 * sum(line in one for one in received('loud'))
     # A deleted file counts as full, but it may have ended up to 8 KiB early, at the end of a line.
