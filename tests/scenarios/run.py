@@ -33,6 +33,7 @@ import problems
 import pulls
 import pushing
 import reaching
+import reads
 import recipes
 import removal
 import restoring
@@ -45,7 +46,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning]
+MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
