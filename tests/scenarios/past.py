@@ -16,7 +16,9 @@ def answers(results: Results) -> None:
              f'/v1/allocation/{alloc["ID"]}', f'/v1/node/{alloc["NodeID"]}', f'/v1/evaluation/{alloc["EvalID"]}']
 
     def read(query: str = '') -> dict[str, Any]:
-        return {path: api.ask(path + query) for path in paths}
+        found = {path: api.ask(path + query) for path in paths}
+        del found[f'/v1/allocation/{alloc["ID"]}'][1]['Job']  # from rows, it has the status of its registration
+        return found
 
     def steady() -> tuple[int, dict[str, Any]] | None:
         """An entry of the log, and what the server answered both before and after it."""

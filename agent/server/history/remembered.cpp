@@ -18,22 +18,13 @@ core::server::QueryAnswer remembered_at(core::Index index, std::string json) {
           .next_token = {}};
 }
 
-// Only the database knows whether an earlier version of a job is stable or tagged.
-std::optional<core::server::QueryAnswer> remembered_alloc(const core::model::StateView& view,
-                                                          const core::AllocId& id) {
-  const auto alloc = view.alloc(id);
-  const auto job = alloc ? view.job(alloc->job_key()) : nullptr;
-  if (!job || job->job_modify_index != alloc->job->job_modify_index) return std::nullopt;
-  return remembered_at(alloc->modify_index, core::model::alloc_to_api(*alloc, core::model::job_to_api(*job)));
-}
-
+// Not allocations: their rows show the job with the status that is stored with its version.
 std::optional<core::server::QueryAnswer> remembered_object(const core::model::StateView& view,
                                                            const core::server::Query& query) {
   namespace cs = core::server;
   if (query.info().source != cs::ReadFrom::row || query.shape != core::model::Shape::current)
     return std::nullopt;
   const std::string id(query.id());
-  if (query.is<cs::GetAlloc>()) return remembered_alloc(view, core::AllocId{id});
   if (const auto job = query.is<cs::GetJob>() ? view.job({query.ns, {id}}) : nullptr)
     return remembered_at(job->modify_index, core::model::job_to_api(*job));
   if (const auto node = query.is<cs::GetNode>() ? view.node({id}) : nullptr)
