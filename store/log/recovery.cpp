@@ -21,13 +21,14 @@ class Recovery {
   Recovery(Env& env, const std::string& directory, LogOptions options)
       : env_(env), home_(directory), directory_(directory + "/log"), options_(options) {}
 
-  Result<Recovered> run(const std::optional<SnapshotMeta>& snapshot) {
+  Result<Recovered> run(const AwaitSnapshot& await_snapshot) {
     TRY(env_.make_directories(directory_));
     TRY(auto listing, list_segments(env_, directory_));
     if (!listing.unreadable.empty()) return listing.unreadable.front();
     for (const auto& mark : listing.repairs) TRY(write_again(mark));
     TRY(auto hard_state, open_hard_state(listing.live.empty()));
     auto scanned = scan(listing.live);
+    TRY(const auto snapshot, await_snapshot());
     if (!scanned.ok() && scanned.error().code == Errc::corrupt && snapshot) {
       TRY(begin_behind(*snapshot, hard_state, scanned.error(), listing.newest_generation + 1));
       TRY(listing, list_segments(env_, directory_));
@@ -265,6 +266,12 @@ Status set_base(core::raft::Recovered& out, const Recovered& recovered, Index ba
 
 Result<Recovered> recover(Env& env, const std::string& directory, const std::optional<SnapshotMeta>& snapshot,
                           LogOptions options) {
+  return recover_beside(
+      env, directory, [&] { return Result<std::optional<SnapshotMeta>>(snapshot); }, options);
+}
+
+Result<Recovered> recover_beside(Env& env, const std::string& directory, const AwaitSnapshot& snapshot,
+                                 LogOptions options) {
   return Recovery(env, directory, options).run(snapshot);
 }
 

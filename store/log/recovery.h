@@ -8,6 +8,7 @@
 // directory's lock.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -37,6 +38,12 @@ struct Recovered {
 // newest valid one: a log that ends before it, or contradicts it, is reset to start after it.
 Result<Recovered> recover(Env& env, const std::string& directory, const std::optional<SnapshotMeta>& snapshot,
                           LogOptions options = {});
+
+// The same while another thread verifies the snapshots. `snapshot` is called once the log has been read, and
+// may wait for that thread.
+using AwaitSnapshot = std::function<Result<std::optional<SnapshotMeta>>()>;
+Result<Recovered> recover_beside(Env& env, const std::string& directory, const AwaitSnapshot& snapshot,
+                                 LogOptions options);
 
 // The state that Raft starts with. It has about the last `tail_bytes` of the log in memory, and all entries
 // that are not applied yet.
