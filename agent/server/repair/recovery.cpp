@@ -2,6 +2,7 @@
 #include "agent/server/repair/recovery.h"
 
 #include <algorithm>
+#include <future>
 
 #include "core/base/id.h"
 #include "core/base/limits.h"
@@ -83,6 +84,33 @@ Result<Past> read_past(store::Env& env, const std::string& directory, store::sna
   return out;
 }
 
+// The same on two threads: verifying either takes about a second for each gigabyte. The thread that has
+// verified the snapshot calls `then`.
+Result<Past> read_past_by_two(store::Env& env, const std::string& directory,
+                              store::snapshot::Snapshots& snapshots, store::log::LogOptions options,
+                              const std::function<void()>& then) {
+  Past out;
+  std::promise<core::Status> verified;
+  auto awaited = verified.get_future();
+  const auto verify = [&]() -> core::Status {
+    TRY(out.snapshot, snapshots.newest_valid());
+    return core::ok_status();
+  };
+  const auto snapshot = [&]() -> Result<std::optional<core::raft::SnapshotMeta>> {
+    TRY(awaited.get());
+    return out.meta();
+  };
+  Result<store::log::Recovered> log = Error{};
+  store::by_two(
+      [&] {
+        verified.set_value(verify());
+        then();
+      },
+      [&] { log = store::log::recover_beside(env, directory, snapshot, options); });
+  TRY(out.recovered, std::move(log));
+  return out;
+}
+
 Result<bool> is_large(store::Env& env, const std::string& path) {
   TRY(const bool there, env.exists(path));
   if (!there) return false;
@@ -114,15 +142,14 @@ Result<Read> read(store::Env& env, const std::string& directory, const std::stri
                   store::snapshot::Snapshots& snapshots, store::log::LogOptions options, StateRead extent,
                   StateMachine::Recent recent, const core::Logger& logger) {
   Read out{Error{}, Error{}};
-  const auto past = [&] { out.past = read_past(env, directory, snapshots, options); };
   TRY(const bool large, is_large(env, path));
   const bool outline = extent == StateRead::outline || (extent == StateRead::outline_if_large && large);
   const auto state = [&] { out.state = open_state(path, outline, recent, logger); };
   if (large) {
-    store::by_two(state, past);
+    out.past = read_past_by_two(env, directory, snapshots, options, state);
     return out;
   }
-  past();
+  out.past = read_past(env, directory, snapshots, options);
   if (!out.past.ok()) return out;
   TRY(const bool there, env.exists(path));
   if (!there) TRY(store::state::create_empty(env, path));
