@@ -4,6 +4,20 @@
 #include "core/server/rpc/client_api.h"
 
 namespace core::server {
+namespace {
+
+// The metrics are large, and of no use to a client.
+void write_without_metrics(json::Writer& w, const model::Allocation& alloc) {
+  static const model::Allocation kUsual;
+  w.begin_object();
+  model::Allocation::fields([&](json::Name name, auto at, auto...) {
+    if constexpr (!std::is_same_v<decltype(at), decltype(&model::Allocation::metrics)>)
+      core::detail::encode_member(w, name, alloc.*at, kUsual.*at, Zeros::keep);
+  });
+  w.end_object();
+}
+
+}  // namespace
 
 const std::string& AllocPacker::text_of(const model::Allocation& alloc, model::JobParts& parts) {
   Part part{alloc.job.get(), alloc.task_group};
@@ -21,8 +35,7 @@ const std::string& AllocPacker::text_of(const model::Allocation& alloc, model::J
 
 void AllocPacker::write_members(json::Writer& w, const std::vector<model::AllocPtr>& allocs) {
   if (allocs.empty()) return;
-  FetchedAllocs without_jobs;
-  without_jobs.allocs.reserve(allocs.size());
+  FetchedAllocs only_job_of;
   model::JobParts parts;
   std::map<Part, std::uint32_t> numbers;
   w.field("Jobs");
@@ -32,11 +45,14 @@ void AllocPacker::write_members(json::Writer& w, const std::vector<model::AllocP
     const auto [number, first] = numbers.try_emplace({alloc->job.get(), alloc->task_group},
                                                      static_cast<std::uint32_t>(numbers.size()));
     if (first) w.raw(text_of(*alloc, parts));
-    without_jobs.allocs.emplace_back(*alloc).metrics = {};  // large, and of no use to a client
-    without_jobs.job_of.push_back(number->second);
+    only_job_of.job_of.push_back(number->second);
   }
   w.end_array();
-  encode_members(w, without_jobs);
+  w.field("Allocs");
+  w.begin_array();
+  for (const auto& alloc : allocs) write_without_metrics(w, *alloc);
+  w.end_array();
+  encode_members(w, only_job_of);
 }
 
 }  // namespace core::server
