@@ -288,7 +288,7 @@ struct StateMachine::State {
   }
 
   // The server runs meanwhile. The lock keeps other programs from writing between the reads of two tables.
-  Status load_rest(std::atomic<bool>& stop) {
+  Status load_rest(Flag& stop) {
     TRY(const auto lock, Transaction::begin(db, Transaction::Kind::write));
     const auto outlined = books.position.meta();
     db.interrupt_by(&stop);
@@ -382,7 +382,7 @@ StateMachine::~StateMachine() = default;
 
 bool StateMachine::loaded() const { return state_->loaded; }
 
-Status StateMachine::load(std::atomic<bool>& stop) {
+Status StateMachine::load(Flag& stop) {
   ASSERT(!state_->loaded);
   if (state_->failed) return *state_->failed;
   return state_->note(state_->load_rest(stop));

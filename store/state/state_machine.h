@@ -11,7 +11,6 @@
 // Used by one thread, the applier. Views are immutable and may be used on any thread.
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <span>
@@ -72,8 +71,8 @@ class StateMachine {
   // False: view() is an outline.
   bool loaded() const;
   // Reads the whole state. Errors as for open(); after Errc::busy it may be called again. Fails soon after
-  // another thread has set `stop`. REQUIRES: !loaded().
-  core::Status load(std::atomic<bool>& stop);
+  // another thread has raised `stop`. REQUIRES: !loaded().
+  core::Status load(Flag& stop);
 
   // Sets the entries to skip.
   void omit(Omitted omitted);
