@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/assert.h"
+#include "store/by_two.h"
 
 namespace store {
 
@@ -450,8 +451,8 @@ Status Connection::copy_to(const std::string& path, const std::function<Status()
   return core::ok_status();
 }
 
-void Connection::interrupt_by(std::atomic<bool>* stop) {
-  const auto stopped = [](void* it) noexcept { return *static_cast<std::atomic<bool>*>(it) ? 1 : 0; };
+void Connection::interrupt_by(Flag* stop) {
+  const auto stopped = [](void* it) noexcept { return static_cast<Flag*>(it)->raised() ? 1 : 0; };
   sqlite3_progress_handler(state_->handle(), stop != nullptr ? kInstructionsBetween : 0, stopped, stop);
 }
 

@@ -17,7 +17,6 @@
 // SQL). The detail names the file and the statement, never a bound value.
 #pragma once
 
-#include <atomic>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -34,6 +33,8 @@
 #include "core/base/time.h"
 
 namespace store {
+
+class Flag;  // by_two.h
 
 enum class ColumnKind : std::uint8_t { null, integer, real, text, blob };
 
@@ -192,8 +193,8 @@ class Connection {
   // Defines an SQL function `name(...)` for this connection; it takes any number of values.
   void define(const std::string& name, std::function<std::int64_t(std::span<const Value>)> function);
 
-  // Statements fail soon after another thread has set `*stop`. Null: they no longer look at it.
-  void interrupt_by(std::atomic<bool>* stop);
+  // Statements fail soon after another thread has raised `stop`. Null: they no longer look at it.
+  void interrupt_by(Flag* stop);
 
   core::Result<std::int32_t> user_version();
   core::Status set_user_version(std::int32_t version);

@@ -53,7 +53,7 @@ inline core::Result<core::server::Applied> install(StateMachine& machine, const 
   return as_replaced(machine);
 }
 
-inline core::Result<core::server::Applied> load(StateMachine& machine, std::atomic<bool>& stop) {
+inline core::Result<core::server::Applied> load(StateMachine& machine, Flag& stop) {
   TRY(machine.load(stop));
   return as_replaced(machine);
 }

@@ -2,7 +2,6 @@
 #include "agent/server/repair/recovery.h"
 
 #include <algorithm>
-#include <future>
 
 #include "core/base/id.h"
 #include "core/base/limits.h"
@@ -90,20 +89,18 @@ Result<Past> read_past_by_two(store::Env& env, const std::string& directory,
                               store::snapshot::Snapshots& snapshots, store::log::LogOptions options,
                               const std::function<void()>& then) {
   Past out;
-  std::promise<core::Status> verified;
-  auto awaited = verified.get_future();
-  const auto verify = [&]() -> core::Status {
-    TRY(out.snapshot, snapshots.newest_valid());
-    return core::ok_status();
-  };
+  Result<std::optional<store::snapshot::Snapshot>> newest = Error{};
+  store::Flag verified;
   const auto snapshot = [&]() -> Result<std::optional<core::raft::SnapshotMeta>> {
-    TRY(awaited.get());
+    verified.await();
+    TRY(out.snapshot, std::move(newest));
     return out.meta();
   };
   Result<store::log::Recovered> log = Error{};
   store::by_two(
       [&] {
-        verified.set_value(verify());
+        newest = snapshots.newest_valid();
+        verified.raise();
         then();
       },
       [&] { log = store::log::recover_beside(env, directory, snapshot, options); });

@@ -30,7 +30,7 @@ StateHost::StateHost(net::uv::Loop& loop, store::state::StateMachine machine, Ca
 // The workers finish their jobs first, but a load is given up. Entries that cannot be stored now are applied
 // again from the log at the next start.
 StateHost::~StateHost() {
-  stopping_ = true;
+  stopping_.raise();
   worker_.reset();
   store_worker_.reset();
   static_cast<void>(machine_->commit());

@@ -8,7 +8,6 @@
 // previous evaluation.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -21,6 +20,7 @@
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
+#include "store/by_two.h"
 #include "store/state/state_machine.h"
 
 namespace agent::server {
@@ -80,7 +80,7 @@ class StateHost {
   std::multimap<core::Index, std::function<void(core::Status)>> readers_;  // wait until the database has it
   std::uint64_t log_bytes_ = 0;  // size of the write-ahead log after the last commit
   std::optional<core::Instant> armed_;
-  std::atomic<bool> stopping_ = false;  // read by the job that loads
+  store::Flag stopping_;  // read by the job that loads
   net::uv::Timer timer_;
   std::optional<net::uv::Worker> worker_, store_worker_;
   net::uv::Lifetime lifetime_;
