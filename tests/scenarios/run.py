@@ -28,6 +28,7 @@ import images
 import moving
 import names
 import outages
+import past
 import policies
 import problems
 import pulls
@@ -46,7 +47,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning]
+MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
