@@ -6,6 +6,7 @@
 #include "core/model/settings/epochs.h"
 #include "core/sched/reconcile/awaited.h"
 #include "store/history/past.h"
+#include "tests/sim/checks/disk_checkers.h"
 #include "tests/sim/checks/job_checkers.h"
 #include "tests/sim/checks/move_checkers.h"
 #include "tests/sim/checks/order_checkers.h"
@@ -165,6 +166,8 @@ std::string check_replay(const Cluster& cluster, const Ledger& ledger) {
     if (summaries_of(*node->machine().view()) != summaries_of(*fresh->view()))
       return "a replay of the log gives other summaries than " + node->name() + " has in memory";
   }
+  if (ledger.entries().size() % 2 == 0)
+    if (auto breach = check_allocs_on_disk(ledger.entries()); !breach.empty()) return breach;
   return compare_lists(*cluster.nodes()[ledger.entries().size() % cluster.nodes().size()]);
 }
 

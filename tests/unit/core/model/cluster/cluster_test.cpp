@@ -24,6 +24,7 @@ constexpr std::uint64_t kNodes = 12, kJobs = 8, kEvals = 40, kAllocs = 60;
 // Everything that a view answers about a small cluster.
 struct Answers {
   std::vector<const void*> objects;
+  std::vector<std::string> allocs;
   std::vector<Amount> used;
   Index index;
   std::size_t nodes = 0;
@@ -37,13 +38,21 @@ Answers ask(const StateView& view) {
     for (const auto& item : items) add(item);
     out.objects.push_back(nullptr);
   };
+  const auto add_allocs = [&](const std::vector<AllocPtr>& allocs) {
+    for (const auto& alloc : allocs) {
+      out.objects.push_back(alloc ? alloc->job.get() : nullptr);
+      out.allocs.push_back(alloc ? to_compact_json(*alloc) : "none");
+    }
+    out.allocs.emplace_back();
+  };
   view.each_node(add);
   view.each_job(add);
   view.each_eval(add);
   for (std::uint64_t n = 0; n < kNodes; ++n) {
     const NodeId id{test::uuid(n)};
     add(view.node(id));
-    add_all(view.allocs_on(id));
+    add_allocs(view.allocs_on(id));
+    add_allocs(view.stopping_on(id));
     out.used.push_back(view.used_on(id));
   }
   std::map<NodeId, Amount> uses;
@@ -52,14 +61,14 @@ Answers ask(const StateView& view) {
   for (std::uint64_t j = 0; j < kJobs; ++j) {
     const JobKey key{j % 2 ? "default" : "other", {"job" + std::to_string(j / 2)}};
     add(view.job(key));
-    add_all(view.allocs_of(key));
+    add_allocs(view.allocs_of(key));
     add_all(view.evals_of(key));
   }
   for (std::uint64_t e = 0; e < kEvals; ++e) {
     add(view.eval({test::uuid(e)}));
-    add_all(view.allocs_of(EvalId{test::uuid(e)}));
+    add_allocs(view.allocs_of(EvalId{test::uuid(e)}));
   }
-  for (std::uint64_t a = 0; a < kAllocs; ++a) add(view.alloc({test::uuid(a)}));
+  for (std::uint64_t a = 0; a < kAllocs; ++a) add_allocs({view.alloc({test::uuid(a)})});
   out.index = view.index();
   out.nodes = view.node_count();
   return out;
@@ -253,6 +262,7 @@ TEST_CASE("jobs whose ids have the same hash keep their allocations apart", "[mo
   }
   for (auto& own : allocs) {
     std::sort(own.begin(), own.end(), [](const auto& a, const auto& b) { return a->id < b->id; });
-    CHECK(cluster.snapshot()->allocs_of(own.front()->job_key()) == own);
+    const auto found = cluster.snapshot()->allocs_of(own.front()->job_key());
+    CHECK(std::ranges::equal(found, own, [](const auto& a, const auto& b) { return a->id == b->id; }));
   }
 }
