@@ -5,6 +5,7 @@
 
 #include <csignal>
 #include <list>
+#include <optional>
 
 #include "core/model/alloc/job_summary.h"
 #include "tests/bench/load/cluster.h"
@@ -16,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 using integration::await;
 
-constexpr std::chrono::seconds kLoadLasts = 3s;
+constexpr std::chrono::seconds kWarmUp = 1s, kLoadLasts = 3s;
 constexpr std::uint64_t kUnlimited = 1'000'000'000;
 
 HttpRequest small_service(const std::string& id, std::uint64_t count) {
@@ -85,24 +86,25 @@ class Api : public Round {
   Cluster cluster;
 
  private:
-  // The connections are opened before the clock starts.
+  // The clock starts after a second, in which the connections are opened.
   Load load(const Target& target, std::size_t connections,
             const std::function<HttpRequest(std::uint64_t)>& make) {
     Seconds cpu_before{};
-    Clock::time_point begun;
-    const auto warm_up = 4 * connections;
+    auto begun = Clock::now() + kWarmUp;
+    std::optional<std::uint64_t> uncounted;
     const auto rate = http_load(
         target, kUnlimited, connections,
         [&](std::uint64_t number) {
-          if (number == warm_up) {
+          if (!uncounted && number >= connections && Clock::now() >= begun) {
+            uncounted = number + 1 - connections;  // those that are answered
             cpu_before = cluster.cpu();
             begun = Clock::now();
           }
           return make(number);
         },
-        kLoadLasts);
-    if (!expect(rate.failed == 0 && rate.answered > warm_up, "answering all requests")) return {};
-    const auto counted = static_cast<double>(rate.answered - warm_up + connections - 1);
+        kWarmUp + kLoadLasts);
+    if (!expect(rate.failed == 0 && uncounted, "answering all requests")) return {};
+    const auto counted = static_cast<double>(rate.answered - *uncounted);
     return {counted / seconds_since(begun), (cluster.cpu() - cpu_before).count() * 1e6 / counted};
   }
 

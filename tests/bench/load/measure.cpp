@@ -96,6 +96,7 @@ Output run_and_read(std::vector<std::string> command, std::vector<std::string> e
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, pipe[1], STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, pipe[1], STDERR_FILENO);
   pid_t pid = -1;
   const bool started = posix_spawn(&pid, words[0], &files, nullptr, words.data(), variables.data()) == 0;
   posix_spawn_file_actions_destroy(&files);

@@ -31,7 +31,7 @@ std::string command_of(pid_t pid);
 
 struct Output {
   bool ok = false;
-  std::string text;  // of standard output
+  std::string text;  // of standard output and standard error
 };
 // Runs a program, and returns as soon as it has ended. `environment` overrides that of this process.
 Output run_and_read(std::vector<std::string> command, std::vector<std::string> environment);

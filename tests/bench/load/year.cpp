@@ -141,8 +141,8 @@ class Year : public Round {
 
  private:
   void announce(const char* phase) const {
-    std::fprintf(stderr, "year, %.0f s: %s; the leader was process %d\n", seconds_since(begun_), phase,
-                 cluster_.server(cluster_.leader()).pid());
+    std::fprintf(stderr, "year, after %.0f s and %.0f s of the servers' CPU: %s\n", seconds_since(begun_),
+                 cluster_.cpu().count(), phase);
   }
 
   std::string get(const std::string& path) const {
@@ -220,6 +220,9 @@ class Year : public Round {
 
   void rest() {
     std::this_thread::sleep_for(10s);  // the leader judges the last changes, and the database catches up
+    // The first of the hourly backups comes soon after the start, and is no part of the rest.
+    expect(await_slowly([&] { return !text_member(get("/v1/cluster/backup"), "Where").empty(); }),
+           "the backup");
     const auto problems = count_of(get("/v1/problems"), std::string("\"Name\":\"") + kAilingJobs);
     expect(problems > 0, "finding the jobs whose checks fail");
     announce("at rest");
