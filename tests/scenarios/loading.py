@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A server that is restarted with a large state. A lock on the database keeps it loading for as long as a test needs."""
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import signal
+import sqlite3
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import host
+from fleet import Fleet, Member, job, running, submit
+from scenario import Results, Scenario
+
+STILL_LOADING = 'this server is still loading its state'
+LARGE = 64 << 20
+UNITS = {'ms': 1e-3, 'µs': 1e-6, 'ns': 1e-9, 's': 1.0}
+
+
+def database(server: Member) -> pathlib.Path:
+    return host.WORK / server.name / 'server/state.db'
+
+
+def log(server: Member) -> str:
+    return (host.WORK / f'{server.name}.log').read_text()
+
+
+def end(server: Member) -> int:
+    server.process.terminate()
+    return server.process.wait(60)
+
+
+@contextlib.contextmanager
+def loading(server: Member, change: str = '') -> Iterator[None]:
+    """Starts a stopped server, whose load goes on after the block. SQLite ignores the zeros that make the file large."""
+    with contextlib.closing(sqlite3.connect(database(server), isolation_level=None)) as db:
+        if change:
+            assert db.execute(change).rowcount > 0
+        db.execute('BEGIN IMMEDIATE')
+        os.truncate(database(server), LARGE)
+        server.start()
+        host.until(f'{server.name} says that it is loading', lambda: STILL_LOADING in str(server.ask('/v1/agent/health')[1]))
+        yield
+        db.execute('ROLLBACK')
+
+
+def heard_since(client: Member, moment: float) -> bool:
+    """Whether a heartbeat was answered after that moment."""
+    longest = time.monotonic() - moment
+    ago = (client.get('/v1/agent/self') or {}).get('stats', {}).get('client', {}).get('last_heartbeat', '')
+    unit = next((unit for unit in UNITS if ago.endswith(unit)), None)
+    return unit is not None and 'm' not in ago.removesuffix(unit) and 0 < float(ago.removesuffix(unit)) * UNITS[unit] < longest
+
+
+def await_heartbeat(client: Member) -> None:
+    moment = time.monotonic()
+    host.until('a heartbeat is answered', lambda: heard_since(client, moment))
+
+
+def register(server: Member, name: str) -> int:
+    task = {'Name': 't', 'Driver': 'raw_exec', 'Config': {'command': '/bin/true'}}
+    return server.ask('/v1/jobs', {'Job': {'ID': name, 'TaskGroups': [{'Name': 'g', 'Count': 0, 'Tasks': [task]}]}})[0]
+
+
+def jobs(server: Member, query: str = '') -> list[Any]:
+    return [one['ID'] for one in server.get(f'/v1/jobs{query}') or []]
+
+
+def alone(results: Results) -> None:
+    fleet = Fleet(1, 1)
+    server, client = fleet.api, fleet.clients[0]
+    submit(server, job('web'))
+    before = host.until('the task runs', lambda: running(server, 'web'))[0]['ID']
+    # The heartbeats of a node that has registered after the last write to the database would wait.
+    client.process.send_signal(signal.SIGSTOP)
+    register(server, 'last')
+    end(server)
+    client.process.send_signal(signal.SIGCONT)
+    results.check('loading the state' not in log(server), 'a small state is loaded in the background')
+
+    with concurrent.futures.ThreadPoolExecutor() as pool, loading(server):
+        refused = [pool.submit(server.ask, path) for path in ('/v1/jobs', '/v1/job/web?stale', '/v1/nodes?stale', '/v1/status/leader')]
+        written = pool.submit(register, server, 'early')
+        await_heartbeat(client)
+        results.equal('the answers while loading', [one.result() for one in refused], [(500, f'No cluster leader: {STILL_LOADING}')] * 4)
+        results.equal('the answer to a write', written.result(), 500)
+        results.equal('the health', server.ask('/v1/agent/health')[0], 500)
+        results.equal('the metrics', server.ask('/v1/metrics')[0], 200)
+        results.check('the state is loaded' not in log(server), 'the log says that the state is loaded')
+        results.equal('the exit code after a stop', end(server), 0)
+
+    with loading(server, 'UPDATE job SET modify_index = modify_index + 1'):
+        await_heartbeat(client)
+    results.equal('the jobs after the rebuild', host.until('the server answers', lambda: jobs(server)), ['last', 'web'])
+    results.check('state database is rebuilt' in log(server), 'the damaged row is not noticed')
+    results.equal('the health at last', server.ask('/v1/agent/health')[0], 200)
+    results.equal('the allocations', [(one['ID'], one['ClientStatus']) for one in server.allocations('web')], [(before, 'running')])
+    results.check('missed its heartbeat' not in log(server), 'the node was marked down')
+    server.ask('/v1/job/web', method='DELETE')
+    host.until('the task has ended', lambda: not running(server, 'web'))
+
+
+def healthy(leader: Member) -> dict[str, bool]:
+    report = leader.ask('/v1/operator/autopilot/health')[1]
+    return {one['Name'].split('.')[0]: one['Healthy'] for one in report['Servers']} if isinstance(report, dict) else {}
+
+
+def one_of_three(results: Results) -> None:
+    fleet = Fleet(3, 0, 'server {\nsnapshot_every = 20\ntrailing_logs = 1\n}')
+    leader = host.until('one server leads', fleet.leader)
+    slow, other = (one for one in fleet.servers if one is not leader)
+    host.until('a job is registered', lambda: register(leader, 'first') == 200)
+    host.until('the follower has it', lambda: jobs(slow) == ['first'])
+    end(slow)
+    names = (f'later-{number}' for number in range(10_000))
+    host.until('the log has lost its beginning', lambda: register(leader, next(names)) and log(leader).count('snapshot complete') >= 3)
+
+    with loading(slow):
+        host.until('a snapshot arrives', lambda: 'installing a snapshot' in log(slow))
+        wanted = {leader.name: True, other.name: True, slow.name: False}
+        host.until('autopilot tells of the load', lambda: healthy(leader) == wanted)
+        other.stop()
+        host.until('a write is committed with the loading server', lambda: register(leader, 'appended') == 200)
+        results.equal('a stale read', slow.ask('/v1/jobs?stale')[0], 500)
+        # Only the loading server can be elected now, since the other lacks that write.
+        leader.stop()
+        other.start()
+        host.until('the loaded server leads', lambda: register(other, 'voted') == 200)
+        results.check('still loading its state: handing over' in log(slow), 'the loading server has not handed over')
+    host.until('the server has caught up', lambda: jobs(slow, '?stale') == jobs(other) != [])
+    results.check({'first', 'later-0', 'appended', 'voted'} <= set(jobs(slow, '?stale')), 'jobs are missing')
+    host.until('autopilot is content with it', lambda: healthy(other).get(slow.name))
+
+
+SCENARIOS = [
+    Scenario('loading-alone', [], alone),
+    Scenario('loading-one-of-three', [], one_of_three),
+]
