@@ -40,6 +40,7 @@ Cluster::Cluster(World& world, Ledger& ledger, const Options& options)
           network_.send(from, envelope);
         },
         [this](const auto&... write) { pass_on(write...); }));
+  for (auto& node : nodes_) node->start_again = [this](Node& ended) { start(ended); };
 }
 
 Node& Cluster::find(const core::ServerId& id) const {
@@ -135,6 +136,7 @@ void Cluster::bring_back_members() {
 void Cluster::watch(Node& node, core::Index seen) {
   world_.after(kWatchPause, [this, &node, seen, life = node.life()] {
     if (!node.alive() || node.life() != life) return break_connections(node);
+    if (node.server().loading()) return watch(node, seen);
     const auto& view = *node.server().view();
     if (view.index() > seen)
       if (auto breach = check_placements(view); !breach.empty())

@@ -12,7 +12,7 @@ namespace sim {
 
 History::History(std::uint64_t seed, const Setup& setup)
     : world_(seed),
-      options_(draw_options(world_.rng(), setup.servers)),
+      options_(with_slow_loads(draw_options(world_.rng(), setup.servers), seed)),
       trouble_(setup.trouble),
       planned_(plan_strikes(world_.rng().fork(), options_.faults.pause, kTrouble)),
       strikes_(setup.only ? pick(planned_, *setup.only) : planned_),

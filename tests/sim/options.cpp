@@ -93,6 +93,13 @@ Options draw_options(core::Rng& rng, std::size_t servers) {
   return out;
 }
 
+Options with_slow_loads(Options options, std::uint64_t seed) {
+  core::Rng rng(seed * 31 + 7);
+  // Some take longer than a node may be silent.
+  if (rng.chance(400)) options.faults.load = up_to(rng, rng.chance(300) ? 25'000 : 4000);
+  return options;
+}
+
 std::string to_string(const Options& options) {
   const auto ms = [](core::Duration d) { return std::to_string(d / milliseconds(1)) + "ms"; };
   const auto flag = [](bool on, const char* word) { return on ? std::string(" ") + word : std::string(); };
@@ -110,9 +117,10 @@ std::string to_string(const Options& options) {
          flag(faults.blackouts, "blackouts") + flag(faults.errors, "errors") + flag(faults.full, "full") +
          flag(faults.clock, "clock") + flag(faults.partitions, "partitions") + flag(faults.pauses, "pauses") +
          flag(faults.members, "members") + flag(faults.rot, "rot") + flag(faults.hunts, "hunts") +
-         flag(faults.stalls, "stalls") + "; " + std::to_string(options.founders) + " founders, election " +
-         ms(options.election) + ", damaged " + std::to_string(options.network.damaged_per_mille) +
-         " pieces " + std::to_string(options.network.damaged_pieces_per_mille) + " cpu " +
+         flag(faults.stalls, "stalls") + ", loads of " + ms(faults.load) + "; " +
+         std::to_string(options.founders) + " founders, election " + ms(options.election) + ", damaged " +
+         std::to_string(options.network.damaged_per_mille) + " pieces " +
+         std::to_string(options.network.damaged_pieces_per_mille) + " cpu " +
          std::to_string(options.node_cpu) + flag(options.lease_reads, "lease reads,") + " appends of " +
          std::to_string(options.append_bytes) + " drift " + std::to_string(options.drift_per_mille) +
          flag(options.spread, "spread,") + " rebalancing every " + ms(options.rebalance);

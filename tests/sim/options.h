@@ -41,6 +41,7 @@ struct FaultOptions {
   bool members = false;     // membership changes and leadership transfers
   bool hunts = false;       // attacks on the leader, and soon after on its successor
   bool stalls = false;      // a follower falls behind while a write to its database stalls
+  core::Duration load{};    // a restarted server loads its state for up to this long; 0: before it starts
 };
 
 struct Options {
@@ -73,6 +74,8 @@ struct Options {
 
 // If `servers` is 0, their number is drawn, too.
 Options draw_options(core::Rng& rng, std::size_t servers);
+// Adds slow loads to some runs. They are drawn from the seed itself, so that no other draw depends on them.
+Options with_slow_loads(Options options, std::uint64_t seed);
 std::string to_string(const Options& options);
 
 }  // namespace sim

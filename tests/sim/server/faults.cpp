@@ -31,6 +31,8 @@ void Node::calm() {
   disk_fault_.reset();
   set_full(false);
   resume();
+  calm_ = true;
+  if (load_begun_) later(options_.timings.apply, [this] { end_load(); });
 }
 
 void Node::resume() {

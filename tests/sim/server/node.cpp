@@ -65,8 +65,9 @@ core::Status Node::start() {
   ++life_;
   disk_failed_ = false;
   mount_ = std::make_unique<SqliteMount>(name_, disk_);
-  auto recovered = agent::server::recover(disk_, name_, kTailBytes, rng_, core::Logger{},
-                                          {.segment_bytes = options_.segment_bytes});
+  auto recovered = agent::server::recover(
+      disk_, name_, kTailBytes, rng_, core::Logger{}, {.segment_bytes = options_.segment_bytes},
+      draw_slow_load() ? agent::server::StateRead::outline : agent::server::StateRead::whole);
   if (!recovered.ok()) {
     auto error = std::move(recovered).error();
     if (!dying_ && rotten_ && error.code == Errc::corrupt) {
@@ -85,18 +86,20 @@ core::Status Node::start() {
   log_ = std::move(recovered->log);
   machine_ = std::move(recovered->machine);
   snapshots_ = std::move(recovered->snapshots);
-  check_rows();
+  if (machine_->loaded()) check_rows();
   world_.say(name_ + " starts at " + std::to_string(machine_->applied().index.value) + " of " +
              std::to_string(log_->last().index.value));
   auto config = config_for(id_, options_, !machine_->cluster_id().empty());
   config.backups = backup_schedule;
+  config.outline = !machine_->loaded();
   server_ = std::make_unique<core::server::Server>(std::move(config), std::move(recovered->raft),
                                                    machine_->view(), rng_.fork(), core::Logger{});
   saving_.emplace();
-  storing_ = std::make_unique<core::server::Storing>(machine_->view()->index());
+  storing_ = std::make_unique<core::server::Storing>(machine_->view()->index(), !machine_->loaded());
   forwarding_ = std::make_unique<core::server::Forwarding>(rng_.fork());
   reading_ = std::make_unique<core::server::Reading>(rng_.fork());
   if (!alert_rules.empty()) feed(core::server::alert::Input{core::server::alert::Configured{alert_rules}});
+  store();
   wake();
   return core::ok_status();
 }
@@ -118,6 +121,8 @@ void Node::die() {
   mount_.reset();
   saving_.reset();
   storing_.reset();
+  load_begun_ = false;
+  answered_early_.clear();
   stored_waits_.clear();
   waiting_.clear();
   changes_.clear();
@@ -166,7 +171,7 @@ core::Instant Node::clock() const {
 
 void Node::carry_out(core::server::Command command, core::RequestId id, AnswerDone done) {
   const auto ticket = next_ticket_++;
-  waiting_.emplace(ticket, std::move(done));
+  waiting_.emplace(ticket, checking_early(command, std::move(done)));
   core::server::Requested requested;
   requested.requests.push_back({.ticket = ticket, .command = std::move(command), .id = id});
   feed(std::move(requested));

@@ -44,6 +44,8 @@ class Node {
   // Recovers from the disk. Fails if the server refuses to start, or if the power fails meanwhile. If its log
   // was damaged by rot(), repairing() is true afterwards.
   core::Status start();
+  // Called when the process has ended because it found its state database damaged while it loaded it.
+  std::function<void(Node&)> start_again;
   // Flips a bit in the log (in a committed entry), in a snapshot, or in the state database (in the file
   // header or in a row). The next start must detect the damage. Does nothing if there is no suitable place.
   // REQUIRES: the server is down.
@@ -217,6 +219,7 @@ class Node {
   void tidy_log(const core::server::Saving::Tidy& step);
   // What core/server/storing decides, as agent/server/storage/state_host does it.
   void store();
+  void start(core::server::Storing::Load);
   void start(const core::server::Storing::Apply& apply);
   void start(core::server::Storing::Install);
   void start(core::server::Storing::Gather);
@@ -227,6 +230,13 @@ class Node {
   void when_stored(core::Index index, std::function<void(core::Status)> done);
   void tell_stored();
   void take_snapshot();
+  // loading.cpp
+  bool draw_slow_load();
+  void end_load();
+  void rebuild_state(const core::Error& damage);
+  void when_loaded(AnswerDone done);
+  AnswerDone checking_early(const core::server::Command& command, AnswerDone done);
+  void check_early_answers(const core::server::Applied& applied);
   void wake();
   // Runs `event` after this time, unless the server has stopped meanwhile.
   void in(core::Duration delay, std::function<void()> event);
@@ -263,6 +273,7 @@ class Node {
   core::Duration clock_ahead_{};
   std::int64_t drift_per_mille_ = 0;
   bool paused_ = false;
+  bool calm_ = false;
   core::Instant stalled_until_{};
   std::map<std::string, std::vector<std::function<void()>>> held_;  // by source, until resume()
   OnChange watcher_;
@@ -279,6 +290,13 @@ class Node {
   std::unique_ptr<store::state::StateMachine> machine_;
   std::unique_ptr<core::server::Server> server_;
   bool fresh_ = false;
+  bool load_begun_ = false;
+  // The last answer to a heartbeat that was given before this server led.
+  struct EarlyAnswer {
+    core::Term term;
+    core::Instant until;
+  };
+  std::map<core::NodeId, EarlyAnswer> answered_early_;
   std::optional<core::server::Saving> saving_;
   std::unique_ptr<core::server::Storing> storing_;
   core::raft::SnapshotMeta install_;  // the newest to replace the state

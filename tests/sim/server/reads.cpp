@@ -15,6 +15,10 @@ void Node::ask(core::server::Query query, ReadDone done) {
   if (!alive()) return;
   when_awake(
       [this, read = Read{std::move(query), std::move(done), {}}] {
+        if (server_->loading())
+          return when_loaded([this, read](const core::Result<core::server::Answer>& loaded) {
+            loaded.ok() ? ask(read.query, read.done) : read.done(loaded.error());
+          });
         const auto ticket = next_ticket_++;
         reads_.emplace(ticket, read);
         act(ticket, reading_->ask(ticket, read.query, leadership(), clock()));
@@ -56,6 +60,7 @@ void Node::watch(core::server::WatchKey key, core::Duration wait, std::function<
 
 // Changes may come between the read and its end, as with a thread that reads.
 void Node::read_state(core::server::Ticket ticket, std::optional<core::Instant> watch_until) {
+  if (server_->loading()) return world_.fail(name_ + " reads from an outline of its state");
   if (watch_until)
     feed(core::server::WatchAsked{ticket, core::server::watch_key(reads_.at(ticket).query), *watch_until});
   // The agent always takes such a list from memory. Here every other one waits, as the other queries do.

@@ -71,6 +71,7 @@ void Node::tell(core::Result<core::server::Applied> applied) {
   if (!applied.ok()) return give_up(applied.error());
   storing_->applied(applied->view->index(), clock());
   for (const auto& entry : applied->entries) ledger_.on_applied(id_, entry, applied->changes);
+  check_early_answers(*applied);
   for (const auto& follower : followers_) follower(*applied);
   store();
   feed(std::move(*applied));
@@ -135,6 +136,7 @@ void Node::tell_stored() {
 }
 
 core::Result<core::Bytes> Node::save_backup() {
+  if (server_->loading()) return core::Error{Errc::unavailable, name_ + " is loading its state"};
   const auto path = name_ + "/backup.db";
   static_cast<void>(disk_.remove(path));
   TRY(auto reader, store::state::open_reader(name_ + "/state.db"));

@@ -31,7 +31,8 @@ core::server::Leadership Node::leadership() const {
           .leads = leads,
           .about_to_lead = leader_ == id_ && !leads,
           .alone = configuration.voters() == 1 && configuration.is_voter(id_),
-          .applying = server_->applying()};
+          .applying = server_->applying(),
+          .takes_heartbeats = server_->takes_heartbeats()};
 }
 
 void Node::take(Write write) {
@@ -41,7 +42,8 @@ void Node::take(Write write) {
                      [this, write](core::Result<Answer> answer) { tell(write, std::move(answer)); });
   const auto ticket = next_ticket_++;
   const auto& kept = writes_.emplace(ticket, std::move(write)).first->second;
-  act(ticket, kept.passed_on ? forwarding_->take_over(ticket, kept.id, seen, clock())
+  act(ticket, kept.passed_on ? forwarding_->take_over(ticket, kept.id, seen, clock(),
+                                                      kept.command.is<core::server::UpdateNodeStatus>())
                              : forwarding_->submit(ticket, kept.command, seen, clock()));
 }
 
