@@ -4,6 +4,7 @@
 import sys
 
 import alerts
+import allocs_on_disk
 import attachments
 import backups
 import breakages
@@ -25,6 +26,7 @@ import habits
 import https
 import identity
 import images
+import loading
 import moving
 import names
 import outages
@@ -47,7 +49,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past]
+MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
