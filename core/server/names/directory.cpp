@@ -33,7 +33,11 @@ void NameDirectory::rebuild(const model::StateView& view) {
   });
   view.each_job([&](const model::JobPtr& job) { set_job(key(*job), job.get()); });
   view.each_node([&](const model::NodePtr& node) {
-    for (const auto& alloc : view.allocs_on(node->id)) set_member(alloc->id, model::member_of(*alloc));
+    view.each_brief_on(node->id, [&](const model::AllocBrief& one) {
+      if (one.client_terminal()) return;
+      const auto& alloc = one.read();
+      set_member(alloc.id, model::member_of(alloc));
+    });
   });
 }
 
