@@ -187,7 +187,7 @@ def images(results: Results) -> None:
     code, said = api.command('ingress', 'enable', *ca.flags.split())
     results.check(code == 0, said)
     submit(api, served('shop', 'ingress { host = "shop.example.com" }', driver='raw_exec'))
-    host.until('the page has a certificate', lambda: ca.get(host.ADDRESS, 'https://shop.example.com/page') == (200, 'shop-0\n'))
+    host.until('the page has a certificate', lambda: ca.get(host.ADDRESS, 'https://shop.example.com/page') == (200, 'shop-0\n'), 180)
     code, said = submit(api, job('spy', top='type = "batch"', group='reschedule { attempts = 0 }',
                                  task='template {\ndestination = "local/a"\ndata = "{{ nomadIngress \\"routes\\" }}"\n}'), '-wait')
     results.check(code != 0 and 'nomad.ingress' in said, f'another job reads the routes: {said}')

@@ -200,7 +200,8 @@ def names(results: Results) -> None:
     outside = subprocess.Popen(['env', '-i', '/usr/bin/python3', '-c', LOAD, f'http://{a.ip}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     loads = web.load('db:8080'), web.load('db:8080/slow'), outside
     closed = f'nft -f {host.write("closed.nft", CLOSED)}'
-    for machine, reload in ((a, 'nft flush ruleset'), (b, 'nft flush ruleset; iptables -P FORWARD DROP'), (a, closed)):
+    rejecting = f'nft -f {host.write("rejecting.nft", CLOSED.replace("policy drop; }", "reject with icmpx admin-prohibited; }"))}'
+    for machine, reload in ((a, 'nft flush ruleset'), (b, 'nft flush ruleset; iptables -P FORWARD DROP'), (a, closed), (b, rejecting)):
         machine.ok(reload)
         host.until('the table is back', lambda: machine.run('nft list table inet nomad')[0] == 0)  # noqa: B023
     host.until('the closed firewall is passed', lambda: db.get('web:8080') == web.id)
@@ -313,7 +314,7 @@ def engine(results: Results, name: str) -> None:
     network = 'network { mode = "cluster" }\n'
     driver = 'podman' if name == 'podman' else 'docker'
     submit(api, containers.container('site', 'echo hello >/page; httpd -p 80 -h /; trap exit TERM; sleep 1000 & wait', driver=driver,
-                                     group=network + 'service {\nname = "site"\nport = "80"\n}'))
+                                     group=network + 'service {\nname = "site"\nport = "80"\ncheck {\ntype = "tcp"\ninterval = "1s"\ntimeout = "10s"\n}\n}'))
     api.wait('site', 'running')
     script = 'until grep -q " site$" /etc/hosts; do sleep 0.1; done; wget -qO- site/page; nslookup -type=a site | grep -c ^Name'
     containers.batch(api, 'visitor', script, group=network, driver=driver)

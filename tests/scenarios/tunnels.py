@@ -191,7 +191,8 @@ def switch(results: Results) -> None:
     printed = a.set_up('nomad cluster init -network-range 172.20.0.0/16')
     results.check(has_module or 'package wireguard-go' in printed, f'init does not name the package: {printed}')
     task = run_sites(a, 'a')['a']
-    results.check(task.ip.startswith('172.20.') and task.reaches(task), f'a single node runs a task at {task.ip}')
+    results.check(task.ip.startswith('172.20.'), f'a single node runs a task at {task.ip}')
+    await_all_pairs({'a': task})
 
     b.ok('ip route add 172.20.5.0/24 dev eth0')
     said = b.set_up(join_command(printed, 'client'))
