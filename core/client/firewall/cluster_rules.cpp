@@ -13,6 +13,8 @@ using model::ipv4_text;
 
 // Names with up to this many backends need no new chain, and so no new table.
 constexpr std::size_t kUsualBackends = 8;
+// In the tracking entry of a connection that our own rules refuse.
+constexpr std::uint32_t kRefusedMark = 0x1000;
 constexpr const char* kWithPorts = "meta l4proto { tcp, udp }";
 
 // Names of sets and chains must not have text from jobs.
@@ -42,7 +44,9 @@ class ClusterWriter {
 
   ClusterPart take() {
     write_sets();
-    chain("refuse", "", {note_, "reject with icmpx admin-prohibited"});
+    chain("refuse", "",
+          {note_, fmt::format("ct mark set ct mark | {:#x}", kRefusedMark),
+           "reject with icmpx admin-prohibited"});
     write_admissions();
     write_names();
     write_borders();
@@ -194,10 +198,16 @@ class ClusterWriter {
                 fmt::format("{} ip saddr != {} drop", from_group_, range_)};
     if (!rules_.site.device.empty()) input.push_back(fmt::format("iifname {} goto to_node", tunnel_));
     chain("cluster_input", "filter hook input priority -5", input);
+    // A firewall that was just reloaded lacks our openings. Without its refusal the sender tries again.
+    const auto foreign_refusal = fmt::format(
+        "icmp type destination-unreachable icmp code {{ port-unreachable, host-prohibited, admin-prohibited "
+        "}} "
+        "ct protocol tcp ct original ip saddr {0} ct reply ip saddr {0} ct mark & {1:#x} == 0 drop",
+        range_, kRefusedMark);
     // The agent runs checks as root. Other users of the node may be tasks of any namespace.
     chain("cluster_output", "filter hook output priority -5",
-          {known, fmt::format("ip saddr {} ip saddr != {} drop", subnet_, own_), "meta skuid 0 accept",
-           fmt::format("ip daddr {} ip daddr != {} goto to_group", subnet_, own_)});
+          {foreign_refusal, known, fmt::format("ip saddr {} ip saddr != {} drop", subnet_, own_),
+           "meta skuid 0 accept", fmt::format("ip daddr {} ip daddr != {} goto to_group", subnet_, own_)});
   }
 
   const ClusterRules& rules_;
