@@ -146,6 +146,17 @@ Status verify_clients(SSL_CTX* context, const std::string& ca_file) {
   return core::ok_status();
 }
 
+// A certificate without a chain in its file gets one from the trusted authorities. OpenSSL would build and
+// verify it in each handshake, and send the root too, which the peer must decode though it cannot use it.
+void fix_chain(SSL_CTX* context) {
+  STACK_OF(X509)* given = nullptr;
+  SSL_CTX_get0_chain_certs(context, &given);
+  if (SSL_CTX_get0_certificate(context) == nullptr || given != nullptr) return;
+  if (SSL_CTX_build_cert_chain(context, SSL_BUILD_CHAIN_FLAG_NO_ROOT | SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR) > 0)
+    SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
+  take_error();
+}
+
 std::unique_ptr<Context::Native> make_native(const SSL_METHOD* method) {
   auto out = std::make_unique<Context::Native>();
   // Freeing OpenSSL's tables at exit only delays the end of a command.
@@ -204,6 +215,7 @@ core::Result<ContextPtr> Context::of_server(const ServerOptions& options) {
   TRY(set_ciphers(context, options.cipher_suites));
   TRY(use_certificate(context, options.cert_file, options.key_file));
   if (options.verify_client) TRY(verify_clients(context, options.ca_file));
+  fix_chain(context);
   native->tickets = std::make_unique<Tickets>(context, options);
   return ContextPtr(new Context(std::move(native)));
 }
@@ -231,6 +243,7 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
   } else {
     trust_system(context);
   }
+  fix_chain(context);
   return ContextPtr(new Context(std::move(native)));
 }
 

@@ -210,6 +210,23 @@ TEST_CASE("the keys of tickets rotate, and an open connection keeps its ticket f
   CHECK(visit(connected, two) == "resumed");
 }
 
+TEST_CASE("a server does not send the root of its certificate", "[tls][session]") {
+  const Cluster cluster;
+  Session client(cluster.client());
+  REQUIRE(client.shake_hands({}).ok());
+  const auto hello = client.take_output();
+  const auto answer_size = [&](const ServerOptions& options) {
+    Session server(Cluster::start(options));
+    REQUIRE(server.shake_hands(hello).ok());
+    return server.take_output().size();
+  };
+  auto options = cluster.options("one");
+  const auto alone = answer_size(options);
+  const auto own = net::tls::read_pem(options.cert_file).value();
+  options.cert_file = cluster.authority.write("chain.pem", own + cluster.authority.own().certificate);
+  CHECK(answer_size(options) > alone + 200);  // unless its file has it
+}
+
 // A client that OpenSSL's own calls set up, as other programs do.
 struct Stranger {
   std::unique_ptr<SSL_CTX, net::tls::FreeWith<SSL_CTX_free>> context{SSL_CTX_new(TLS_client_method())};
