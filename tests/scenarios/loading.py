@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import host
-from fleet import Fleet, Member, job, running, submit
+from fleet import SERVER, Fleet, Member, job, running, submit
 from scenario import Results, Scenario
 
 STILL_LOADING = 'this server is still loading its state'
@@ -102,15 +102,20 @@ def alone(results: Results) -> None:
     host.until('the task has ended', lambda: not running(server, 'web'))
 
 
+def leads(server: Member) -> bool:
+    return bool((server.get('/v1/agent/self') or {}).get('stats', {}).get('nomad', {}).get('leader') == 'true')
+
+
 def healthy(leader: Member) -> dict[str, bool]:
     report = leader.ask('/v1/operator/autopilot/health')[1]
     return {one['Name'].split('.')[0]: one['Healthy'] for one in report['Servers']} if isinstance(report, dict) else {}
 
 
 def one_of_three(results: Results) -> None:
-    fleet = Fleet(3, 0, 'server {\nsnapshot_every = 20\ntrailing_logs = 1\n}')
-    leader = host.until('one server leads', fleet.leader)
-    slow, other = (one for one in fleet.servers if one is not leader)
+    config = SERVER.format(count=3, address=host.ADDRESS).replace('server {', 'server {\nsnapshot_every = 20\ntrailing_logs = 1', 1)
+    servers = [Member(f's{i}', 5000 + 10 * i, config, '') for i in range(3)]
+    leader = host.until('one server leads', lambda: next(filter(leads, servers), None))
+    slow, other = (one for one in servers if one is not leader)
     host.until('a job is registered', lambda: register(leader, 'first') == 200)
     host.until('the follower has it', lambda: jobs(slow) == ['first'])
     end(slow)
