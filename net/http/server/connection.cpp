@@ -172,6 +172,8 @@ bool Connection::write(Exchange& exchange, core::Bytes piece) {
     } else {
       out_bytes_ += piece.size();
       out_.emplace_back(std::move(piece));
+      // What follows goes into a buffer of its own: appending to the piece would copy it.
+      if (exchange.chunked) out_.emplace_back(core::Bytes());
     }
     if (exchange.chunked) append_text(kChunkEnd);
   }
