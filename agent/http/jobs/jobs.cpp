@@ -232,6 +232,8 @@ core::Status register_job(const Call& call) {
   const auto ns = command.job.ns;
   call.authorize(
       call.right(), ns, [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
+        if (!core::model::has_attachments(sent->command.job))
+          return submit_job(known, std::move(sent->command), std::move(sent->warnings));
         with_attachments(known, std::move(sent->command.job), sent->attached, [known, sent](auto settled) {
           sent->command.job = std::move(settled.job);
           sent->command.attachments = std::move(settled.added);

@@ -45,6 +45,7 @@ class ObjectReads : public std::enable_shared_from_this<ObjectReads> {
     api_.gateway.query(std::move(query), [read](const core::Result<cs::QueryAnswer>& found) {
       read->by->answer(*read, found);
     });
+    read->waits = true;
   }
 
  private:
@@ -54,6 +55,7 @@ class ObjectReads : public std::enable_shared_from_this<ObjectReads> {
     std::shared_ptr<const ObjectReads> by;
     Call call;
     core::acl::IdentityPtr identity;  // null: ACLs are disabled
+    bool waits = false;               // the query was not answered at once
   };
 
   bool is_plain(const Request& request) const {
@@ -77,12 +79,14 @@ class ObjectReads : public std::enable_shared_from_this<ObjectReads> {
     return object_.own_namespace ? asker.manages() : may(asker, route_.right, ns);
   }
 
+  bool is_still_admitted(const Read& read) const {
+    if (read.identity == nullptr) return !api_.enforces_acl();
+    return api_.gateway.identity_now(read.call.asker().token) == read.identity;
+  }
+
   void answer(const Read& read, const core::Result<cs::QueryAnswer>& found) const {
     const auto& call = read.call;
-    const bool unchanged = read.identity == nullptr
-                               ? !api_.enforces_acl()
-                               : api_.gateway.identity_now(call.asker().token) == read.identity;
-    if (!unchanged) return usual_(call.request(), call.responder());
+    if (read.waits && !is_still_admitted(read)) return usual_(call.request(), call.responder());
     found.ok() ? call.answer(*found, object_.missing) : call.fail(found.error());
   }
 
