@@ -138,8 +138,9 @@ class ClusterWriter {
     if (rules_.node_resolver != 0)
       rules.push_back(fmt::format("{} {} th dport 53 dnat ip to {}", to_spare, kWithPorts,
                                   ipv4_text(rules_.node_resolver)));
+    // After connection tracking, or the refusal would not be let through to the group.
     if (rules_.dns_port != 0)
-      out_.held_text = chain_text("agent_answers", "filter hook prerouting priority -290",
+      out_.held_text = chain_text("agent_answers", "filter hook prerouting priority -190",
                                   {to_spare + " udp dport 53 reject"});
     chain("cluster_names", "nat hook prerouting priority -102", rules);
     // The sender repeats a dropped packet, and so waits for the first instance that is ready.
