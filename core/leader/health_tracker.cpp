@@ -13,7 +13,7 @@ constexpr Duration kHealthInterval = 1s, kHealthRetry = 5s;
 constexpr std::size_t kSliceWork = 2000;
 constexpr Duration kSlicePause = 10ms;
 // Large rounds are followed by longer pauses, so that judging takes a small share of the leader's time.
-constexpr Duration kPausePerObject = 20us, kPauseMax = 4s;
+constexpr Duration kPausePerObject = 60us, kPauseMax = 4s;
 
 const model::JobHealth* health_in(const model::Fact& fact) {
   if (const auto* changed = fact.get_if<model::RecordChanged>())

@@ -30,7 +30,8 @@ void note_life(Duties& duties, const std::optional<UpdateNodeStatus>& heartbeat,
 
 // A follower may apply a plan before the leader does, and tell a client of the new allocation.
 bool names_unknown_alloc(const UpdateAllocs& command, const model::StateView& view) {
-  return std::ranges::any_of(command.allocs, [&](const auto& update) { return !view.alloc(update.id); });
+  return std::ranges::any_of(command.allocs,
+                             [&](const auto& update) { return !view.alloc_identity(update.id); });
 }
 bool names_unknown_alloc(const ClaimCsiVolume& command, const model::StateView& view) {
   return !view.alloc(command.alloc);
