@@ -100,7 +100,7 @@ except ConnectionRefusedError:
 
 def group(name: str, node: str = '', network: str = '', service: str = '', count: int = 1, warm_up: int = 0, mode: str = 'cluster') -> str:
     place = f'constraint {{\nattribute = "${{node.unique.name}}"\nvalue = "{node}"\n}}' if node else ''
-    check = 'check {\ntype = "http"\npath = "/"\ninterval = "1s"\ntimeout = "1s"\n}'
+    check = 'check {\ntype = "http"\npath = "/"\ninterval = "1s"\ntimeout = "10s"\n}'
     return f"""group "{name}" {{
       count = {count}
       {place}
@@ -314,7 +314,7 @@ def engine(results: Results, name: str) -> None:
     network = 'network { mode = "cluster" }\n'
     driver = 'podman' if name == 'podman' else 'docker'
     submit(api, containers.container('site', 'echo hello >/page; httpd -p 80 -h /; trap exit TERM; sleep 1000 & wait', driver=driver,
-                                     group=network + 'service {\nname = "site"\nport = "80"\ncheck {\ntype = "tcp"\ninterval = "1s"\ntimeout = "10s"\n}\n}'))
+                                     group=network + 'service {\nname = "site"\nprovider = "nomad"\nport = "80"\ncheck {\ntype = "tcp"\ninterval = "1s"\ntimeout = "10s"\n}\n}'))
     api.wait('site', 'running')
     script = 'until grep -q " site$" /etc/hosts; do sleep 0.1; done; wget -qO- site/page; nslookup -type=a site | grep -c ^Name'
     containers.batch(api, 'visitor', script, group=network, driver=driver)
