@@ -31,7 +31,9 @@ class Cluster {
 
   std::size_t size() const { return servers_.size(); }
   integration::Agent& server(std::size_t number) const { return *servers_[number]; }
-  // As they were at the start. A single server is both.
+  // Waits until all servers vote, and finds out which one leads.
+  bool await_voters();
+  // As await_voters() has last found them. A single server is both.
   std::size_t leader() const { return leader_; }
   std::size_t follower() const { return (leader_ + 1) % size(); }
   std::vector<int> rpc_ports() const;
@@ -57,7 +59,6 @@ class Cluster {
   void initialize(const std::vector<integration::Ports>& ports, const std::string& more);
   void make_certificates();
   std::string secured_config(const std::string& role) const;
-  bool await_voters();
   void make_user();
   std::string ca_file() const { return files_.path() + "/ca.pem"; }
 

@@ -83,6 +83,15 @@ class Driver {
 
 void send(net::http::Client& client, const Target& server, HttpRequest request,
           net::uv::Done<net::http::Response> done) {
+  if (server.retries > 0)
+    done = [&client, server, request, last = done](core::Result<net::http::Response> response) {
+      if (response.ok() && response->status == 200) return last(std::move(response));
+      std::fprintf(stderr, "repeating %s: %s\n", request.target.c_str(),
+                   (response.ok() ? response->body.text() : response.error().detail).c_str());
+      auto again = server;
+      --again.retries;
+      send(client, again, request, last);
+    };
   net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
                           .target = std::move(request.target)};
   out.body = std::move(request.body);

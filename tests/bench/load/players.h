@@ -28,6 +28,7 @@ struct Target {
   int port;
   net::tls::ContextPtr tls;  // null: plain HTTP
   std::string token;
+  int retries = 0;  // of a request that fails; each failure is printed
 };
 
 // Sends one request after the other on a kept connection.

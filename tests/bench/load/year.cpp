@@ -172,7 +172,8 @@ class Year : public Round {
   // The earlier versions have no instances, which would have been collected long ago. One job in ten also has
   // a recent update, whose stopped instances are still there.
   void run_jobs() {
-    const auto api = cluster_.api(cluster_.leader());
+    auto api = cluster_.api(cluster_.leader());
+    api.retries = 3;  // three servers at full load on one machine may hold an election
     announce("earlier versions");
     const auto earlier = http_load(api, jobs_ * kEarlierVersions, 64, [&](std::uint64_t number) {
       return HttpRequest{"/v1/jobs", year_job(number % jobs_, number / jobs_, 0)};
@@ -225,6 +226,7 @@ class Year : public Round {
            "the backup");
     const auto problems = count_of(get("/v1/problems"), std::string("\"Name\":\"") + kAilingJobs);
     expect(problems > 0, "finding the jobs whose checks fail");
+    expect(cluster_.await_voters(), "finding the leader");
     announce("at rest");
     add_cpu(what_ + "at rest", [] { std::this_thread::sleep_for(kRestLasts); });
     add(what_ + "leader's memory", memory_of(cluster_.server(cluster_.leader()).pid()).resident_mb, "MB");
@@ -246,12 +248,12 @@ class Year : public Round {
 
   // A client is back when a server that is left has sent it its assignment. The updates go on meanwhile.
   void lose_leader() {
+    if (!expect(cluster_.await_voters(), "finding the leader")) return;
     const auto lost = cluster_.leader(), one = cluster_.follower(), other = (lost + 2) % 3;
     const auto& counts = clients_->counts();
     Updates updates(cluster_, {one, other}, jobs_, updates_);
     User user(cluster_.api(one));
-    expect(count_of(user.ask("/v1/status/leader").body, ":" + std::to_string(cluster_.rpc_ports()[lost])) > 0,
-           "keeping the first leader");
+    user.ask("/v1/status/leader");  // opens its connection
     announce("the leader's machine is lost");
     const auto cut_off = counts.watching[lost].load();
     const auto cpu_before = cluster_.cpu();
