@@ -30,6 +30,11 @@ Result<model::Record> read_record(const RecordRow& row) {
 
 Status load_records(Connection& db, model::Cluster& cluster) {
   Loaded loaded(cluster);
+  // The last change may have been a removal, which has left no row. Whoever remembers records must notice it.
+  TRY(const auto changed,
+      db.get_integer("SELECT last_index FROM table_index WHERE name = ?1", core::to_word(Table::records)));
+  loaded.add({static_cast<std::uint64_t>(changed.value_or(0))},
+             model::RecordRemoved{std::make_shared<const model::Record>()});
   return load_table(db, kRecordTable, [&](const RecordRow& row) -> Status {
     TRY(auto record, read_record(row));
     const auto index = record.modify_index;

@@ -121,3 +121,13 @@ TEST_CASE("records are there after a restart", "[state][records]") {
   again->view()->each_record(RecordKind::node_pool, [&](const RecordPtr&) { ++pools; });
   CHECK(pools == 3);
 }
+
+TEST_CASE("a loaded state knows when its last record was removed", "[state][records]") {
+  Records r;
+  r.put(Records::ns("old"));
+  r.put(Records::ns("apps"));
+  const auto removed = r.scene.done(Records::removing(RecordKind::name_space, "old"));
+  const auto again = store::state::StateMachine::open(r.path);
+  REQUIRE(again.ok());
+  CHECK(again->view()->records_index() == removed);
+}
