@@ -85,8 +85,7 @@ class ServerDriver {
   void when_stored(std::function<void(core::Status)> done) {
     state_.when_stored(server_.view()->index(), std::move(done));
   }
-  // Whether it holds all that now.
-  bool stored() const { return state_.stored() >= server_.view()->index(); }
+  bool database_far_behind() const { return state_.far_behind(); }
   void receive(core::raft::Received message);
   void unreachable(const core::ServerId& peer);
   // Makes this the first entry of the log. Does nothing if the log has entries or there is a leader.

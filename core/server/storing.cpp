@@ -23,6 +23,8 @@ constexpr Duration kWriteAfterUnderLoad = std::chrono::milliseconds(500);
 // allocations are then reported as running before they have a row, which is written once and not twice.
 constexpr std::size_t kBulkBytes = 4 * limits::kMiB;
 constexpr Duration kWriteAfterBulk = std::chrono::seconds(2);
+// The rows of this many bytes of entries are written in a few milliseconds.
+constexpr std::size_t kSoonWrittenBytes = 64 * limits::kKiB;
 // At this lag the database cannot keep up, and applying waits for it.
 constexpr std::uint64_t kUnstoredLimit = 4 * kUnstoredMax;
 // The same in bytes of the entries that wait for the next write: one plan may hold thousands of allocations.
@@ -72,6 +74,11 @@ std::optional<Status> Storing::has(Index index) {
   if (refusal_) return Status(*refusal_);
   wanted_ = std::max(wanted_, index);
   return std::nullopt;
+}
+
+bool Storing::far_behind() const {
+  const auto unwritten = ungathered_bytes_ + (database_ == Database::rests ? 0 : gathered_bytes_);
+  return stored_ < applied_ && (trouble_ || unwritten > kSoonWrittenBytes);
 }
 
 Storing::Step Storing::next(Instant now, bool behind) {
@@ -125,7 +132,8 @@ std::optional<Instant> Storing::next_wake() const {
 
 Duration Storing::write_after() const {
   if (large_log_) return kWriteAfterWithLargeLog;
-  return std::clamp(write_took_ * kRestFactor, kWriteAfter, bulk_ ? kWriteAfterBulk : kWriteAfterUnderLoad);
+  return std::clamp(write_took_ * kRestFactor, kWriteAfter,
+                    gathered_bytes_ >= kBulkBytes ? kWriteAfterBulk : kWriteAfterUnderLoad);
 }
 
 void Storing::loaded() {
@@ -151,8 +159,7 @@ void Storing::gathered(Index up_to) {
   busy_ = false;
   database_ = Database::writing;
   writing_up_to_ = up_to;
-  bulk_ = ungathered_bytes_ >= kBulkBytes;
-  ungathered_bytes_ = 0;
+  gathered_bytes_ = std::exchange(ungathered_bytes_, 0);
 }
 
 void Storing::written(bool large_log, Instant now) {

@@ -72,6 +72,9 @@ class Storing {
   [[nodiscard]] bool failed(const Error& error, Instant now);
 
   Index stored() const { return stored_; }
+  // Whether a reader that can do without the database should not wait for it. Otherwise it waits: that is
+  // short, and a script that then opens the file finds what the reader has shown.
+  bool far_behind() const;
   // Set while readers are refused because the database cannot be written.
   const std::optional<Error>& refusal() const { return refusal_; }
   std::vector<Notice> take_notices() { return std::exchange(notices_, {}); }
@@ -99,8 +102,8 @@ class Storing {
   Index wanted_;                      // the newest that somebody waits for
   std::optional<Instant> write_at_;   // at the latest
   Instant write_begun_;
-  Duration write_took_{};  // of the last write
-  bool bulk_ = false;      // likewise
+  Duration write_took_{};           // of the last write
+  std::size_t gathered_bytes_ = 0;  // likewise
   std::optional<Trouble> trouble_;
   std::optional<Error> refusal_;
   bool large_log_ = false;

@@ -58,6 +58,7 @@ struct Queries::ListRead {
   Query query;
   std::string key;
   std::vector<Ticket> askers;
+  bool in_memory = false;                                // one of them has not waited for the database
   std::optional<core::Result<QueryAnswer>> answer = {};  // set by the thread
 };
 
@@ -209,6 +210,7 @@ void Queries::read(Ticket ticket) {
     }));
   driver_.when_stored(lifetime_.guard([this, ticket](const core::Status& stored) {
     const auto& asked = open_.at(ticket).query;
+    if (!stored.ok() && is_for_view(asked)) return read_list(ticket, asked);
     if (!stored.ok() && !asked.stale) return end_read(ticket, stored.error());
     in_turns_.run(lane_of(asked), [this, ticket, behind = !stored.ok()] {
       if (const auto again = behind ? reading_.behind(ticket, loop_.now()) : std::nullopt)
@@ -220,7 +222,7 @@ void Queries::read(Ticket ticket) {
 
 // A database that is up to date has most of the JSON ready.
 bool Queries::is_for_view(const Query& query) const {
-  return !driver_.stored() && store::state::view_can_answer(query);
+  return driver_.database_far_behind() && store::state::view_can_answer(query);
 }
 
 void Queries::read_stored(Ticket ticket) {
@@ -245,8 +247,10 @@ void Queries::read_service(Ticket ticket) {
 
 void Queries::read_list(Ticket ticket, const Query& query) {
   auto key = cache_key(query) + (query.state ? to_string(query.state->index()) : "");
-  if (const auto same = by_key_.find(key); same != by_key_.end())
+  if (const auto same = by_key_.find(key); same != by_key_.end()) {
+    same->second->in_memory |= is_for_view(query);
     return same->second->askers.push_back(ticket);
+  }
   const bool costly = !query.filter.empty() || query.is<cs::FuzzySearch>();
   const auto lane = costly ? Readers::costly : Readers::plain;
   const auto queued_max = costly ? core::limits::kCostlyReadsQueuedMax : core::limits::kReadsQueuedMax;
@@ -257,7 +261,7 @@ void Queries::read_list(Ticket ticket, const Query& query) {
     return end_read(ticket,
                     core::Error{core::Errc::busy, "too many queries are waiting: the limit is " +
                                                       std::to_string(queued_max) + "; try again later"});
-  const auto read = std::make_shared<ListRead>(ListRead{query, key, {ticket}});
+  const auto read = std::make_shared<ListRead>(ListRead{query, key, {ticket}, is_for_view(query)});
   by_key_.emplace(std::move(key), read);
   readers_->submit(lane, {.begin = [this, read] { return begin_list_read(read); },
                           .done = [this, read] { end_list_read(*read); }});
@@ -265,12 +269,9 @@ void Queries::read_list(Ticket ticket, const Query& query) {
 
 Readers::Work Queries::begin_list_read(const std::shared_ptr<ListRead>& read) {
   by_key_.erase(read->key);
-  // The source is chosen only now, since the last asker may have come after changes that the first did not
-  // see.
-  return [read, view = read->query.state ? read->query.state : driver_.view(),
-          in_memory = is_for_view(read->query)](store::Connection& db) {
-    auto& answer =
-        read->answer.emplace(in_memory ? from_view(*view, read->query) : answer_from(*view, db, read->query));
+  return [read, view = read->query.state ? read->query.state : driver_.view()](store::Connection& db) {
+    auto& answer = read->answer.emplace(read->in_memory ? from_view(*view, read->query)
+                                                        : answer_from(*view, db, read->query));
     if (answer.ok() && read->query.is<cs::ListAllocs>() && !answer->next_token.empty()) answer->state = view;
   };
 }

@@ -5,7 +5,7 @@
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
 // the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h), and
-// so are their lists while the database is behind (store/state/read/from_view.h).
+// so are their lists while the database is far behind (store/state/read/from_view.h).
 #pragma once
 
 #include <memory>

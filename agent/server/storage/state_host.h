@@ -51,8 +51,7 @@ class StateHost {
   // Errc::no_space if the disk is too full for that, unavailable if another program has had it locked for
   // long. REQUIRES: on_applied was called for that index, or it was applied before the start.
   void when_stored(core::Index index, std::function<void(core::Status)> done);
-  // The database holds what was applied up to this index.
-  core::Index stored() const { return storing_.stored(); }
+  bool far_behind() const { return storing_.far_behind(); }
   // As of the last call of on_applied. Empty until the first leader has created it.
   const std::string& cluster_id() const { return cluster_id_; }
 

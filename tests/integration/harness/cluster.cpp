@@ -265,7 +265,6 @@ Ran Agent::cli(std::vector<std::string> arguments, const std::string& input) con
 }
 
 std::string Agent::sql(const std::string& query) const {
-  get("/v1/job/none/versions?stale");  // waits until the database has what earlier answers have shown
   return run({"sqlite3", "-readonly", options_.data_dir + "/server/state.db", query}).out;
 }
 

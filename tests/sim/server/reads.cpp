@@ -63,7 +63,7 @@ void Node::read_state(core::server::Ticket ticket, std::optional<core::Instant> 
   if (server_->loading()) return world_.fail(name_ + " reads from an outline of its state");
   if (watch_until)
     feed(core::server::WatchAsked{ticket, core::server::watch_key(reads_.at(ticket).query), *watch_until});
-  // The agent always takes such a list from memory. Here every other one waits, as the other queries do.
+  // The agent takes such a list from memory only if the database is far behind. Here every other one does.
   if (const auto& query = reads_.at(ticket).query; ticket % 2 == 0 &&
                                                    storing_->stored() < server_->view()->index() &&
                                                    store::state::view_can_answer(query)) {

@@ -285,3 +285,21 @@ TEST_CASE("while the database's log is large it is written less often, and peopl
   apply(storing, 2, kStart + 100ms);
   CHECK(storing.next_wake() == kStart + 5100ms);
 }
+
+TEST_CASE("the database is far behind after a burst and while it cannot be written", "[storing]") {
+  Storing storing(Index{0});
+  apply(storing, 1);
+  CHECK(!storing.far_behind());
+  storing.add(entries(100, 1000));
+  REQUIRE(is<Storing::Apply>(storing.next(kStart)));
+  storing.applied(Index{101}, kStart);
+  CHECK(storing.far_behind());
+  gather(storing, 101, kStart + 1s);
+  CHECK(storing.far_behind());
+  finish(storing, kStart + 1s);
+  apply(storing, 102, kStart + 1s);
+  CHECK(!storing.far_behind());
+  gather(storing, 102, kStart + 2s);
+  REQUIRE(fail(storing, Errc::busy, kStart + 2s));
+  CHECK(storing.far_behind());
+}
