@@ -106,10 +106,10 @@ void Loading::on_raft(const raft::Output& out) {
   }
 }
 
-void Loading::on_leadership(const raft::LeadershipChanged& changed) {
+void Loading::on_leadership(const raft::LeadershipChanged& changed, Instant now) {
   elected_ = changed.role == raft::Role::leader ? std::optional(changed.term) : std::nullopt;
-  other_leads_ = changed.leader && *changed.leader != self_;
-  if (other_leads_) passed_over_.insert(*changed.leader);
+  if (other_leader_) passed_over_[*other_leader_] = now + kOfferAgain;
+  other_leader_ = changed.leader == self_ ? std::nullopt : changed.leader;
 }
 
 void Loading::on_failed_servers(const std::vector<FailedServer>& failed) {
@@ -148,11 +148,13 @@ void Loading::pass_on(leader::HeartbeatTracker& duty, Instant now) const {
   }
 }
 
-std::optional<ServerId> Loading::take_successor(const raft::StatusReport& raft) {
+std::optional<ServerId> Loading::take_successor(const raft::StatusReport& raft, Instant now) {
   if (whole_ || handing_over_ || !takes_heartbeats()) return std::nullopt;
   for (const auto& other : raft.peers) {
     if (!other.peer.voter || other.match < raft.last.index) continue;
-    if (!passed_over_.insert(other.peer.id).second) continue;
+    auto& until = passed_over_.try_emplace(other.peer.id, now).first->second;
+    if (now < until) continue;
+    until = now + kOfferAgain;
     handing_over_ = true;
     return other.peer.id;
   }
@@ -163,7 +165,7 @@ std::optional<ServerId> Loading::take_successor(const raft::StatusReport& raft) 
 void Loading::advance(Instant now, std::vector<Reply>& replies) {
   for (; !waiting_.empty() && waiting_.front().first <= now; waiting_.pop_front())
     replies.push_back({waiting_.front().second,
-                       other_leads_
+                       other_leader_
                            ? Error{Errc::unavailable, kStillLoading}
                            : Error{Errc::no_leader, std::string("No cluster leader: ") + kStillLoading}});
 }

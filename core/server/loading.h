@@ -43,12 +43,15 @@ class Loading {
   // How long a request waits for the state before it is refused: as long as it would wait for a leader.
   static constexpr Duration kHold = std::chrono::seconds(5);
 
+  // How long a voter is not offered the leadership after it was offered it, or has led.
+  static constexpr Duration kOfferAgain = std::chrono::seconds(5);
+
   Loading(ServerId self, std::shared_ptr<const model::StateView> outline, leader::HeartbeatConfig heartbeats,
           Rng rng);
 
   // Call these with all that Raft puts out.
   void on_raft(const raft::Output& out);
-  void on_leadership(const raft::LeadershipChanged& changed);
+  void on_leadership(const raft::LeadershipChanged& changed, Instant now);
   void on_transfer_done() { handing_over_ = false; }
   void on_failed_servers(const std::vector<FailedServer>& failed);
 
@@ -63,9 +66,9 @@ class Loading {
   // Gives each node that was answered at least the time that it was told. Call it after `duty.expect()`.
   void pass_on(leader::HeartbeatTracker& duty, Instant now) const;
 
-  // A voter to hand the leadership to, since it may have its state. Each is tried once, and none that has led
-  // since this server started: if all of them are loading, the leadership comes to rest.
-  std::optional<ServerId> take_successor(const raft::StatusReport& raft);
+  // A voter to hand the leadership to, since it may have its state. If all of them are loading, the
+  // leadership goes round once in kOfferAgain.
+  std::optional<ServerId> take_successor(const raft::StatusReport& raft, Instant now);
 
   // See LoadAwaited. REQUIRES: !whole().
   void await(Ticket ticket, Instant now) { waiting_.emplace_back(now + kHold, ticket); }
@@ -83,9 +86,9 @@ class Loading {
   TouchedNodes touched_;             // by the entries that were committed after the outline
   Term committed_in_;                // of the last of them
   std::optional<Term> elected_;
-  bool other_leads_ = false;
+  std::optional<ServerId> other_leader_;
   bool whole_ = false;
-  std::set<ServerId> passed_over_;  // as successors
+  std::map<ServerId, Instant> passed_over_;  // as successors, until then
   bool handing_over_ = false;
   std::deque<std::pair<Instant, Ticket>> waiting_;
 };

@@ -287,9 +287,9 @@ struct StateMachine::State {
     return load_records(db, cluster);
   }
 
-  // The server runs meanwhile. The lock keeps other programs from writing between the reads of two tables.
+  // The server runs meanwhile. It takes no lock: the digests of the rows show what other programs write.
   Status load_rest(Flag& stop) {
-    TRY(const auto lock, Transaction::begin(db, Transaction::Kind::write));
+    TRY(const auto reading, Transaction::begin(db, Transaction::Kind::read));
     const auto outlined = books.position.meta();
     db.interrupt_by(&stop);
     const auto read = load_all(db);

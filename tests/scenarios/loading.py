@@ -1,22 +1,38 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A server that is restarted with a large state. A lock on the database keeps it loading for as long as a test needs."""
+"""A server that is restarted with a large state. A stalled disk keeps it loading for as long as a test needs."""
 import concurrent.futures
 import contextlib
 import os
 import pathlib
 import signal
 import sqlite3
+import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
 
 import host
+import programs
 from fleet import SERVER, Fleet, Member, job, running, submit
 from scenario import Results, Scenario
 
 STILL_LOADING = 'this server is still loading its state'
 LARGE = 64 << 20
 UNITS = {'ms': 1e-3, 'µs': 1e-6, 'ns': 1e-9, 's': 1.0}
+# The reads of the thread that loads the state wait while a file exists.
+STALL = r'''
+#include <dlfcn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+extern "C" ssize_t pread64(int file, void* to, size_t size, off64_t at) {
+  char thread[16] = "";
+  prctl(PR_GET_NAME, thread);
+  while (strcmp(thread, "state") == 0 && access(getenv("STALL_WHILE"), F_OK) == 0) usleep(10000);
+  return reinterpret_cast<decltype(&pread64)>(dlsym(RTLD_NEXT, "pread64"))(file, to, size, at);
+}
+'''
 
 
 def database(server: Member) -> pathlib.Path:
@@ -35,15 +51,19 @@ def end(server: Member) -> int:
 @contextlib.contextmanager
 def loading(server: Member, change: str = '') -> Iterator[None]:
     """Starts a stopped server, whose load goes on after the block. SQLite ignores the zeros that make the file large."""
+    library = host.WORK / 'stall.so'
+    if not library.exists():
+        subprocess.run(['g++', '-shared', '-fPIC', '-o', library, host.write('stall.cpp', STALL)], check=True)
+    stall = host.write('stall')
     with contextlib.closing(sqlite3.connect(database(server), isolation_level=None)) as db:
         if change:
             assert db.execute(change).rowcount > 0
-        db.execute('BEGIN IMMEDIATE')
-        os.truncate(database(server), LARGE)
-        server.start()
-        host.until(f'{server.name} says that it is loading', lambda: STILL_LOADING in str(server.ask('/v1/agent/health')[1]))
-        yield
-        db.execute('ROLLBACK')
+    os.truncate(database(server), LARGE)
+    server.process = host.start(server.name, programs.OURS, 'agent', '-config', server.config,
+                                env={**os.environ, 'LD_PRELOAD': str(library), 'STALL_WHILE': str(stall)})
+    host.until(f'{server.name} says that it is loading', lambda: STILL_LOADING in str(server.ask('/v1/agent/health')[1]))
+    yield
+    stall.unlink()
 
 
 def heard_since(client: Member, moment: float) -> bool:
@@ -68,16 +88,20 @@ def jobs(server: Member, query: str = '') -> list[Any]:
     return [one['ID'] for one in server.get(f'/v1/jobs{query}') or []]
 
 
+def end_at_rest(server: Member, client: Member) -> None:
+    """The heartbeats of a node that has registered after the last write to the database would wait."""
+    client.process.send_signal(signal.SIGSTOP)
+    register(server, 'last')
+    end(server)
+    client.process.send_signal(signal.SIGCONT)
+
+
 def alone(results: Results) -> None:
     fleet = Fleet(1, 1)
     server, client = fleet.api, fleet.clients[0]
     submit(server, job('web'))
     before = host.until('the task runs', lambda: running(server, 'web'))[0]['ID']
-    # The heartbeats of a node that has registered after the last write to the database would wait.
-    client.process.send_signal(signal.SIGSTOP)
-    register(server, 'last')
-    end(server)
-    client.process.send_signal(signal.SIGCONT)
+    end_at_rest(server, client)
     results.check('loading the state' not in log(server), 'a small state is loaded in the background')
 
     with concurrent.futures.ThreadPoolExecutor() as pool, loading(server):
@@ -89,7 +113,16 @@ def alone(results: Results) -> None:
         results.equal('the health', server.ask('/v1/agent/health')[0], 500)
         results.equal('the metrics', server.ask('/v1/metrics')[0], 200)
         results.check('the state is loaded' not in log(server), 'the log says that the state is loaded')
-        results.equal('the exit code after a stop', end(server), 0)
+        stops = log(server).count('requesting shutdown')
+        server.process.terminate()
+        host.until('the server is stopping', lambda: log(server).count('requesting shutdown') > stops)
+    results.equal('the exit code after a stop', server.process.wait(60), 0)
+
+    with contextlib.closing(sqlite3.connect(database(server), isolation_level=None)) as db:
+        with loading(server):
+            db.execute('BEGIN IMMEDIATE')
+        results.equal('the jobs while another program has the lock', host.until('the server answers', lambda: jobs(server)), ['last', 'web'])
+    end_at_rest(server, client)
 
     with loading(server, 'UPDATE job SET modify_index = modify_index + 1'):
         await_heartbeat(client)

@@ -58,7 +58,7 @@ cs::Loading follower() { return {kSelf, outline(), {}, core::Rng(1)}; }
 // Elected in term 2, after these events.
 cs::Loading leader(const std::vector<model::Event>& events = {}) {
   auto loading = follower();
-  loading.on_leadership({raft::Role::leader, Term{2}, kSelf});
+  loading.on_leadership({raft::Role::leader, Term{2}, kSelf}, kStart);
   loading.on_raft(committed(Term{2}, events));
   return loading;
 }
@@ -82,11 +82,11 @@ TEST_CASE("a loading server takes heartbeats while it leads and knows all that w
   auto loading = follower();
   loading.on_raft(committed(Term{1}));
   CHECK(!loading.takes_heartbeats());
-  loading.on_leadership({raft::Role::leader, Term{2}, kSelf});
+  loading.on_leadership({raft::Role::leader, Term{2}, kSelf}, kStart);
   CHECK(!loading.takes_heartbeats());
   loading.on_raft(committed(Term{2}));
   CHECK(loading.takes_heartbeats());
-  loading.on_leadership({raft::Role::follower, Term{3}, std::nullopt});
+  loading.on_leadership({raft::Role::follower, Term{3}, std::nullopt}, kStart);
   CHECK(!loading.takes_heartbeats());
 }
 
@@ -145,7 +145,8 @@ TEST_CASE("a node that was answered keeps its time when the duties begin, even a
   CHECK(duty.take_expired(kStart + 301s, 1h) == std::vector{kReady});
 }
 
-TEST_CASE("a loading leader offers the leadership once to each voter that is up to date", "[loading]") {
+TEST_CASE("a loading leader offers the leadership to each voter that is up to date, and again later",
+          "[loading]") {
   raft::StatusReport status;
   status.last.index = Index{5};
   for (const auto& id : {kOther, kThird}) {
@@ -155,24 +156,26 @@ TEST_CASE("a loading leader offers the leadership once to each voter that is up 
   }
   auto loading = leader();
   SECTION("one after the other") {
-    CHECK(loading.take_successor(status) == kThird);
+    CHECK(loading.take_successor(status, kStart) == kThird);
     status.peers.front().match = Index{5};
-    CHECK(!loading.take_successor(status));
+    CHECK(!loading.take_successor(status, kStart));
     loading.on_transfer_done();
-    CHECK(loading.take_successor(status) == kOther);
+    CHECK(loading.take_successor(status, kStart) == kOther);
     loading.on_transfer_done();
-    CHECK(!loading.take_successor(status));
+    CHECK(!loading.take_successor(status, kStart));
+    CHECK(loading.take_successor(status, kStart + cs::Loading::kOfferAgain) == kOther);
   }
-  SECTION("not back to the one that has led") {
-    loading.on_leadership({raft::Role::follower, Term{3}, kThird});
-    loading.on_leadership({raft::Role::leader, Term{4}, kSelf});
+  SECTION("not at once to the one that has led") {
+    loading.on_leadership({raft::Role::follower, Term{3}, kThird}, kStart);
+    loading.on_leadership({raft::Role::leader, Term{4}, kSelf}, kStart);
     loading.on_raft(committed(Term{4}));
-    CHECK(!loading.take_successor(status));
+    CHECK(!loading.take_successor(status, kStart));
+    CHECK(loading.take_successor(status, kStart + cs::Loading::kOfferAgain) == kThird);
   }
   SECTION("not once it has its state") {
     std::vector<cs::Reply> replies;
     loading.on_whole(replies);
-    CHECK(!loading.take_successor(status));
+    CHECK(!loading.take_successor(status, kStart));
   }
 }
 
