@@ -247,7 +247,7 @@ struct OnOutcome {
       s.elected.reset();
       drop_duties(s, out);
     }
-    if (s.loading) s.loading->on_leadership(o);
+    if (s.loading) s.loading->on_leadership(o, s.now);
     s.alerts.on_leader(o.leader, to_string(s.raft.status().last.index), s.now);
     out.leadership = o;
   }

@@ -27,7 +27,7 @@ void advance_alerts(State& s, Output& out) {
 
 void advance_loading(State& s, Output& out) {
   s.loading->advance(s.now, out.replies);
-  if (const auto successor = s.loading->take_successor(s.raft.status())) {
+  if (const auto successor = s.loading->take_successor(s.raft.status(), s.now)) {
     LOG(s.log, info, "this server is still loading its state: handing over the leadership");
     step_raft(s, raft::TransferAsked{successor, 0}, out);
   }
