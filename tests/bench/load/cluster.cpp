@@ -26,7 +26,7 @@ using integration::await;
 using integration::Ports;
 
 constexpr auto kStartPatience = 2min;
-constexpr std::size_t kJoiningAtOnce = 8;
+constexpr std::size_t kJoiningAtOnce = 8, kLogBytesShown = 1500;
 
 // All played clients and users have one address. Unless it is told not to, HashiCorp Nomad looks for a newer
 // release.
@@ -96,15 +96,15 @@ Cluster::Cluster(Kind kind, Round& round, const std::string& more) : kind_(kind)
   const auto first_token = R"({"BootstrapSecret":")" + management_token_ + "\"}";
   if (kind == Kind::portable)
     await([&] { return User(api(0)).ask("/v1/acl/bootstrap", first_token).ok(); }, kStartPatience);
-  if (!round_.expect(await_voters(), "the start of the servers"))
-    std::fprintf(stderr, "%s", server(0).log().c_str());
-  else if (kind != Kind::plain)
-    make_user();
+  if (round_.expect(await_voters(), "the start of the servers") && kind != Kind::plain) make_user();
 }
 
 // A server that is asked to end would wait for its clients, and one that is stopped would not answer.
 Cluster::~Cluster() {
   for (const auto& one : servers_) {
+    if (const auto log = one->log(); !round_.valid())
+      std::fprintf(stderr, "the log of the server at port %d ends:\n%s", one->ports().rpc,
+                   log.substr(log.size() - std::min(log.size(), kLogBytesShown)).c_str());
     if (one->pid() < 0) continue;
     one->signal(SIGKILL);
     one->wait();

@@ -113,7 +113,8 @@ class Site : public Round {
     for (std::uint64_t index = 0; Clock::now() - begun_ < kPatience;) {
       const auto answer = user.ask("/v1/job/" + id + "/summary?wait=2s&index=" + std::to_string(index));
       auto summary = core::from_json<core::model::JobSummary>(answer.body);
-      if (!summary.ok()) return false;
+      if (!summary.ok())
+        return std::fprintf(stderr, "%s: %d %s\n", id.c_str(), answer.status, answer.body.c_str()), false;
       if (counted(summary->summary["g"]) >= count) return true;
       index = answer.index;
     }

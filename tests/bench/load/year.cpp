@@ -82,6 +82,7 @@ class Updates {
       std::this_thread::sleep_until(due);
       const auto output = cluster_.command(servers_[turn], {"job", "run", "-json", "-detach", file});
       const bool placed = output.ok && await_placement(kept[turn], output.text);
+      if (!placed) std::fprintf(stderr, "an update was not placed: %s\n", output.text.c_str());
       const std::lock_guard lock(mutex_);
       placed ? result_.milliseconds.push_back(seconds_since(due) * 1000) : void(++result_.failed);
     }
@@ -96,6 +97,7 @@ class Updates {
     const auto begun = Clock::now();
     for (User::Answer answer; Clock::now() - begun < 30s;) {
       answer = user.ask(path + std::to_string(answer.index));
+      if (!answer.ok()) std::fprintf(stderr, "%s: %d %s\n", path.c_str(), answer.status, answer.body.c_str());
       if (!answer.ok() || count_of(answer.body, "\"NodeID\"") > 0) return answer.ok();
     }
     return false;
