@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <set>
+
 #include "core/base/rng.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/cluster/cluster.h"
