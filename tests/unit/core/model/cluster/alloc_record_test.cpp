@@ -55,9 +55,9 @@ class DrawnAllocs {
     for (const auto* ns : {"default", "other"})
       for (const auto* name : {"web", "web.g[1]"})
         jobs.push_back(test::JobBuilder(name)
+                           .group("g", 1)
                            .with([&](Job& job) {
                              job.ns = ns;
-                             job.groups[0].name = "g";
                              job.groups[0].ephemeral_disk.emplace().migrate = some(5) == 0;
                            })
                            .share());
