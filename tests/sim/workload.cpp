@@ -233,7 +233,9 @@ void Workload::beat(std::size_t number) {
   auto& seen = seen_[self.id];
   if (view->index() < seen) return;  // this server's state is older than the client's: try another next time
   seen = view->index();
-  if (!view->node(self.id) || (users_ && rng_.chance(20))) {
+  // More often with slow loads, so that a restarted server finds changes of nodes that its database lacks.
+  const std::uint32_t registers = options_.faults.load > core::Duration::zero() ? 200 : 20;
+  if (!view->node(self.id) || (users_ && rng_.chance(registers))) {
     self.meta = core::model::StringMap({{"unique.report", Ledger::report_name(++reports_)}});
     submit(core::server::RegisterNode{self},
            [this, id = self.id](const Answer&) { known_nodes_.insert(id); });
