@@ -216,15 +216,23 @@ struct StateMachine::State {
   Status restore(const raft::Entry& entry, Applied& applied, Batch& batch) {
     TRY(const auto event, core::from_json<model::SnapshotRestored>(*entry.payload));
     std::optional<Error> unreadable;  // a piece that this server cannot read says nothing about the snapshot
-    const auto pieces = [&, next = stored_pieces(db, event.restore)] {
-      auto piece = next();
-      if (!piece.ok()) unreadable = piece.error();
-      return piece;
+    const auto open_at = [&](const std::string& path) {
+      const auto pieces = [&, next = stored_pieces(db, event.restore)] {
+        auto piece = next();
+        if (!piece.ok()) unreadable = piece.error();
+        return piece;
+      };
+      return open_image(pieces,
+                        {.scratch_path = path, .digest = event.digest, .region = books.position.region});
     };
-    auto image =
-        open_image(pieces, {.scratch_path = db.path() == kInMemory ? db.path() : db.path() + ".restore",
-                            .digest = event.digest,
-                            .region = books.position.region});
+    // SQLite reports some failed reads as damage. All servers must refuse alike, so no disk has a say in
+    // that.
+    auto image = [&] {
+      if (db.path() == kInMemory) return open_at(db.path());
+      auto on_disk = open_at(db.path() + ".restore");
+      if (on_disk.ok() || unreadable || !is_fault_of_image(on_disk.error())) return on_disk;
+      return open_at(std::string(kInMemory));
+    }();
     if (unreadable) return *unreadable;
     if (!image.ok()) {
       if (!is_fault_of_image(image.error())) return image.error();

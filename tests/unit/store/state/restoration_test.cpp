@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "store/state/restoration.h"
 
+#include <sqlite3.h>
+#include <unistd.h>
+
 #include <catch2/catch.hpp>
+#include <cerrno>
+#include <filesystem>
 
 #include "core/base/text/base64.h"
 #include "core/model/settings/cluster_level.h"
@@ -62,6 +67,28 @@ SnapshotRestored use(const Saved& saved, const std::string& name = "r1") {
 }
 
 const ClusterCreated kCluster{"c1", "global"};
+
+// While it lives, SQLite's reads of a scratch file fail after so many good ones.
+class FailingScratchReads {
+ public:
+  explicit FailingScratchReads(int good) {
+    left = good;
+    for (const auto* name : {"pread", "pread64"})
+      files_->xSetSystemCall(files_, name, reinterpret_cast<sqlite3_syscall_ptr>(read));
+  }
+  FailingScratchReads(const FailingScratchReads&) = delete;
+  ~FailingScratchReads() { files_->xSetSystemCall(files_, nullptr, nullptr); }
+  static inline int left = 0;
+
+ private:
+  static ssize_t read(int fd, void* to, size_t size, off_t at) {
+    const auto path = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd));
+    if (path.extension() != ".restore" || left-- > 0) return ::pread(fd, to, size, at);
+    errno = EIO;
+    return -1;
+  }
+  sqlite3_vfs* files_ = sqlite3_vfs_find("unix");
+};
 
 }  // namespace
 
@@ -258,4 +285,23 @@ TEST_CASE("a server that fails in the middle of a restore applies it again", "[s
   REQUIRE(store::PosixEnv().make_directories(path + ".restore").ok());  // so the scratch file cannot be made
   CHECK_FALSE(StateMachine::open(path)->apply(r.scene.feed.log()).ok());
   CHECK(StateMachine::open(path)->applied().index == entry.prev());
+}
+
+TEST_CASE("a server whose disk fails does not refuse a snapshot that the others restore",
+          "[state][restore]") {
+  Reading r;
+  r.scene.done(kCluster);
+  send(r.scene, save(r));
+  r.scene.done(use(read_image(r.directory / "image.db")));
+  int restored = 0;
+  for (const int good : {2, 5, 10, 20}) {
+    auto machine = StateMachine::open(r.directory / ("other" + std::to_string(good) + ".db"));
+    const FailingScratchReads reads(good);
+    const auto batch = machine->apply(r.scene.feed.log());
+    REQUIRE(FailingScratchReads::left < 0);
+    if (!batch.ok()) continue;  // the server ends, and applies the entry again
+    CHECK(batch->applied.back().outcome.ok());
+    ++restored;
+  }
+  CHECK(restored > 0);
 }
