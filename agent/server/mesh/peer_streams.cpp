@@ -22,7 +22,7 @@ core::Status PeerStreams::open(const net::rpc::Inbound& inbound) {
   TRY(const auto asked, core::from_json<core::model::WatchPeers>(inbound.body));
   const auto& view = *driver_.view();
   TRY(core::server::check_node(view, asked.node, asked.secret_id));
-  auto news = core::server::first_peer_news(view, driver_.cluster_id(), asked.known);
+  auto news = feed_.first_news(view, driver_.cluster_id(), asked.known);
   constexpr std::string_view kMapped = "::ffff:";
   const auto& from = inbound.peer.address.ip;
   news.seen = from.substr(from.starts_with(kMapped) ? kMapped.size() : 0);

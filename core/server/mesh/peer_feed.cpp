@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/mesh/peer_feed.h"
 
+#include <algorithm>
 #include <map>
 
 #include "core/model/settings/epochs.h"
@@ -34,10 +35,31 @@ model::PeerNews first_peer_news(const model::StateView& view, const std::string&
   return news;
 }
 
+model::PeerNews PeerFeed::first_news(const model::StateView& view, const std::string& cluster,
+                                     const model::PeerPosition& known) const {
+  auto news = news_without_peers(view, cluster);
+  const bool up_to_date = count_ && news.network && known.index != Index{} &&
+                          known.same_history(news.position) && changed_ <= known.index &&
+                          counted_ <= view.index();
+  if (!up_to_date) return first_peer_news(view, cluster, known);
+  news.count = *count_;
+  return news;
+}
+
+void PeerFeed::count_peers(const model::StateView& view) {
+  count_ = 0;
+  counted_ = view.index();
+  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
+    if (!is_peer_record(*record)) return;
+    ++*count_;
+    changed_ = std::max(changed_, record->modify_index);
+  });
+}
+
 std::optional<model::PeerNews> PeerFeed::news_of(const Applied& applied, const std::string& cluster) {
   const auto& view = *applied.view;
   if (applied.replaced) {
-    count_.reset();
+    count_peers(view);
     return first_peer_news(view, cluster, {});
   }
   std::map<std::string, model::RecordPtr> touched;  // null: removed
@@ -49,6 +71,7 @@ std::optional<model::PeerNews> PeerFeed::news_of(const Applied& applied, const s
                  (record.kind == model::kNetworkRecord.kind && record.name == model::kNetworkRecord.name);
       if (!is_peer_record(record)) continue;
       touched[record.name] = set->record;
+      changed_ = change.index;
       if (count_ && record.create_index == record.modify_index) ++*count_;
     } else if (const auto* gone = change.fact.get_if<model::RecordRemoved>();
                gone != nullptr && is_peer_record(*gone->record)) {
@@ -56,9 +79,10 @@ std::optional<model::PeerNews> PeerFeed::news_of(const Applied& applied, const s
       if (count_) --*count_;
     }
   }
+  if (!count_) count_peers(view);
   if (touched.empty() && !switched) return std::nullopt;
   auto news = news_without_peers(view, cluster);
-  if (!count_) count_ = first_peer_news(view, cluster, news.position).count;
+  counted_ = view.index();
   news.count = *count_;
   for (const auto& [name, record] : touched) {
     if (auto peer = record ? model::peer_in(*record) : std::nullopt)

@@ -115,7 +115,12 @@ void Mesh::open_stream(Site& site, const core::model::PeerPosition& known) {
     });
   running.server = server;
   running.server_life = server->life();
-  auto news = core::server::first_peer_news(*server->server().view(), "cluster", known);
+  const auto& view = *server->server().view();
+  auto& [life, feed] = feeds_[server->name()];
+  if (std::exchange(life, server->life()) != server->life()) feed = {};
+  auto news = feed.first_news(view, "cluster", known);
+  if (core::to_json(news) != core::to_json(core::server::first_peer_news(view, "cluster", known)))
+    fleet_.world.fail("network: " + server->name() + " takes a node for up to date that is not");
   news.seen = site.host.nat;
   deliver(site, news);
 }

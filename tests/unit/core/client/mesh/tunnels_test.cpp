@@ -101,6 +101,9 @@ TEST_CASE("a join in a cluster of 5,000 sends each node only the change") {
   CHECK(s.sent[0].count == 5001);
   CHECK(to_compact_json(s.sent[0]).size() < 600);
   CHECK(server::first_peer_news(*s.view(), "c", whole.position).peers.size() == 1);
+  CHECK(s.feed.first_news(*s.view(), "c", whole.position).peers.size() == 1);
+  const auto again = s.feed.first_news(*s.view(), "c", s.sent[0].position);
+  CHECK((again.peers.empty() && again.count == 5001 && !again.whole));
 }
 
 TEST_CASE("a node gets neither the key nor the subnet of another, and only well-formed endpoints") {
