@@ -94,7 +94,7 @@ def followers(results: Results) -> None:
         results.equal('the stale reads', [one for faults in pool.map(read_own_writes, 'abcdef') for one in faults], [])
 
     for server in leader, follower:
-        def policy(rules: str) -> None:
+        def policy(rules: str, server: Member = server) -> None:
             server.ask('/v1/acl/policy/p', {'Name': 'p', 'Rules': rules})
             server.get('/v1/jobs')  # now this server has applied it
         policy(READ_JOBS)

@@ -5,7 +5,6 @@
 
 #include <deque>
 #include <map>
-#include <unordered_map>
 
 #include "core/model/cluster/alloc_notes.h"
 #include "core/model/cluster/alloc_record.h"
@@ -123,11 +122,11 @@ class AllocTable {
   Named stopping_by_name_;
   std::size_t migrating_batches_ = 0;
 
-  std::unordered_map<NodeId, KnownNode> known_nodes_;
+  std::map<NodeId, KnownNode> known_nodes_;
   std::weak_ptr<const AllocBatch> last_batch_;
   std::uint64_t serial_ = 0;
   NotePacker notes_;
-  std::unordered_map<NodeId, Amount> added_uses_;
+  std::map<NodeId, Amount> added_uses_;
   std::vector<RecordOfAlloc> loaded_;
 
   std::shared_ptr<const AllocDisk> disk_;

@@ -14,7 +14,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -51,7 +50,7 @@ struct Dirty {
   std::map<core::NodeId, NodeMark> nodes;
   std::map<model::JobKey, JobMark> jobs;
   std::map<core::EvalId, EvalMark> evals;
-  std::unordered_map<core::AllocId, AllocMark> allocs;  // go through them with allocs_by_id()
+  std::map<core::AllocId, AllocMark> allocs;
   std::map<std::pair<core::AllocId, std::string>, ServiceMark> services;  // by allocation and id
   std::map<model::RecordKey, RecordMark> records;
   std::map<core::DeploymentId, DeploymentMark> deployments;
@@ -70,9 +69,6 @@ struct Dirty {
   };
   bool drop_pieces = false;  // delete the pieces stored earlier
   std::vector<Piece> pieces;
-
-  using MarkedAlloc = std::pair<const core::AllocId, AllocMark>;
-  std::vector<const MarkedAlloc*> allocs_by_id(const std::function<bool(const AllocMark&)>& wanted) const;
 };
 
 class Draft {

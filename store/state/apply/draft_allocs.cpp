@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/containers/cow_set.h"
 #include "store/state/apply/draft.h"
 #include "store/state/apply/marks.h"
 #include "store/state/apply/summary.h"
@@ -20,21 +19,6 @@ std::shared_ptr<model::Allocation> writable(const model::AllocPtr& alloc) {
 }
 
 }  // namespace
-
-// Sorts by the first bytes, so that few comparisons read the ids.
-std::vector<const Dirty::MarkedAlloc*> Dirty::allocs_by_id(
-    const std::function<bool(const AllocMark&)>& wanted) const {
-  std::vector<std::pair<std::uint64_t, const MarkedAlloc*>> found;
-  for (const auto& one : allocs)
-    if (wanted(one.second)) found.emplace_back(model::text_head(one.first.text), &one);
-  std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : a.second->first < b.second->first;
-  });
-  std::vector<const MarkedAlloc*> out;
-  out.reserve(found.size());
-  for (const auto& one : found) out.push_back(one.second);
-  return out;
-}
 
 void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent extent, bool server_side) {
   ASSERT(next.job != nullptr);
@@ -101,8 +85,8 @@ bool Draft::is_counted(const model::Allocation& alloc, const JobBook& book) cons
 std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
   auto out = before_.allocs_of(job);
   std::erase_if(out, [&](const auto& alloc) { return dirty_.allocs.contains(alloc->id); });
-  const auto of_job = [&](const Dirty::AllocMark& mark) { return mark.now && belongs_to(*mark.now, job); };
-  for (const auto* marked : dirty_.allocs_by_id(of_job)) out.push_back(marked->second.now);
+  for (const auto& [id, mark] : dirty_.allocs)
+    if (mark.now && belongs_to(*mark.now, job)) out.push_back(mark.now);
   return out;
 }
 
@@ -111,8 +95,8 @@ void Draft::each_alloc_on(const core::NodeId& node,
                           const std::function<void(const model::Allocation&)>& visit) const {
   for (const auto& alloc : before_.allocs_on(node))
     if (!dirty_.allocs.contains(alloc->id)) visit(*alloc);
-  const auto on_node = [&](const Dirty::AllocMark& mark) { return mark.now && mark.now->node_id == node; };
-  for (const auto* marked : dirty_.allocs_by_id(on_node)) visit(*marked->second.now);
+  for (const auto& [id, mark] : dirty_.allocs)
+    if (mark.now && mark.now->node_id == node) visit(*mark.now);
 }
 
 }  // namespace store::state

@@ -9,8 +9,7 @@ Status write_rows(Connection& db, const Writes& writes) {
   for (const auto& [id, mark] : dirty.nodes) TRY(write_node(rows, id, mark));
   for (const auto& job : writes.jobs) TRY(write_job(rows, job));
   for (const auto& [id, mark] : dirty.evals) TRY(write_eval(rows, id, mark));
-  for (const auto* marked : dirty.allocs_by_id([](const Dirty::AllocMark&) { return true; }))
-    TRY(write_alloc(rows, marked->first, marked->second));
+  for (const auto& [id, mark] : dirty.allocs) TRY(write_alloc(rows, id, mark));
   for (const auto& [id, mark] : dirty.deployments) TRY(write_deployment(rows, id, mark));
   for (const auto& [key, mark] : dirty.services) TRY(write_service(rows, key.second, mark));
   for (const auto& [key, mark] : dirty.records) TRY(write_record(rows, key, mark));
