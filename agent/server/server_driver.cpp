@@ -142,7 +142,11 @@ void ServerDriver::when_loaded(StatusDone done) {
 Ticket ServerDriver::watch(core::server::WatchKey key, core::Duration wait, std::function<void()> wake) {
   const auto ticket = next_ticket_++;
   watching_.emplace(ticket, std::move(wake));
-  feed(core::server::WatchAsked{.ticket = ticket, .key = std::move(key), .deadline = loop_.now() + wait});
+  // The caller has read view() as it is now. Behind a batch that waits to be applied, the watch would miss
+  // that batch's changes. The step comes later, since it may call `wake`, and the caller has no ticket yet.
+  inputs_.emplace_front(
+      core::server::WatchAsked{.ticket = ticket, .key = std::move(key), .deadline = loop_.now() + wait});
+  if (!stepping_) timer_.arm(loop_.now());
   return ticket;
 }
 
@@ -258,12 +262,7 @@ void ServerDriver::finish(const core::raft::Outcome& operation) {
 
 // step() is not reentrant: inputs that arrive while its output is carried out are queued.
 void ServerDriver::feed(core::server::Input input) {
-  // The caller of a watch has read view() as it is now. Behind a batch that waits here to be applied, the
-  // watch would miss that batch's changes.
-  if (std::holds_alternative<core::server::WatchAsked>(input))
-    inputs_.push_front(std::move(input));
-  else
-    inputs_.push_back(std::move(input));
+  inputs_.push_back(std::move(input));
   if (stepping_) return;
   stepping_ = true;
   while (!inputs_.empty()) {
