@@ -31,7 +31,7 @@ class NodeExamination {
   NodeProblems run() && {
     examine_presence();
     if (node_.away()) return std::move(out_);
-    allocs_ = view_.allocs_on(node_.id);
+    allocs_ = view_.pick_on(node_.id, model::holds_room);
     out_.work += allocs_.size();
     examine_conditions();
     examine_drivers();
@@ -132,14 +132,16 @@ class NodeExamination {
   void examine_drain() {
     out_.look_again = kNodeLooksApart;
     auto progress = node_.drain->started_at.at;
-    for (const auto& alloc : allocs_)
-      if (alloc->client_terminal()) progress = std::max(progress, alloc->modify_time);
+    std::pair<Index, AllocId> last_ended;
+    view_.each_brief_on(node_.id, [&](const model::AllocBrief& alloc) {
+      if (alloc.client_terminal() && alloc.modify_index >= last_ended.first)
+        last_ended = {alloc.modify_index, alloc.id()};
+    });
+    if (const auto ended = view_.alloc(last_ended.second)) progress = std::max(progress, ended->modify_time);
     const auto deadline = node_.drain->force_deadline.at;
     const bool overdue = deadline.set() && now_ - deadline >= kDrainIdle;
     for (const auto& alloc : allocs_) {
-      if (alloc->client_terminal() || !alloc->job ||
-          (alloc->job->everywhere(alloc->task_group) && !alloc->server_terminal()))
-        continue;
+      if (!alloc->job || (alloc->job->everywhere(alloc->task_group) && !alloc->server_terminal())) continue;
       const auto* health = model::stored_health(view_, alloc->job_key());
       const bool finishes = alloc->job->ends() && !alloc->server_terminal();
       const bool blocked = !alloc->job->ends() && !alloc->server_terminal() && health != nullptr &&

@@ -39,8 +39,8 @@ std::vector<Lead> refused_connections(const model::StateView& view, const model:
       ended.insert(presence->address);
   }
   const auto ask_receivers = [&](const model::NodePtr& node) {
-    for (const auto& alloc : view.allocs_on(node->id))
-      if (const auto presence = alloc->client_terminal() ? std::nullopt : presence_of(*alloc))
+    for (const auto& alloc : view.pick_on(node->id, model::holds_room))
+      if (const auto presence = presence_of(*alloc))
         for (const auto& refusal : presence->refusals)
           if (ended.contains(refusal.from))
             add((alloc->ns == job.ns ? "group " + alloc->task_group + " of job " + alloc->job_id.text

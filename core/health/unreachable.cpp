@@ -47,8 +47,8 @@ std::optional<Suspicion> unreachable_problem(const model::StateView& view, const
 
 std::vector<std::string> unreachable_pairs(const model::StateView& view, const model::Job& job) {
   std::set<NodeId> own;
-  for (const auto& alloc : view.allocs_of(key(job))) {
-    const auto* group = alloc->job && !alloc->terminal() ? alloc->job->group(alloc->task_group) : nullptr;
+  for (const auto& alloc : view.pick_of(key(job), model::is_live)) {
+    const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
     if (group != nullptr && !group->networks.empty() &&
         group->networks.front().mode == model::NetworkMode::cluster)
       own.insert(alloc->node_id);

@@ -24,6 +24,9 @@
 namespace core::health {
 namespace {
 
+// An ended allocation may have been read from the disk.
+constexpr std::size_t kWorkOfEnded = 8;
+
 using model::AllocPtr;
 using model::ClientStatus;
 using model::Health;
@@ -137,7 +140,7 @@ class Judge {
 
   void judge_instances() {
     const auto allocs = view_.allocs_of(key(job_));
-    out_.work += allocs.size();
+    for (const auto& alloc : allocs) out_.work += alloc->client_terminal() ? kWorkOfEnded : 1;
     std::map<std::string_view, Tally> tallies;
     for (const auto& alloc : current(allocs)) count(alloc, tallies[alloc->task_group]);
     read_evals();

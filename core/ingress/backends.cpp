@@ -71,10 +71,9 @@ Addressing addressing_of(const Instance& instance, const model::TaskGroup& group
 
 std::vector<Instance> instances_of(const model::StateView& view, const model::JobKey& job) {
   std::vector<Instance> out;
-  for (const auto& alloc : view.allocs_of(job))
-    if (!alloc->terminal())
-      for (const auto& service : view.services_of(alloc->id))
-        out.push_back({alloc, service, is_ready(*alloc, service->service_name)});
+  for (const auto& alloc : view.pick_of(job, model::is_live))
+    for (const auto& service : view.services_of(alloc->id))
+      out.push_back({alloc, service, is_ready(*alloc, service->service_name)});
   std::stable_sort(out.begin(), out.end(), [](const Instance& a, const Instance& b) {
     return a.service->modify_index < b.service->modify_index;
   });
@@ -109,8 +108,8 @@ std::optional<std::string> address_of(const Instance& instance, std::int64_t por
 
 Proxies proxies_of(const model::StateView& view) {
   Proxies out;
-  for (const auto& alloc : view.allocs_of(job_key(kProxyJob))) {
-    if (alloc->terminal() || alloc->client_status == model::ClientStatus::unknown) continue;
+  for (const auto& alloc : view.pick_of(job_key(kProxyJob), model::is_live)) {
+    if (alloc->client_status == model::ClientStatus::unknown) continue;
     if (is_ready(*alloc, kProxyService))
       out.ready.push_back(alloc->node_id);
     else

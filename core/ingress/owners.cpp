@@ -91,10 +91,9 @@ std::optional<Wishes> present_wishes(const model::StateView& view, const model::
   if (!enabled) return out;
   // Instances of an earlier version keep their hosts until they are gone.
   std::set<std::pair<std::string, std::vector<std::string>>> registered;
-  for (const auto& alloc : view.allocs_of(key))
-    if (!alloc->terminal())
-      for (const auto& service : view.services_of(alloc->id))
-        if (model::enables_traefik(service->tags)) registered.emplace(service->service_name, service->tags);
+  for (const auto& alloc : view.pick_of(key, model::is_live))
+    for (const auto& service : view.services_of(alloc->id))
+      if (model::enables_traefik(service->tags)) registered.emplace(service->service_name, service->tags);
   for (const auto& [name, tags] : registered) add_tag_wishes(name, tags, out);
   // No other namespace gets a host with a variable in it while the job happens to have no instance.
   if (const auto before = out.incomplete && registered.empty() ? find_claim(view, key) : std::nullopt) {

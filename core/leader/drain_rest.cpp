@@ -85,7 +85,10 @@ DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool
   PluginNeeds needs;
   std::vector<model::AllocPtr> leaving;
   std::set<AllocId> staying;
-  for (auto& alloc : view.allocs_on(node.id)) {
+  const auto matters = [](const model::AllocBrief& one) {
+    return !one.client_terminal() || one.may_keep_data;
+  };
+  for (auto& alloc : view.pick_on(node.id, matters)) {
     if (alloc->client_terminal() || (alloc->server_terminal() && node.away())) {
       if (!alloc->client_terminal()) rest.unconfirmed.push_back(alloc->id);
       const auto data = model::hand_over_of(*alloc, view);

@@ -196,8 +196,8 @@ void Drainer::next_batches(const model::JobKey& key, const StateView& view, Inst
   const auto job = view.job(key);
   if (!job || job->stop) return;  // the scheduler stops all of it anyway
   std::map<std::string, std::vector<AllocPtr>> by_group;
-  for (auto& alloc : view.allocs_of(key))
-    if (!alloc->terminal()) by_group[alloc->task_group].push_back(std::move(alloc));
+  for (auto& alloc : view.pick_of(key, model::is_live))
+    by_group[alloc->task_group].push_back(std::move(alloc));
   for (const auto& group : job->groups)
     if (const auto it = by_group.find(group.name); it != by_group.end())
       next_batch(group, it->second, now, wall, step);

@@ -124,6 +124,8 @@ class Collector {
     bool all = !keeps_results(job) ||
                (job->type == model::JobType::batch && job->status == model::JobStatus::running &&
                 batch_cutoff_.reached(eval.modify_time));
+    // Then its allocations are of the job's current version, and stay. They need not be read from the disk.
+    if (!all && eval.create_index >= job->job_modify_index) return;
     view_.each_brief_of(eval.id, [&](const model::AllocBrief& alloc) {
       all = alloc.terminal() && try_alloc(alloc.read(), job, cutoff) && all;
     });

@@ -94,7 +94,7 @@ class Rebalancing {
     };
     view_.each_job([&](const JobPtr& job) {
       if (job->type != model::JobType::service) return;
-      for (const auto& alloc : view_.allocs_of(model::key(*job)))
+      for (const auto& alloc : view_.pick_of(model::key(*job), model::holds_room))
         if (moves(alloc)
                 ? !alloc->client_terminal()
                 : !alloc->terminal() && alloc->client_status == ClientStatus::pending &&
@@ -272,7 +272,7 @@ class Rebalancing {
   Way way_for(const Host& host, const Amount& wanted) {
     Way out;
     if (model::over(wanted, host.capacity).empty()) return out;  // not the room is lacking, but a port or so
-    auto there = world_.view.allocs_on(host.node->id);
+    auto there = world_.view.pick_on(host.node->id, model::holds_room);
     std::erase_if(there, [&](const AllocPtr& alloc) { return !view_.alloc(alloc->id) || !may_move(*alloc); });
     std::stable_sort(there.begin(), there.end(), [](const AllocPtr& a, const AllocPtr& b) {
       return is_smaller(model::amount(*a), model::amount(*b));
@@ -328,7 +328,7 @@ class Rebalancing {
 
   bool relieve(HostIndex host, double before) {
     const auto from = world_.fleet.hosts()[host].node->id;
-    for (const auto& alloc : world_.view.allocs_on(from)) {
+    for (const auto& alloc : world_.view.pick_on(from, model::holds_room)) {
       if (!view_.alloc(alloc->id) || !may_move(*alloc)) continue;
       model::NodePtr to;
       auto plan = moved(*alloc, world_, to);

@@ -33,7 +33,7 @@ Duration time_to_return(const State& s, const model::Node& node) {
   const bool away = node.status == model::NodeStatus::disconnected;
   const auto since = away ? node.status_updated_at : s.wall;
   Duration longest{};
-  for (const auto& alloc : s.view->allocs_on(node.id))
+  for (const auto& alloc : s.view->pick_on(node.id, model::is_live))
     if (model::may_return(*alloc))
       longest = std::max(longest, since + model::absence(*alloc).lost_after - s.wall);
   return longest;
@@ -347,7 +347,8 @@ void welcome_back(State& s, const std::set<NodeId>& nodes) {
   for (const auto& id : nodes) {
     const auto node = s.view->node(id);
     if (!node || node->status != model::NodeStatus::initializing ||
-        node->status_description != model::kAwaitsReports || model::awaits_reports(s.view->allocs_on(id)))
+        node->status_description != model::kAwaitsReports ||
+        model::awaits_reports(s.view->pick_on(id, model::is_live)))
       continue;
     event.nodes.push_back({.node = id,
                            .status = model::NodeStatus::ready,

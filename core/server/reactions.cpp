@@ -44,7 +44,7 @@ void claim_freed_volume(State& s, const model::Record& record) {
   };
   s.view->each_job([&](const model::JobPtr& job) {
     if (job->ns != volume.ns || std::ranges::none_of(job->groups, asks_for_it)) return;
-    for (const auto& alloc : s.view->allocs_of(model::key(*job)))
+    for (const auto& alloc : s.view->pick_of(model::key(*job), model::is_live))
       if (!volume.claims.contains(alloc->id)) claim_again(s, *alloc);
   });
 }

@@ -48,8 +48,8 @@ std::string peer_text(const StateView& view, const Node& node) {
 }
 
 bool runs_network_groups(const StateView& view, const NodeId& node) {
-  return std::ranges::any_of(view.allocs_on(node), [](const AllocPtr& alloc) {
-    const auto* group = alloc->job && !alloc->terminal() ? alloc->job->group(alloc->task_group) : nullptr;
+  return std::ranges::any_of(view.pick_on(node, is_live), [](const AllocPtr& alloc) {
+    const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
     return group != nullptr && !group->networks.empty() &&
            group->networks.front().mode == NetworkMode::cluster;
   });

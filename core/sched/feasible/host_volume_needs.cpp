@@ -128,8 +128,8 @@ VolumeWriters::VolumeWriters(const Fleet& fleet, const Peers& peers, const model
       const auto& node = *fleet.hosts()[host].node;
       if (!node.host_volumes.contains(request.source)) continue;
       for (const auto other : rivals) rivals_.emplace_back(host, other);
-      for (const auto& alloc : fleet.view().allocs_on(node.id)) {
-        if (alloc->client_terminal() || alloc->job_key() == model::key(job)) continue;
+      for (const auto& alloc : fleet.view().pick_on(node.id, model::holds_room)) {
+        if (alloc->job_key() == model::key(job)) continue;
         const auto* theirs = model::host_volume_request(*alloc, request.source);
         if (theirs != nullptr && model::exclude_each_other(request, *theirs)) taken_.insert(host);
       }

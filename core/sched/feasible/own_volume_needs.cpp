@@ -59,8 +59,8 @@ bool OwnVolumeNeeds::has_room(const model::Node& node) const {
   auto used = view_.used_on(node.id);
   used += of_bound_;
   if (model::over(used, model::capacity(node)).empty()) return true;
-  for (const auto& alloc : view_.allocs_on(node.id))
-    if (!alloc->terminal() && alloc->job_key() == model::key(job_) &&
+  for (const auto& alloc : view_.pick_on(node.id, model::is_live))
+    if (alloc->job_key() == model::key(job_) &&
         std::ranges::count(bound_, alloc->task_group, &model::TaskGroup::name) > 0)
       used -= model::amount(*alloc);
   return model::over(used, model::capacity(node)).empty();

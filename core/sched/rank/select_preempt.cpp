@@ -53,13 +53,12 @@ std::optional<Selector::Found> Selector::parts_without(const Candidates& candida
 bool Selector::fits_once_stopped(const Candidates& candidates, HostIndex host,
                                  std::vector<model::AllocPtr> victims) {
   if (!fleet_.with_stopping().contains(host)) return false;
-  auto there = fleet_.view().allocs_on(fleet_.hosts()[host].node->id);
+  auto there = fleet_.view().pick_on(fleet_.hosts()[host].node->id, model::holds_room);
   std::erase_if(there, [&](const auto& one) { return model::slot_of(*one) == borrower_; });
   auto freed = model::occupied(there);
   const auto preempted = victims.size();
   freed += total_of(victims);
   for (auto& one : there) {
-    if (one->client_terminal()) continue;
     if (one->server_terminal())
       victims.push_back(std::move(one));
     else
@@ -73,7 +72,7 @@ std::optional<Selector::Eviction> Selector::eviction(Group& group, std::size_t i
   const auto& candidates = *group.candidates;
   const auto& candidate = candidates.list()[i];
   const auto& at = fleet_.hosts()[candidate.host];
-  auto there = fleet_.view().allocs_on(at.node->id);
+  auto there = fleet_.view().pick_on(at.node->id, model::holds_room);
   std::erase_if(there, [&](const auto& alloc) { return evicted_.contains(alloc->id); });
   const auto ask = candidates.amount(candidate.host);
   Found parts;

@@ -17,7 +17,7 @@ std::size_t limit_of(const model::JobKey& parent, const model::StateView& view) 
 // A stopped child is dead at once, while its tasks may still run.
 bool takes_a_turn(const model::Job& child, const model::StateView& view) {
   if (child.status != model::JobStatus::dead) return true;
-  return child.stop && std::ranges::any_of(view.allocs_of(key(child)),
+  return child.stop && std::ranges::any_of(view.pick_of(key(child), model::holds_room),
                                            [](const auto& alloc) { return model::is_stopping(*alloc); });
 }
 

@@ -43,7 +43,7 @@ bool holds_lease(const model::AllocPtr& alloc) {
 Suspects find_suspects(const model::StateView& view, const std::vector<FailedServer>& failed) {
   Suspects out{.nodes = probably_dead(view, failed), .unhurried = {}};
   for (const auto& node : out.nodes)
-    if (std::ranges::any_of(view.allocs_on(node), holds_lease)) out.unhurried.insert(node);
+    if (std::ranges::any_of(view.pick_on(node, model::holds_room), holds_lease)) out.unhurried.insert(node);
   for (const auto& removal : model::removals_of(view))
     if (const auto& node = removal.machine.node;
         removal.active() && !node.empty() && out.nodes.insert(node).second)

@@ -33,8 +33,7 @@ RestorePlan plan_restore(const model::StateView* current, const model::StateView
   RestorePlan plan;
   snapshot.each_node([&](const model::NodePtr& node) {
     if (current == nullptr || !current->node(node->id)) plan.unknown.push_back(node->name);
-    for (const auto& alloc : snapshot.allocs_on(node->id)) {
-      if (alloc->terminal()) continue;
+    for (const auto& alloc : snapshot.pick_on(node->id, model::is_live)) {
       if (is_live_in(current, alloc->id))
         ++plan.unchanged;
       else
@@ -43,8 +42,8 @@ RestorePlan plan_restore(const model::StateView* current, const model::StateView
   });
   if (current != nullptr)
     current->each_node([&](const model::NodePtr& node) {
-      for (const auto& alloc : current->allocs_on(node->id))
-        if (!alloc->terminal() && !is_live_in(&snapshot, alloc->id)) {
+      for (const auto& alloc : current->pick_on(node->id, model::is_live))
+        if (!is_live_in(&snapshot, alloc->id)) {
           plan.stop.push_back(plan_line(*alloc, *node));
           if (model::node_level(*node) < kLevel4) plan.stop.back().keeps_disk = false;
         }

@@ -167,8 +167,8 @@ Result<Prepared> prepare(const DeregisterJob& command, Setting& s) {
   gone.id = command.job.id;
   const auto stored = s.view.job(command.job);
   if (command.no_shutdown_delay)
-    for (const auto& alloc : s.view.allocs_of(command.job))
-      if (!alloc->terminal()) event.allocs[alloc->id].no_shutdown_delay = true;
+    for (const auto& alloc : s.view.pick_of(command.job, model::is_live))
+      event.allocs[alloc->id].no_shutdown_delay = true;
   Answer answer;
   if (!stored || !stored->starts_others()) {
     event.evals.push_back(make_eval(stored ? *stored : gone, model::trigger::kJobDeregister, s));

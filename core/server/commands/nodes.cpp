@@ -82,7 +82,8 @@ std::vector<model::Evaluation> evals_for(const std::map<model::JobKey, model::Jo
 // The node is reconnecting and has not reported all allocations that became unknown while it was away. It
 // gets no new work before it has.
 bool awaits_reports(const model::Node& node, const Setting& s) {
-  return node.status != model::NodeStatus::ready && model::awaits_reports(s.view.allocs_on(node.id));
+  return node.status != model::NodeStatus::ready &&
+         model::awaits_reports(s.view.pick_on(node.id, model::is_live));
 }
 
 // Whether the node may now suit jobs that it did not suit before.

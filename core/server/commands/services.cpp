@@ -60,8 +60,11 @@ Result<Prepared> prepare(const UpdateServices& command, Setting& s) {
   for (const auto& id : command.removed)
     if (const auto stored = find_service(s.view, id); stored && stored->node_id == command.node)
       event.removed.push_back(id);
+  const auto has_services = [&](const model::AllocBrief& one) {
+    return !s.view.services_of(one.id()).empty();
+  };
   if (command.whole)
-    for (const auto& alloc : s.view.allocs_on(command.node))
+    for (const auto& alloc : s.view.pick_on(command.node, has_services))
       for (const auto& stored : s.view.services_of(alloc->id))
         if (!named.contains(stored->id)) event.removed.push_back(stored->id);
   if (event.services.empty() && event.removed.empty()) return Prepared(Answer{});

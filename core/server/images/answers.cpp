@@ -26,7 +26,7 @@ std::vector<const model::TaskGroup*> groups_to_fetch_for(const model::Allocation
 
 std::set<model::ImageKey> images_used_on(const model::StateView& view, const NodeId& node) {
   std::set<model::ImageKey> out;
-  for (const auto& alloc : view.allocs_on(node))
+  for (const auto& alloc : view.pick_on(node, model::holds_room))
     for (const auto* group : groups_to_fetch_for(*alloc, view))
       for (const auto& task : group->tasks)
         if (!task.pushed_image.empty()) out.insert({alloc->ns, task.pushed_image});

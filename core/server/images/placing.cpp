@@ -79,7 +79,7 @@ std::vector<model::NodePtr> image_holders(const model::StateView& view, const mo
     if (copy.state == CopyState::complete) add(copy.node);
   for (const auto& job : image.jobs) {
     if (out.size() >= kRunningSources) break;
-    for (const auto& alloc : view.allocs_of(model::JobKey{image.key.ns, job}))
+    for (const auto& alloc : view.pick_of(model::JobKey{image.key.ns, job}, model::holds_room))
       if (out.size() < kRunningSources && alloc->client_status == model::ClientStatus::running &&
           alloc->job &&
           std::ranges::count(model::pushed_images_of(*alloc->job, alloc->task_group), image.key.digest) > 0)

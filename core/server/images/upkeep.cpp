@@ -108,9 +108,8 @@ bool ImageUpkeep::may_sweep(const model::StateView& view, const model::PushedIma
   if (const auto last = swept_.find(key); !certain && last != swept_.end() && last->second == versions)
     return false;
   for (const auto& id : image.jobs)
-    for (const auto& alloc : view.allocs_of(model::JobKey{key.ns, id}))
-      if (!alloc->terminal() && alloc->job &&
-          std::ranges::count(model::pushed_images_of(*alloc->job), key.digest) > 0) {
+    for (const auto& alloc : view.pick_of(model::JobKey{key.ns, id}, model::is_live))
+      if (alloc->job && std::ranges::count(model::pushed_images_of(*alloc->job), key.digest) > 0) {
         look_by(key, now + kImageAllocsEnd);
         return false;
       }

@@ -17,7 +17,7 @@ Index routes_index(const model::StateView& view, const ingress::Book& book) {
   auto out = std::max(book.index, view.services_index());
   const auto add = [&](const model::JobKey& key) {
     if (const auto job = view.job(key)) out = std::max(out, job->job_modify_index);
-    for (const auto& alloc : view.allocs_of(key)) out = std::max(out, alloc->modify_index);
+    view.each_brief_of(key, [&](const model::AllocBrief& alloc) { out = std::max(out, alloc.modify_index); });
   };
   for (const auto& [job, claim] : book.claims) add(job);
   for (const auto& [host, one] : book.ordered)

@@ -42,6 +42,9 @@ class Registered final : public model::StateView {
     return base_.allocs_of(job);
   }
   std::vector<model::AllocPtr> allocs_of(const EvalId& eval) const override { return base_.allocs_of(eval); }
+  void each_brief_on(const NodeId& node, const model::VisitBrief& visit) const override {
+    base_.each_brief_on(node, visit);
+  }
   std::vector<model::AllocPtr> stopping_on(const NodeId& node) const override {
     return base_.stopping_on(node);
   }

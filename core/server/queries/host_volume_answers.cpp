@@ -45,9 +45,8 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
 
 void write_users(json::Writer& w, const MadeVolume& volume, const model::StateView& view) {
   w.begin_array();
-  for (const auto& alloc : view.allocs_on(volume.node))
-    if (alloc->ns == volume.ns && !alloc->client_terminal() &&
-        model::host_volume_request(*alloc, volume.name))
+  for (const auto& alloc : view.pick_on(volume.node, model::holds_room))
+    if (alloc->ns == volume.ns && model::host_volume_request(*alloc, volume.name))
       w.raw(model::alloc_stub_to_api(*alloc, alloc->job->type));
   w.end_array();
 }

@@ -44,7 +44,7 @@ struct JobScale {
 
 // Canaries are extra: a program that counted them would scale down.
 void count(const model::Allocation& alloc, GroupScale& group) {
-  if (alloc.terminal() || alloc.health.canary) return;
+  if (alloc.health.canary) return;
   ++group.placed;
   if (alloc.client_status == model::ClientStatus::running) ++group.running;
   if (alloc.health.healthy) ++(*alloc.health.healthy ? group.healthy : group.unhealthy);
@@ -67,11 +67,13 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobScale&
                  .stopped = job->stop,
                  .groups = {}};
   for (const auto& group : job->groups) scale.groups[group.name].desired = group.count.value_or(1);
-  for (const auto& alloc : view.allocs_of(key)) {
-    out.index = std::max(out.index, alloc->modify_index);
-    if (const auto group = scale.groups.find(alloc->task_group); group != scale.groups.end())
-      count(*alloc, group->second);
-  }
+  view.each_brief_of(key, [&](const model::AllocBrief& brief) {
+    out.index = std::max(out.index, brief.modify_index);
+    if (brief.terminal()) return;
+    const auto& alloc = brief.read();
+    if (const auto group = scale.groups.find(alloc.task_group); group != scale.groups.end())
+      count(alloc, group->second);
+  });
   if (const auto record = view.record(model::scaling_record(job->ns, job->id.text))) {
     out.index = std::max(out.index, record->modify_index);
     for (auto& [name, events] : model::scaling_history(record))

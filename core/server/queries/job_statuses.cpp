@@ -14,7 +14,6 @@ namespace {
 
 struct Listed {
   model::JobPtr job;
-  std::vector<model::AllocPtr> allocs;
   std::vector<model::JobStatus> children;
   Index changed;
   model::DeploymentPtr latest;
@@ -86,14 +85,14 @@ void write_deployment(json::Writer& w, const model::Deployment& deployment) {
   w.end_object();
 }
 
-void write_allocs_of(json::Writer& w, const Listed& item) {
-  if (item.allocs.empty()) return w.null();
+void write_allocs_of(json::Writer& w, const std::vector<model::AllocPtr>& allocs) {
+  if (allocs.empty()) return w.null();
   w.begin_array();
-  for (const auto& alloc : item.allocs) write_alloc(w, *alloc);
+  for (const auto& alloc : allocs) write_alloc(w, *alloc);
   w.end_array();
 }
 
-void write_status(json::Writer& w, const Listed& item) {
+void write_status(json::Writer& w, const Listed& item, const model::StateView& view) {
   const auto& job = *item.job;
   const auto member = [&](const char* name, const auto& value) {
     w.key(name);
@@ -129,7 +128,7 @@ void write_status(json::Writer& w, const Listed& item) {
   else
     w.null();
   w.key("Allocs");
-  write_allocs_of(w, item);
+  write_allocs_of(w, view.allocs_of(key(*item.job)));
   w.end_object();
 }
 
@@ -168,12 +167,10 @@ class Statuses {
       TRY(const bool wanted, filter->matches(*job));
       if (!wanted) return Unit{};
     }
-    Listed item{.job = job,
-                .allocs = view_.allocs_of(key(*job)),
-                .children = {},
-                .changed = job->modify_index,
-                .latest = nullptr};
-    for (const auto& alloc : item.allocs) item.changed = std::max(item.changed, alloc->modify_index);
+    Listed item{.job = job, .children = {}, .changed = job->modify_index, .latest = nullptr};
+    view_.each_brief_of(key(*job), [&](const model::AllocBrief& alloc) {
+      item.changed = std::max(item.changed, alloc.modify_index);
+    });
     for (const auto& deployment : view_.deployments_of(key(*job)))
       if (!item.latest || item.latest->create_index < deployment->create_index) item.latest = deployment;
     found_.push_back(std::move(item));
@@ -222,7 +219,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobStatu
       out.next_token = token_of(item);
       continue;
     }
-    write_status(w, item);
+    write_status(w, item, view);
   }
   w.end_array();
   out.json = std::make_shared<const std::string>(w.take());

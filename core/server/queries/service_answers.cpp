@@ -107,7 +107,8 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobServi
   const model::JobKey job{query.ns, JobId{request.id}};
   if (!view.job(job)) return no_instances(view);
   Registrations all;
-  for (const auto& alloc : view.allocs_of(job))
+  const auto has_services = [&](const model::AllocBrief& one) { return !view.services_of(one.id()).empty(); };
+  for (const auto& alloc : view.pick_of(job, has_services))
     for (auto& one : view.services_of(alloc->id)) all.push_back(std::move(one));
   return page_of_instances(std::move(all), view, query);
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/cluster/cluster.h"
+#include "core/model/job/after.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/queries/dry_run.h"
@@ -20,27 +21,29 @@ using model::ClientStatus;
 using model::JobKey;
 using model::StateView;
 
-// The state in which everything is tried.
+// The state in which everything is tried. Ended allocations are mostly on the disk, so it gets those of a job
+// only when they are needed.
 class Copy {
  public:
-  explicit Copy(const StateView& from) : index_(from.index()) {
+  explicit Copy(const StateView& from) : from_(from), index_(from.index()) {
     std::vector<model::Change> changes;
     const auto add = [&](model::Fact fact) { changes.push_back({index_, std::move(fact)}); };
     std::vector<AllocPtr> allocs;
     from.each_node([&](const model::NodePtr& node) {
       add(model::NodeChanged{node});
-      for (auto& alloc : from.allocs_on(node->id))
+      for (auto& alloc : from.pick_on(node->id, model::holds_room))
         if (!from.job(alloc->job_key())) allocs.push_back(std::move(alloc));
     });
     from.each_job([&](const model::JobPtr& job) {
       add(model::JobChanged{job});
-      for (auto& alloc : from.allocs_of(model::key(*job))) allocs.push_back(std::move(alloc));
+      for (auto& alloc : from.pick_of(model::key(*job), model::holds_room))
+        allocs.push_back(std::move(alloc));
     });
     for (std::size_t kind = 0; kind < words(model::RecordKind{}).size(); ++kind)
       from.each_record(static_cast<model::RecordKind>(kind),
                        [&](const model::RecordPtr& record) { add(model::RecordChanged{record}); });
     for (auto& alloc : allocs) {  // tasks end at once here
-      if (!alloc->server_terminal() || alloc->client_terminal()) continue;
+      if (!alloc->server_terminal()) continue;
       auto ended = *alloc;
       ended.client_status = ClientStatus::complete;
       alloc = std::make_shared<const model::Allocation>(std::move(ended));
@@ -53,6 +56,14 @@ class Copy {
   const StateView& view() const { return *view_; }
   Index index() const { return index_; }
 
+  void add_ended(const JobKey& job) {
+    if (!with_ended_.insert(job).second) return;
+    std::vector<model::Change> changes;
+    for (auto& alloc : from_.pick_of(job, &model::AllocBrief::client_terminal))
+      changes.push_back({index_, model::AllocChanged{std::move(alloc)}});
+    cluster_.apply(changes);
+    view_ = cluster_.snapshot();
+  }
   void put(std::vector<model::Fact> facts) {
     if (facts.empty()) return;
     index_ = index_.next();
@@ -69,6 +80,8 @@ class Copy {
   }
 
  private:
+  const StateView& from_;
+  std::set<JobKey> with_ended_;
   model::Cluster cluster_;
   std::shared_ptr<const StateView> view_;
   Index index_;
@@ -206,8 +219,7 @@ class Simulation {
   }
 
   std::vector<AllocPtr> open_jobs_on(const NodeId& node) {
-    auto allocs = copy_.view().allocs_on(node);
-    std::erase_if(allocs, [](const AllocPtr& alloc) { return alloc->terminal(); });
+    auto allocs = copy_.view().pick_on(node, model::is_live);
     for (const auto& alloc : allocs) open(alloc->job_key(), model::trigger::kNodeDrain);
     return allocs;
   }
@@ -227,7 +239,13 @@ class Simulation {
   // Whether anything changed.
   bool evaluate(const JobKey& key, const char* trigger) {
     const auto job = copy_.view().job(key);
-    if (job && paced_.insert(key).second) copy_.put({model::JobChanged{without_pauses(*job)}});
+    copy_.add_ended(key);
+    if (job && paced_.insert(key).second) {
+      copy_.put({model::JobChanged{without_pauses(*job)}});
+      for (const auto& text : model::awaited_by(*job))
+        if (const auto awaited = model::read_awaited(text); awaited.ok())
+          copy_.add_ended({key.ns, awaited->job});
+    }
     model::Evaluation eval;
     eval.id = {make_uuid(rng_)};
     eval.ns = key.ns;
@@ -307,10 +325,9 @@ class Simulation {
     const auto job = copy_.view().job(key);
     std::map<std::string, std::pair<AllocPtr, AllocPtr>> pairs;
     const auto each = [&](const StateView& view, AllocPtr std::pair<AllocPtr, AllocPtr>::*side) {
-      for (const auto& alloc : view.allocs_of(key))
-        if (!alloc->terminal())
-          pairs[alloc->name + (job && job->everywhere(alloc->task_group) ? " " + alloc->node_id.text : "")].*
-              side = alloc;
+      for (const auto& alloc : view.pick_of(key, model::is_live))
+        pairs[alloc->name + (job && job->everywhere(alloc->task_group) ? " " + alloc->node_id.text : "")].*
+            side = alloc;
     };
     each(before_, &std::pair<AllocPtr, AllocPtr>::first);
     each(copy_.view(), &std::pair<AllocPtr, AllocPtr>::second);

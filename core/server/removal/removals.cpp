@@ -45,10 +45,10 @@ RemovalFacts::Node node_facts(const model::StateView& view, const model::Machine
   if (node->eligibility == model::Eligibility::eligible) return eligible;
   if (node->away()) return drained;
   if (node->drain || !model::moves_off(view, id).empty()) return draining;
-  const auto allocs = view.allocs_on(id);
+  const auto allocs = view.pick_on(id, model::holds_room);
   if (!std::ranges::all_of(allocs, &model::Allocation::terminal)) return busy;
   if (hands_over_image(view, id)) return draining;
-  return std::ranges::all_of(allocs, &model::Allocation::client_terminal) ? drained : draining;
+  return allocs.empty() ? drained : draining;
 }
 
 RemovalFacts::Server server_facts(const raft::StatusReport& raft, const ServerId& id, Instant now) {

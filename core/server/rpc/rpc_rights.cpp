@@ -72,9 +72,8 @@ bool runs_on(const model::StateView& view, const model::Workload& task, const No
 
 // Such a node gets the job's new version a little earlier than it would with the next allocation.
 bool is_asked_to_prefetch(const model::StateView& view, const NodeId& node, const model::JobKey& job) {
-  return std::ranges::any_of(view.allocs_on(node), [&](const model::AllocPtr& alloc) {
-    return !alloc->terminal() && alloc->desired_transition.prefetch.value_or(false) &&
-           alloc->job_key() == job;
+  return std::ranges::any_of(view.pick_on(node, model::is_live), [&](const model::AllocPtr& alloc) {
+    return alloc->desired_transition.prefetch.value_or(false) && alloc->job_key() == job;
   });
 }
 

@@ -115,10 +115,9 @@ Result<BackupStep> BackupStep::of(Setting& s, const std::string& ns, const std::
 }
 
 std::vector<model::AllocPtr> BackupStep::users() const {
-  auto allocs = s_->view.allocs_on(volume_.node);
+  auto allocs = s_->view.pick_on(volume_.node, model::holds_room);
   std::erase_if(allocs, [&](const model::AllocPtr& alloc) {
-    return alloc->ns != volume_.ns || alloc->client_terminal() ||
-           model::host_volume_request(*alloc, volume_.name) == nullptr;
+    return alloc->ns != volume_.ns || model::host_volume_request(*alloc, volume_.name) == nullptr;
   });
   return allocs;
 }

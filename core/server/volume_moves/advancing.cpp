@@ -6,10 +6,8 @@
 namespace core::server {
 
 std::vector<model::AllocPtr> users_of_move(const model::StateView& view, const model::VolumeMove& move) {
-  auto allocs = view.allocs_on(move.source);
-  std::erase_if(allocs, [&](const model::AllocPtr& alloc) {
-    return alloc->client_terminal() || !move.is_used_by(*alloc);
-  });
+  auto allocs = view.pick_on(move.source, model::holds_room);
+  std::erase_if(allocs, [&](const model::AllocPtr& alloc) { return !move.is_used_by(*alloc); });
   return allocs;
 }
 

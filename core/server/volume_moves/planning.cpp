@@ -59,9 +59,9 @@ class MovePlanner {
         leftovers_.emplace(move.failed() ? move.target : move.source, volume.id);
     });
     view.each_job([&](const model::JobPtr& job) { add_users(job); });
-    for (const auto& alloc : view.allocs_on(source_->id))
+    for (const auto& alloc : view.pick_on(source_->id, model::is_live))
       if (const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr)
-        if (!alloc->terminal()) add_user(volume_user(alloc->job, *group, alloc->name));
+        add_user(volume_user(alloc->job, *group, alloc->name));
   }
 
   const std::map<std::string, MadeVolume>& volumes() const { return here_; }

@@ -106,7 +106,9 @@ void Draft::remove(const model::NodePtr& gone) {
   note(dirty_.nodes, gone->id, gone, nullptr, Extent::whole);
   touch_table(Table::nodes);
   emit(model::NodeRemoved{gone->id, gone});
-  for (const auto& alloc : before_.allocs_on(gone->id)) drop_services(alloc->id);
+  std::set<core::AllocId> allocs;  // sorted, because the order of briefs differs between servers
+  before_.each_brief_on(gone->id, [&](const model::AllocBrief& alloc) { allocs.insert(alloc.id()); });
+  for (const auto& id : allocs) drop_services(id);
 }
 
 // ---- evaluations -----------------------------------------------------------------------------------

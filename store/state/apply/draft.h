@@ -124,6 +124,7 @@ class Draft {
   bool any_job(const std::function<bool(const model::Job&)>& is) const;
   bool any_node(const std::function<bool(const model::Node&)>& is) const;
   bool any_record(model::RecordKind kind, const std::function<bool(const model::Record&)>& is) const;
+  // Only those that have not ended.
   void each_alloc_on(const core::NodeId& node,
                      const std::function<void(const model::Allocation&)>& visit) const;
 

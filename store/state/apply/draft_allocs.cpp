@@ -93,10 +93,10 @@ std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
 // Allocations never change their node.
 void Draft::each_alloc_on(const core::NodeId& node,
                           const std::function<void(const model::Allocation&)>& visit) const {
-  for (const auto& alloc : before_.allocs_on(node))
+  for (const auto& alloc : before_.pick_on(node, model::holds_room))
     if (!dirty_.allocs.contains(alloc->id)) visit(*alloc);
   for (const auto& [id, mark] : dirty_.allocs)
-    if (mark.now && mark.now->node_id == node) visit(*mark.now);
+    if (mark.now && mark.now->node_id == node && !mark.now->client_terminal()) visit(*mark.now);
 }
 
 }  // namespace store::state

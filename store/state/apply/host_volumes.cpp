@@ -17,8 +17,7 @@ using model::RecordKind;
 Status check_no_users(const MadeVolume& volume, const Draft& draft) {
   std::string users;
   draft.each_alloc_on(volume.node, [&](const model::Allocation& alloc) {
-    if (alloc.ns != volume.ns || alloc.client_terminal() || !model::host_volume_request(alloc, volume.name))
-      return;
+    if (alloc.ns != volume.ns || !model::host_volume_request(alloc, volume.name)) return;
     users += (users.empty() ? "" : " ") + alloc.id.text;
   });
   if (users.empty()) return core::ok_status();

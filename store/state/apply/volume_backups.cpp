@@ -19,8 +19,7 @@ Status check_backup_step(const model::VolumeBackupsChanged& event, const model::
   bool used = false;
   if (event.unused)
     draft.each_alloc_on(stored.node, [&](const model::Allocation& alloc) {
-      used = used || (alloc.ns == stored.ns && !alloc.client_terminal() &&
-                      model::host_volume_request(alloc, stored.name) != nullptr);
+      used = used || (alloc.ns == stored.ns && model::host_volume_request(alloc, stored.name) != nullptr);
     });
   if (used) return core::Error{core::Errc::conflict, "an allocation still uses volume " + event.id};
   if (event.volume && event.volume->node != stored.node)

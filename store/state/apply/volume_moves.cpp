@@ -50,9 +50,8 @@ Status check_move_step(const VolumeMove& move, const model::VolumeMoveAdvanced& 
       return move_conflict("volume " + volume.id + " " + volume.hold);
   if (event.to == MoveStage::stopping) return core::ok_status();
   bool used = false;
-  draft.each_alloc_on(move.source, [&](const model::Allocation& alloc) {
-    used = used || (!alloc.client_terminal() && move.is_used_by(alloc));
-  });
+  draft.each_alloc_on(move.source,
+                      [&](const model::Allocation& alloc) { used = used || move.is_used_by(alloc); });
   if (used) return move_conflict("an allocation still uses a volume of the move");
   if (event.to == MoveStage::finishing) return core::ok_status();
   if (!draft.node(move.target)) return move_conflict("the target of the move is gone");

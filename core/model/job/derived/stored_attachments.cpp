@@ -32,8 +32,8 @@ KnownRevisions known_revisions(const JobPtr& stored, const StateView& view) {
     });
   };
   take(*stored);
-  for (const auto& alloc : view.allocs_of(key(*stored)))
-    if (!alloc->terminal() && alloc->job) take(*alloc->job);
+  for (const auto& alloc : view.pick_of(key(*stored), is_live))
+    if (alloc->job) take(*alloc->job);
   return known;
 }
 
