@@ -3,8 +3,10 @@
 
 #include <catch2/catch.hpp>
 #include <map>
+#include <set>
 #include <string>
 
+#include "core/base/containers/run_set.h"
 #include "core/base/rng.h"
 
 using core::Rng;
@@ -151,4 +153,47 @@ TEST_CASE("what no snapshot and no set holds is freed", "[model][cow]") {
   CHECK(!first.expired());
   view.reset();
   CHECK(first.expired());  // no inner node keeps the old version as its boundary
+}
+
+namespace {
+
+struct Numbered {
+  using Key = std::uint64_t;
+  Key key() const { return number; }
+  static std::uint64_t head(Key key) { return key / 100; }
+  static Key last() { return ~Key{0}; }
+  std::uint64_t number = 0;
+};
+
+}  // namespace
+
+TEST_CASE("a set of runs and its snapshots have what a std::set has", "[cow_set]") {
+  using Set = core::model::RunSet<Numbered>;
+  const auto seed = GENERATE(range(std::uint64_t{1}, std::uint64_t{7}));
+  core::Rng rng(seed);
+  const auto drawn = [&] { return rng.below(50) == 0 ? Numbered::last() : rng.below(1500); };
+  Set set;
+  std::set<std::uint64_t> plain;
+  std::vector<Numbered> first(seed % 3 * 300);
+  for (auto& one : first) plain.insert(one.number = drawn());
+  set.fill(first);
+  std::vector<std::pair<Set::View, std::set<std::uint64_t>>> views;
+  for (int step = 0; step < 24'000; ++step) {
+    const auto number = drawn();
+    if (step / 8000 != 1 && rng.below(4) > 0) {  // the middle third empties it
+      set.insert({number});
+      plain.insert(number);
+    } else {
+      set.erase(number);
+      plain.erase(number);
+    }
+    if (rng.below(400) == 0) views.emplace_back(set.snapshot(), plain);
+  }
+  for (const auto& [view, then] : views) {
+    const auto from = drawn();
+    std::vector<std::uint64_t> found;
+    view.scan(from, [&](const Numbered& one) { return found.push_back(one.number), true; });
+    REQUIRE(found == std::vector(then.lower_bound(from), then.end()));
+    REQUIRE((view.find(from) != nullptr) == then.contains(from));
+  }
 }
