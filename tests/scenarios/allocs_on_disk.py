@@ -63,11 +63,11 @@ def allocs_on_disk(results: Results) -> None:
 
 def lost_row(results: Results) -> None:
     with Agent(False) as agent:
-        fleet.submit(agent, DONE)
-        host.until('the job is done', lambda: settled(agent, 'done', 3, 'complete'))
-        before = whole(agent, 'done')
-        host.until('the database has the allocations', lambda: agent.command(
-            'operator', 'sql', "SELECT 'n=' || count(*) FROM alloc WHERE client_status = 'complete'")[1].count('n=3'))
+        fleet.submit(agent, RUNS)
+        host.until('the job runs', lambda: settled(agent, 'runs', 1, 'running'))
+        before = whole(agent, 'runs')
+        host.until('the database has the allocation', lambda: agent.command(
+            'operator', 'sql', "SELECT 'n=' || count(*) FROM alloc WHERE client_status = 'running'")[1].count('n=1'))
         agent.stop()
         agent.start()
         path = agent.data / 'server/state.db'
@@ -78,8 +78,8 @@ def lost_row(results: Results) -> None:
         agent.process.wait(60)
         results.check(path.with_suffix('.db.damaged').exists(), 'the damaged database is not set aside')
         agent.start()
-        host.until('the state is rebuilt', lambda: settled(agent, 'done', 3, 'complete'))
-        results.equal('the allocations after the rebuild', lasting(whole(agent, 'done')), lasting(before))
+        host.until('the state is rebuilt', lambda: settled(agent, 'runs', 1, 'running'))
+        results.equal('the scores after the rebuild', whole(agent, 'runs')[0]['Metrics'], before[0]['Metrics'])
 
 
 SCENARIOS = [Scenario('allocs-on-disk', [], allocs_on_disk), Scenario('allocs-on-disk-damaged', [], lost_row)]

@@ -40,7 +40,8 @@ struct AllocBatch {
   bool migrates = false, has_volumes = false;
   std::shared_ptr<const AllocDisk> disk;  // null: everything stays in memory
   std::mutex* mutex = nullptr;            // the disk's, for AllocPlace::doc and AllocRecord::states
-  mutable std::size_t members = 0;        // only for the thread that writes
+  // Only for the thread that writes: its allocations, and their records among the table's newest changes.
+  mutable std::size_t members = 0, recent = 0;
 
   bool is_that_of(const Allocation& alloc) const;
 };
@@ -87,8 +88,9 @@ struct AllocRecord {
   // So that a list of a node's allocations reads nothing but their records.
   bool migrates : 1 = false, may_wait : 1 = false, replaced : 1 = false, reserves : 1 = false;
   bool canary : 1 = false, judged : 1 = false, healthy : 1 = false;
-  std::uint16_t transition = 0;     // two bits for each member
-  mutable bool superseded = false;  // only for the thread that writes
+  std::uint16_t transition = 0;  // two bits for each member
+  // Only for the thread that writes: the table no longer has this record; it waits to be left to the disk.
+  mutable bool superseded = false, leaving = false;
   Timestamp health_at;
   Index health_index;
   SharedBytes notes;                                   // alloc_notes.h

@@ -9,6 +9,9 @@
 namespace core::model {
 namespace {
 
+// To leave, an allocation may have to be read. A write ends on the server's loop, so only a few leave then.
+constexpr std::size_t kLeavingAfterWrite = 16;
+
 // The items of one node or batch, in id order.
 template <class View, class Visit>
 void each_with_serial(const View& view, std::uint64_t serial, Visit&& visit) {
@@ -40,6 +43,9 @@ void fill_from(CowSet<T, Order>& set, const std::vector<RecordOfAlloc>& records,
   });
   set.fill(std::move(entries));
 }
+
+bool has_recent_change(const AllocBatch& batch) { return batch.recent > 0; }
+bool has_migrating_group(const AllocBatch& batch) { return batch.migrates; }
 
 }  // namespace
 
@@ -77,16 +83,41 @@ class AllocTable::View::Brief final : public AllocBrief {
   mutable std::unique_ptr<Allocation> read_;  // used again, with the memory of its texts
 };
 
+AllocPtr AllocTable::View::find(const AllocId& id) const {
+  const auto key = IdKey::of(id.text);
+  if (const auto record = records_.find(key)) return unpack(record);
+  const auto entry = ended_->find(key);
+  return entry ? ended_->read(*entry) : nullptr;
+}
+
+std::shared_ptr<const void> AllocTable::View::identity(const AllocId& id) const {
+  const auto key = IdKey::of(id.text);
+  if (auto record = records_.find(key)) return record;
+  return ended_->find(key);
+}
+
 void AllocTable::View::scan(std::string_view from,
                             const std::function<bool(const Allocation&)>& visit) const {
+  bool going = true;
+  auto ended = ended_->first_from(IdKey::of(from), false);
+  const auto visit_ended = [&](const AllocRecord* before) {
+    while (going && ended && (before == nullptr || IdKey{ended->id, {}} < before->place->key())) {
+      going = visit(*ended_->read(*ended));
+      ended = ended_->first_from({ended->id, {}}, true);
+    }
+  };
   Allocation alloc;
   records_.scan(IdKey::of(from), [&](const RecordOfAlloc& record) {
+    visit_ended(record.get());
+    if (!going) return false;
     unpack(record, alloc);
-    return visit(alloc);
+    return going = visit(alloc);
   });
+  visit_ended(nullptr);
 }
 
 void AllocTable::View::each_on(const NodeId& node, const VisitBrief& visit) const {
+  ended_->each_on(node, visit);
   const auto known = nodes_.find(node.text);
   if (!known) return;
   Brief brief(*this);
@@ -108,6 +139,7 @@ void AllocTable::View::each_of(const JobKey& job, const VisitBrief& visit) const
     if (batch->job_id == job.id && batch->ns == job.ns) batches.push_back(batch->serial);
   });
   each_in(batches, visit);
+  ended_->each_of(job, visit);
 }
 
 void AllocTable::View::each_of(const EvalId& eval, const VisitBrief& visit) const {
@@ -116,6 +148,7 @@ void AllocTable::View::each_of(const EvalId& eval, const VisitBrief& visit) cons
     if (batch->eval_id == eval) batches.push_back(batch->serial);
   });
   each_in(batches, visit);
+  ended_->each_of(eval, visit);
 }
 
 std::vector<AllocPtr> AllocTable::View::stopping_on(const NodeId& node) const {
@@ -149,7 +182,8 @@ void AllocTable::View::each_stopping_node(const std::function<void(const NodeId&
 // ---- writing ---------------------------------------------------------------------------------
 
 void AllocTable::put(const Allocation& alloc) {
-  const auto before = records_.now().find(IdKey::of(alloc.id.text));
+  auto before = records_.now().find(IdKey::of(alloc.id.text));
+  if (!before) before = bring_back(alloc.id);
   const bool stays = before && is_place_of(*before->place, alloc);
   if (before) {
     recall_bulk(*before, !stays);
@@ -171,20 +205,36 @@ void AllocTable::put(const Allocation& alloc) {
     if (before) count_use(before, false);
     count_use(now, true);
   }
-  if (disk_) bulky_.push_back(std::move(now));
+  if (!disk_) return;
+  // Only a migration depends on it. Otherwise it saves later reads, and one entry must not take too long.
+  const auto& batch = *now->place->batch;
+  if (batch.recent++ == 0 && (batch.migrates || brought_back_ < EndedAllocs::kOfJobMax))
+    for (const auto& id : ended_.ids_of(alloc.job_key())) bring_back(id);
+  bulky_.push_back(std::move(now));
+}
+
+// Ended allocations leave faster than they can end, and in proportion to the work that was asked for.
+void AllocTable::end_changes(std::size_t count) {
+  brought_back_ = 0;
+  leave_to_disk(2 * count);
 }
 
 void AllocTable::erase(const AllocId& id) {
-  const auto before = records_.now().find(IdKey::of(id.text));
-  if (!before) return;
-  recall_bulk(*before, true);
-  before->superseded = true;
-  forget_stopping(*before);
-  count_use(before, false);
-  records_.erase(before->place->key());
-  by_node_.erase(ordered::RecordsByNode::key(*before));
-  places_.erase(ordered::PlacesByBatch::key(*before->place));
-  leave(*before->place);
+  if (const auto before = records_.now().find(IdKey::of(id.text)))
+    remove(before);
+  else
+    ended_.take(id);
+}
+
+void AllocTable::remove(const RecordOfAlloc& record) {
+  recall_bulk(*record, true);
+  record->superseded = true;
+  forget_stopping(*record);
+  count_use(record, false);
+  records_.erase(record->place->key());
+  by_node_.erase(ordered::RecordsByNode::key(*record));
+  places_.erase(ordered::PlacesByBatch::key(*record->place));
+  leave(*record->place);
 }
 
 std::shared_ptr<const AllocBatch> AllocTable::batch_for(const Allocation& alloc) {
@@ -292,6 +342,7 @@ AllocTable::View AllocTable::snapshot() {
   out.batches_by_eval_ = batches_by_eval_.snapshot();
   out.nodes_ = nodes_.snapshot();
   out.stopping_by_name_ = stopping_by_name_.snapshot();
+  out.ended_ = ended_.snapshot();
   out.any_migrates_ = migrating_batches_ > 0;
   return out;
 }
@@ -301,6 +352,7 @@ AllocTable::View AllocTable::snapshot() {
 void AllocTable::keep_on(std::shared_ptr<const AllocDisk> disk, std::size_t recent) {
   ASSERT(known_nodes_.empty());
   disk_ = std::move(disk);
+  ended_.keep_on(disk_);
   recent_ = recent;
 }
 
@@ -311,6 +363,12 @@ void AllocTable::load(const Allocation& alloc) {
   count_use(loaded_.back(), true);
 }
 
+bool AllocTable::load_ended(const Allocation& outline) {
+  if (!disk_ || !ended_.accepts(outline)) return false;
+  ended_.load(outline);
+  return true;
+}
+
 // Each function only reads shared data, and writes to a different set.
 void AllocTable::fill(const Cluster::Together& together) {
   const auto all = std::exchange(loaded_, {});
@@ -318,20 +376,82 @@ void AllocTable::fill(const Cluster::Together& together) {
   const auto place = [](const RecordOfAlloc& record) -> const auto& { return record->place; };
   together({[&] { fill_from(records_, all, itself); }, [&] { fill_from(by_node_, all, itself); },
             [&] { fill_from(places_, all, place); }});
+  ended_.fill([&](const JobKey& job) { return any_batch_of(job, has_migrating_group); }, together);
 }
 
 void AllocTable::begin_write() { being_written_ = bulky_.size(); }
 
 void AllocTable::end_write() {
+  std::vector<RecordOfAlloc> aged;
   for (auto written = std::exchange(being_written_, 0); written > 0 && bulky_.size() > recent_; --written) {
-    if (!bulky_.front()->superseded) drop_bulk(*bulky_.front());
+    const auto& batch = *aged.emplace_back(std::move(bulky_.front()))->place->batch;
     bulky_.pop_front();
+    if (--batch.recent == 0) queue_ended({batch.ns, batch.job_id});
+  }
+  leave_to_disk(kLeavingAfterWrite);
+  for (const auto& record : aged)
+    if (!record->superseded && !record->leaving) drop_bulk(*record);
+}
+
+bool AllocTable::any_batch_of(const JobKey& job, bool (*is)(const AllocBatch&)) const {
+  bool found = false;
+  each_batch_of(batches_by_job_.now(), job.id.text, [&](const auto& batch) {
+    found = found || (batch->job_id == job.id && batch->ns == job.ns && is(*batch));
+  });
+  return found;
+}
+
+void AllocTable::queue_ended(const JobKey& job) {
+  if (any_batch_of(job, has_recent_change)) return;
+  each_batch_of(batches_by_job_.now(), job.id.text, [&](const auto& batch) {
+    if (batch->job_id != job.id || batch->ns != job.ns || batch->migrates) return;
+    each_with_serial(places_.now(), batch->serial, [&](const auto& place) {
+      auto record = records_.now().find(place->key());
+      if (record->client_terminal() && !std::exchange(record->leaving, true))
+        leaving_.push_back(std::move(record));
+    });
+  });
+}
+
+void AllocTable::leave_to_disk(std::size_t most) {
+  std::optional<JobKey> job;
+  bool rests = false, migrates = false;
+  for (Allocation alloc; most > 0 && !leaving_.empty(); leaving_.pop_front()) {
+    const auto& record = leaving_.front();
+    record->leaving = false;
+    if (record->superseded) continue;
+    unpack(record, alloc);
+    if (job != alloc.job_key()) {
+      job = alloc.job_key();
+      rests = !any_batch_of(*job, has_recent_change);
+      migrates = any_batch_of(*job, has_migrating_group);
+    }
+    if (!rests || !ended_.accepts(alloc)) {
+      drop_bulk(*record);
+      continue;
+    }
+    remove(record);
+    ended_.add(alloc, migrates);
+    --most;
   }
 }
 
+RecordOfAlloc AllocTable::bring_back(const AllocId& id) {
+  const auto alloc = ended_.take(id);
+  if (!alloc) return nullptr;
+  ++brought_back_;
+  auto record = make_record(*alloc, join(*alloc, true), notes_.pack(*alloc), true);
+  places_.put(record->place);
+  records_.put(record);
+  by_node_.put(record);
+  return record;
+}
+
 void AllocTable::recall() {
+  for (const auto& record : bulky_) --record->place->batch->recent;
   bulky_.clear();
   being_written_ = 0;
+  ended_.recall();
   if (disk_) records_.now().each([](const RecordOfAlloc& record) { recall_bulk(*record, true); });
 }
 

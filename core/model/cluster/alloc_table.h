@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // The allocations of a cluster: their records (alloc_record.h), the indexes over them, and what they use of
 // each node.
+//
+// With a disk, a job is at rest once none of the newest changes is of its allocations. Those that have ended
+// then lose their records (ended_allocs.h). They get them back with the job's next change, because whoever
+// reacts to a change goes through all allocations of the job.
 #pragma once
 
 #include <deque>
@@ -9,6 +13,7 @@
 #include "core/model/cluster/alloc_notes.h"
 #include "core/model/cluster/alloc_record.h"
 #include "core/model/cluster/cluster_sets.h"
+#include "core/model/cluster/ended_allocs.h"
 
 namespace core::model {
 namespace ordered {
@@ -63,7 +68,8 @@ class AllocTable {
   // As the functions of StateView. May be used on any thread.
   class View {
    public:
-    RecordOfAlloc find(const AllocId& id) const { return records_.find(IdKey::of(id.text)); }
+    AllocPtr find(const AllocId& id) const;
+    std::shared_ptr<const void> identity(const AllocId& id) const;
     void scan(std::string_view from, const std::function<bool(const Allocation&)>& visit) const;
     void each_on(const NodeId& node, const VisitBrief& visit) const;
     void each_of(const JobKey& job, const VisitBrief& visit) const;
@@ -84,18 +90,23 @@ class AllocTable {
     BatchesByEval::View batches_by_eval_;
     Nodes::View nodes_;
     Named::View stopping_by_name_;
+    std::shared_ptr<const EndedAllocs::View> ended_;
     bool any_migrates_ = false;
   };
 
   void put(const Allocation& alloc);
   void erase(const AllocId& id);
+  // Follows each batch of changes to the cluster.
+  void end_changes(std::size_t count);
   // By how much the use of nodes has changed since the last call.
   std::map<NodeId, Amount> take_added_uses();
   View snapshot();
 
   // As the functions of Cluster.
   void keep_on(std::shared_ptr<const AllocDisk> disk, std::size_t recent);
+  bool has_disk() const { return disk_ != nullptr; }
   void load(const Allocation& alloc);
+  bool load_ended(const Allocation& outline);
   void fill(const Cluster::Together& together);
   void begin_write();
   void end_write();
@@ -112,6 +123,11 @@ class AllocTable {
   void note_stopping(const RecordOfAlloc& record);
   void forget_stopping(const AllocRecord& record);
   void count_use(const RecordOfAlloc& record, bool added);
+  void remove(const RecordOfAlloc& record);
+  bool any_batch_of(const JobKey& job, bool (*is)(const AllocBatch&)) const;
+  RecordOfAlloc bring_back(const AllocId& id);
+  void queue_ended(const JobKey& job);
+  void leave_to_disk(std::size_t most);
 
   Records records_;
   RecordsByNode by_node_, stopping_by_node_;
@@ -133,6 +149,9 @@ class AllocTable {
   std::size_t recent_ = 0;
   std::deque<RecordOfAlloc> bulky_;  // whose bulky parts were not dropped yet, oldest first
   std::size_t being_written_ = 0;    // so many of them are on the disk once the write has ended
+  EndedAllocs ended_;
+  std::deque<RecordOfAlloc> leaving_;  // ended, and of jobs that were at rest
+  std::size_t brought_back_ = 0;       // by the present batch of changes
 };
 
 }  // namespace core::model

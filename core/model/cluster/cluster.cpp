@@ -52,11 +52,10 @@ class ClusterView final : public StateView {
     });
   }
   EvalPtr eval(const EvalId& id) const override { return evals_.find(id.text); }
-  AllocPtr alloc(const AllocId& id) const override {
-    const auto record = allocs_.find(id);
-    return record ? unpack(record) : nullptr;
+  AllocPtr alloc(const AllocId& id) const override { return allocs_.find(id); }
+  std::shared_ptr<const void> alloc_identity(const AllocId& id) const override {
+    return allocs_.identity(id);
   }
-  std::shared_ptr<const void> alloc_identity(const AllocId& id) const override { return allocs_.find(id); }
   RequestPtr request(const RequestId& id) const override { return requests_.find(id); }
   void each_node(const std::function<void(const NodePtr&)>& visit) const override { nodes_.each(visit); }
   void each_job(const std::function<void(const JobPtr&)>& visit) const override { jobs_.each(visit); }
@@ -299,6 +298,7 @@ void Cluster::apply(const std::vector<Change>& changes) {
     if (change.fact.is<ServiceChanged>() || change.fact.is<ServiceRemoved>()) advance_services(change.index);
     advance(change.index);
   }
+  tables_->allocs.end_changes(changes.size());
   tables_->store_uses();
 }
 
@@ -321,6 +321,11 @@ void Cluster::load(const Allocation& alloc) {
   tables_->allocs.load(alloc);
 }
 
+bool Cluster::load_ended(const Allocation& outline) {
+  advance(outline.modify_index);
+  return tables_->allocs.load_ended(outline);
+}
+
 void Cluster::end_loading(const Together& together) {
   tables_->newest.reset();
   tables_->allocs.fill(together);
@@ -330,8 +335,12 @@ void Cluster::end_loading(const Together& together) {
 void Cluster::keep_on(std::shared_ptr<const AllocDisk> disk, std::size_t recent) {
   tables_->allocs.keep_on(std::move(disk), recent);
 }
+bool Cluster::has_disk() const { return tables_->allocs.has_disk(); }
 void Cluster::begin_write() { tables_->allocs.begin_write(); }
-void Cluster::end_write() { tables_->allocs.end_write(); }
+void Cluster::end_write() {
+  tables_->newest.reset();
+  tables_->allocs.end_write();
+}
 void Cluster::recall() { tables_->allocs.recall(); }
 
 void Cluster::advance(Index index) {

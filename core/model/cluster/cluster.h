@@ -39,12 +39,17 @@ class Cluster {
   void fill(std::vector<AllocPtr> allocs, const Together& together = one_by_one);
   // The same in steps: load() each allocation, and then call end_loading() before anything else.
   void load(const Allocation& alloc);
+  // In place of load(), for an allocation that has ended and stays on the disk. `outline` needs only what
+  // EndedAllocs::load() uses. False: the cluster cannot leave it there, so load() it.
+  bool load_ended(const Allocation& outline);
   void end_loading(const Together& together = one_by_one);
 
   // From now on the bulky parts of allocations are left on this disk: those that are loaded, and those that
-  // were written and are not among the `recent` newest changes. REQUIRES: the cluster has no allocations; a
-  // change reaches the disk only after apply().
+  // were written and are not among the `recent` newest changes. Ended allocations are left there whole,
+  // unless their job has one of these changes. REQUIRES: the cluster has no allocations; a change reaches the
+  // disk only after apply().
   void keep_on(std::shared_ptr<const AllocDisk> disk, std::size_t recent);
+  bool has_disk() const;
   // All changes so far are being written, and have been written.
   void begin_write();
   void end_write();

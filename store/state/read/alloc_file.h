@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Lets clusters leave the bulky parts of their allocations in the state database
-// (core/model/cluster/alloc_record.h), which they read through a connection of this object.
+// Lets clusters leave ended allocations, and the bulky parts of the others, in the state database
+// (core/model/cluster/alloc_table.h), which they read through a connection of this object.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Loads all allocations. They are most of a large state, and each can be decoded on its own. So two threads,
 // each with its own connection, decode the next part of the table, of which the cluster then makes its small
-// records. Nothing writes meanwhile, and the result does not depend on which thread did what.
+// records. The row of an ended allocation is only checked against its digest, if it can stay in the file.
+// Nothing writes meanwhile, and the result does not depend on which thread did what.
 #include <array>
 #include <atomic>
 #include <functional>
@@ -34,25 +35,29 @@ void do_by_two(const std::vector<std::function<void()>>& works) {
 // Rows that were read, sorted by `seq`. The allocations have no job yet.
 using AllocRows = std::vector<AllocReader::Read>;
 
-// Rows with `first` <= `seq` <= `last`.
-Status read_rows(Connection& db, AllocReader& reader, std::int64_t first, std::int64_t last, AllocRows& out) {
+using SeqRange = std::pair<std::int64_t, std::int64_t>;  // both ends are included
+
+std::string select_allocs(std::string_view condition) {
+  return "SELECT " + alloc_columns() + " FROM alloc a LEFT JOIN alloc_doc d ON d.alloc = a.seq WHERE " +
+         std::string(condition);
+}
+
+Status read_rows(Connection& db, AllocReader& reader, SeqRange range, bool outline_ended, AllocRows& out) {
   out.clear();
-  TRY(auto rows, db.query("SELECT " + alloc_columns() +
-                              " FROM alloc a LEFT JOIN alloc_doc d ON d.alloc = a.seq"
-                              " WHERE a.seq BETWEEN ?1 AND ?2 ORDER BY a.seq",
-                          first, last));
+  TRY(auto rows,
+      db.query(select_allocs("a.seq BETWEEN ?1 AND ?2 ORDER BY a.seq"), range.first, range.second));
   for (;;) {
     TRY(const bool more, rows.step());
     if (!more) return core::ok_status();
-    TRY(auto read, reader.read(rows));
+    TRY(auto read, reader.read(rows, outline_ended));
     out.push_back(std::move(read));
   }
 }
 
 // Divides the table into parts of at most kRowsAtOnce rows, as ranges of `seq`.
-Result<std::vector<std::pair<std::int64_t, std::int64_t>>> parts_of_table(Connection& db) {
+Result<std::vector<SeqRange>> parts_of_table(Connection& db) {
   constexpr auto kLast = std::numeric_limits<std::int64_t>::max();
-  std::vector<std::pair<std::int64_t, std::int64_t>> out;
+  std::vector<SeqRange> out;
   for (auto from = std::numeric_limits<std::int64_t>::min();;) {
     TRY(const auto first, db.get_integer("SELECT seq FROM alloc WHERE seq >= ?1 ORDER BY seq LIMIT 1", from));
     if (!first) return out;
@@ -77,6 +82,18 @@ Result<model::JobPtr> find_version(Connection& db, Books& books, const model::Jo
   return version->body;
 }
 
+// Replaces an outline by the whole allocation.
+Status read_whole(Connection& db, model::Allocation& alloc) {
+  static const auto kSql = select_allocs("a.id = ?1");
+  TRY(auto row, db.query(kSql, alloc.id.text));
+  TRY(const bool found, row.step());
+  if (!found) return Error{Errc::corrupt, db.path() + ": an index lacks allocation " + alloc.id.text};
+  TRY(auto read, AllocReader().read(row));
+  read.alloc.job = alloc.job;
+  alloc = std::move(read.alloc);
+  return core::ok_status();
+}
+
 Status add_rows(Connection& db, AllocRows& rows, model::Cluster& cluster, Books& books) {
   const model::Allocation* last = nullptr;
   JobBook* book = nullptr;
@@ -90,8 +107,12 @@ Status add_rows(Connection& db, AllocRows& rows, model::Cluster& cluster, Books&
       book = &books.jobs.at(alloc.job_key());
     }
     book->count(row.job_modify_index, 1, alloc.terminal() ? 0 : 1);
-    cluster.load(alloc);
     last = &alloc;
+    if (!row.whole) {
+      if (cluster.load_ended(alloc)) continue;
+      TRY(read_whole(db, alloc));
+    }
+    cluster.load(alloc);
   }
   return core::ok_status();
 }
@@ -110,7 +131,7 @@ Status load_allocs(Connection& db, model::Cluster& cluster, Books& books) {
   for (std::size_t next = 0; next < parts.size();) {
     std::array<Status, 2> outcomes{core::ok_status(), core::ok_status()};
     const auto read = [&](std::size_t i, Connection& from) {
-      outcomes[i] = read_rows(from, readers[i], parts[next + i].first, parts[next + i].second, rows[i]);
+      outcomes[i] = read_rows(from, readers[i], parts[next + i], cluster.has_disk(), rows[i]);
     };
     const std::size_t count = apart && next + 1 < parts.size() ? 2 : 1;
     if (count == 2)

@@ -127,27 +127,40 @@ std::size_t metrics_begin(std::string_view doc) {
 
 std::string alloc_columns() { return columns(kAllocTable, "a") + ", " + columns(kAllocDocTable, "d"); }
 
-Result<AllocReader::Read> AllocReader::read(const Query& query) {
+Result<AllocReader::Read> AllocReader::read(const Query& query, bool outline_ended) {
   TRY(const auto row, read_row(kAllocTable, query));
+  const auto behind = width(kAllocTable);
+  if (query.is_null(behind))
+    return Error{Errc::corrupt, query.path() + ": allocation " + std::string(row.id) +
+                                    " is damaged: its JSON document is missing"};
+  TRY(const auto document, read_row(kAllocDocTable, query, behind));
+  sum_.add(row.digest);
+  documents_.add(document.digest);
   Result<Read> out = Read{.alloc = {}, .job_modify_index = {row.job_modify_index}, .job_type = row.job_type};
   auto& a = out->alloc;
   a.id.text = row.id;
   a.ns = row.ns;
-  a.name = row.name;
   a.eval_id.text = row.eval_id;
   a.node_id.text = row.node_id;
-  a.node_name = row.node_name;
   a.job_id.text = row.job_id;
-  a.job_version = row.job_version;
   a.task_group = row.task_group;
   TRY(read_word(row.desired_status, a.desired_status));
+  TRY(read_word(row.client_status, a.client_status));
+  a.next_allocation = core::AllocId{std::string(row.next_allocation)};
+  a.create_index = {row.create_index};
+  a.modify_index = {row.modify_index};
+  a.alloc_modify_index = {row.alloc_modify_index};
+  a.create_time = {row.create_time};
+  out->whole = !outline_ended || !a.client_terminal();
+  if (!out->whole) return out;
+  a.name = row.name;
+  a.node_name = row.node_name;
+  a.job_version = row.job_version;
   a.desired_description = std::string(row.desired_description);
   TRY(read_json(row.desired_transition.value_or(""), a.desired_transition));
-  TRY(read_word(row.client_status, a.client_status));
   a.client_description = row.client_description;
   TRY(read_json(row.task_states.value_or(""), a.task_states));
   a.previous_allocation = core::AllocId{std::string(row.previous_allocation)};
-  a.next_allocation = core::AllocId{std::string(row.next_allocation)};
   a.followup_eval = core::EvalId{std::string(row.followup_eval)};
   TRY(read_json(row.reschedule.value_or(""), a.reschedule_tracker));
   if (deployment_->text != row.deployment_id)
@@ -156,19 +169,8 @@ Result<AllocReader::Read> AllocReader::read(const Query& query) {
   TRY(read_json(row.health.value_or(""), a.health));
   TRY(read_json(row.preempted.value_or(""), a.preempted_allocations));
   a.preempted_by = core::AllocId{std::string(row.preempted_by)};
-  a.create_index = {row.create_index};
-  a.modify_index = {row.modify_index};
-  a.alloc_modify_index = {row.alloc_modify_index};
-  a.create_time = {row.create_time};
   a.modify_time = {row.modify_time};
-  const auto behind = width(kAllocTable);
-  if (query.is_null(behind))
-    return Error{Errc::corrupt,
-                 query.path() + ": allocation " + a.id.text + " is damaged: its JSON document is missing"};
-  TRY(const auto document, read_row(kAllocDocTable, query, behind));
   TRY(read_doc(document.doc, a));
-  sum_.add(row.digest);
-  documents_.add(document.digest);
   return out;
 }
 

@@ -101,9 +101,11 @@ class AllocReader {
     model::Allocation alloc;  // without its job
     Index job_modify_index;   // the job version it was placed from
     std::string_view job_type;
+    bool whole = true;  // false: an outline for Cluster::load_ended()
   };
-  // Errc::corrupt if a row is damaged or cannot be decoded.
-  Result<Read> read(const Query& query);
+  // Errc::corrupt if a row is damaged or cannot be decoded. With `outline_ended`, it decodes no JSON of an
+  // allocation that has ended.
+  Result<Read> read(const Query& query, bool outline_ended = false);
   // Sums over the rows read so far.
   const RowSum& sum() const { return sum_; }
   const RowSum& documents() const { return documents_; }

@@ -9,6 +9,7 @@
 #include "core/base/rng.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/cluster/cluster.h"
+#include "core/model/cluster/ended_allocs.h"
 #include "core/model/cluster/predecessors.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
@@ -50,7 +51,8 @@ class DrawnAllocs {
     for (int i = 0; i < 14; ++i) ids.push_back(make_uuid(rng_));
     const auto one = ids[0];
     ids.insert(ids.end(), {"a", "zz", "0", one.substr(0, 35), one + "0", one.substr(0, 35) + "G",
-                           one.substr(0, 35) + "A", "00000000-0000-0000-0000-000000000000",
+                           one.substr(0, 35) + "A", one.substr(0, 8) + ids[1].substr(8),
+                           one.substr(0, 8) + ids[2].substr(8), "00000000-0000-0000-0000-000000000000",
                            "ffffffff-ffff-ffff-ffff-ffffffffffff"});
     for (const auto* ns : {"default", "other"})
       for (const auto* name : {"web", "web.g[1]"})
@@ -186,9 +188,12 @@ void check_briefs_and_scan(const StateView& view, DrawnAllocs& drawn) {
       CHECK(brief.terminal() == alloc->terminal());
       CHECK(brief.alloc_modify_index == alloc->alloc_modify_index);
       if (!brief.may_wait) CHECK_FALSE(awaited_predecessor(*alloc, view).has_value());
-      if (!brief.may_keep_data) CHECK(hand_over_of(*alloc, view) == HandOver::none);
-      CHECK(brief.may_reserve == (!alloc->held.empty() || !alloc->shared->networks.empty() ||
-                                  !alloc->task_resources->at("t").networks.empty()));
+      const auto next = view.alloc(*alloc->next_allocation);  // a real successor is of the same job
+      if (!brief.may_keep_data && (!next || next->job_key() == alloc->job_key()))
+        CHECK(hand_over_of(*alloc, view) == HandOver::none);
+      const bool reserves = !alloc->held.empty() || !alloc->shared->networks.empty() ||
+                            !alloc->task_resources->at("t").networks.empty();
+      if (reserves || !brief.client_terminal()) CHECK(brief.may_reserve == reserves);
     });
   }
   const auto from = drawn.id().substr(0, drawn.some(40));
@@ -206,11 +211,10 @@ Change change_of(Allocation alloc, Index index) {
 
 // A cluster with a disk, and one allocation with ports, scores and task events.
 struct OneOnDisk {
-  explicit OneOnDisk(ClientStatus status) {
-    cluster.keep_on(disk, 0);
-    const auto job = test::JobBuilder().share();
-    const auto node = test::NodeBuilder(1).share();
-    put(test::AllocBuilder(job, node, 0).id(test::uuid(1)).build());
+  // With a `recent` of 1, the change of a sibling keeps the job from resting.
+  explicit OneOnDisk(ClientStatus status, std::size_t recent = 1) {
+    cluster.keep_on(disk, recent);
+    put(sibling());
     alloc = test::AllocBuilder(job, node, 1).id(test::uuid(2)).client(status).build();
     alloc.shared.change([](auto& shared) { shared.networks.emplace_back().ip = "10.0.0.1"; });
     AllocMetric metrics;
@@ -221,7 +225,9 @@ struct OneOnDisk {
     states["t"].events.push_back({"Started", {}, "first", {}});
     alloc.task_states = states;
     put(alloc);
+    put(sibling());
   }
+  Allocation sibling() const { return test::AllocBuilder(job, node, 0).id(test::uuid(1)).build(); }
   void put(const Allocation& next) {
     const auto change = change_of(next, cluster.index().next());
     cluster.apply({change});
@@ -230,6 +236,8 @@ struct OneOnDisk {
     cluster.end_write();
   }
 
+  JobPtr job = test::JobBuilder().share();
+  NodePtr node = test::NodeBuilder(1).share();
   std::shared_ptr<DiskOfRows> disk = std::make_shared<DiskOfRows>();
   Cluster cluster;
   Allocation alloc;
@@ -291,7 +299,7 @@ TEST_CASE("a cluster gives back exactly the allocations that it got, also in old
   loaded.keep_on(other_disk, 0);
   for (const auto& [id, row] : now) {
     copy.load(*last->alloc(id));
-    loaded.load(*naive.alloc(id));
+    if (!loaded.load_ended(*naive.alloc(id))) loaded.load(*naive.alloc(id));
   }
   for (auto* filled : {&copy, &loaded}) {
     filled->end_loading();
@@ -339,4 +347,62 @@ TEST_CASE("a row that changes while it is read does not show in an older view", 
   SECTION("task states") { CHECK(old->task_states == one.alloc.task_states); }
   SECTION("their text") { CHECK_FALSE(old->task_states.stored_json().has_value()); }
   CHECK_FALSE(one.disk->during_read);
+}
+
+TEST_CASE("an ended allocation is only on the disk while its job is at rest", "[model][cluster]") {
+  OneOnDisk one(ClientStatus::complete);
+  const auto reads_of = [&](const std::function<void(const StateView&)>& ask) {
+    const auto before = one.disk->reads;
+    ask(*one.cluster.snapshot());
+    return one.disk->reads - before;
+  };
+  const auto whole = [&](const StateView& view) { CHECK(view.alloc(one.alloc.id)->name == one.alloc.name); };
+  CHECK(reads_of(whole) == 0);
+  const std::weak_ptr record = one.cluster.snapshot()->alloc_identity(one.alloc.id);
+
+  one.put(test::AllocBuilder(test::JobBuilder("other").share(), one.node, 0).id(test::uuid(3)).build());
+  CHECK(reads_of(whole) == 1);
+  CHECK(record.expired());
+  CHECK(reads_of([&](const StateView& view) {
+          CHECK(view.pick_on(one.node->id, holds_room).size() == 2);
+          CHECK(view.pick_of(key(*one.job), is_live).size() == 1);
+          CHECK(view.alloc_identity(one.alloc.id));
+          CHECK_FALSE(view.alloc({test::uuid(4)}));
+        }) == 0);
+
+  one.put(one.sibling());
+  CHECK(reads_of(whole) == 0);
+}
+
+TEST_CASE("a view keeps an ended allocation whose row changes or goes during the read", "[model][cluster]") {
+  OneOnDisk one(ClientStatus::complete, 0);
+  const auto old = one.cluster.snapshot();
+  const auto then = text_of(*old->alloc(one.alloc.id));
+  const bool removed = GENERATE(false, true);
+  one.disk->during_read = [&] {
+    auto next = one.alloc;
+    next.client_description = "changed";
+    one.put(next);
+    if (!removed) return;
+    one.cluster.apply({{Index{9}, AllocRemoved{next.id, next.node_id, next.job_key()}}});
+    one.disk->rows.erase(next.id);
+  };
+  CHECK(text_of(*old->alloc(one.alloc.id)) == then);
+  CHECK_FALSE(one.disk->during_read);
+}
+
+TEST_CASE("only so many ended allocations of one job lose their records", "[model][cluster]") {
+  Cluster cluster;
+  cluster.keep_on(std::make_shared<DiskOfRows>(), 0);
+  auto alloc = test::AllocBuilder(test::JobBuilder().share(), test::NodeBuilder(1).share(), 0)
+                   .client(ClientStatus::complete)
+                   .build();
+  std::size_t left = 0;
+  for (std::uint64_t n = 0; n < EndedAllocs::kOfJobMax + 5; ++n) {
+    alloc.id = {test::uuid(n)};
+    left += cluster.load_ended(alloc) ? 1 : 0;
+  }
+  CHECK(left == EndedAllocs::kOfJobMax);
+  alloc.job_id = {"other"};
+  CHECK(cluster.load_ended(alloc));
 }

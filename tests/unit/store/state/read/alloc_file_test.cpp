@@ -114,8 +114,7 @@ TEST_CASE("a view keeps its allocations while their rows change, go and are repl
   s.state = machine_at(":memory:", std::nullopt);
   s.state = machine_at(directory / "state.db", 0);
   const auto view = s.state.view();
-  REQUIRE(s.alloc(1)->task_states.stored_json().has_value());
-  REQUIRE(s.alloc(1)->shared.is_deferred() != s.alloc(3)->shared.is_deferred());  // the first has the batch's
+  REQUIRE(s.alloc(2)->task_states.stored_json().has_value());
   CHECK(to_json(from_json<Allocation>(*store::state::AllocFile::answer_fork(*view, s.alloc(1)->id.text))
                     .value()) == text);
 
