@@ -25,7 +25,7 @@ bench-compare)
   exit
   ;;
 bench-released)
-  beside "$NOMAD_RELEASED_BIN" place-1m
+  beside "$NOMAD_RELEASED_BIN" place-1m place-ended
   exit
   ;;
 bench-quick)

@@ -93,7 +93,7 @@ class Player {
         number_(number),
         counts_(counts),
         rng_(number),
-        tasks_(lifelike(options, number)),
+        tasks_(lifelike(options, number), options.tasks_end),
         beat_timer_(loop, [this] { beat(); }),
         search_timer_(loop, [this] { search(); }),
         watch_timer_(loop, [this] { watch(); }),

@@ -25,6 +25,7 @@ class Clients {
     // The range of the cluster network. If it is set, the clients are small machines in that network, and
     // their tasks are lifelike.
     std::optional<core::model::Ipv4Range> network = {};
+    bool tasks_end = false;  // at once; only without `network`
   };
   struct Counts {
     std::atomic<std::uint64_t> connected = 0;  // times that a client got the first assignment of a watch

@@ -379,6 +379,7 @@ int main(int argc, char** argv) {
                                                                   {"system", system_job},
                                                                   {"reconnect", reconnect},
                                                                   {"place-1m", million},
+                                                                  {"place-ended", ended_allocations},
                                                                   {"services", services},
                                                                   {"dns", dns},
                                                                   {"templates", idle_templates},

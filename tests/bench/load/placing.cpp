@@ -54,6 +54,7 @@ struct Jobs {
 using Counted = std::int64_t (*)(const GroupSummary&);
 std::int64_t placed(const GroupSummary& group) { return group.starting + group.running; }
 std::int64_t running(const GroupSummary& group) { return group.running; }
+std::int64_t complete(const GroupSummary& group) { return group.complete; }
 std::int64_t replaced(const GroupSummary& group) { return std::min(group.lost, placed(group)); }
 
 class Site : public Round {
@@ -64,12 +65,14 @@ class Site : public Round {
     if (nodes > 0) connect(clients, 0, nodes);
   }
 
-  void connect(std::optional<Clients>& played, std::uint64_t first, std::uint64_t count) {
+  void connect(std::optional<Clients>& played, std::uint64_t first, std::uint64_t count,
+               bool tasks_end = false) {
     if (!valid()) return;
     played.emplace(Clients::Options{.rpc_ports = cluster.rpc_ports(),
                                     .first = first,
                                     .count = count,
-                                    .tls = cluster.certify_clients(count)});
+                                    .tls = cluster.certify_clients(count),
+                                    .tasks_end = tasks_end});
     expect(await([&] { return played->counts().connected >= count; }, kPatience), "connecting the clients");
   }
 
@@ -229,6 +232,30 @@ void million() {
   const auto cpu = thousands(site, jobs, what);
   site.add(what + ", CPU for each, against a tenth of the jobs", cpu / cpu_at_a_tenth, "x");
   restart(site, what);
+}
+
+void ended_allocations() {
+  auto jobs = large_jobs(300);
+  jobs.type = "batch";
+  const auto what = describe(jobs) + ", ended";
+  Site site(0);
+  site.connect(site.clients, 0, kNodes, true);
+  site.submit(jobs);
+  site.add(what, site.until(jobs, complete), "s");
+  site.clients.reset();
+  site.agent.signal(SIGTERM);
+  site.agent.wait();
+  site.begin();
+  site.agent.start();
+  site.expect(await([&] { return User(site.api).ask("/v1/job/large-0/summary").ok(); }, kPatience),
+              "the restart");
+  site.add(what + ", restarted, until it serves", site.seconds(), "s");
+  site.add(what + ", restarted, server's memory", site.memory().resident_mb, "MB");
+  site.begin();
+  const auto found =
+      User(site.api).ask("/v1/search/fuzzy", R"({"Text":"large-0.g[999]","Context":"allocs"})");
+  site.expect(count_of(found.body, "large-0.g[999]") == 1, "the search");
+  site.add(what + ", a search that reads them all", site.seconds(), "s");
 }
 
 void ten_thousand() {

@@ -14,6 +14,8 @@ void quick_placement();
 // hundred_thousand(), then 1,000 jobs of 1,000 allocations, and a restart after kill -9. Takes minutes, and
 // gigabytes of memory.
 void million();
+// 300 batch jobs of 1,000 allocations that end at once, and then a restart without the clients.
+void ended_allocations();
 // Reads the list of 100,000 allocations, whole and with a filter.
 void long_lists();
 // One job of 10,000: batch, service, and service with two dynamic ports.

@@ -48,12 +48,13 @@ model::AllocClientUpdate running(const core::AllocId& id, core::WallTime started
   return out;
 }
 
-void end(model::AllocClientUpdate& update, core::WallTime now) {
+void end(model::AllocClientUpdate& update, core::WallTime now, bool stopped) {
   update.client_status = model::ClientStatus::complete;
   update.client_description = "All tasks have completed";
   auto& task = update.task_states["t"];
   task.state = model::TaskStatus::dead;
   task.finished_at = {now};
+  if (!stopped) return task.events.push_back({"Terminated", now, "Exit Code: 0", {}});
   task.events.push_back({"Killing", now, "Sent interrupt. Waiting 5s before force killing", {}});
   task.events.push_back({"Killed", now, "Task successfully killed", {}});
 }
@@ -102,6 +103,7 @@ PlayedTasks::Report PlayedTasks::take_due(core::Instant now, core::WallTime wall
   for (const auto& id : due) {
     due_.erase(id);
     lifelike_ ? advance(id, tasks_.at(id), now, wall, out) : out.allocs.push_back(running(id, wall));
+    if (!lifelike_ && tasks_end_) end(out.allocs.back(), wall, false);
   }
   return out;
 }
@@ -143,7 +145,7 @@ void PlayedTasks::advance(const core::AllocId& id, Task& task, core::Instant now
       state.checks = {{.service = task.job, .check = "ready", .output = "status 503", .has_passed = true}};
       break;
     case Next::stop:
-      end(update, wall);
+      end(update, wall, true);
       out.removed_services.push_back(service);
       if (in_mesh && !std::exchange(task.address, "").empty()) --mesh_groups_;
       return;

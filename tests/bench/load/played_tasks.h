@@ -28,8 +28,9 @@ class PlayedTasks {
     std::string ip;
     core::model::Ipv4Range subnet;
   };
-  // Without `lifelike`, each allocation is reported once, as running.
-  explicit PlayedTasks(std::optional<Lifelike> lifelike) : lifelike_(std::move(lifelike)) {}
+  // Without `lifelike`, each allocation is reported once: as running, or as complete if `tasks_end`.
+  PlayedTasks(std::optional<Lifelike> lifelike, bool tasks_end)
+      : lifelike_(std::move(lifelike)), tasks_end_(tasks_end) {}
 
   void on_assigned(const core::server::Assignment& assignment, core::Instant now);
   std::vector<core::AllocId> to_fetch() const;
@@ -55,6 +56,7 @@ class PlayedTasks {
   void advance(const core::AllocId& id, Task& task, core::Instant now, core::WallTime wall, Report& out);
 
   std::optional<Lifelike> lifelike_;
+  bool tasks_end_;
   std::map<core::AllocId, core::Index> known_;
   std::set<core::AllocId> missing_, waiting_;
   std::map<core::AllocId, Task> tasks_;
