@@ -288,8 +288,12 @@ bool Draft::any_node(const std::function<bool(const model::Node&)>& is) const {
 
 bool Draft::any_record(model::RecordKind kind, const std::function<bool(const model::Record&)>& is) const {
   bool found = false;
+  // Both are sorted by name. Each machine that joins causes several passes over the records of all others.
+  auto dirty = dirty_.records.lower_bound({kind, {}});
+  const auto dirty_left = [&] { return dirty != dirty_.records.end() && dirty->first.kind == kind; };
   before_.each_record(kind, [&](const model::RecordPtr& record) {
-    found = found || (!dirty_.records.contains(key(*record)) && is(*record));
+    while (dirty_left() && dirty->first.name < record->name) ++dirty;
+    found = found || (!(dirty_left() && dirty->first.name == record->name) && is(*record));
   });
   return found || std::any_of(dirty_.records.begin(), dirty_.records.end(), [&](const auto& record) {
            return record.first.kind == kind && record.second.now && is(*record.second.now);
