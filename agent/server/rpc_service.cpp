@@ -6,7 +6,6 @@
 
 #include "agent/server/images/image_service.h"
 #include "agent/server/keys/backup_orders.h"
-#include "agent/server/queries/names_fetch.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"
@@ -65,7 +64,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::kMethodOf<core::model::FetchNames>) {
     const auto asked = decode_body<core::model::FetchNames>(body);
     if (!asked.ok()) return done(asked.error());
-    return fetch_names(loop_, driver_, *asked, loop_.now() + core::model::kNamesWait, done);
+    return names_.fetch(*asked, loop_.now() + core::model::kNamesWait, done);
   }
   if (method == cs::kMethodOf<cs::FetchBackupOrders>) {
     auto asked = decode_body<cs::FetchBackupOrders>(body);

@@ -23,6 +23,7 @@
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/vault_tokens.h"
+#include "agent/server/mesh/names_fetches.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
@@ -49,7 +50,8 @@ class RpcService {
         secrets_(secrets),
         vault_(vault),
         tokens_(std::move(tokens)),
-        csi_(loop, driver, forwarder, queries) {}
+        csi_(loop, driver, forwarder, queries),
+        names_(loop, driver) {}
 
   // Who has sent a request, as its connection shows.
   struct Sender {
@@ -123,6 +125,7 @@ class RpcService {
   VaultTokens& vault_;
   core::server::IdentitySettings tokens_;
   CsiService csi_;
+  NamesFetches names_;
   core::server::AllocPacker packer_;
   CallNode call_node_;
   net::uv::Lifetime lifetime_;

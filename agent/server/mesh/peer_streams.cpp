@@ -6,32 +6,37 @@
 
 namespace agent::server {
 
-PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver) {
+PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver)
+    : loop_(loop), driver_(driver), slices_(loop) {
   driver_.on_peer_changes([this](const core::server::Applied& applied) { send(applied); });
 }
 
 void PeerStreams::serve(net::rpc::Dispatcher& dispatcher) {
   dispatcher.on_request(core::server::kMethodOf<core::model::WatchPeers>, net::rpc::kAgents,
-                        [this](const net::rpc::Inbound& inbound) {
-                          if (const auto opened = open(inbound); !opened.ok())
-                            inbound.reply.fail(opened.error());
-                        });
+                        [this](const net::rpc::Inbound& inbound) { on_request(inbound); });
 }
 
-core::Status PeerStreams::open(const net::rpc::Inbound& inbound) {
-  TRY(const auto asked, core::from_json<core::model::WatchPeers>(inbound.body));
+void PeerStreams::on_request(const net::rpc::Inbound& inbound) {
+  const auto asked = core::from_json<core::model::WatchPeers>(inbound.body);
+  if (!asked.ok()) return inbound.reply.fail(asked.error());
+  slices_.add([this, asked = *asked, from = inbound.peer.address.ip, reply = inbound.reply] {
+    if (!reply.cancelled()) open(asked, from, reply);
+  });
+}
+
+void PeerStreams::open(const core::model::WatchPeers& asked, const std::string& from,
+                       const net::rpc::Reply& reply) {
   const auto& view = *driver_.view();
-  TRY(core::server::check_node(view, asked.node, asked.secret_id));
+  if (const auto known = core::server::check_node(view, asked.node, asked.secret_id); !known.ok())
+    return reply.fail(known.error());
   auto news = feed_.first_news(view, driver_.cluster_id(), asked.known);
   constexpr std::string_view kMapped = "::ffff:";
-  const auto& from = inbound.peer.address.ip;
   news.seen = from.substr(from.starts_with(kMapped) ? kMapped.size() : 0);
   const auto number = ++opened_;
-  streams_.emplace(number, Stream{asked.node, inbound.reply});
-  inbound.reply.on_cancelled(lifetime_.guard(
+  streams_.emplace(number, Stream{asked.node, reply});
+  reply.on_cancelled(lifetime_.guard(
       [this, number] { loop_.defer(lifetime_.guard([this, number] { streams_.erase(number); })); }));
-  (void)inbound.reply.item(core::to_compact_json(news));
-  return core::ok_status();
+  (void)reply.item(core::to_compact_json(news));
 }
 
 // A stream fails by itself when too much is queued. The node then opens another.

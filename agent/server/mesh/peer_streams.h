@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 
+#include "agent/server/mesh/time_slices.h"
 #include "agent/server/server_driver.h"
 #include "core/server/mesh/peer_feed.h"
 #include "net/rpc/dispatcher.h"
@@ -23,7 +24,8 @@ class PeerStreams {
     core::NodeId node;
     net::rpc::Reply reply;
   };
-  core::Status open(const net::rpc::Inbound& inbound);
+  void on_request(const net::rpc::Inbound& inbound);
+  void open(const core::model::WatchPeers& asked, const std::string& from, const net::rpc::Reply& reply);
   void send(const core::server::Applied& applied);
 
   net::uv::Loop& loop_;
@@ -31,6 +33,7 @@ class PeerStreams {
   core::server::PeerFeed feed_;
   std::map<std::uint64_t, Stream> streams_;
   std::uint64_t opened_ = 0;
+  TimeSlices slices_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/mesh/names_fetches.h"
+
+#include "core/server/names/directory.h"
+#include "core/server/rpc/rpc_rights.h"
+
+namespace agent::server {
+
+void NamesFetches::fetch(const core::model::FetchNames& asked, core::Instant until,
+                         const net::uv::Done<core::Bytes>& done) {
+  slices_.add([this, asked, until, done] { look(asked, until, done); });
+}
+
+void NamesFetches::look(const core::model::FetchNames& asked, core::Instant until,
+                        const net::uv::Done<core::Bytes>& done) {
+  if (const auto known = core::server::check_node(*driver_.view(), asked.node, asked.secret_id); !known.ok())
+    return done(known.error());
+  if (const auto update = driver_.names().since(asked.place)) return done(core::to_compact_json(*update));
+  if (loop_.now() >= until) return done(core::to_compact_json(core::model::NamesUpdate{asked.place}));
+  driver_.watch({core::server::Topic::names, {}}, until - loop_.now(),
+                lifetime_.guard([this, asked, until, done] { fetch(asked, until, done); }));
+}
+
+}  // namespace agent::server
