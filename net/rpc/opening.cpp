@@ -9,6 +9,8 @@ namespace {
 // This timeout is only a backstop: servers and pools have their own, shorter limits for the whole
 // introduction.
 constexpr core::Duration kOpeningMost = std::chrono::minutes(5);
+// A full handshake waits twice, and a dialing agent allows five seconds for it and for its first request.
+constexpr core::Duration kHandshakeBacklogMax = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -38,6 +40,7 @@ void Opening::on_first(core::ByteView bytes) {
 
 void Opening::shake_hands(core::Bytes arrived) {
   tls::Handshake::Options options{.timeout = kOpeningMost, .worker = worker_};
+  options.backlog_max = kHandshakeBacklogMax;
   options.arrived = std::move(arrived);
   options.on_complete = [this](const tls::Session& session) { names_ = session.peer_names(); };
   handshake_.emplace(

@@ -12,6 +12,8 @@ namespace {
 // How long a peer may take to read why it was refused. If the connection were closed at once, the kernel
 // could drop these bytes.
 constexpr core::Duration kFarewell = std::chrono::seconds(2);
+// With fewer steps ahead, a long wait is that of a busy machine, and to refuse some would not shorten it.
+constexpr std::size_t kBacklogMin = 32;
 
 }  // namespace
 
@@ -60,8 +62,17 @@ void Handshake::advance() {
   if (options_.worker == nullptr || arrived.empty() || session_->only_confirms())
     return on_step(take_step(std::move(session_), arrived));
   wire_->pause();
+  // Only the first step: later ones complete work that is half done.
+  const auto wait = std::exchange(options_.backlog_max, std::nullopt);
+  using Clock = std::chrono::steady_clock;
+  const auto begin_by =
+      wait && options_.worker->pending() >= kBacklogMin ? Clock::now() + *wait : Clock::time_point::max();
   const auto submitted = options_.worker->submit(
-      [session = std::move(session_), arrived = std::move(arrived)]() mutable -> core::Result<Step> {
+      [session = std::move(session_), arrived = std::move(arrived),
+       begin_by]() mutable -> core::Result<Step> {
+        if (Clock::now() > begin_by)
+          return Step{
+              std::move(session), core::Error{core::Errc::busy, "too many TLS handshakes are waiting"}, {}};
         return take_step(std::move(session), arrived);
       },
       lifetime_.guard([this](core::Result<Step> step) { on_step(std::move(*step)); }));

@@ -23,6 +23,10 @@ class Handshake {
     core::Duration timeout = std::chrono::seconds(10);
     // Does the arithmetic, which takes up to some milliseconds for each connection. Null: the loop does it.
     uv::Worker* worker = nullptr;
+    // For peers that try again. If the worker has a backlog and does not begin within this time, the
+    // handshake fails with Errc::busy. Otherwise all handshakes of a long queue would time out, each after
+    // its work.
+    std::optional<core::Duration> backlog_max = {};
     // Sent to a peer that does not speak TLS.
     core::Bytes answer_to_plain = {};
     // The bytes that the caller has read from the connection already.
