@@ -7,6 +7,14 @@
 #include "core/base/limits.h"
 
 namespace core::leader {
+namespace {
+
+// So many late heartbeats within the grace period are not the fault of single machines.
+constexpr std::size_t kLateBeatsOfCongestion = 32;
+// A heartbeat is late once it has used up this part of the grace period.
+constexpr int kGraceParts = 4;
+
+}  // namespace
 
 Duration HeartbeatTracker::ttl_for(std::size_t nodes) const {
   const auto spread = static_cast<std::int64_t>(static_cast<double>(nodes) / config_.max_per_second * 1e9);
@@ -17,11 +25,24 @@ Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
   if (unheard_.erase(node) > 0)
     returning_until_ =
         std::min(now + std::max(config_.min_ttl, config_.grace), expected_at_ + limits::kNodesReturnMax);
+  else if (const auto due = deadlines_.find(node);
+           due && now + config_.grace > *due + config_.grace / kGraceParts)
+    note_late_beat(now);
   auto ttl = ttl_for(deadlines_.size());
   ttl += rng_.jitter(ttl);
   if (suspects_.contains(node)) ttl = short_ttl();
   deadlines_.set(node, now + ttl + config_.grace);
   return ttl;
+}
+
+void HeartbeatTracker::note_late_beat(Instant now) {
+  late_beats_.push_back(now);
+  if (late_beats_.size() < kLateBeatsOfCongestion) return;
+  if (now - late_beats_.front() < config_.grace) {
+    if (now >= congested_until_) congested_since_ = now;
+    congested_until_ = now + config_.grace;
+  }
+  late_beats_.pop_front();
 }
 
 void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant now) {
@@ -53,9 +74,11 @@ void HeartbeatTracker::forget(const NodeId& node) {
 
 std::vector<NodeId> HeartbeatTracker::take_expired(Instant now, Duration retry_in) {
   std::vector<NodeId> expired;
+  const auto congested = std::min(congested_until_, congested_since_ + limits::kNodesReturnMax);
   for (auto& node : deadlines_.take_due(now)) {
-    if (now < returning_until_ && unheard_.contains(node) && !suspects_.contains(node)) {
-      deadlines_.set(node, returning_until_);
+    const auto spared = unheard_.contains(node) ? std::max(congested, returning_until_) : congested;
+    if (now < spared && !suspects_.contains(node)) {
+      deadlines_.set(node, spared);
       continue;
     }
     unheard_.erase(node);

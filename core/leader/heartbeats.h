@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Which nodes are alive. Each has to send a heartbeat within its time to live, which grows with the cluster
-// to limit the rate of heartbeats. A node that is late by more than `grace` is reported.
+// to limit the rate of heartbeats. A node that is late by more than `grace` is reported. Not so while many
+// heartbeats arrive late: then the servers or the network are overloaded, and replacing the allocations of
+// the silent nodes would add to that.
 //
 // A new leader does not know when nodes last sent heartbeats, and waits for each one's first:
 //   - for `failover_ttl`, and at least as long as an ordinary heartbeat may take;
@@ -8,6 +10,7 @@
 //   - only for a short TTL and the grace if the node is suspected to be dead.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -53,6 +56,7 @@ class HeartbeatTracker {
   Duration ttl_for(std::size_t nodes) const;
   Duration short_ttl() const { return config_.min_ttl / 2; }
   void set_first_deadline(const NodeId& node);
+  void note_late_beat(Instant now);
 
   HeartbeatConfig config_;
   Rng rng_;
@@ -62,6 +66,8 @@ class HeartbeatTracker {
   Duration ordinary_{};  // the longest TTL and the grace, as of the election
   Instant expected_at_;
   Instant returning_until_ = Instant::min();  // no unheard node is reported before, unless it is a suspect
+  std::deque<Instant> late_beats_;            // the newest
+  Instant congested_since_, congested_until_ = Instant::min();
 };
 
 }  // namespace core::leader

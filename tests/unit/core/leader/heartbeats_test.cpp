@@ -158,3 +158,29 @@ TEST_CASE("5,000 clients find a new leader, and only the dead one is reported", 
   CHECK(reported.begin()->first == node(kClients));
   CHECK(reported.begin()->second <= elected + (connections_per_second == 100 ? 100s : 35s));
 }
+
+TEST_CASE("a silent node is spared while many heartbeats are late, for five minutes at most",
+          "[leader][heartbeats]") {
+  struct Case {
+    std::uint64_t others;
+    Duration late_by, late_for, reported_from, reported_by;
+  };
+  const auto one = GENERATE(Case{500, 2s, 1h, 20s, 31s}, Case{20, 5s, 1h, 20s, 31s},
+                            Case{500, 5s, 60s, 61s, 110s}, Case{500, 5s, 1h, 310s, 340s});
+  CAPTURE(one.others, one.late_by, one.late_for);
+  HeartbeatTracker tracker({}, Rng(1));
+  std::vector<Instant> next(one.others, kStart);
+  const auto silent = node(one.others);
+  tracker.beat(silent, kStart);
+  auto now = kStart;
+  std::vector<NodeId> reported;
+  for (; reported.empty() && now < kStart + 10min; now = now + 100ms) {
+    const auto delay = now < kStart + one.late_for ? one.late_by : Duration{};
+    for (std::uint64_t n = 0; n < one.others; ++n)
+      if (next[n] <= now) next[n] = now + tracker.beat(node(n), now) + delay;
+    reported = tracker.take_expired(now, 5s);
+  }
+  CHECK(reported == std::vector{silent});
+  CHECK(now >= kStart + one.reported_from);
+  CHECK(now <= kStart + one.reported_by);
+}
