@@ -28,7 +28,6 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
                                [self](Inbound inbound) { self->on_watch(std::move(inbound)); });
   serve_peers(self->dispatcher_);
   self->server_ = std::make_unique<net::rpc::Server>(loop, self->dispatcher_, std::move(options));
-  self->server_->on_peer([self](const net::rpc::Peer&) { self->service_.connected(); });
   self->server_->on_refused([self](const net::uv::Address& from, const core::Error& error) {
     self->turned_away("connection refused", from, error);
   });
@@ -36,6 +35,7 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
     self->turned_away("connection broken off", peer.address, error);
   });
   self->server_->on_peer([self](const net::rpc::Peer& peer) {
+    self->service_.connected();
     if (peer.hello.role != net::rpc::Role::client) return;
     if (auto* client = self->server_->find(peer.id))
       (void)client->notify(cs::kServersNotice, self->service_.servers());

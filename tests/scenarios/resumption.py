@@ -36,9 +36,9 @@ class Caller:
             return str(error.reason)
 
 
-def handshakes(admin: Machine, server: Machine, kind: str) -> int:
+def counted(admin: Machine, server: Machine, metric: str) -> int:
     code, said = admin.run(f'curl -s --cacert {TLS}/ca.pem https://{server.ip}:{HTTP}/v1/metrics?format=prometheus')
-    lines = [line for line in said.splitlines() if line.startswith(f'nomad_rpc_tls_{kind}_handshakes')]
+    lines = [line for line in said.splitlines() if line.startswith(metric)]
     return int(float(lines[0].split()[-1])) if code == 0 and lines else 0
 
 
@@ -79,7 +79,8 @@ def across_servers(results: Results) -> None:
         server.crash()
     for server in (two, three):
         start_again(server)
-    host.until('the client has resumed', lambda: any(handshakes(two, server, 'resumed') for server in (two, three)))
+    host.until('the client has resumed', lambda: any(counted(two, server, 'nomad_rpc_tls_resumed_handshakes') for server in (two, three)))
+    host.until('connections are counted', lambda: counted(two, two, 'nomad_nomad_rpc_accept_conn') > 0)
     two.ok(f'nomad context set -token {one.token()}')
     host.until('the client is ready', lambda: [node['Status'] for node in two.get('/v1/nodes') or []] == ['ready'])
     results.check('Reused, TLSv1.3' in (said := openssl(three, '-sess_in session')), said)
@@ -113,7 +114,7 @@ def refusals(results: Results) -> None:
     host.until('the server leads', lambda: server.get('/v1/nodes') is not None)
     client.ok('ip link set eth0 up')
     host.until('the client is refused', lambda: 'was removed from the cluster' in (host.WORK / 'client.log').read_text())
-    host.until('it had resumed', lambda: handshakes(server, server, 'resumed'))
+    host.until('it had resumed', lambda: counted(server, server, 'nomad_rpc_tls_resumed_handshakes'))
     results.check('ready' not in nodes(), 'the removed client is ready')
 
     host.until('the certificate has expired', lambda: time.time() > end.timestamp() + 1)
