@@ -174,3 +174,15 @@ TEST_CASE("a watch that begins between the commit of an entry and its applicatio
     REQUIRE(seen);
   }
 }
+
+// The caller may ask for the next watch when it is woken, and must not get the two tickets in the wrong
+// order.
+TEST_CASE("a watch that is due at once is not woken before its caller has the ticket", "[server]") {
+  Directory directory;
+  Alone server(directory.path);
+  int woken = 0;
+  server.driver->watch({core::server::Topic::names, {}}, 0ns, [&] { ++woken; });
+  CHECK(woken == 0);
+  REQUIRE(server.submit(core::server::RegisterJob{.job = job("one"), .job_modify_index = {}}).ok());
+  CHECK(woken == 1);
+}
