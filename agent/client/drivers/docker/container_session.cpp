@@ -17,7 +17,8 @@ using core::Errc;
 using net::http::Method;
 
 constexpr core::Duration kNextLook = std::chrono::milliseconds(50);
-constexpr int kSizeTries = 20, kPidTries = 200;
+constexpr core::Duration kStartAwaited = std::chrono::seconds(15);
+constexpr int kSizeTries = 20;
 constexpr std::size_t kUntakenMax = 256 * core::limits::kKiB;
 constexpr std::int64_t kKilled = 128 + SIGKILL;
 
@@ -60,10 +61,12 @@ struct CommandOrder : core::container::ExecChanges {
 
 struct CommandState {
   bool running = false;
+  bool removable = false;  // Podman says so, and shows no process id, before the start and after the end
   std::int64_t exit_code = 0, pid = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Running", &CommandState::running);
+    visit("CanRemove", &CommandState::removable);
     visit("ExitCode", &CommandState::exit_code);
     visit("Pid", &CommandState::pid);
   }
@@ -78,14 +81,23 @@ void kill_in(const std::string& container, std::int64_t pid) {
   ::kill(::getpgid(process) == process ? -process : process, SIGKILL);
 }
 
-// The engine counts a command as running a moment before it has a process id.
-void kill_command(Engine& engine, const std::string& container, const std::string& id, int tries) {
-  engine.ask({.target = "/exec/" + id + "/json"},
-             [&engine, container, id, tries](const core::Result<core::Bytes>& answer) {
-               const auto state = core::from_json<CommandState>(answer.ok() ? *answer : "{}");
-               if (!state.ok() || !state->running) return;
-               if (state->pid == 0 && tries > 1) return kill_command(engine, container, id, tries - 1);
-               kill_in(container, state->pid);
+struct Abandoned {
+  std::string container, id;
+  bool begun = false;  // the engine has answered the request to start it
+  core::Instant until;
+};
+
+// A busy engine may start the command long after its session has ended. Until then it has no process id, and
+// may or may not count as running.
+void kill_command(net::uv::Loop& loop, Engine& engine, const Abandoned& command) {
+  engine.ask({.target = "/exec/" + command.id + "/json"},
+             [&loop, &engine, command](const core::Result<core::Bytes>& answer) {
+               const auto state = core::from_json<CommandState>(answer.ok() ? *answer : "");
+               if (!state.ok()) return;
+               const bool ended = state->exit_code != 0 || (command.begun && state->removable);
+               if (state->pid == 0 && !ended && loop.now() < command.until)
+                 return kill_command(loop, engine, command);
+               if (state->running) kill_in(command.container, state->pid);
              });
 }
 
@@ -105,7 +117,7 @@ ContainerSession::~ContainerSession() {
   if (call_) engine_.cancel(*call_);
   if (size_call_) engine_.cancel(*size_call_);
   if (over_ || id_.empty() || !engine_.endpoint().is_socket()) return;
-  kill_command(engine_, options_.container, id_, kPidTries);
+  kill_command(loop_, engine_, {options_.container, id_, stream_.has_value(), loop_.now() + kStartAwaited});
 }
 
 void ContainerSession::add_entrypoint() {
