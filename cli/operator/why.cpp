@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // `why`: the problems of the cluster, or the state of one object with its causes.
+#include "cli/common/alloc_files.h"
 #include "cli/common/history_answers.h"
 #include "cli/common/job_health.h"
 #include "cli/common/problems.h"
@@ -53,18 +54,27 @@ core::Result<int> show_all(Call& call) {
   return 0;
 }
 
-// Of the job that the user has named, or of the one to which the allocation belongs: then with the causes of
-// that allocation alone.
-std::optional<Verdict> present_state(const Call& call, const HistoryPage& chain) {
-  const auto* head = chain.changes.empty() ? nullptr : &chain.changes.front();
-  const auto typed = call.word(0);
-  if (head == nullptr || head->job == typed)
-    return health_of(call.api, {head != nullptr ? head->ns : call.api.name_space(), {typed}});
-  if (head->kind != core::history::Kind::alloc) return std::nullopt;
-  auto verdict = health_of(call.api, {head->ns, {head->job}});
-  if (verdict)
-    std::erase_if(verdict->causes, [&](const auto& cause) { return cause.alloc.text != head->id; });
+// The job's verdict with the causes of this allocation alone; nothing if it has none.
+std::optional<Verdict> state_of_alloc(const Call& call, const core::model::JobKey& job,
+                                      const std::string& id) {
+  auto verdict = health_of(call.api, job);
+  if (verdict) std::erase_if(verdict->causes, [&](const auto& cause) { return cause.alloc.text != id; });
   return verdict && !verdict->causes.empty() ? verdict : std::nullopt;
+}
+
+// Of the job or the allocation that the user has named. It may be older than the server's history.
+std::optional<Verdict> present_state(const Call& call, const HistoryPage& chain) {
+  const auto typed = call.word(0);
+  if (chain.changes.empty()) {
+    if (auto verdict = health_of(call.api, {call.api.name_space(), {typed}})) return verdict;
+    if (typed.size() < 8) return std::nullopt;
+    const auto alloc = find_alloc(call.api, typed, false);
+    return alloc.ok() ? state_of_alloc(call, alloc->job_key(), alloc->id.text) : std::nullopt;
+  }
+  const auto& head = chain.changes.front();
+  if (head.job == typed) return health_of(call.api, {head.ns, {typed}});
+  if (head.kind != core::history::Kind::alloc) return std::nullopt;
+  return state_of_alloc(call, {head.ns, {head.job}}, head.id);
 }
 
 // Servers have their region after their name.

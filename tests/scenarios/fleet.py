@@ -103,12 +103,13 @@ class Member(Agent):
 
 
 class Fleet:
-    """Only the first client has Docker. `more` is for the servers; with a token there is access control."""
+    """Only the first client has Docker. `more` is for the servers, and `settings` for their block `server`. With a
+    token there is access control."""
 
-    def __init__(self, servers: int, clients: int, more: str = '', token: str = '') -> None:
+    def __init__(self, servers: int, clients: int, more: str = '', token: str = '', settings: str = '') -> None:
         acl = 'acl { enabled = true }\n' if token else ''
-        self.servers = [Member(f's{i}', 5000 + 10 * i, acl + more + '\n' + SERVER.format(count=servers, address=host.ADDRESS), token)
-                        for i in range(servers)]
+        block = SERVER.format(count=servers, address=host.ADDRESS).replace('server {', 'server {\n' + settings, 1)
+        self.servers = [Member(f's{i}', 5000 + 10 * i, acl + more + '\n' + block, token) for i in range(servers)]
         self.api = self.servers[0]
         host.until('there is a leader', lambda: self.api.get('/v1/status/leader'))
         if token:

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 """The one list of problems: the route, `why`, `doctor`, SQL, metrics and the webhook show the same."""
+import itertools
 import json
 
 import host
 from agent import Agent
 from fleet import Fleet, Receiver, health, job, running, site, submit
+from loading import log
 from scenario import Results, Scenario
 
 TOKEN = '7d3c1f0e-5b8a-4c55-9a41-0f6d2e9b7c13'
@@ -129,4 +131,26 @@ def machines(results: Results) -> None:
     host.until('why answers without a leader', lambda: 'the servers have no leader\n' in (said := fleet.api.command('why')[1]) and 'job web' in said)
 
 
-SCENARIOS = [Scenario('waiting', [], waiting, slow=True), Scenario('hidden', [], hidden, slow=True), Scenario('missed', [], machines, slow=True)]
+def older_than_history(results: Results) -> None:
+    """A server that has caught up by a snapshot has no history of the allocations in it."""
+    fleet = Fleet(3, 1, settings='snapshot_every = 20\ntrailing_logs = 1')
+    leader = host.until('one server leads', fleet.leader)
+    late = next(one for one in fleet.servers if one is not leader)
+    late.stop()
+    submit(leader, job('fails', 'exit 4', group=ONCE))
+    host.until('it has failed', lambda: 'fails' in causes(leader))
+    alloc = leader.allocations('fails')[0]['ID']
+    numbers = itertools.count()
+    host.until('the log has lost its beginning', lambda: leader.ask(f'/v1/var/n{next(numbers)}', {'Items': {'a': 'b'}}, 'PUT')
+               and log(leader).count('snapshot complete') >= 3)
+    late.start()
+    address = f'{host.ADDRESS}:{5001 + 10 * fleet.servers.index(late)}'
+    host.until('the late server leads', lambda: leader.command(
+        'operator', 'raft', 'transfer-leadership', f'-peer-address={address}') and fleet.leader() is late)
+    host.until('it answers', lambda: 'fails' in causes(late))
+    code, said = late.command('why', alloc[:8])
+    results.check(code == 0 and 'Exit Code: 4' in said, f'why of an allocation without a history: {said}')
+
+
+SCENARIOS = [Scenario('older-than-history', [], older_than_history),
+             Scenario('waiting', [], waiting, slow=True), Scenario('hidden', [], hidden, slow=True), Scenario('missed', [], machines, slow=True)]
