@@ -2,6 +2,7 @@
 // Takes in commands and barriers, and hands on what Raft made of them.
 #include <algorithm>
 
+#include "core/server/event_parts.h"
 #include "core/server/state.h"
 #include "core/server/still_loading.h"
 
@@ -188,7 +189,9 @@ void on_disk_full(State& s, const DiskFull& input, Output& out) {
       out.replies);
 }
 
-void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
+namespace {
+
+void propose_whole(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
   const char* const name = model::name_of(event);
   const bool urgent = !event.is<model::EvalsUpdated>();
   // If there are too many proposals already, or a server cannot apply this one yet, the duty proposes the
@@ -206,6 +209,13 @@ void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> le
   if (!lease) return;
   s.duties->check.settle(lease->plan);
   s.duties->broker.nack(lease->eval, lease->token, s.now);
+}
+
+}  // namespace
+
+void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
+  if (lease) return propose_whole(s, std::move(event), lease);
+  for (auto& part : in_parts(std::move(event))) propose_whole(s, std::move(part), std::nullopt);
 }
 
 void name_child(Result<Answer>& answer, const model::StateView& view) {
