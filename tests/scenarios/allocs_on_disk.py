@@ -52,6 +52,9 @@ def allocs_on_disk(results: Results) -> None:
         for job in ('done', 'fails'):
             results.equal(f'{job} after a restart', lasting(whole(agent, job)), lasting(before[job][0]))
             results.equal(f'the list of {job} after a restart', lasting(listed(agent, job)), lasting(before[job][1]))
+        for text, count in (('ONE.g', 3), ('ne.g[1', 1), ('2]', 1), ('g[2]', 1), ('done.h', 0)):
+            found = agent.ask('/v1/search/fuzzy', {'Text': text, 'Context': 'allocs'})[1]['Matches']
+            results.equal(f'the allocations with {text} in their names', len(found.get('allocs') or []), count)
         agent.ask('/v1/job/runs', method='DELETE')
         host.until('the service has ended', lambda: settled(agent, 'runs', 1, 'complete'))
         was, now = before['runs'][0][0], whole(agent, 'runs')[0]

@@ -146,8 +146,28 @@ class Fuzzy {
       for (const auto& service : group.services) note("services", service.name, {ns, id, group.name});
       for (const auto& task : group.tasks) look_at(task, {ns, id, group.name});
     }
-    if (wants("allocs"))
-      for (const auto& alloc : view_.allocs_of(key(job))) note("allocs", alloc->name, {ns, alloc->id.text});
+    if (wants("allocs")) look_at_allocs(job);
+  }
+
+  // Ended allocations are read from the disk, so only if their names can match. The summary has the groups of
+  // all allocations that it has counted.
+  void look_at_allocs(const model::Job& job) {
+    const auto summary = view_.summary(key(job));
+    const bool may_match = !summary || std::ranges::any_of(summary->summary, [&](const auto& group) {
+      return may_be_in_name(job.id.text + "." + group.first + "[");
+    });
+    const auto wanted = [&](const model::AllocBrief& alloc) {
+      return may_match || !alloc.client_terminal() || alloc.create_index < summary->create_index;
+    };
+    for (const auto& alloc : view_.pick_of(key(job), wanted))
+      note("allocs", alloc->name, {job.ns, alloc->id.text});
+  }
+
+  // Whether the text can be part of a name that goes on with a number and "]".
+  bool may_be_in_name(std::string beginning) const {
+    std::transform(beginning.begin(), beginning.end(), beginning.begin(), small);
+    const auto before_number = std::string_view(text_).substr(0, text_.find_last_not_of("0123456789]") + 1);
+    return beginning.ends_with(before_number) || find_text(beginning, text_) < beginning.size();
   }
 
   void look_at(const model::Task& task, const Scope& group) {

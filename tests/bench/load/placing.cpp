@@ -252,8 +252,7 @@ void ended_allocations() {
   site.add(what + ", restarted, until it serves", site.seconds(), "s");
   site.add(what + ", restarted, server's memory", site.memory().resident_mb, "MB");
   site.begin();
-  const auto found =
-      User(site.api).ask("/v1/search/fuzzy", R"({"Text":"large-0.g[999]","Context":"allocs"})");
+  const auto found = User(site.api).ask("/v1/search/fuzzy", R"({"Text":".g[999]","Context":"allocs"})");
   site.expect(count_of(found.body, "large-0.g[999]") == 1, "the search");
   site.add(what + ", a search that reads them all", site.seconds(), "s");
 }
