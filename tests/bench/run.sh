@@ -16,7 +16,7 @@ fi
 echo "$(uname -srm), $(nproc) processors, load $(cut -d' ' -f1-3 /proc/loadavg)"
 # beside PROGRAM SCENARIO...
 beside() {
-  echo "medians of ${BENCH_ROUNDS:-3} rounds; this: $ours, other: $1"
+  echo "rounds: ${BENCH_ROUNDS:-3}, of which the medians count; this: $ours, other: $1"
   NOMAD_BIN=$ours $runner build/release/nomad-load --beside "$@"
 }
 case $mode in
@@ -31,6 +31,7 @@ bench-released)
 bench-quick)
   # `timeout` signals its whole process group, and so the agents too. check_all.py shows the file again.
   runner="timeout 280"
+  export BENCH_ROUNDS="${BENCH_ROUNDS:-1}" # three take longer than that
   mkdir -p build
   { beside "$NOMAD_RELEASED_BIN" quick 2>&1 || echo "the comparison with the last release did not finish"; } |
     tee build/bench-quick.txt
