@@ -26,9 +26,6 @@ using integration::await;
 const std::uint64_t kNodes = scaled(5000);
 constexpr std::uint64_t kUsers = 32;  // who submit jobs, and wait for them, at the same time
 constexpr auto kPatience = 5min;      // for all jobs of one measurement
-// Three servers and their clients at full load on one machine may leave a server's loop without a processor
-// for longer than the default election timeout.
-constexpr const char* kPatientRaft = "raft_multiplier = 5\n";
 
 // Jobs that are alike, "NAME-0" and so on.
 struct Jobs {
@@ -64,9 +61,7 @@ class Site : public Round {
  public:
   // Returns when so many clients are connected. Users send their requests to a follower, if there is one.
   explicit Site(std::uint64_t nodes = kNodes, Cluster::Kind kind = Cluster::Kind::plain)
-      : cluster(kind, *this, kind == Cluster::Kind::plain ? "" : kPatientRaft),
-        agent(cluster.server(cluster.leader())),
-        api(cluster.api(cluster.follower())) {
+      : cluster(kind, *this), agent(cluster.server(cluster.leader())), api(cluster.api(cluster.follower())) {
     if (nodes > 0) connect(clients, 0, nodes);
   }
 
