@@ -85,4 +85,30 @@ def lost_row(results: Results) -> None:
         results.equal('the scores after the rebuild', whole(agent, 'runs')[0]['Metrics'], before[0]['Metrics'])
 
 
-SCENARIOS = [Scenario('allocs-on-disk', [], allocs_on_disk), Scenario('allocs-on-disk-damaged', [], lost_row)]
+def lost_ended_row(results: Results) -> None:
+    """The client is stopped first, because its report would bring the allocations back into memory."""
+    cluster = fleet.Fleet(1, 1)
+    server = cluster.api
+    fleet.submit(server, DONE)
+    host.until('the job is done', lambda: settled(server, 'done', 3, 'complete'))
+    cluster.clients[0].stop()
+    before = whole(server, 'done')
+    host.until('the database has the allocations', lambda: server.command(
+        'operator', 'sql', "SELECT 'n=' || count(*) FROM alloc WHERE client_status = 'complete'")[1].count('n=3'))
+    server.stop()
+    server.start()
+    host.until('the server has started', lambda: settled(server, 'done', 3, 'complete'))
+    path = host.WORK / server.name / 'server/state.db'
+    database = sqlite3.connect(path, timeout=60, isolation_level=None)
+    database.execute('DELETE FROM alloc_doc')
+    database.close()
+    results.check(server.command('alloc', 'status', before[0]['ID'])[0] != 0, 'an allocation is shown without its document')
+    server.process.wait(60)
+    results.check(path.with_suffix('.db.damaged').exists(), 'the damaged database is not set aside')
+    server.start()
+    host.until('the state is rebuilt', lambda: settled(server, 'done', 3, 'complete'))
+    results.equal('the allocations after the rebuild', whole(server, 'done'), before)
+
+
+SCENARIOS = [Scenario('allocs-on-disk', [], allocs_on_disk), Scenario('allocs-on-disk-damaged', [], lost_row),
+             Scenario('allocs-on-disk-damaged-ended', [], lost_ended_row)]
