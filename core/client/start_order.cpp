@@ -17,6 +17,12 @@ bool was_placed_before(const model::Allocation& a, const model::Allocation& b) {
   return std::tie(a.create_index, a.id) < std::tie(b.create_index, b.id);
 }
 
+// The group of `earlier` has left the job. Under its new name it would write to the same paths of the node
+// and volumes of the engine, which only the driver knows.
+bool may_be_renamed(const model::Allocation& earlier, const model::Allocation& alloc) {
+  return earlier.job_key() == alloc.job_key() && alloc.job && alloc.job->group(earlier.task_group) == nullptr;
+}
+
 }  // namespace
 
 struct StartOrder::Pass {
@@ -121,6 +127,10 @@ std::optional<StartOrder::Wait> StartOrder::wait_for(const AllocRunner& other, c
   if (holds(theirs.id) && !was_placed_before(theirs, alloc)) return std::nullopt;
   const bool leaving = is_leaving(other);
   if (!leaving && !pass.assignments.confirmed(theirs.id)) return Wait{theirs.id, ""};
+  if (leaving)
+    if (const auto written = model::volume_written_by(theirs, alloc);
+        !written.empty() || may_be_renamed(theirs, alloc))
+      return Wait{theirs.id, model::waiting_text(theirs, written)};
   const auto held = leaving ? model::contested(alloc, theirs) : model::contested_volume(alloc, theirs);
   const bool same_name = alloc.ns == theirs.ns && alloc.name == theirs.name;
   if (held.empty() && !(leaving && (same_name || pass.gave_room(other, alloc)))) return std::nullopt;

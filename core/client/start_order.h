@@ -2,6 +2,7 @@
 // Holds new allocations back until they may start. An allocation waits for:
 //   - the predecessor that the servers name, which may be on another node (model/predecessors.h);
 //   - allocations on this node that are ending and have its name, or a port, core or device of it;
+//   - those that are ending and write to one of its volumes, or whose group has left its job;
 //   - another writer of its single-writer volumes;
 //   - allocations whose memory it may have been given: preempted for its job, or given up by the servers
 //     while this node was away.

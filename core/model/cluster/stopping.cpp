@@ -53,6 +53,21 @@ std::string contested_holding(const Held& one, const Held& other) {
   return {};
 }
 
+// Names a volume of both allocations for whose two requests `conflicts` holds.
+std::string common_volume(const Allocation& one, const Allocation& other,
+                          bool (*conflicts)(const Volume&, const Volume&)) {
+  for (const auto& [label, ours] : volume_requests(one))
+    for (const auto& [other_label, theirs] : volume_requests(other)) {
+      if (!conflicts(ours, theirs)) continue;
+      // CSI volumes have a namespace; a node has one host volume of a name.
+      if (asks_for_host(ours) != asks_for_host(theirs) || (!asks_for_host(ours) && one.ns != other.ns))
+        continue;
+      const auto source = volume_source_of(ours, one.name);
+      if (source == volume_source_of(theirs, other.name)) return "volume " + source;
+    }
+  return {};
+}
+
 }  // namespace
 
 std::vector<AllocPtr> StateView::stopping_on(const NodeId& node) const {
@@ -134,17 +149,13 @@ std::string contested(const Allocation& one, const Allocation& other) {
 }
 
 std::string contested_volume(const Allocation& one, const Allocation& other) {
-  for (const auto& [label, ours] : volume_requests(one))
-    for (const auto& [other_label, theirs] : volume_requests(other)) {
-      if (ours.read_only || theirs.read_only || !(is_single_writer(ours) || is_single_writer(theirs)))
-        continue;
-      // CSI volumes have a namespace; a node has one host volume of a name.
-      if (asks_for_host(ours) != asks_for_host(theirs) || (!asks_for_host(ours) && one.ns != other.ns))
-        continue;
-      const auto source = volume_source_of(ours, one.name);
-      if (source == volume_source_of(theirs, other.name)) return "volume " + source;
-    }
-  return {};
+  return common_volume(one, other, [](const Volume& ours, const Volume& theirs) {
+    return !ours.read_only && !theirs.read_only && (is_single_writer(ours) || is_single_writer(theirs));
+  });
+}
+
+std::string volume_written_by(const Allocation& writer, const Allocation& user) {
+  return common_volume(writer, user, [](const Volume& written, const Volume&) { return !written.read_only; });
 }
 
 bool is_single_writer(const Volume& request) {

@@ -47,6 +47,8 @@ Amount occupied(const std::vector<AllocPtr>& allocs);
 std::string contested(const Allocation& one, const Allocation& other);
 // Like contested(), but only for single-writer volumes.
 std::string contested_volume(const Allocation& one, const Allocation& other);
+// Names a volume of `user` that `writer` may write to, whatever its access mode. Empty if there is none.
+std::string volume_written_by(const Allocation& writer, const Allocation& user);
 
 // Whether the request for a volume excludes other writers.
 bool is_single_writer(const Volume& request);

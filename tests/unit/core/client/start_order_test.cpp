@@ -136,6 +136,38 @@ TEST_CASE("a second writer of a single-writer volume waits, also for one that is
   CHECK_THAT(node.description("a"), Contains("it holds volume data"));
 }
 
+TEST_CASE("an allocation waits for a stopping writer of its data, whatever its name", "[client][order]") {
+  Spec before;
+  before.group().volumes["data"].source = "data";
+  Spec after = before;
+  after.job.id = core::JobId{"another"};
+  bool waits = true;
+  SECTION("another job has the volume") {}
+  SECTION("it only reads the volume") { after.group().volumes["data"].read_only = true; }
+  SECTION("the group is renamed, and may have paths of the node") {
+    before.group().volumes.clear();
+    after = before;
+    after.group().name = "renamed";
+  }
+  SECTION("but not for a reader") {
+    before.group().volumes["data"].read_only = true;
+    waits = false;
+  }
+  SECTION("nor for the writer of another volume") {
+    after.group().volumes["data"].source = "other";
+    waits = false;
+  }
+  Succession node(before);
+  const auto next = placed_at(after, "a", 20);
+  next->name = "another.name[0]";
+  next->job_id = after.job.id;
+  next->task_group = after.group().name;
+  node.assign({next, told_to_stop(node.old, 20)}, 20);
+  CHECK(node.take<PrepareAlloc>().has_value() == !waits);
+  node.exit(0, "main", "m");
+  CHECK(node.take<PrepareAlloc>().has_value() == waits);
+}
+
 TEST_CASE("the wait for another node outlasts the agent, and does not count for health", "[client][order]") {
   Spec spec;
   spec.group().update.emplace().healthy_deadline = 1min;
