@@ -90,66 +90,6 @@ bool AllocRunner::fresh() const {
   return !done() && !any([](const Member& m) { return !m.runner.waiting() || m.runner.ever_started(); });
 }
 
-void AllocRunner::wait(std::string text, Now now) {
-  waits_ = std::move(text);
-  for (auto& [name, member] : tasks_) {
-    const auto& told = member.runner.state().events;  // an earlier agent may have said it already
-    if (std::ranges::find(told, waits_, &model::TaskEvent::display_message) == told.end())
-      member.runner.on_remark({{alloc_->id, name}, "Waiting", waits_}, now);
-  }
-}
-
-// The end of the group's shutdown delay is not recorded. If no task was stopped yet, it begins again.
-void AllocRunner::resume_stop(Now now) {
-  if (std::exchange(stop_wanted_, true)) return;
-  const auto* placed = group();
-  if (placed != nullptr && !in_a_hurry() &&
-      any([](const Member& m) { return m.runner.phase() == Phase::attaching; }) &&
-      !any([](const Member& m) { return m.runner.stopped(); }))
-    stop_from_ = now.at + stop_delay();
-}
-
-void AllocRunner::begin(Now now, std::vector<Action>& then) {
-  ASSERT(stage_ == Stage::preparing);
-  waits_.clear();
-  health_.begin(now);
-  if (alloc_->desired_transition.prefetch.value_or(false)) prefetch_at_ = now.at;
-  if (alloc_->server_terminal()) resume_stop(now);
-  const bool to_find = any([](const Member& m) { return m.runner.phase() == Phase::attaching; });
-  if (done() || (stop_wanted_ && !to_find && !hands_data_on())) {
-    stage_ = Stage::working;  // nothing to prepare for
-    return settle(now, then);
-  }
-  const bool to_inherit = inherits();
-  then.push_back(PrepareAlloc{alloc_, to_inherit});
-  if (stop_wanted_ || to_inherit)
-    return;  // copying the data may take long, and is repeated if the agent dies meanwhile
-  for (auto& [name, member] : tasks_)
-    if (may_begin(member)) member.runner.announce(now);
-}
-
-void AllocRunner::on_prepared(const AllocPrepared& in, Now now, std::vector<Action>& then) {
-  if (stage_ != Stage::preparing) return;
-  stage_ = Stage::working;
-  for (auto& [name, member] : tasks_) {
-    if (!in.note.empty()) member.runner.note(in.note, now);
-    if (member.runner.phase() == Phase::attaching) member.runner.attach(alloc_, then);
-    if (!member.runner.announced()) continue;
-    if (in.status.ok() && !stop_wanted_ && !is_overdue(now))
-      member.runner.start(alloc_, now, then);
-    else
-      member.runner.withdraw();
-  }
-  if (!in.status.ok()) fail_all(in.status.error().detail, now);
-  settle(now, then);
-}
-
-void AllocRunner::fail_all(std::string_view error, Now now) {
-  for (auto& [name, member] : tasks_)
-    if (member.runner.waiting())
-      member.runner.fail(events::setup_failed("failed to setup alloc: " + std::string(error), now.wall), now);
-}
-
 void AllocRunner::update(model::AllocPtr alloc, Now now, std::vector<Action>& then) {
   dismissed_ |= alloc_->server_terminal();
   wanted_again_ = dismissed_ && !alloc->server_terminal();
@@ -295,6 +235,10 @@ void AllocRunner::settle(Now now, std::vector<Action>& then) {
   if (!stop_wanted_ && !stop_why_) stop_why_ = reason_to_stop(now);
   if (stop_wanted_ || stop_why_) stop_members(now, then);
   anew_ = anew_ && any([](const Member& m) { return m.runner.restarting(); });
+  if (!setup_error_.empty() && any([this](const Member& m) { return is_due(m); })) {
+    fail_waiting(now);
+    return settle(now, then);
+  }
   start_members(now, then);
   if (!stop_wanted_) health_.look(tasks_for_health(), now);
   if (ending() || done()) prefetch_at_.reset();
@@ -409,11 +353,13 @@ bool AllocRunner::may_begin(const Member& member) const {
          may_start(member.role);
 }
 
+bool AllocRunner::is_due(const Member& member) const {
+  return (!ending() || member.role == Role::poststop) && may_begin(member);
+}
+
 void AllocRunner::start_members(Now now, std::vector<Action>& then) {
-  for (auto& [name, member] : tasks_) {
-    if ((stop_wanted_ || stop_why_) && member.role != Role::poststop) continue;
-    if (may_begin(member)) member.runner.start(alloc_, now, then);
-  }
+  for (auto& [name, member] : tasks_)
+    if (is_due(member)) member.runner.start(alloc_, now, then);
 }
 
 void AllocRunner::wake(Now now, std::vector<Action>& then) {

@@ -146,7 +146,7 @@ class AllocRunner {
   // names/client_network.cpp
   void report_services(const std::vector<std::string>& names);
   Duration stop_delay() const;
-  void fail_all(std::string_view error, Now now);
+  void fail_waiting(Now now);
 
   static void hand(Member& m, const TaskStarted& in, Now now, std::vector<Action>& then) {
     m.runner.on_started(in, now, then);
@@ -178,6 +178,7 @@ class AllocRunner {
   bool is_overdue(Now now) const { return ends_at_ && *ends_at_ <= now.at; }
   bool may_start(Role role) const;
   bool may_begin(const Member& member) const;
+  bool is_due(const Member& member) const;
   template <class Wanted>
   bool any(Wanted wanted) const {
     return std::any_of(tasks_.begin(), tasks_.end(), [&](const auto& item) { return wanted(item.second); });
@@ -189,6 +190,8 @@ class AllocRunner {
   std::map<std::string, Member> tasks_;
   std::string trouble_;  // why no task can run, if that is so
   std::string waits_;    // what it waits for before it begins
+  // Why its directories, network or volumes could not be prepared. Adopted tasks go on, but none is started.
+  std::string setup_error_;
   bool confirmed_ = false;
   bool dismissed_ = false;  // ended by the servers
   bool wanted_again_ = false;

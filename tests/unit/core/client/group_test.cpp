@@ -191,3 +191,20 @@ TEST_CASE("a failed prestart task fails the allocation before the main task ran"
   CHECK(node.client.alloc({"a1"})->done());
   CHECK(node.client.alloc({"a1"})->report().client_status == core::model::ClientStatus::failed);
 }
+
+TEST_CASE("a poststop task that the next agent starts has the group's network", "[client]") {
+  Spec spec;
+  spec.group().tasks = {hook("clean", "poststop"), make_task("main")};
+  auto first = placed(spec);
+  REQUIRE(started(first) == Names{"main"});
+  first.exit(1);
+  const auto stopped = place(spec, "a1", 30);
+  stopped->desired_status = core::model::DesiredStatus::stop;
+  remember(first.disk, AllocSaved{stopped});
+  Node node(first.disk);
+  node.feed(Woke{});
+  CHECK_FALSE(node.take<StartTask>());
+  REQUIRE(node.take<PrepareAlloc>());
+  node.feed(AllocPrepared{{"a1"}, core::ok_status()});
+  CHECK(started(node) == Names{"clean"});
+}

@@ -154,3 +154,23 @@ TEST_CASE("a node that registers again asks what the servers know of its allocat
   CHECK(!node.take<Fetch>());
   CHECK(node.state().state == TaskStatus::running);
 }
+
+TEST_CASE("no task starts again in an allocation whose network could not be set up again", "[client]") {
+  Node node(running({}).disk);
+  node.feed(Woke{});
+  node.feed(AllocPrepared{{"a1"}, core::Error{core::Errc::io, "no network"}});
+  node.assign({place({})}, 20);
+  const auto attach = node.take<AttachTask>();
+  REQUIRE(attach);
+  SECTION("after a reboot") { node.feed(TaskLost{attach->task, attach->run, {}}); }
+  SECTION("after a shutdown") { interrupt(node, 143); }
+  SECTION("a task that still runs goes on until it ends") {
+    node.feed(TaskAttached{attach->task, attach->run, attach->handle});
+    CHECK(node.state().state == TaskStatus::running);
+    node.exit(1);
+  }
+  node.run(1min);
+  CHECK_FALSE(node.take<StartTask>());
+  CHECK(node.client.alloc({"a1"})->status() == ClientStatus::failed);
+  CHECK_THAT(node.state().events.back().display_message, Catch::Contains("no network"));
+}
