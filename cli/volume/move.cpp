@@ -61,8 +61,9 @@ core::Result<int> follow_move(const Call& call, const std::string& ns, const std
     seen_at = call.context.now();
     if (move->failed()) return core::Error{core::Errc::rejected, stage_text(*move)};
     if (move->stage == MoveStage::done && !move->reason.empty())
-      return core::Error{core::Errc::unavailable, "The old copy is kept in " + move->volumes.at(0).host_path +
-                                                      " on " + move->source_name + ": " + move->reason};
+      return core::Error{core::Errc::unavailable, "The move has deleted nothing in " +
+                                                      move->volumes.at(0).host_path + " on " +
+                                                      move->source_name + ": " + move->reason};
     if (std::exchange(shown, move->stage) != move->stage) call.say(stage_text(*move));
     if (!move->reason.empty())
       return core::Error{core::Errc::io,

@@ -71,14 +71,12 @@ void HostVolumeRole::prepare(core::model::Node& node) {
 
 void HostVolumeRole::serve(NodeDriver& node) {
   node_ = &node;
-  moves_.emplace(MoveRole::Parts{loop_, link_, node, plugins_, records_, [this]() -> auto& { return worker();
-}
-}  // namespace agent::client
-, log_);
-link_.follow_volumes([this](const std::string& stamp) {
-  const bool news = std::exchange(wanted_, stamp) != stamp;
-  if (news || well_) fetch();  // a volume that failed waits for its timer
-});
+  const auto shared_worker = [this]() -> net::uv::Worker& { return worker(); };
+  moves_.emplace(MoveRole::Parts{loop_, link_, node, plugins_, records_, shared_worker}, log_);
+  link_.follow_volumes([this](const std::string& stamp) {
+    const bool news = std::exchange(wanted_, stamp) != stamp;
+    if (news || well_) fetch();  // a volume that failed waits for its timer
+  });
 }
 
 void HostVolumeRole::fetch() {

@@ -43,13 +43,13 @@ core::Result<core::model::MovedVolume> make_copy_folder(const VolumePlugins& plu
 }
 
 core::Status discard_folder(const VolumePlugins& plugins, const VolumeRecords& records,
-                            const core::client::VolumeMover::Discard& discard) {
+                            const core::client::VolumeMover::Discard& discard, bool offered) {
   const auto& move = discard.move;
   TRY(const auto mark, records.mark(discard.volume.id));
   if (!mark || mark->move != move.id) return core::ok_status();
   auto volume = move.failed() ? core::model::volume_on_target(move, discard.volume) : discard.volume;
   if (move.failed()) volume.host_path = mark->host_path;
-  if (may_discard(mark, move))
+  if (may_discard(mark, move, offered))
     TRY(plugins.remove(volume));
   else if (mark->as == MarkedAs::making)
     plugins.remove_if_empty(volume);
@@ -153,10 +153,12 @@ void MoveRole::end_pass(core::CallId call) {
 
 void MoveRole::carry_out(core::CallId call, const Mover::Discard& discard) {
   const net::uv::Done<core::Unit> done = mover_.reply_to<Mover::Replied>(call);
-  auto begun = discard.move.failed() ? core::ok_status() : check_volume_unused(parts_.node, discard.volume);
+  const bool offered = core::client::offers(parts_.node.node(), discard.volume.id);
+  auto begun =
+      discard.move.failed() || offered ? core::ok_status() : check_volume_unused(parts_.node, discard.volume);
   if (begun.ok())
-    begun = parts_.worker().submit([plugins = parts_.plugins, records = parts_.records,
-                                    discard] { return discard_folder(plugins, records, discard); },
+    begun = parts_.worker().submit([plugins = parts_.plugins, records = parts_.records, discard,
+                                    offered] { return discard_folder(plugins, records, discard, offered); },
                                    done);
   if (!begun.ok()) done(begun);
 }

@@ -4,6 +4,7 @@
 // since.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <string>
@@ -35,9 +36,15 @@ inline bool is_marked(const std::optional<VolumeMark>& mark, const model::Volume
   return mark && mark->move == move.id && mark->as == as;
 }
 
-// Whether the node deletes its directory when the move asks for that.
-inline bool may_discard(const std::optional<VolumeMark>& mark, const model::VolumeMove& move) {
-  return is_marked(mark, move, move.failed() ? MarkedAs::copy : MarkedAs::leaving);
+// Whether the node gives the volume to its tasks.
+inline bool offers(const model::Node& node, const std::string& volume_id) {
+  return std::ranges::any_of(node.host_volumes, [&](const auto& one) { return one.second.id == volume_id; });
+}
+
+// Whether the node deletes its directory when the move asks for that. It offers the volume again if a backup
+// was restored into that directory.
+inline bool may_discard(const std::optional<VolumeMark>& mark, const model::VolumeMove& move, bool offered) {
+  return !offered && is_marked(mark, move, move.failed() ? MarkedAs::copy : MarkedAs::leaving);
 }
 
 // Whether the source serves a pass. `in_use`: one of its allocations with such a volume has not ended. The

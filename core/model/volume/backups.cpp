@@ -98,4 +98,10 @@ Record to_record(const VolumeBackups& backups) {
           .modify_index = {}};
 }
 
+std::optional<BackupRun> running_restore(const StateView& view, const MadeVolume& volume) {
+  const auto record = view.record(volume_backups_key(volume.ns, volume.id));
+  const auto* backups = record ? contents_of<VolumeBackups>(*record) : nullptr;
+  return backups != nullptr && backups->run && backups->run->restores() ? backups->run : std::nullopt;
+}
+
 }  // namespace core::model

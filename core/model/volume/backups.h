@@ -98,7 +98,9 @@ struct BackupRun {
 // How a run ended that a user asked for.
 struct BackupOutcome {
   std::string run = {}, error = {}, backup = {};
-  std::string replaced = {};  // where the data is that a restore has replaced: "NODE:PATH"
+  // Where the data is that a restore has replaced: "NODE:PATH". If the new node had an earlier copy, " and
+  // NODE:PATH" follows.
+  std::string replaced = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("RunID", &BackupOutcome::run);
@@ -225,6 +227,8 @@ std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& v
 
 RecordKey volume_backups_key(std::string_view ns, std::string_view volume_id);
 Record to_record(const VolumeBackups& backups);
+// The restore of the volume that is under way, if there is one.
+std::optional<BackupRun> running_restore(const StateView& view, const MadeVolume& volume);
 
 }  // namespace core::model
 

@@ -29,6 +29,11 @@ NodeId working_node(const VolumeMove& move) {
   return move.stage == copying || move.stage == finishing || move.stage == undoing ? move.target : NodeId{};
 }
 
+const NodeId& discarding_node(const VolumeMove& move) {
+  ASSERT(!move.before_switch());
+  return move.failed() ? move.target : move.source;
+}
+
 MadeVolume volume_on_target(const VolumeMove& move, MadeVolume volume) {
   volume.node = move.target;
   volume.host_path.clear();
@@ -70,6 +75,14 @@ std::vector<VolumeMove> moves_off(const StateView& view, const NodeId& node) {
     if (move.source == node && move.active() && !move.failed()) out.push_back(move);
   });
   return out;
+}
+
+bool is_discarding(const StateView& view, const NodeId& node, const MadeVolume& volume) {
+  bool found = false;
+  each_volume_move(view, [&](const VolumeMove& move, Index) {
+    found = found || (!move.before_switch() && working_node(move) == node && move.has_volume(volume.id));
+  });
+  return found;
 }
 
 }  // namespace core::model

@@ -115,6 +115,8 @@ struct MoveResult {
 
 // The node that has work in the move's stage; empty if none has.
 NodeId working_node(const VolumeMove& move);
+// The node that is to delete its copy. REQUIRES: !move.before_switch().
+const NodeId& discarding_node(const VolumeMove& move);
 // The volume as the target's plugin is to make it. A registered directory becomes a volume of "mkdir".
 MadeVolume volume_on_target(const VolumeMove& move, MadeVolume volume);
 
@@ -126,5 +128,7 @@ void each_volume_move(const StateView& view,
                       const std::function<void(const VolumeMove&, Index changed)>& visit);
 // The moves that are taking volumes off the node: they have neither ended nor failed.
 std::vector<VolumeMove> moves_off(const StateView& view, const NodeId& node);
+// Whether a move has ordered the node to delete its copy of the volume, and waits for that.
+bool is_discarding(const StateView& view, const NodeId& node, const MadeVolume& volume);
 
 }  // namespace core::model

@@ -120,9 +120,7 @@ std::string twin_warning(const MadeVolume& twin, const Setting& s) {
 }
 
 Status check_not_restoring(const MadeVolume& volume, const Setting& s) {
-  const auto record = s.view.record(model::volume_backups_key(volume.ns, volume.id));
-  const auto* backups = record ? model::contents_of<model::VolumeBackups>(*record) : nullptr;
-  if (backups == nullptr || !backups->run || !backups->run->restores()) return ok_status();
+  if (!model::running_restore(s.view, volume)) return ok_status();
   return Error{Errc::rejected,
                "volume " + volume.id + " is being restored; `nomad volume restore -cancel` stops that"};
 }

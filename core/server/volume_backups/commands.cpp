@@ -50,6 +50,9 @@ Status check_new_home(const model::MadeVolume& volume, const model::Node& node,
   if (!node.takes_work()) return backup_refused("node " + node.name + " is not eligible");
   if (!node.attributes.find("plugins.host_volume.mkdir.version"))
     return backup_refused("node " + node.name + " creates no host volumes");
+  if (model::is_discarding(view, node.id, volume))
+    return backup_refused("node " + node.name + " is still deleting the copy of " + quoted(volume.name) +
+                          " that a move has left there; try again when the move has ended");
   const auto offered = node.host_volumes.find(volume.name);
   bool taken = offered != node.host_volumes.end() && offered->second.id != volume.id;
   model::each_made_volume(view, [&](const model::MadeVolume& other, const auto&) {

@@ -94,6 +94,8 @@ std::string why_run_is_over(BackupStep& step, const model::StateView& view) {
   if (run.epoch != model::Epochs::of(view).current()) return "the cluster's state was restored meanwhile";
   if (run.stage != BackupStage::saving && run.stage != BackupStage::fetching) return {};
   if (!volume.move.empty() || volume.node != run.from) return "a move of the volume has begun";
+  if (run.elsewhere() && model::is_discarding(view, run.node, volume))
+    return "a move is deleting its copy of the volume on that node";
   return volume.state == model::MadeVolumeState::deleting ? "the volume is being deleted" : "";
 }
 
@@ -173,6 +175,7 @@ void BackupStep::switched(const model::BackupReport& report) {
     return end("");
   }
   run().replaced = where(run().from, volume_.host_path);
+  if (!report.replaced.empty()) run().replaced += " and " + where(run().node, report.replaced);
   run().stage = BackupStage::placing;
   volume = model::restored_elsewhere(std::move(volume), run().node);
   volume.host_path = report.host_path;

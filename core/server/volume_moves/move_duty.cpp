@@ -5,6 +5,7 @@
 
 #include "core/base/containers/deadlines.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/backups.h"
 #include "core/server/volume_moves/advancing.h"
 
 namespace core::server {
@@ -26,6 +27,21 @@ bool has_restarted(const AllocId& id, const model::StateView& view) {
     return other->name == alloc->name && other->create_index > alloc->create_index &&
            other->node_id != alloc->node_id && other->client_status != model::ClientStatus::pending &&
            other->client_status != model::ClientStatus::lost;
+  });
+}
+
+// Whether a restore has made the directory that the move would delete the volume again.
+bool has_come_back(const model::VolumeMove& move, const model::StateView& view) {
+  return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& earlier_volume) {
+    const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
+    return volume && volume->node == model::discarding_node(move);
+  });
+}
+
+bool is_being_restored_on_source(const model::VolumeMove& move, const model::StateView& view) {
+  return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& volume) {
+    const auto run = model::running_restore(view, volume);
+    return run && run->node == move.source;
   });
 }
 
@@ -106,6 +122,10 @@ std::optional<model::VolumeMoveAdvanced> MoveDuty::next_step(const model::Volume
     if (std::ranges::any_of(users, [](const model::AllocPtr& alloc) { return is_unmarked_user(*alloc); }))
       return advance_move(move, stopping, s);
   }
+  if (!move.before_switch() && has_come_back(move, s.view))
+    return advance_move(move, move.failed() ? undone : done, s,
+                        "a restore has brought a volume back to that node; do not delete its directory");
+  if (move.stage == starting && is_being_restored_on_source(move, s.view)) return std::nullopt;
   // While the target cannot be reached, the source's copy may be the only one that is left.
   const auto target = s.view.node(move.target);
   if (move.stage == starting && !target)

@@ -139,9 +139,10 @@ void VolumeRole::carry_out(core::CallId call, const Mover::Copy& pass) {
 void VolumeRole::carry_out(core::CallId call, const Mover::Discard& discard) {
   const Done<core::Unit> done = mover_.reply_to<Mover::Replied>(call);
   const auto& id = discard.volume.id;
-  if (!discard.move.failed() && is_in_use(discard.volume))
+  const bool offered = core::client::offers(machine_.node, id);
+  if (!discard.move.failed() && !offered && is_in_use(discard.volume))
     return done(core::Error{core::Errc::in_use, "an allocation still uses the volume"});
-  if (core::client::may_discard(mark_on(machine_, id), discard.move)) {
+  if (core::client::may_discard(mark_on(machine_, id), discard.move, offered)) {
     machine_.fleet.world.say(machine_.name + " deletes its copy of " + discard.volume.name);
     replace_volume(machine_, id, std::nullopt);
     machine_.marks.erase(id);

@@ -12,6 +12,7 @@
 #include "core/model/stored_record.h"
 #include "core/server/volume_backups/problems.h"
 #include "core/server/volume_backups/schedule.h"
+#include "core/server/volume_moves/move_duty.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/unit/store/state/feed.h"
 
@@ -263,6 +264,51 @@ TEST_CASE("a restore on another node takes the volume there", "[backups]") {
   CHECK(s.stage() == BackupStage::placing);
   CHECK(s.volume().node.text == test::uuid(2));
   CHECK_FALSE(s.volume().hold.empty());
+}
+
+TEST_CASE("a move never deletes the directory that a restore fills", "[backups][moves]") {
+  BackupScene s;
+  REQUIRE(s.ask(BackupWish::backup).ok());
+  s.save();
+  VolumeMove move;
+  move.id = test::uuid(0xc000);
+  move.ns = "default";
+  move.volumes = {s.volume()};
+  move.source = NodeId{test::uuid(2)};
+  move.target = s.volume().node;
+  const auto enter = [&](MoveStage stage) {
+    move.stage = stage;
+    s.write(RecordsChanged{.only_if = {}, .records = {to_record(move)}, .removed = {}});
+  };
+  const auto next_stage = [&] {
+    server::MoveDuty duty;
+    duty.rebuild(s.view(), s.now);
+    auto setting = s.setting();
+    for (const auto& step : duty.advance(setting, s.now)) s.write(step);
+    return find_volume_move(s.view(), move.ns, move.id).value().stage;
+  };
+  enter(MoveStage::starting);
+  SECTION("the deletion comes first") {
+    REQUIRE(next_stage() == MoveStage::cleaning);
+    CHECK_THAT(s.ask(BackupWish::restore, move.source.text).error().detail,
+               Catch::Contains("still deleting"));
+  }
+  SECTION("both are proposed at once") {
+    REQUIRE(s.ask(BackupWish::restore, move.source.text).ok());
+    enter(MoveStage::cleaning);
+    s.report({});
+    CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("a move is deleting"));
+    CHECK(s.volume().node == move.target);
+  }
+  SECTION("the restore comes first") {
+    REQUIRE(s.ask(BackupWish::restore, move.source.text).ok());
+    CHECK(next_stage() == MoveStage::starting);
+    s.report({});
+    s.pass(1s);
+    s.report({.host_path = "/there", .replaced = "/copy"});
+    CHECK(s.all().run->replaced.ends_with(":/copy"));
+    CHECK(next_stage() == MoveStage::done);
+  }
 }
 
 TEST_CASE("the task is paused only for the last pass, and always goes on", "[backups]") {
