@@ -257,16 +257,18 @@ Commands compose_commands() {
         "Stops the services of a Compose project",
         {"[service...]"},
         with_project_flags({flag("volumes",
-                                 "Short: -v. Also delete the project's volumes with their data, and the job "
-                                 "with its history."),
-                            flag("dry-run", "Say what would be done, and change nothing."), compose::kOrphans,
+                                 "Short: -v. Also delete the named and anonymous volumes of the active "
+                                 "services with their data, and the job with its history."),
+                            flag("dry-run", "Say what would be done, and change nothing."),
+                            flag("remove-orphans",
+                                 "With -volumes: also delete volumes that are shared with services that the "
+                                 "files no longer have."),
                             unused("rmi", "which", "nodes remove the images that no task uses"),
                             unused("timeout", "seconds", compose::kOwnGracePeriod)}),
         "Stops the project's job and those of 'compose run', and waits until the containers have ended. "
-        "Volumes keep their "
-        "data, unless -volumes is given; external ones always do.\n\nWith service names, it removes only "
-        "those and what "
-        "depends on them."},
+        "Volumes keep their data, unless -volumes is given. External volumes and mounted project folders "
+        "always do. If the project is named with -p and without -f, all profiles count as active.\n\nWith "
+        "service names, it removes only those and what depends on them."},
        compose::down},
       {{"compose ps",
         "Lists the containers of a Compose project",

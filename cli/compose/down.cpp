@@ -5,6 +5,7 @@
 #include "cli/common/monitor.h"
 #include "cli/common/progress.h"
 #include "cli/compose/up.h"
+#include "core/compose/job/volume_removal.h"
 #include "core/model/job/depends_on.h"
 
 namespace cli::compose {
@@ -12,6 +13,7 @@ namespace {
 
 struct ProjectVolume {
   std::string id, name, created_by;
+  std::string why_kept;  // empty: `down -v` deletes it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &ProjectVolume::id);
@@ -50,6 +52,11 @@ core::Result<std::vector<ProjectVolume>> own_volumes(const Call& call, const Sta
 int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes) {
   int code = 0;
   for (const auto& volume : volumes) {
+    if (!volume.why_kept.empty()) {
+      call.say("==> Keeping volume " + volume.name + ": " + volume.why_kept +
+               ". To delete it: nomad volume delete -type host " + volume.id);
+      continue;
+    }
     call.say((call.has("dry-run") ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
     if (call.has("dry-run")) continue;
     if (const auto gone = call.api.remove("/v1/volume/host/" + path_id(volume.id)); !gone.ok()) {
@@ -139,11 +146,15 @@ core::Status restart_container(const Call& call, const Container& container) {
 }  // namespace
 
 core::Result<int> down(Call& call) {
-  TRY(const auto stack, find_stack(call));
+  TRY(const auto stack, find_stack(call, Profiles::selected));
   TRY(check_services(stack, call.words));
+  const core::compose::VolumeRemoval removal(stack.name, stack.files ? &*stack.files : nullptr,
+                                             stack.job ? &*stack.job : nullptr, call.words,
+                                             call.has("remove-orphans"));
   std::vector<ProjectVolume> volumes;
   if (call.has("volumes")) {
     TRY(volumes, own_volumes(call, stack));
+    for (auto& volume : volumes) volume.why_kept = removal.why_kept(volume.name);
   }
   const bool runs = stack.job && !stack.job->stop, dry = call.has("dry-run");
   if (!call.words.empty()) {
@@ -165,10 +176,12 @@ core::Result<int> down(Call& call) {
   if (stack.job && !dry) TRY(stop_job(call, stack.name));
   const int code = delete_volumes(call, volumes);
   if (dry) return code;
-  if (call.has("volumes") && stack.job && code == 0) TRY(purge_job(call, stack.name));
+  if (call.has("volumes") && stack.job && code == 0 && !removal.keeps_job()) TRY(purge_job(call, stack.name));
   const bool keeps_data = !call.has("volumes") && stack.job && !volume_sources(*stack.job).empty();
   call.say("==> Project " + core::quoted(stack.name) + (runs ? " is stopped" : " is not running") +
-           (keeps_data ? ". Its volumes are kept; 'nomad compose down -v' deletes them" : ""));
+           (keeps_data
+                ? ". Its volumes are kept; 'nomad compose down -v' deletes the named and anonymous ones"
+                : ""));
   return code;
 }
 

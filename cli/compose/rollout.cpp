@@ -8,6 +8,7 @@
 #include "cli/compose/up.h"
 #include "cli/job/plan_text.h"
 #include "cli/job/run_wait.h"
+#include "core/compose/job/volume_transfer.h"
 #include "core/model/alloc/task_end.h"
 
 namespace cli::compose {
@@ -199,6 +200,7 @@ core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
   TRY(auto translation, project::job_of(call, read, true));
   auto file = project::as_job_file(call, std::move(translation));
   print_warnings(call, file.warnings);
+  if (runs) TRY(core::compose::check_volume_transfers(*registered, file.job));
   if (runs) keep_registered(file, *registered, updated, how.recreate);
   how.builds.services.assign(updated.begin(), updated.end());
   // A push changes what an image's name means, so refusals come first.

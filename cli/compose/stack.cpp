@@ -64,11 +64,12 @@ core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std:
   return out;
 }
 
-core::Result<Stack> find_stack(const Call& call) {
+core::Result<Stack> find_stack(const Call& call, Profiles active) {
   TRY(auto options, read_options(call));
   Stack out{.name = options.name, .files = {}, .job = {}};
   if (options.name.empty() || !options.files.empty()) {
-    options.profiles = {"*"};
+    if (active == Profiles::all) options.profiles = {"*"};
+    options.all_resources = true;
     options.check = options.resolve_env_files = false;
     auto read = core::compose::read_project(options, project::LocalFiles());
     out.name = read.ok() ? read->name : call.context.env("COMPOSE_PROJECT_NAME");
@@ -85,7 +86,8 @@ core::Result<Stack> find_stack(const Call& call) {
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names) {
   auto known = stack.job ? services_of(*stack.job) : Names();
   if (stack.files)
-    for (const auto& service : stack.files->root["services"].children) known.insert(service.key);
+    for (const auto* services : {&stack.files->root["services"], &stack.files->inactive})
+      for (const auto& service : services->children) known.insert(service.key);
   for (const auto& name : names)
     if (!known.contains(name)) return core::invalid("no such service: " + name);
   return core::ok_status();

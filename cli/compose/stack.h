@@ -27,8 +27,9 @@ struct Stack {
   std::optional<core::compose::Project> files;  // unset if only the name was given
   std::optional<core::model::Job> job;
 };
+enum class Profiles : std::uint8_t { all, selected };
 // For the commands that act on what runs. They need no files if the project is named.
-core::Result<Stack> find_stack(const Call& call);
+core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all);
 // An error for the first name that neither the job nor the files have.
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
 

@@ -5,9 +5,38 @@
 
 #include "core/base/text/ascii.h"
 #include "core/compose/job/draft.h"
+#include "core/compose/job/volume_names.h"
 
 namespace core::compose::drafting {
 namespace {
+
+// The pin of a service that the project no longer has, if the group has no pin yet. Else empty.
+std::string abandoned_pin(const Draft& draft, const Group& group) {
+  auto pins = draft.facts.volumes.value_or(std::set<std::string>());
+  std::erase_if(pins, [&](const std::string& name) {
+    return !name.starts_with(draft.project.name + "_") || !looks_like_pin_volume(name);
+  });
+  if (std::ranges::any_of(pins, [&](const std::string& name) { return group.volumes.contains(name); }))
+    return {};
+  for (const auto* services : {&draft.project.root["services"], &draft.project.inactive})
+    for (const auto& service : services->children)
+      pins.erase(pin_volume_name(draft.project.name, service.key));
+  return pins.empty() ? "" : *pins.begin();
+}
+
+// For a group with paths of the node that several nodes could run. After a rename, all but one lack its
+// files.
+void check_open_choice(Draft& draft, const Group& group) {
+  const std::string how = " with the constraint node.hostname == NAME in deploy.placement";
+  if (const auto pin = abandoned_pin(draft, group); !pin.empty())
+    draft.refuse(*group.host_path, "if this service was renamed, its files are on the node of the volume " +
+                                       pin + "; choose that node" + how +
+                                       ". If it is new, choose any node, or delete that volume");
+  else
+    draft.warn(
+        *group.host_path,
+        "several nodes allow paths, and the service stays on the first that it gets; choose one" + how);
+}
 
 using Nodes = std::vector<const NodeFacts*>;
 
@@ -120,10 +149,7 @@ std::string choose_driver(Draft& draft, Group& group) {
     if (driver == "oci")
       draft.warn(draft.project.root["services"],
                  "Docker and Podman run on no node, so the containers run without an engine");
-    if (group.host_path != nullptr && fitting.size() > 1)
-      draft.warn(*group.host_path,
-                 "several nodes allow paths, and the service stays on the first that it gets; choose one "
-                 "with the constraint node.hostname == NAME in deploy.placement");
+    if (group.host_path != nullptr && fitting.size() > 1) check_open_choice(draft, group);
     return driver;
   }
   for (auto& driver : drivers)

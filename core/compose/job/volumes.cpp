@@ -3,27 +3,12 @@
 // the node, or a volume of the node's engine.
 #include <algorithm>
 
-#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/compose/job/draft.h"
+#include "core/compose/job/volume_names.h"
 
 namespace core::compose::drafting {
 namespace {
-
-// With room for the index of an instance.
-std::string volume_name(const std::string& text) {
-  return plain_name(text, "_.", limits::kHostVolumeNameBytesMax - 8);
-}
-
-// A name that is no other path's.
-std::string name_of_path(std::string_view path) {
-  while (path.starts_with('/')) path.remove_prefix(1);
-  auto name = plain_name(path, "_./", path.size());
-  const bool exact = name == path && path.find('-') == path.npos;
-  const bool nested = path.find('/') != path.npos;
-  std::ranges::replace(name, '/', '-');
-  return exact && !nested ? name : name + "-" + short_digest(path);
-}
 
 bool is_below(const std::string& path, const std::string& above) {
   return above == "/" || (path + "/").starts_with(above + "/");
@@ -221,8 +206,7 @@ class Mounts {
   }
 
   void add_anonymous(const Entry& entry) {
-    const auto name =
-        volume_name(draft_.project.name + "_" + entry.service.key + "_" + name_of_path(entry.target));
+    const auto name = anonymous_volume_name(draft_.project.name, entry.service.key, entry.target);
     const bool own = group_.count > 1 && &entry.service == &service_.node;
     group_.own_volumes = group_.own_volumes || own;
     if (auto* declared = declare(name)) create(declared->flag("per_alloc", own), "0755");
@@ -242,7 +226,7 @@ class Mounts {
   // ---- paths of the project
 
   std::string folder_volume(const std::string& path) const {
-    return volume_name(draft_.project.name + "_dir_" + name_of_path(draft_.short_path(path)));
+    return folder_volume_name(draft_.project.name, draft_.short_path(path));
   }
   bool has_volume(const std::string& path) const {
     return draft_.facts.volumes && draft_.facts.volumes->contains(folder_volume(path));
@@ -370,7 +354,7 @@ class Mounts {
   }
 
   void pin(const Node& service) {
-    if (auto* declared = declare(volume_name(draft_.project.name + "_" + service.key + ".node")))
+    if (auto* declared = declare(pin_volume_name(draft_.project.name, service.key)))
       declared->add("create").flag("pinned");
   }
 

@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/compose/job/volume_removal.h"
+#include "core/compose/job/volume_transfer.h"
 #include "core/compose/read/read.h"
 #include "core/container/options.h"
 
@@ -198,4 +200,64 @@ TEST_CASE("a misspelled extension of ours is refused, and others' are left alone
   CHECK_THAT(Shop().refusal("volumes: [data:/d]\nvolumes:\n  data: {x-backups: {to: /b}}"),
              Contains("x-backup?"));
   CHECK(Shop().refusal("x-casaos: {index: /}") == "accepted");
+}
+
+TEST_CASE("down -v deletes only the named and anonymous volumes of active services", "[compose][job]") {
+  Shop shop;
+  shop.files["/shop/.env"] = "COMPOSE_PROFILES=live\n";
+  const auto job = shop.made(R"(volumes: [./photos:/photos, /srv/a:/a, /cache/, own:/own, both:/both]
+  db: {image: db, profiles: [live], volumes: [rows:/rows, both:/both, /tmp]}
+volumes: {own: {name: custom}, both: {}, rows: {}, unused: {}})")
+                       .job;
+  shop.files.erase("/shop/.env");
+  const auto files =
+      compose::read_project({.working_directory = "/shop", .all_resources = true}, shop).value();
+  std::set<std::string> volumes{"shop_unused", "shop_web_cache[1]"};
+  for (const auto& group : job.groups)
+    for (const auto& [label, volume] : group.volumes) volumes.insert(volume.source);
+  const auto deleted = [&](const compose::VolumeRemoval& removal) {
+    std::string out;
+    for (const auto& name : volumes)
+      if (removal.why_kept(name).empty()) out += name + " ";
+    return out + (removal.keeps_job() ? "" : "job");
+  };
+  CHECK(deleted({"shop", &files, &job, {}}) == "custom shop_web_cache shop_web_cache[1] ");
+  CHECK(deleted({"shop", &files, nullptr, {}}) == "custom shop_both shop_web_cache shop_web_cache[1] job");
+  CHECK(deleted({"shop", &files, &job, {"db"}}) == "shop_both shop_db_tmp shop_rows job");
+  auto edited = files;
+  edited.inactive.children.clear();
+  CHECK(deleted({"shop", &edited, &job, {}}) == "custom shop_web_cache shop_web_cache[1] ");
+  CHECK(deleted({"shop", &edited, &job, {}, true}) ==
+        "custom shop_both shop_web_cache shop_web_cache[1] job");
+  CHECK(deleted({"shop", nullptr, &job, {}}) ==
+        "custom shop_both shop_db_tmp shop_rows shop_unused shop_web_cache shop_web_cache[1] job");
+}
+
+TEST_CASE("a volume does not go to another service while its writer runs on", "[compose][job]") {
+  const auto job = [](const std::string& services) {
+    return Shop().made("\n" + services + "\nvolumes: {rows: {}}").job;
+  };
+  const std::string db = "  db: {image: db, volumes: [rows:/rows]}\n",
+                    pg = "  pg: {image: db, volumes: [rows:/rows]}\n";
+  CHECK(compose::check_volume_transfers(job(db), job(pg)).ok());
+  CHECK(compose::check_volume_transfers(job(db), job(db + pg)).ok());
+  CHECK_FALSE(
+      compose::check_volume_transfers(job("  db: {image: db, volumes: [/srv:/rows]}"),
+                                      job("  pg: {image: db, volumes: [/srv:/rows]}\n  db: {image: pool}"))
+          .ok());
+  const auto with_pool = job(pg + "  db: {image: pool, depends_on: [pg]}");
+  CHECK(compose::check_volume_transfers(job(db + pg), with_pool).ok());
+  CHECK_THAT(compose::check_volume_transfers(job(db), with_pool).error().detail,
+             Contains("'nomad compose down db'"));
+}
+
+TEST_CASE("a renamed service does not leave the node that has its files", "[compose][job]") {
+  Shop shop;
+  for (int i = 0; i < 2; ++i)
+    shop.add_node({{"driver.docker", "1"}, {"driver.docker.volumes.enabled", "true"}});
+  shop.facts.volumes = std::set<std::string>{"shop_site.node"};
+  CHECK_THAT(shop.refusal("volumes: [/srv/a:/a]"), Contains("on the node of the volume shop_site.node"));
+  CHECK(shop.refusal("volumes: [/srv/a:/a]\n  site: {image: nginx}") == "accepted");
+  shop.facts.volumes->insert("shop_web.node");
+  CHECK(shop.refusal("volumes: [/srv/a:/a]") == "accepted");
 }

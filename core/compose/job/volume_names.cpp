@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/compose/job/volume_names.h"
+
+#include <algorithm>
+
+#include "core/base/limits.h"
+#include "core/compose/job/draft.h"
+
+namespace core::compose {
+namespace {
+
+// With room for the index of an instance.
+std::string volume_name(const std::string& text) {
+  return drafting::plain_name(text, "_.", limits::kHostVolumeNameBytesMax - 8);
+}
+
+// A name that is no other path's.
+std::string name_of_path(std::string_view path) {
+  while (path.starts_with('/')) path.remove_prefix(1);
+  auto name = drafting::plain_name(path, "_./", path.size());
+  const bool exact = name == path && path.find('-') == path.npos;
+  const bool nested = path.find('/') != path.npos;
+  std::ranges::replace(name, '/', '-');
+  return exact && !nested ? name : name + "-" + drafting::short_digest(path);
+}
+
+}  // namespace
+
+std::string anonymous_volume_name(const std::string& project, const std::string& service,
+                                  std::string_view target) {
+  while (target.size() > 1 && target.ends_with('/')) target.remove_suffix(1);
+  return volume_name(project + "_" + service + "_" + name_of_path(target));
+}
+
+std::string folder_volume_name(const std::string& project, std::string_view folder) {
+  return volume_name(project + "_dir_" + name_of_path(folder));
+}
+
+std::string pin_volume_name(const std::string& project, const std::string& service) {
+  return volume_name(project + "_" + service + ".node");
+}
+
+// The end of a long name is replaced by a digest.
+bool looks_like_folder_volume(const std::string& project, std::string_view name) {
+  return name.starts_with((project + "_dir_").substr(0, limits::kHostVolumeNameBytesMax - 16));
+}
+
+bool looks_like_pin_volume(std::string_view name) { return name.ends_with(".node"); }
+
+}  // namespace core::compose
