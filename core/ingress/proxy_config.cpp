@@ -13,7 +13,7 @@ namespace core::ingress {
 namespace {
 
 // Priorities: wildcards of blocks, then all other routers, then challenges.
-constexpr std::int64_t kAboveWildcards = 1000, kHighestOfTags = 1'000'000, kOfChallenges = 2'000'000;
+constexpr std::int64_t kAboveWildcards = 1000, kHighestOfTags = 1'000'000, kOfChallenges = 3'000'000;
 
 // A namespace has no "_", so no two of these names are equal.
 std::string scoped(const char* kind, const std::string& ns, const std::string& name) {
@@ -49,14 +49,34 @@ struct NamespaceRoutes {
 };
 
 template <class Visit>
-void each_block(const model::Job& job, Visit visit) {
+void each_job_service(const model::Job& job, Visit visit) {
   for (const auto& group : job.groups) {
-    const auto each = [&](const std::vector<model::Service>& services) {
-      for (const auto& service : services)
-        for (const auto& block : service.ingress) visit(group, service, block);
-    };
-    each(group.services);
-    for (const auto& task : group.tasks) each(task.services);
+    for (const auto& service : group.services) visit(group, service);
+    for (const auto& task : group.tasks)
+      for (const auto& service : task.services) visit(group, service);
+  }
+}
+
+template <class Visit>
+void each_block(const model::Job& job, Visit visit) {
+  each_job_service(job, [&](const model::TaskGroup& group, const model::Service& service) {
+    for (const auto& block : service.ingress) visit(group, service, block);
+  });
+}
+
+bool has_its_hosts(const Router& router, const Claim& claim) {
+  return std::ranges::all_of(router.rule.hosts, [&](const auto& host) { return claim.hosts.contains(host); });
+}
+
+// A router comes with the instances that have its tags. If it guards another service, as that of a login may,
+// it must outlast them.
+void close_absent_guards(const model::Service& service, const Claim& claim, Objects& out) {
+  auto tagged = read_tags(service.name, service.tags).http;
+  for (auto& [name, router] : tagged.routers) {
+    router.closed = true;
+    if (!router.middlewares.empty() && !router.service.empty() && !tagged.services.contains(router.service) &&
+        has_its_hosts(router, claim))
+      out.routers.try_emplace(name, router);
   }
 }
 
@@ -68,10 +88,7 @@ void add_tagged(const TaggedObjects& tagged, const Instance& instance, const Cla
   }
   out.registered[ascii::lower(instance.service->service_name)].add(instance);
   for (const auto& [name, router] : tagged.routers) {
-    const auto& hosts = router.rule.hosts;
-    if (!std::all_of(hosts.begin(), hosts.end(),
-                     [&](const auto& host) { return claim.hosts.contains(host); }))
-      continue;
+    if (!has_its_hosts(router, claim)) continue;
     out.routers[name] = router;
     if (router.service.empty()) out.router_pools[name].add(instance);
   }
@@ -103,6 +120,9 @@ void collect(const model::StateView& view, const Claim& claim, NamespaceRoutes& 
     add_tagged(tagged.http, instance, claim, objects_in(out.http));
     add_tagged(tagged.tcp, instance, claim, objects_in(out.tcp));
   }
+  each_job_service(*job, [&](const model::TaskGroup&, const model::Service& service) {
+    close_absent_guards(service, claim, objects_in(out.http));
+  });
 }
 
 void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, const Pool& pool,
@@ -149,20 +169,21 @@ class NamespaceWriter {
     for (const auto& [name, router] : objects.routers) {
       std::vector<std::string> middlewares;
       std::size_t budget = limits::kIngressMiddlewaresMax;
-      if (!add_middlewares(protocol, objects, router.middlewares, budget, middlewares)) continue;
-      const auto service = router.service.empty() ? write_service(protocol, name_in(objects, "router", name),
-                                                                  objects.router_pools.at(name))
-                                                  : named_service(protocol, objects, router.service);
-      if (service.empty()) continue;
-      const Written written{
-          router.rule.bounded ? router.rule.text : "(" + router.rule.text + ")" + not_foreign(),
-          priority_of(router.priority), service};
-      const std::string section = protocol == Protocol::http ? "http.routers." : "tcp.routers.";
+      std::string service;
+      if (!router.closed && add_middlewares(protocol, objects, router.middlewares, budget, middlewares))
+        service = router.service.empty() ? write_service(protocol, name_in(objects, "router", name),
+                                                         objects.router_pools.at(name))
+                                         : named_service(protocol, objects, router.service);
+      Written written{router.rule.bounded ? router.rule.text : "(" + router.rule.text + ")" + not_foreign(),
+                      priority_of(router.priority), service};
       if (protocol == Protocol::http) middlewares.emplace_back("_retry");
-      if (router.plain) write_router(section + name_in(objects, "plain", name), written, false, middlewares);
-      if (router.secure) write_router(section + name_in(objects, "secure", name), written, true, middlewares);
-      if (router.passthrough)
-        tree_.set(section + name_in(objects, "secure", name) + ".tls.passthrough", "true");
+      if (!service.empty()) write_tagged(protocol, name_in(objects, "", name), router, written, middlewares);
+      // Without the router its requests would reach one with a shorter rule, which lacks its guards. Traefik
+      // too drops a router, if it rejects a value of a middleware. A service without instances answers 503.
+      if (!service.empty() && router.middlewares.empty()) continue;
+      written.service = write_service(protocol, "_closed", {});
+      written.fallback = !service.empty();
+      write_tagged(protocol, name_in(objects, "closed", name), router, written, {});
     }
   }
 
@@ -171,7 +192,16 @@ class NamespaceWriter {
     std::string rule;
     std::int64_t priority = 0;
     std::string service;
+    bool fallback = false;  // comes right after the routers of its priority
   };
+
+  void write_tagged(Protocol protocol, const std::string& name, const Router& router, const Written& written,
+                    const std::vector<std::string>& middlewares) {
+    const std::string section = protocol == Protocol::http ? "http.routers." : "tcp.routers.";
+    if (router.plain) write_router(section + "plain" + name, written, false, middlewares);
+    if (router.secure) write_router(section + "secure" + name, written, true, middlewares);
+    if (router.passthrough) tree_.set(section + "secure" + name + ".tls.passthrough", "true");
+  }
 
   std::string name_in(const Objects& objects, const char* kind, const std::string& name) const {
     return scoped(kind, ns_, objects.scope + "_" + name);
@@ -205,7 +235,7 @@ class NamespaceWriter {
   void write_router(const std::string& key, const Written& router, bool secure,
                     const std::vector<std::string>& middlewares) {
     tree_.set(key + ".rule", router.rule);
-    tree_.set(key + ".priority", std::to_string(router.priority));
+    tree_.set(key + ".priority", std::to_string(2 * router.priority - (router.fallback ? 1 : 0)));
     tree_.set(key + ".service", router.service);
     tree_.set(key + ".entrypoints", std::vector<std::string>{secure ? "websecure" : "web"});
     tree_.set(key + ".middlewares", middlewares);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
@@ -86,12 +87,9 @@ Result<Router> finished(Protocol protocol, RouterTags tags) {
                           : std::min(length, kBelowOthers) - kBelowOthers;
   const auto names = ascii::fields(tags.entry_points, ", ");
   router.plain = router.secure = names.empty();
-  for (const auto name : names) {
-    // Such a name may stand for a port that only insiders reach.
-    const auto secure = is_secure_entry_point(name);
-    if (!secure) return invalid("entrypoints: there are only web and websecure, not " + quoted(name));
-    (*secure ? router.secure : router.plain) = true;
-  }
+  for (const auto name : names)
+    if (const auto secure = is_secure_entry_point(name)) (*secure ? router.secure : router.plain) = true;
+  if (!router.secure && !router.plain) return invalid("the router is on no entry point of the ingress");
   if (tags.tls) router.secure = true, router.plain = false;
   if (protocol == Protocol::tcp && !(tags.tls && router.rule.bounded))
     return invalid(
@@ -163,14 +161,22 @@ class ObjectReader {
     const auto add = [&](const std::string& key, const std::string& value) {
       return read_router_tag(protocol_, key, value, tags);
     };
-    if (!each_tag("routers." + name, settings, add)) return std::nullopt;
-    const bool unclear = tags.router.service.empty() && all.services.size() > 1;
+    tags.router.closed = !each_tag("routers." + name, settings, add);
+    const auto close = [&](const std::string& why) {
+      if (!std::exchange(tags.router.closed, true)) fail("routers." + name, why);
+    };
+    if (tags.router.service.empty() && all.services.size() > 1)
+      close("the tags define several services, so the router must name one");
     if (tags.router.service.empty() && all.services.size() == 1)
       tags.router.service = all.services.begin()->first;
-    auto router = unclear ? invalid("the tags define several services, so the router must name one")
-                          : finished(protocol_, std::move(tags));
+    // Such a name may stand for a port that only insiders reach.
+    for (const auto entry : ascii::fields(tags.entry_points, ", "))
+      if (!is_secure_entry_point(entry))
+        close("entrypoints: there are only web and websecure, not " + quoted(entry));
+    if (settings.contains("rule") && settings.at("rule") != tags.rule) return std::nullopt;
+    auto router = finished(protocol_, tags);
     if (router.ok()) return std::move(*router);
-    fail("routers." + name, router.error().detail);
+    close(router.error().detail);
     return std::nullopt;
   }
 

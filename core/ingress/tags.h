@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Reads the Traefik tags of a service. A router, service or middleware with a tag that is not accepted is
-// left out whole, and so is a router that needs it: a protection is never dropped alone.
+// Reads the Traefik tags of a service. A service or middleware with a tag that is not accepted is left out
+// whole. A router with such a tag is closed, unless its rule or all of its entry points are unknown.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,7 @@ struct Router {
   Rule rule = {};
   bool plain = false, secure = false;  // it is on the port of HTTP, of HTTPS
   bool passthrough = false;            // of TCP: the service has its own certificate
+  bool closed = false;                 // it refuses its requests
   std::int64_t priority = 0;
   std::vector<std::string> middlewares = {};
   std::string service = {};  // empty: the instances that have this router, at their registered port

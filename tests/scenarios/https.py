@@ -53,6 +53,11 @@ def routes(results: Results) -> None:
         'http.routers.any.entrypoints=web'), top='namespace = "team"'))
     run_job(one, served('twin', top='namespace = "team"', tags=(
         'http.routers.a.rule=Host(`twin.example.com`)', 'http.routers.a.entrypoints=web', 'http.routers.a.middlewares=auth')))
+    run_job(one, served('half', tags=(
+        'http.routers.all.rule=Host(`half`)', 'http.routers.api.rule=Host(`half`) && PathPrefix(`/api`)',
+        'http.routers.api.middlewares=login', 'http.middlewares.login.forwardauth.address=http://login/',
+        'http.routers.office.rule=Host(`half`) && PathPrefix(`/office`)', 'http.routers.office.middlewares=office',
+        'http.middlewares.office.ipallowlist.sourcerange=192.0.2.0/33')))
     said = run_job(one, served('odd', tags=('http.routers.odd.rule=Host(`odd`)', 'http.routers.odd.middlewares=odd',
                                             'http.middlewares.odd.basicauth.usersfile=/etc/passwd')))[1]
     results.check('usersfile: the ingress does not support' in said, f'job run prints {said}')
@@ -70,7 +75,9 @@ def routes(results: Results) -> None:
                   [page('http://twin.example.com/page', given)[1] for given in (None, AS_GUEST)], ['401 Unauthorized\n', 'twin-0\n'])
     results.equal('a rule for any host', page('http://other.example.com/api/page'), (200, 'below\n'))
     results.equal("that rule for another namespace's host", page('http://shop.example.com/api/page')[0], 301)
-    results.equal('a router whose middleware is refused', page('http://odd/page')[0], 404)
+    results.equal('a router whose middleware is refused', page('http://odd/page')[0], 503)
+    results.equal('a path whose login service does not run', [page(f'http://half/{path}')[0] for path in ('page', 'api/page')], [200, 503])
+    results.equal('a path whose guard Traefik rejects', page('http://half/office')[0], 503)
     results.check('ingress.invalid' in host.shell(f'openssl s_client -connect {one.ip}:443 </dev/null 2>&1'), 'Traefik signs its own certificate')
     host.until('the TCP port answers', lambda: str(host.http(f'http://{one.ip}:7000/page')[1]).startswith('shop-'))
     results.check(bool(re.search(r'URL += https://shop.example.com\n', one.ok('nomad job status shop'))), 'job status has no URL')
@@ -193,6 +200,6 @@ def images(results: Results) -> None:
     results.check(code != 0 and 'nomad.ingress' in said, f'another job reads the routes: {said}')
 
 
-SCENARIOS = [Scenario('https', acme.NEEDS, routes, slow=True), Scenario('https-certificates', acme.NEEDS, certificates, slow=True),
-             Scenario('https-mistakes', [*acme.NEEDS, 'nft'], mistakes, slow=True),
+SCENARIOS = [Scenario('https', acme.NEEDS, routes), Scenario('https-certificates', acme.NEEDS, certificates),
+             Scenario('https-mistakes', [*acme.NEEDS, 'nft'], mistakes),
              Scenario('https-images', [*acme.NEEDS, 'dockerd'], images)]

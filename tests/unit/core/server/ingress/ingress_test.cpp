@@ -252,8 +252,30 @@ TEST_CASE("a router stays closed if one of its tags is not accepted", "[ingress]
   scene.run(scene.add(site_job("default", {}, tags)), 20001);
   CAPTURE(more);
   const auto config = scene.config();
-  CHECK((config.find("a.example") != config.npos) == more.empty());
+  CHECK((config.find("\"servers\"") != config.npos) == more.empty());
   if (more.empty()) CHECK_THAT(config, Contains(R"(_auth":{"basicauth":{"users":["a:b","c:d"]}})"));
+}
+
+TEST_CASE("a router whose guard is down or unknown keeps its requests from other routers", "[ingress]") {
+  IngressScene scene;
+  const std::string guard = GENERATE("middlewares=login", "middlewares=misspelt", "middlewares=login@file",
+                                     "middleware=login", "tls.options=strict@file", "entrypoints=web,office");
+  scene.run(scene.add(site_job("default", {},
+                               {"http.routers.all.rule=Host(`a.example`)",
+                                "http.routers.admin.rule=Host(`a.example`) && PathPrefix(`/admin`)",
+                                "http.routers.admin." + guard,
+                                "http.middlewares.login.forwardauth.address=http://auth/login"})),
+            20001);
+  CHECK_THAT(scene.config(), Contains(R"x(PathPrefix(`/admin`)","service":"_closed")x") &&
+                                 Contains(R"("_closed":{"loadbalancer":{"serverstransport":"_usual"}})"));
+}
+
+TEST_CASE("a router that guards another service outlasts the instances with its tags", "[ingress]") {
+  IngressScene scene;
+  scene.add(site_job("default", {},
+                     {"http.routers.admin.rule=Host(`a.example`) && PathPrefix(`/admin`)",
+                      "http.routers.admin.middlewares=login", "http.routers.admin.service=shop"}));
+  CHECK_THAT(scene.config(), Contains(R"x(PathPrefix(`/admin`)","service":"_closed")x"));
 }
 
 TEST_CASE("jobs that use the same names in their tags keep their own routes", "[ingress]") {
