@@ -89,4 +89,6 @@ void Renewal::start(core::CallId call, const Machine::Adopt& adopt) {
   roles_.server->ca_rotation().adopt(adopt, done);
 }
 
+void Renewal::check_certificate() { machine_.tell(Machine::Changed{}); }
+
 }  // namespace agent

@@ -32,7 +32,7 @@ class Renewal {
           std::function<core::Status()> reload, core::Logger logger);
 
   // Call when the files, the settings or the address may have changed.
-  void check_certificate() { machine_.tell(Machine::Changed{}); }
+  void check_certificate();
   // False for a server whose cluster does not list it yet.
   bool listed() const;
 

@@ -56,4 +56,10 @@ void Prefetcher::start(core::CallId call, const Machine::Rehearse& request) {
   if (!rehearsal.work) done(std::nullopt);
 }
 
+void Prefetcher::begin(const core::client::Prefetch& order) {
+  if (parts_.read_job) machine_.tell(order);
+}
+
+void Prefetcher::cancel(const core::AllocId& alloc) { machine_.tell(core::client::ReleaseAlloc{alloc}); }
+
 }  // namespace agent::client

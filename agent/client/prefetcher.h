@@ -24,10 +24,8 @@ class Prefetcher {
   };
   Prefetcher(net::uv::Loop& loop, Parts parts);
 
-  void begin(const core::client::Prefetch& order) {
-    if (parts_.read_job) machine_.tell(order);
-  }
-  void cancel(const core::AllocId& alloc) { machine_.tell(core::client::ReleaseAlloc{alloc}); }
+  void begin(const core::client::Prefetch& order);
+  void cancel(const core::AllocId& alloc);
 
  private:
   using Machine = core::client::Prefetches;

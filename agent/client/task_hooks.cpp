@@ -321,4 +321,6 @@ void TaskHookDriver::start(CallId call, const hooks::TakeTurn& request) {
                    });
 }
 
+void TaskHookDriver::on_consul(bool present) { machine_.tell(hooks::ConsulDetected{present}); }
+
 }  // namespace agent::client

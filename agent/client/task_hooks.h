@@ -39,7 +39,7 @@ class TaskHookDriver {
   // `node` must outlive the object.
   void serve(NodeDriver& node);
   void end_scripts() { scripts_.clear(); }
-  void on_consul(bool present) { machine_.tell(hooks::ConsulDetected{present}); }
+  void on_consul(bool present);
 
  private:
   class Step;

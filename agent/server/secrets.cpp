@@ -341,4 +341,6 @@ core::Result<QueryAnswer> Secrets::present_keys(const core::server::Query& query
   return in_json(chosen.empty() ? "[]" : core::to_json(chosen), index);
 }
 
+void Secrets::on_leader_changed() { duties_.tell(Duties::Changed{}); }
+
 }  // namespace agent::server

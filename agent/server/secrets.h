@@ -37,7 +37,7 @@ class Secrets {
   ~Secrets();
 
   // Call when another server has become leader.
-  void on_leader_changed() { duties_.tell(Duties::Changed{}); }
+  void on_leader_changed();
   // For Forwarder::complete_with(): encrypts the items of SetVariable, and adds a new key to AddRootKey.
   void complete(core::server::Command command, net::uv::Done<core::server::Command> done);
   // Decrypts a stored variable for the API.

@@ -298,4 +298,8 @@ std::optional<Value> Evaluator::unified(const Expr& e, Value value, const Expr& 
   return Value(*to_text(value));
 }
 
+void Evaluator::set_variable(const std::string& name, Value value) {
+  variables_.insert_or_assign(name, std::move(value));
+}
+
 }  // namespace core::hcl

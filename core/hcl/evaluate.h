@@ -47,9 +47,7 @@ class Evaluator {
   Evaluator(const Source& source, Grammar grammar, Diagnostics& diagnostics, const Outside& outside);
 
   // Sets var.<name>.
-  void set_variable(const std::string& name, Value value) {
-    variables_.insert_or_assign(name, std::move(value));
-  }
+  void set_variable(const std::string& name, Value value);
   // Defines local.<name>, which is evaluated at its first use. False if the name is taken.
   bool add_local(const std::string& name, const Expr& value);
   // Evaluates the locals that were not used, so that their errors are reported.

@@ -15,6 +15,12 @@ void Value::Shared<T>::add(const Value& item) {
   depth = std::max(depth, item.depth() + 1);
 }
 
+Value::Value(bool v) : data_(v) {}
+
+Value::Value(Number v) : data_(v) {}
+
+Value::Value(std::string v) : data_(std::move(v)) {}
+
 Value::Value(List v) {
   auto shared = std::make_shared<Shared<List>>();
   for (const auto& item : v) shared->add(item);

@@ -25,9 +25,9 @@ class Value {
   using Map = std::map<std::string, Value, std::less<>>;
 
   Value() = default;  // null
-  explicit Value(bool v) : data_(v) {}
-  explicit Value(Number v) : data_(v) {}
-  explicit Value(std::string v) : data_(std::move(v)) {}
+  explicit Value(bool v);
+  explicit Value(Number v);
+  explicit Value(std::string v);
   explicit Value(List v);
   explicit Value(Map v);
 

@@ -44,7 +44,8 @@ class Worker {
   // queue is full: then neither `work` nor `done` is called.
   template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
   core::Status submit(Work work, std::type_identity_t<Done<T>> done) {
-    return submit_job(std::make_unique<TypedJob<Work, T>>(std::move(work), std::move(done)));
+    // make_unique would instantiate a unique_ptr for each caller.
+    return submit_job(std::unique_ptr<Job>(new TypedJob<Work, T>(std::move(work), std::move(done))));
   }
   // Jobs submitted and not yet answered.
   std::size_t pending() const;

@@ -110,4 +110,12 @@ void MountDriver::start(core::CallId call, const CallPlugin& request) {
                done);
 }
 
+void MountDriver::begin(const std::set<core::AllocId>& live) { machine_.tell(Mounts::Begin{live}); }
+
+void MountDriver::give_up(const core::AllocId& alloc) { machine_.tell(Mounts::Abort{alloc}); }
+
+void MountDriver::unmount(const core::AllocId& alloc) { machine_.tell(Mounts::Unmount{alloc}); }
+
+void MountDriver::plugins_changed() { machine_.tell(Mounts::PluginsChanged{}); }
+
 }  // namespace agent::client::csi

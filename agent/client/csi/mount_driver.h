@@ -28,11 +28,11 @@ class MountDriver final : public AllocVolumes {
   // `servers` must outlive the object.
   MountDriver(net::uv::Loop& loop, Servers& servers, Places places, Hooks hooks, core::Logger logger);
 
-  void begin(const std::set<core::AllocId>& live) override { machine_.tell(Mounts::Begin{live}); }
+  void begin(const std::set<core::AllocId>& live) override;
   void mount(const core::model::AllocPtr& alloc, net::uv::Done<MountedVolumes> done) override;
-  void give_up(const core::AllocId& alloc) override { machine_.tell(Mounts::Abort{alloc}); }
-  void unmount(const core::AllocId& alloc) override { machine_.tell(Mounts::Unmount{alloc}); }
-  void plugins_changed() { machine_.tell(Mounts::PluginsChanged{}); }
+  void give_up(const core::AllocId& alloc) override;
+  void unmount(const core::AllocId& alloc) override;
+  void plugins_changed();
   std::size_t size() const { return machine_.machine().size(); }
 
  private:

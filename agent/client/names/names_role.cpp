@@ -179,4 +179,6 @@ std::optional<core::dns::Reply> NamesRole::answer(const std::string& ip,
   return std::nullopt;
 }
 
+void NamesRole::set_link(const core::client::mesh::Link& link) { machine_.tell(Names::LinkChanged{link}); }
+
 }  // namespace agent::client

@@ -27,7 +27,7 @@ class NamesRole {
   NamesRole(net::uv::Loop& loop, Options options, NodeDriver& node, ServerLink& servers, core::Logger logger);
   ~NamesRole();
 
-  void set_link(const core::client::mesh::Link& link) { machine_.tell(Names::LinkChanged{link}); }
+  void set_link(const core::client::mesh::Link& link);
 
   // Makes a DNS server listen on some port of the address, and returns the port. It asks answer() first.
   using OpenDns = std::function<core::Result<std::uint16_t>(const std::string& ip)>;

@@ -112,4 +112,6 @@ void ServiceDriver::settle(std::function<void()> done) {
                     (machine_.machine().consul_settled() ? core::Duration::zero() : kSettleTimeout));
 }
 
+void ServiceDriver::on_servers_ready() { machine_.tell(ServersReady{}); }
+
 }  // namespace agent::client::services

@@ -28,7 +28,7 @@ class ServiceDriver {
                 std::function<void(bool present)> on_consul, const core::Logger& logger);
 
   // Call when the servers have registered this node, and when their state was restored.
-  void on_servers_ready() { machine_.tell(ServersReady{}); }
+  void on_servers_ready();
   // Call when everything was stopped: calls `done` when all services were removed from Consul, or after a
   // second. The servers remove services of ended allocations themselves.
   void settle(std::function<void()> done);
