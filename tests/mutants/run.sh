@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
 # Puts each bug of tests/mutants into a copy of the files it touches, links a simulator with them and runs
-# seeds until one fails. Prints a table row for each bug, then "N passed, N failed"; a bug that no seed finds
-# and a patch that does not apply are failures. Called by `make mutants`, which sets COMPILE, LINK,
-# LIBS, OBJECTS (all that the simulator is linked of) and OUT (where to build).
+# seeds until one fails. Prints a table row for each bug, then "N passed, N failed"; a bug is found only if that
+# seed passes without it. A bug that is not found and a patch that does not apply are failures.
+# Called by `make mutants`, which sets COMPILE, LINK,
+# LIBS, OBJECTS (all that the simulator is linked of) and OUT (where to build; it has the unchanged simulator).
 seeds=${SEEDS:-2000}
 jobs=${JOBS:-$(nproc)}
 passed=0
@@ -31,12 +32,20 @@ chosen() {
   return 1
 }
 
-# What the first failing seed said, as table cells "seed | words".
+# simulate PROGRAM FIRST_SEED SEEDS
+simulate() {
+  "$1" ${subject:+--$subject} --servers "${servers:-${members:-0}}" --from "$2" --seeds "$3" --jobs "$jobs" --failures 1 --shrink 0
+}
+
+# Prints the table cells "seed | words", and fails unless the bug is found.
 verdict() {
-  line=$(grep -m 1 '^seed [0-9]*: ' "$dir/out")
+  build >"$dir/build" 2>&1 || { echo "- | does not apply or build, see $dir/build"; return 1; }
+  ! simulate "$dir/sim" 1 "$seeds" >"$dir/out" 2>"$dir/err" || { echo "- | **not found** by $seeds seeds"; return 1; }
+  line=$(grep -m 1 '^seed [0-9]*: ' "$dir/out") || { echo "- | **the simulator fails without naming a seed**, see $dir/err"; return 1; }
   seed=${line%%:*}
-  words=${line#*: }
-  echo "${seed#seed } | $(echo "$words" | sed 's,.*/mutants/[^/]*/,,')"
+  seed=${seed#seed }
+  simulate "$OUT/sim" "$seed" 1 >"$dir/unchanged" 2>&1 || { echo "$seed | **fails without the bug too**, see $dir/unchanged"; return 1; }
+  echo "$seed | $(echo "${line#*: }" | sed 's,.*/mutants/[^/]*/,,')"
 }
 
 echo "| bug | servers | seed | what spoke |"
@@ -52,17 +61,13 @@ for patch in tests/mutants/*/*.patch; do
   subject=${members:+gossip}
   ! grep -q '^Clients: ' "$patch" || subject=client
   ! grep -q '^Cluster: ' "$patch" || subject=cluster
-  if ! build >"$dir/build" 2>&1; then
-    echo "| $name | ${servers:-$subject} | - | does not apply or build, see $dir/build |"
-    failed=$((failed + 1))
-  elif "$dir/sim" ${subject:+--$subject} --servers "${servers:-${members:-0}}" --seeds "$seeds" --jobs "$jobs" --failures 1 --shrink 0 >"$dir/out" 2>"$dir/err"; then
-    echo "| $name | ${servers:-$subject} | - | **not found** by $seeds seeds |"
-    failed=$((failed + 1))
-  else
-    echo "| $name | ${servers:-$subject} | $(verdict) |"
+  if cells=$(verdict); then
     passed=$((passed + 1))
     rm -f "$dir/sim"
+  else
+    failed=$((failed + 1))
   fi
+  echo "| $name | ${servers:-$subject} | $cells |"
 done
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]
