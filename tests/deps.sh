@@ -1,12 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
 # tests/deps.sh [--tests] [PACKAGE...]: installs the Debian packages that building needs, and those named. Without
-# root it names the command. --tests adds the programs that `make test` runs; a test whose program cannot be
-# installed skips.
+# root it names the command. --tests adds the programs that `make test-all` runs; a test whose program cannot be
+# installed skips. The services of the packages stay disabled.
 set -eu
 release=$(sed -n 's/^VERSION_ID="\([0-9]*\).*/\1/p' /etc/os-release)
 libraries=$(awk -v release="${release:-99}" '!/^#/ && $3 <= release + 0 { print $2 }' "$(dirname "$0")/../.make/libraries.txt")
-required="g++ make ccache git $libraries rapidjson-dev libspdlog-dev catch2 esbuild node-mithril node-xterm
+required="g++ make ccache git patch $libraries rapidjson-dev libspdlog-dev catch2 esbuild node-mithril node-xterm
   libjs-codemirror sqlite3 curl iproute2 busybox-static mount procps python3 containernetworking-plugins iptables nftables"
 programs="runc golang-github-containers-common docker.io docker-registry apache2-utils podman
   default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime nodejs chromium restic"
@@ -42,19 +42,15 @@ if [ "$(id -u)" != 0 ]; then
   exit 1
 fi
 echo "installing:$required$optional"
-# The tests start their own Docker and PostgreSQL. RUNLEVEL=1 keeps the packages from starting theirs.
-export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
-case "$required$optional " in *" postgresql "*)
-  mkdir -p /etc/postgresql-common/createcluster.d
-  echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/tests.conf ;;
-esac
+export DEBIAN_FRONTEND=noninteractive
 # Tests run side by side, and another may be using apt. An update cannot wait for its lock; the installation can, and
 # says so if the lists are too old. --no-remove protects a Docker or a runtime from another source.
 apt-get update -qq || true
-install="$install --no-remove -o DPkg::Lock::Timeout=300"
 # shellcheck disable=SC2086
-[ -z "$required" ] || $install $required >/dev/null
+add() { "$(dirname "$0")/without_services.sh" $install --no-remove -o DPkg::Lock::Timeout=300 "$@"; }
 # shellcheck disable=SC2086
-[ -z "$optional" ] || $install $optional >/dev/null 2>&1 || for package in $optional; do
-  $install "$package" >/dev/null || echo "$package cannot be installed; continuing without it"
+[ -z "$required" ] || add $required >/dev/null
+# shellcheck disable=SC2086
+[ -z "$optional" ] || add $optional >/dev/null 2>&1 || for package in $optional; do
+  add "$package" >/dev/null || echo "$package cannot be installed; continuing without it"
 done

@@ -3,6 +3,7 @@
 # tests/fresh_machine.sh 12|13 COMMAND...: runs the command as a new user would, in a copy of this checkout on a
 # Debian of that release with only git and make. A developer's machine has many more packages, and so hides those that
 # the build forgets to install. Only the compiler cache is shared with this machine. Needs root.
+# It also fails if the command has enabled a service there, or has tried to start one.
 set -eu
 usage() { echo "usage: $0 12|13 COMMAND..." >&2; exit 2; }
 [ $# -ge 2 ] || usage
@@ -24,8 +25,15 @@ machine=$work/machine
 unshare --mount mmdebstrap --quiet --variant=minbase --include=git,make "$suite" "$machine"
 cat /etc/hosts >"$machine/etc/hosts"
 # No init runs there, so packages must not start their services.
-printf '#!/bin/sh\nexit 101\n' >"$machine/usr/sbin/policy-rc.d" # 101 forbids it
+cat >"$machine/usr/sbin/policy-rc.d" <<'POLICY'
+#!/bin/sh
+echo "$*" >>/started
+exit 101 # forbidden
+POLICY
 chmod 755 "$machine/usr/sbin/policy-rc.d"
+touch "$machine/started"
+services() { (cd "$machine" && find etc -type l \( -path 'etc/systemd/*.wants/*' -o -path 'etc/rc*/S*' \) | sort && cat started); }
+services >"$work/services"
 git clone --quiet --no-hardlinks . "$machine/root/nomad"
 git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
 mkdir -p "$cache" "$machine/root/.cache/ccache"
@@ -42,3 +50,4 @@ MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-
   pivot_root . mnt
   umount --lazy /mnt
   exec env -i -C /root/nomad HOME=/root ${LANG:+"LANG=$LANG"} PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
+services | diff "$work/services" - || { echo "failed: these services were enabled or started"; exit 1; }

@@ -10,15 +10,8 @@ skip() { echo "skipped: $*"; echo "0 passed, 0 failed"; exit 0; }
 fail() { echo "FAILED $*"; echo "0 passed, 1 failed"; exit 1; }
 
 [ "$(uname -m)" = x86_64 ] || skip "the machine for package tests is an x86_64 one"
-tools="qemu-system-x86 mmdebstrap busybox-static e2fsprogs"
-missing=$(for package in $tools; do dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || echo "$package"; done)
 [ "$(id -u)" = 0 ] || skip "making a machine needs root"
-if [ -n "$missing" ]; then
-  echo "installing:" $missing
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null 2>&1 ||
-    { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; } >/dev/null 2>&1 ||
-    fail "cannot install" $missing
-fi
+tests/deps.sh qemu-system-x86 mmdebstrap e2fsprogs || fail "cannot install the tools"
 
 # The same program in the package of the last release, which had another name, and in today's.
 packages=$folder/packages
