@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "agent/client/alloc_dir/alloc_data.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
@@ -60,8 +61,8 @@ TEST_CASE("an allocation's directory is closed unless others may list alloc_dir"
 }
 
 TEST_CASE("secrets are kept in memory where the agent is root", "[alloc_dir]") {
-  if (!is_root()) {
-    test::skip("mounting needs root");
+  if (!test::is_privileged()) {
+    test::skip("mounting needs a privileged root");
     return;
   }
   DirRig rig;

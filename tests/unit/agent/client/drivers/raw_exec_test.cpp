@@ -8,6 +8,7 @@
 #include "agent/client/drivers/processes.h"
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/orphans.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
@@ -142,8 +143,8 @@ TEST_CASE("what has a zero byte in it is not run with half of it", "[driver][raw
 }
 
 TEST_CASE("a task is treated like any other process, whatever protects the agent", "[driver][raw_exec]") {
-  if (!is_root()) {
-    test::skip("only root can treat a process better");
+  if (!test::is_privileged()) {
+    test::skip("only a privileged root can treat a process better");
     return;
   }
   RawRig rig;
@@ -341,8 +342,8 @@ TEST_CASE("orphans are told from tasks by their allocation", "[driver][raw_exec]
 }
 
 TEST_CASE("what a forgotten task left is killed although its supervisor is gone", "[driver][raw_exec]") {
-  if (!is_root()) {
-    test::skip("control groups need root");
+  if (!test::is_privileged()) {
+    test::skip("control groups need a privileged root");
     return;
   }
   RawRig rig;
@@ -384,8 +385,8 @@ TEST_CASE("a task does not outlive its supervisor", "[driver][raw_exec]") {
     CHECK(exited.result.signal == SIGKILL);
     CHECK(!exited.result.successful());
     CHECK(!alive(pid));  // by now, and what it had started, and its control group
-    if (is_root()) CHECK(!alive(child));
-    if (is_root()) CHECK(!posix::exists(cgroup_directory(rig.spec().id)));
+    if (is_privileged()) CHECK(!alive(child));
+    if (is_privileged()) CHECK(!posix::exists(cgroup_directory(rig.spec().id)));
   }
   SECTION("and an agent that comes later finds it lost") {
     task.reset();
@@ -394,7 +395,7 @@ TEST_CASE("a task does not outlive its supervisor", "[driver][raw_exec]") {
     auto adopted = rig.driver.attach(rig.spec(), {"{}"}, rig.tell());
     rig.await<cc::TaskLost>();
     CHECK(!alive(pid));
-    if (is_root()) CHECK(!alive(child));
+    if (is_privileged()) CHECK(!alive(child));
   }
 }
 

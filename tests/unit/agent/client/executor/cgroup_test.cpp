@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/executor/cgroup.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 
 #include <catch2/catch.hpp>
@@ -36,8 +37,8 @@ TEST_CASE("the mount table tells the generations of control groups apart", "[exe
 
 TEST_CASE("a control group gathers processes, kills them and goes away", "[executor][cgroup]") {
   const auto tree = find_cgroup_tree();
-  if (::geteuid() != 0 || !tree.can_gather()) {
-    test::skip("control groups need root and a host that has them");
+  if (!test::is_privileged() || !tree.can_gather()) {
+    test::skip("control groups need a privileged root and a host that has them");
     return;
   }
   Cgroup group(tree, "test." + std::to_string(::getpid()));

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/model/job/job.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
@@ -58,8 +59,8 @@ TEST_CASE("a node that makes no networks says so", "[networks]") {
 }
 
 TEST_CASE("a group has its network until it is released", "[networks]") {
-  if (::geteuid() != 0) {
-    test::skip("network namespaces need root");
+  if (!test::is_privileged()) {
+    test::skip("network namespaces need a privileged root");
     return;
   }
   Rig rig;

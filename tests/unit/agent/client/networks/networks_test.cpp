@@ -7,6 +7,7 @@
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/posix.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 
@@ -58,8 +59,8 @@ TEST_CASE("a hostname is one", "[networks]") {
 }
 
 TEST_CASE("a name space stays until it is removed", "[networks]") {
-  if (::geteuid() != 0) {
-    test::skip("network namespaces need root");
+  if (!test::is_privileged()) {
+    test::skip("network namespaces need a privileged root");
     return;
   }
   test::TempDir dir;
@@ -72,8 +73,8 @@ TEST_CASE("a name space stays until it is removed", "[networks]") {
 }
 
 TEST_CASE("a group without a network has 127.0.0.1, is found again and taken down", "[networks]") {
-  if (::geteuid() != 0) {
-    test::skip("network namespaces need root");
+  if (!test::is_privileged()) {
+    test::skip("network namespaces need a privileged root");
     return;
   }
   test::TempDir dir;

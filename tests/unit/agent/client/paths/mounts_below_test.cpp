@@ -8,14 +8,15 @@
 
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "tests/support/privileges.h"
 #include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;
 
 TEST_CASE("What is mounted in a directory outlives it, also if it is of the same file system") {
-  if (::geteuid() != 0) {
-    test::skip("mounts need root");
+  if (!test::is_privileged()) {
+    test::skip("mounts need a privileged root");
     return;
   }
   test::TempDir dir;
@@ -23,7 +24,7 @@ TEST_CASE("What is mounted in a directory outlives it, also if it is of the same
   REQUIRE(posix::make_directories(storage, 0755).ok());
   REQUIRE(posix::make_directories(where, 0755).ok());
   REQUIRE(posix::replace_file(storage, "data", "kept", false).ok());
-  if (::mount(storage.c_str(), where.c_str(), nullptr, MS_BIND, nullptr) != 0) return;  // in a poor container
+  REQUIRE(::mount(storage.c_str(), where.c_str(), nullptr, MS_BIND, nullptr) == 0);
   CHECK(is_mounted(where));
   CHECK_FALSE(is_mounted(tree));
   CHECK(mounts_below(tree).size() == 1);
