@@ -48,6 +48,12 @@ void prepare_object(Node& node, const Rule& rule, bool json) {
   if (node["create_host_path"].is_true()) node.take("create_host_path");
   if (rule.key == "env_file" && node["required"].is_true()) node.take("required");
   node.take("pull_refresh_after");
+  // A limit of 0 is left out only in JSON.
+  if (!json && rule.form == Form::ulimits)
+    for (const auto* key : {"soft", "hard"}) {
+      auto limit = node.take(key);
+      node.set(key, limit.is_null() ? Node::of(Node::Kind::number, "0", node.place) : std::move(limit));
+    }
   for (auto& member : node.children) {
     const auto* inner = rule.member(member.key);
     if (inner == nullptr) continue;
