@@ -57,7 +57,11 @@ std::string holder_body(const Holders::Group& group) {
 void Holders::hold(const Group& group, net::uv::Done<core::Unit> done) {
   auto& waiting = waiting_[group.alloc];
   waiting.push_back(std::move(done));
-  if (waiting.size() == 1) create(group, 0);
+  if (waiting.size() > 1) return;
+  if (const auto removal = removing_.find(group.alloc); removal != removing_.end())
+    removal->second = group;
+  else
+    create(group, 0);
 }
 
 void Holders::finish(const core::AllocId& alloc, const core::Status& status) {
@@ -116,8 +120,11 @@ void Holders::release(const core::AllocId& alloc) {
 
 void Holders::remove(const core::AllocId& alloc) {
   users_.erase(alloc);
+  if (!removing_.try_emplace(alloc).second) return;
   engine_.ask({.method = Method::delete_, .target = "/containers/" + name_of(alloc) + "?force=1"},
-              [](const Result<core::Bytes>&) {});
+              [this, alloc](const Result<core::Bytes>&) {
+                if (const auto next = removing_.extract(alloc).mapped()) create(*next, 0);
+              });
 }
 
 core::Bytes holder_archive() {

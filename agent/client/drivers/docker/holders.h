@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ class Holders {
   Engine& engine_;
   std::map<core::AllocId, int> users_;
   std::map<core::AllocId, std::vector<net::uv::Done<core::Unit>>> waiting_;
+  // The engine keeps the name until a removal has ended, so the group of a restarted task waits here.
+  std::map<core::AllocId, std::optional<Group>> removing_;
 };
 
 // The image archive with the program for this processor architecture; empty if there is none for it.
