@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/integration/harness/jobs.h"
 
+#include <unistd.h>
+
 #include <cstdlib>
 #include <fstream>
-#include <iterator>
 #include <set>
 #include <sstream>
 #include <string>
@@ -12,6 +13,10 @@
 
 namespace integration {
 namespace {
+
+// Tests that run side by side may have jobs of the same name.
+constexpr const char* kStamp = " of test ";
+std::string own_stamp() { return kStamp + std::to_string(::getpid()) + "."; }
 
 struct Stub {
   std::string id, status, client_status;
@@ -66,7 +71,8 @@ std::string api_job(const std::string& id, const std::string& command, int disk_
   return R"({"Job":{"ID":")" + id + R"(","Name":")" + id + R"(","Type":")" + type +
          R"(","Datacenters":["dc1"],"TaskGroups":[{"Name":"g","Count":1,"EphemeralDisk":{"SizeMB":)" +
          std::to_string(disk_mb) + R"(},"Tasks":[{"Name":"t","Driver":"raw_exec",)" +
-         R"("Config":{"command":"/bin/sh","args":["-c",")" + command + R"( # )" + id + R"(-marker"]},)" +
+         R"("Config":{"command":"/bin/sh","args":["-c",")" + command + R"( # )" + id + "-marker" +
+         own_stamp() + R"("]},)" +
          R"("LogConfig":{"MaxFiles":1,"MaxFileSizeMB":1},"Resources":{"CPU":20,"MemoryMB":16}}]}]}})";
 }
 
@@ -101,8 +107,10 @@ pid_t parent_of(pid_t pid) {
 // Between fork and exec a child of the shell has the shell's command line, so processes whose parent matches
 // as well are skipped.
 pid_t task_pid(const std::string& marker) {
-  std::istringstream found(run({"pgrep", "-f", "^/bin/sh -c .*" + marker}).out);
-  const std::set<pid_t> shells{std::istream_iterator<pid_t>(found), {}};
+  std::istringstream found(run({"pgrep", "-af", "^/bin/sh -c .*" + marker}).out);
+  std::set<pid_t> shells;
+  for (std::string line; std::getline(found, line);)
+    if (line.find(kStamp) == line.npos || line.ends_with(own_stamp())) shells.insert(std::stoi(line));
   pid_t newest = 0;
   for (const auto pid : shells)
     if (!shells.contains(parent_of(pid))) newest = pid;
