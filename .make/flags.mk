@@ -2,13 +2,18 @@
 # The variants of the build, and the flags for each object.
 #
 #   release    gcc, optimized and hardened, warnings are errors
+#   quick      clang -O0 without debug information: the demo and `make test`
 #   debug      clang -O0 -g, in small groups of files: the edit loop
 #   sanitized  clang with the sanitizers that SAN names
 
 comma := ,
 SAN ?=
 EDIT_GOALS := $(filter debug unit integration,$(MAKECMDGOALS))
-VARIANT ?= $(if $(EDIT_GOALS),debug,release)
+QUICK_GOALS := $(filter demo dev test test-programs,$(MAKECMDGOALS))
+ifneq ($(filter deb,$(MAKECMDGOALS)),)
+VARIANT ?= release
+endif
+VARIANT ?= $(if $(EDIT_GOALS),debug,$(if $(QUICK_GOALS),quick,release))
 ifneq ($(SAN),)
 override VARIANT := sanitized
 endif
@@ -99,7 +104,7 @@ PCH_catching := $(PCH_BASE)
 PCH_test := $(PCH_BASE) catch2/catch.hpp
 PROFILES := fast small catching test
 
-else ifneq ($(filter debug sanitized,$(VARIANT)),)
+else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
 COMPILER := clang++
 CC := $(CCACHE) clang
 COMPILER_PACKAGES := clang lld $(if $(SAN),libclang-rt-dev)
@@ -108,11 +113,19 @@ LINK := -fuse-ld=lld
 # Without a time stamp ccache can compare precompiled headers.
 PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp
 
-ifeq ($(VARIANT),debug)
+ifneq ($(VARIANT),sanitized)
+WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
+ifeq ($(VARIANT),quick)
+GROUPS := -v depth=1 -v most=160 -v test_depth=4 -v most_tests=64
+OPT := -O0 -fno-addrsig
+SECTIONS :=
+# A new warning of a later compiler must not stop a user's first build.
+WARN += $(if $(DEBIAN_12),-Werror)
+else
 GROUPS := -v depth=9 -v most=16 -v most_tests=8
 # Split debug information is not copied by the linker.
 OPT := -O0 -g -gsplit-dwarf
-WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
+endif
 # An edit of the model does not compile these again.
 WITHOUT_MODEL := net core/base core/cron core/filter core/gossip core/hcl \
   core/metrics core/raft core/template store/log store/snapshot
@@ -146,11 +159,13 @@ FLAGS_product := -fno-exceptions
 endif
 
 else
-$(error VARIANT is release or debug, not $(VARIANT))
+$(error VARIANT is release, quick or debug, not $(VARIANT))
 endif
 
-CXX := $(HERE) $(CCACHE) $(COMPILER)
-SECTIONS := -ffunction-sections -fdata-sections
+# With huge pages for its heap, a compiler takes 8 % less time.
+HUGE_PAGES := env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
+CXX := $(HUGE_PAGES) $(HERE) $(CCACHE) $(COMPILER)
+SECTIONS ?= -ffunction-sections -fdata-sections
 # clangd and clang-tidy read compile_flags.txt too. They need its -xc++ for
 # headers; g++ would link after precompiling one.
 CXXFLAGS := $(filter-out -xc++,$(strip $(file <compile_flags.txt))) $(OPT) \

@@ -2,6 +2,7 @@
 # Reads the sorted names of sources and prints one line for each object: "object:source:source:...".
 #
 #   depth       product files are grouped by so many levels of their folder; tests by their own folder
+#   test_depth  if set, unit tests are grouped by so many levels
 #   most        files of the product in a group; most_tests: the same for tests
 #   apart       files that are compiled alone
 #   mutated     files that are taken out of their group, which then gets another name
@@ -13,6 +14,7 @@ function folder_of(file,    levels, count, i, folder) {
   count = split(file, levels, "/") - 1
   if (levels[1] == "cli" && depth < 3) return "cli"
   if (levels[1] != "tests" && count > depth) count = depth
+  if (test_depth && file ~ "^tests/unit/" && count > test_depth) count = test_depth
   folder = levels[1]
   for (i = 2; i <= count; ++i) folder = folder "/" levels[i]
   return folder

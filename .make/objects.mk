@@ -19,11 +19,17 @@ sources_of = $(wordlist 2,999,$(subst :, ,$(1)))
 objects = $(foreach entry,$(call below,$(1),$(OBJECTS)), \
   $(OUT)/$(call object_of,$(entry)))
 
-# Each step prints its number, "[31/138]". A dry run counts them.
-TOTAL = $(eval TOTAL := $(shell $(MAKE) -n $(MAKEOVERRIDES) TOTAL=0 \
-  $(MAKECMDGOALS) 2>/dev/null | grep -c '^echo "  '))$(TOTAL)
-STEPS :=
-step = $(if $(filter 0,$(TOTAL)),,$(eval STEPS += x)[$(words $(STEPS))/$(TOTAL)] )
+# $(call announce,text,sources) prints the number of a step and the time left.
+# A step weighs as much as the words of its sources, and some more for their
+# headers. A dry run counts the steps and adds up their weights.
+PLAN = $(eval PLAN := $(shell $(MAKE) -n $(MAKEOVERRIDES) PLAN=none \
+  $(MAKECMDGOALS) 2>/dev/null | awk '/^.make.progress.sh $(VARIANT) / \
+  { ++steps; total += $$3 } END { print steps + 0, total + 0 }'; date +%s))$(PLAN)
+JOBS_AT_ONCE = $(or $(patsubst -j%,%,$(lastword $(filter -j%,$(MAKEFLAGS)))),1)
+STARTED :=
+weight = $(shell echo $$((2000 + $(words $(foreach one,$(1),$(file <$(one)))))))
+announce = .make/progress.sh $(VARIANT) $(call weight,$(2)) '$(1)' $(PLAN) \
+  $(JOBS_AT_ONCE) $(STARTED)$(eval STARTED += $(call weight,$(2)))
 
 # Precompiled headers, one for each profile. The digest beside it lets ccache
 # compare a few bytes instead of 60 MB.
@@ -46,7 +52,7 @@ prerequisites = $(or $(call pch,$(call profile,$(1))),$(FLAG_FILES))
 # $(call group,object,sources)
 define group
 $(OUT)/$(1): $(2) $(OUT)/$(1:.o=.files) $(call prerequisites,$(1)) | $(DEPS)
-	@echo "  $$(step)$(VARIANT) $(dir $(1)): $(words $(2)) files"
+	@$$(call announce,$(dir $(1)): $(words $(2)) files,$(2))
 	@.make/group_source.sh $(2) >$$(@:.o=.cpp)
 	$(Q)$(call compiler,$(1)) -MMD -MP -c $$(@:.o=.cpp) -o $$@
 endef
@@ -57,7 +63,7 @@ $(foreach entry,$(OBJECTS),$(if $(findstring -,$(entry)), \
 .SECONDEXPANSION:
 $(OUT)/%.o: %.cpp $$(call prerequisites,$$*.o) | $(DEPS)
 	@mkdir -p $(@D)
-	@echo "  $(step)$(VARIANT) $<"
+	@$(call announce,$<,$<)
 	$(Q)$(call compiler,$*.o) -MMD -MP -c $< -o $@
 
 .PRECIOUS: $(OUT)/%.o

@@ -4,9 +4,10 @@
 all: build/nomad
 debug: build/debug/nomad
 
-# The stripped program is of the release variant, whatever this make builds.
+# The stripped program is of the release variant, whatever this make builds. It
+# replaces the link that the demo makes.
 ifeq ($(VARIANT)$(CROSS),release)
-build/nomad: $(OUT)/nomad
+build/nomad: $(OUT)/nomad $(shell [ ! -L build/nomad ] || echo FORCE)
 	@strip -o $@.new $< && mv -f $@.new $@
 else
 build/nomad: FORCE
@@ -54,7 +55,7 @@ NODE := /usr/share/nodejs
 $(OUT)/libagent.a: $(UI)/files.o
 $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	@mkdir -p $(@D)
-	@echo "  $(step)$(VARIANT) agent/ui"
+	@$(call announce,agent/ui)
 	$(Q)NODE_PATH=/usr/lib/nodejs:$(NODE):$(NODE)/xterm/lib:$(NODE)/xterm/css esbuild \
 	  agent/ui/app.js agent/ui/app.css agent/ui/editor.js --bundle --minify --target=es2020 \
 	  --log-level=warning --outdir=$(UI)
@@ -80,13 +81,17 @@ $(LLHTTP): $(OUT)/llhttp/%.o: | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(CFLAGS) -c /usr/share/llhttp/$*.c -o $@
 
-dev: build/nomad
-	build/nomad agent -dev
-demo: build/nomad
-	@tests/demo.sh build/nomad
+PROGRAM := $(if $(filter release,$(VARIANT)),build/nomad,$(OUT)/nomad)
+# The manual's commands work without a second build. An optimized program stays.
+program: $(PROGRAM)
+	@[ -e build/nomad ] || ln -sf $(<:build/%=%) build/nomad
+dev: program
+	$(PROGRAM) agent -dev
+demo: program
+	@tests/demo.sh $(PROGRAM)
 install: build/nomad
 	@DESTDIR='$(DESTDIR)' $(if $(PREFIX),PREFIX='$(PREFIX)') \
 	  $(if $(SYSCONFDIR),SYSCONFDIR='$(SYSCONFDIR)') \
 	  agent/package/install.sh build/nomad
 
-.PHONY: all debug dev demo install
+.PHONY: all debug program dev demo install

@@ -77,6 +77,7 @@ void print_banner(const Console& console, const config::Config& c) {
                                           {"Region", c.region + " (DC: " + c.datacenter + ")"},
                                           {"Server", yes_no(c.server.enabled)},
                                           {"Version", std::string(core::kVersion)}};
+  if (!core::kOptimized) rows.emplace("Build", core::kNotOptimized);
   if (!c.atlas.infrastructure.empty()) rows.emplace("Atlas", atlas(c.atlas));
   console.out("==> Nomad agent configuration:\n");
   for (const auto& [key, value] : rows)

@@ -16,6 +16,7 @@ core::Result<int> version(Call& call) {
   call.out("Nomad v" + std::string(core::kVersion));
   call.out("Release " + std::string(core::kOwnVersion) + (commit.empty() ? "" : " (commit " + commit + ")") +
            "; speaks Nomad's API of 1.x");
+  if (!core::kOptimized) call.out("This build is " + std::string(core::kNotOptimized));
   return 0;
 }
 

@@ -124,3 +124,4 @@ The demo is over, and its agent gone. To go on yourself:
   build/nomad job init           # or a job file to begin with
   build/nomad help               # everything else; docs/tutorial.md sets up three machines
 NEXT
+"$nomad" version | sed -n 's/^This build/\n&/p'

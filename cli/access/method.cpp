@@ -16,7 +16,6 @@ using core::model::AuthMethod;
 using core::model::AuthMethodStub;
 using core::model::BindingRule;
 using core::model::BindingRuleStub;
-using Settings = std::vector<std::pair<std::string, std::string>>;
 
 std::string on_one_line(const std::vector<std::string>& texts) {
   std::string out;
@@ -34,26 +33,27 @@ std::string on_one_line(const core::model::DurationText& time) {
 
 // Without the settings that are not set.
 std::string config_text(const Call& call, const AuthConfig& config) {
-  Settings lines{{"JWT Validation Public Keys", on_one_line(config.public_keys)},
-                 {"JWKS URL", config.jwks_url},
-                 {"JWKS CA Cert", config.jwks_ca},
-                 {"OIDC Discovery URL", config.discovery_url},
-                 {"Discovery CA Pem", on_one_line(config.discovery_ca)},
-                 {"OIDC Endpoint Addresses", on_one_line(config.endpoint_addresses)},
-                 {"OIDC Client ID", config.client_id},
-                 {"OIDC Client Secret", config.client_secret},
-                 {"OIDC Scopes", on_one_line(config.scopes)},
-                 {"OIDC Disable UserInfo", config.disable_user_info ? "true" : ""},
-                 {"OIDC PKCE", config.pkce() ? "" : "false"},
-                 {"Bound Audiences", on_one_line(config.audiences)},
-                 {"Bound Issuer", on_one_line(config.issuers)},
-                 {"Allowed Redirect URIs", on_one_line(config.redirect_uris)},
-                 {"Signing Algorithms", on_one_line(config.algorithms)},
-                 {"Expiration Leeway", on_one_line(config.expiration_leeway)},
-                 {"NotBefore Leeway", on_one_line(config.not_before_leeway)},
-                 {"ClockSkew Leeway", on_one_line(config.clock_skew_leeway)},
-                 {"Claim Mappings", on_one_line(config.claims)},
-                 {"List Claim Mappings", on_one_line(config.list_claims)}};
+  std::vector<std::pair<std::string, std::string>> lines{
+      {"JWT Validation Public Keys", on_one_line(config.public_keys)},
+      {"JWKS URL", config.jwks_url},
+      {"JWKS CA Cert", config.jwks_ca},
+      {"OIDC Discovery URL", config.discovery_url},
+      {"Discovery CA Pem", on_one_line(config.discovery_ca)},
+      {"OIDC Endpoint Addresses", on_one_line(config.endpoint_addresses)},
+      {"OIDC Client ID", config.client_id},
+      {"OIDC Client Secret", config.client_secret},
+      {"OIDC Scopes", on_one_line(config.scopes)},
+      {"OIDC Disable UserInfo", config.disable_user_info ? "true" : ""},
+      {"OIDC PKCE", config.pkce() ? "" : "false"},
+      {"Bound Audiences", on_one_line(config.audiences)},
+      {"Bound Issuer", on_one_line(config.issuers)},
+      {"Allowed Redirect URIs", on_one_line(config.redirect_uris)},
+      {"Signing Algorithms", on_one_line(config.algorithms)},
+      {"Expiration Leeway", on_one_line(config.expiration_leeway)},
+      {"NotBefore Leeway", on_one_line(config.not_before_leeway)},
+      {"ClockSkew Leeway", on_one_line(config.clock_skew_leeway)},
+      {"Claim Mappings", on_one_line(config.claims)},
+      {"List Claim Mappings", on_one_line(config.list_claims)}};
   std::erase_if(lines, [](const auto& line) { return line.second.empty(); });
   return call.key_values(lines);
 }

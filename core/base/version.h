@@ -13,4 +13,12 @@ inline constexpr std::string_view kVersion = "1.10.0";
 // The version of this program itself.
 inline constexpr std::string_view kOwnVersion = "0.4.0";
 
+#ifdef __OPTIMIZE__
+constexpr bool kOptimized = true;
+#else
+constexpr bool kOptimized = false;
+#endif
+inline constexpr std::string_view kNotOptimized =
+    "not optimized, and several times slower; `make` builds the program for production";
+
 }  // namespace core

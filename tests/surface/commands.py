@@ -21,6 +21,7 @@ keep() { name=$1; shift; echo "$name='$("$@")'" >>kept; }
 . ./kept
 '''
 MASKS = [(re.compile(pattern, re.M), mask) for pattern, mask in [
+    (r'\n.* not optimized, .*', ''),
     (r'\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b', '<uuid>'),
     (r'\d{4}-\d\d-\d\d([T ]\d\d:\d\d:\d\d(\.\d+)?(Z| \+0000 UTC| UTC)?)?', '<time>'),
     (r'\b\d{10}\b', '<seconds>'),
