@@ -43,10 +43,11 @@ bool has_leader(const Agent& agent) {
   return await([&] { return agent.get("/v1/status/leader").body.starts_with("\"127."); });
 }
 
-std::string released_program() {
-  const char* const named = std::getenv("NOMAD_RELEASED_BIN");
+std::string released_program(Release release) {
+  const char* const named =
+      std::getenv(release == Release::last ? "NOMAD_RELEASED_BIN" : "NOMAD_RELEASE_03_BIN");
   if (named != nullptr && ::access(named, X_OK) == 0) return named;
-  skipped("the last release is not built: it needs the project's git history");
+  skipped("an earlier release is not built: it needs the project's git history");
   return "";
 }
 

@@ -25,7 +25,8 @@ struct Member {
 
 // Waits until the agent knows a leader.
 bool has_leader(const Agent& agent);
-// The program of the last release, which `make test` builds; empty, with a "skipped" line, if there is none.
-std::string released_program();
+enum class Release { last, v0_3 };
+// The program of an earlier release. Empty, and the test skips, if it is not built.
+std::string released_program(Release release);
 
 }  // namespace integration

@@ -6,7 +6,7 @@
 
 namespace integration {
 
-// These return an empty string, or why the program is not available. `make test` installs the programs.
+// These return an empty string, or why the program is not available. `make test-all` installs them.
 std::string without_java();
 std::string without_qemu();
 std::string without_postgres();

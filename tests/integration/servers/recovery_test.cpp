@@ -41,10 +41,10 @@ std::string large_job(const std::string& id, char filling) {
 
 }  // namespace
 
-TEST_CASE("after a restore into a new server, clients of this release and the last take work again",
+TEST_CASE("after a restore into a new server, clients of this release and earlier ones take work again",
           "[integration][snapshot]") {
-  const bool released = GENERATE(false, true);
-  const auto program = released ? released_program() : "";
+  const auto released = GENERATE(std::optional<Release>(), Release::last, Release::v0_3);
+  const auto program = released ? released_program(*released) : "";
   if (released && program.empty()) return;
   const auto ports = free_ports();
   Member server(server_config({ports}, 1), ports), client(Member::client({ports}), free_ports());

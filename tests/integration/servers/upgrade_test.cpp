@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A cluster of the last release is upgraded one agent at a time, while it is written to.
+// A cluster of an earlier release is upgraded one agent at a time, while it is written to.
 #include <atomic>
 #include <catch2/catch.hpp>
 #include <memory>
@@ -58,7 +58,7 @@ bool leads(const Member& server) {
 }
 
 bool level_in_force(const Member& server) {
-  return server.agent.sql("select doc from record where kind = 'cluster'").find("\"FeatureLevel\":4") !=
+  return server.agent.sql("select doc from record where kind = 'cluster'").find("\"FeatureLevel\":5") !=
          std::string::npos;
 }
 
@@ -76,10 +76,11 @@ void update(const Agent& server, int version) {
 }  // namespace
 
 TEST_CASE("a cluster of the last release is upgraded under load", "[integration][upgrade]") {
-  const auto released = released_program();
+  const auto release = GENERATE(Release::last, Release::v0_3);
+  const auto released = released_program(release);
   if (released.empty()) return;
   const bool leader_first = GENERATE(true, false);
-  CAPTURE(leader_first);
+  CAPTURE(released, leader_first);
   const std::vector<Ports> ports{free_ports(), free_ports(), free_ports()};
   std::vector<std::unique_ptr<Member>> servers;
   for (const auto& own : ports) servers.push_back(std::make_unique<Member>(server_config(ports, 3), own));
@@ -116,10 +117,11 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
     for (const auto& other : servers) REQUIRE(other->agent.running());
   }
   for (const auto& server : servers) CHECK(await([&] { return level_in_force(*server); }));
-  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out, Contains(" 0.3.0\n"));
+  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out,
+             Contains(release == Release::last ? " 0.4.0\n" : " 0.3.0\n"));
   client.restart();
   CHECK(await([&] {
-    return first.cli({"node", "status", "-verbose"}).out.find(" 0.4.0\n") != std::string::npos;
+    return first.cli({"node", "status", "-verbose"}).out.find(" 0.5.0\n") != std::string::npos;
   }));
   update(first, ++version);
 
@@ -134,5 +136,5 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
   Member late(server_config(ports, 3), free_ports());
   late.agent.use_program(released);
   late.agent.start();
-  CHECK(late.agent.says("cannot join: the cluster uses features of release 0.4"));
+  CHECK(late.agent.says("cannot join: the cluster uses features of release 0.5"));
 }
