@@ -6,7 +6,8 @@ Build
   make                       build/nomad, optimized
   make debug                 build/debug/nomad, fast to compile, for a debugger
   make dev                   run a server and a client in one process
-  make demo                  run a Compose file and a job on such an agent
+  make demo                  run a Compose file and a job on such an agent; these
+                             two build build/quick/nomad, without optimization
   make install               into PREFIX, SYSCONFDIR and DESTDIR
   make dist                  build/dist: one file, .deb and image, for x86-64 and ARM64
   make deb                   the same for this processor; VERSION names them
@@ -15,7 +16,8 @@ Build
   make clean
 
 Test
-  make test                  unit, simulation and integration tests
+  make test                  unit tests, a few simulations, the main paths end to end
+  make test-all              the optimized program: all end-to-end tests, more seeds
   make unit ONLY=core/raft   unit tests of one folder, or of all
   make integration ONLY=jobs integration tests of one folder, or of all
   make scenarios ONLY=calm   end-to-end tests in namespaces: one, or all
@@ -37,7 +39,8 @@ Test
                              minutes; bench-released: a million allocations
 
 Options
-  VARIANT=debug|release      debug is the default of `unit` and `integration`
+  VARIANT=release            or quick, the default of `dev`, `demo` and `test`,
+                             or debug, that of `unit` and `integration`
   SAN=address,undefined      with these sanitizers
   NAME='a job*'              only tests with such a name
   ARCH=arm64                 cross-compile; `make unit` then runs in QEMU

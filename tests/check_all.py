@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: MPL-2.0
-"""Every check of the project, in steps of at most 30 minutes.
+"""Every check of the project, in steps of at most 30 minutes, or 90 for a whole suite.
 
 Each step records the commit at which it last passed, so a run that was interrupted goes on with the steps that are
 still due. Ends with a table of all steps and "N passed, N failed"."""
@@ -27,6 +27,7 @@ class Step:
     name: str
     command: list[str]
     report: pathlib.Path | None = None  # the step only writes this file, which is shown at the end; it never fails
+    periods: int = 1  # multiplies the time limit
 
 
 @dataclasses.dataclass
@@ -44,6 +45,11 @@ def fresh(release: int, name: str, *goals: str) -> Step:
     return Step(f'debian-{release}-{name}', ['tests/fresh_machine.sh', str(release), 'make', *goals])
 
 
+def fresh_steps(release: int) -> list[Step]:
+    return [fresh(release, 'demo', 'demo'), fresh(release, 'test', 'test'), fresh(release, 'build', 'all'),
+            dataclasses.replace(fresh(release, 'test-all', 'test-all'), periods=3)]
+
+
 def mutant_steps() -> list[Step]:
     steps = []
     for folder in sorted(path for path in (ROOT / 'tests/mutants').iterdir() if path.is_dir()):
@@ -57,21 +63,19 @@ def all_steps() -> list[Step]:
     """Long builds are steps of their own, before the steps that use them."""
     return [
         make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
-        make('lint', 'lint'), fresh(12, 'demo', 'demo'), Step('ci', ['.ci/run']),
-        make('scenarios', 'scenarios'), make('real', 'test-real'), make('guest', 'guest-test'),
-        fresh(12, 'build-released', 'released'), fresh(12, 'build-tests', 'test-programs'), fresh(12, 'test', 'test'),
-        fresh(13, 'demo', 'demo'), fresh(13, 'build-released', 'released'),
-        fresh(13, 'build-tests', 'test-programs', 'bench-programs'), fresh(13, 'test', 'test'),
+        make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
+        make('real', 'test-real'), make('guest', 'guest-test'), *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), make('arm64', 'ARCH=arm64', 'unit'),
-        make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test` runs the first 200
+        make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),
-        make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test` runs the first 50
+        make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test-all` runs the first 50
         *(make(f'standalone-{part}', 'standalone', f'FILES={files}') for part, files in (
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
         make('build-sanitized', SANITIZED, 'build/address-undefined/fuzz'), make('sanitized', SANITIZED, 'unit'),
         make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=5'),
         *mutant_steps(),
-        make('build-bench', 'bench-programs'), Step('bench-quick', ['make', 'bench-quick'], ROOT / 'build/bench-quick.txt')]
+        make('build-bench', 'bench-programs'), make('build-bench-released', 'released-optimized'),
+        Step('bench-quick', ['make', 'bench-quick'], ROOT / 'build/bench-quick.txt')]
 
 
 def other_tests() -> str:
@@ -122,7 +126,7 @@ def run(step: Step, seconds_max: float) -> str:
     process = subprocess.Popen(step.command, cwd=ROOT, env={**environment, 'REQUIRE_PROGRAMS': '1'},
                                stdin=subprocess.DEVNULL, start_new_session=True)
     try:
-        return 'passed' if process.wait(seconds_max) == 0 else 'failed'
+        return 'passed' if process.wait(seconds_max * step.periods) == 0 else 'failed'
     except subprocess.TimeoutExpired:
         return 'timed out'
     finally:

@@ -1,20 +1,28 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# tests/released.sh COMMIT PROGRAM: builds the program of a release from the git history, for the tests of upgrades.
-# It is built once for each user and kept in their cache. Without that commit there is no PROGRAM, and those tests skip.
+# tests/released.sh COMMIT[-optimized] PROGRAM: builds the program of a release from the git history. The tests of
+# upgrades take it without optimization, and the benchmarks with. It is built once for each user and kept in their
+# cache. Without that commit there is no PROGRAM, and those tests skip.
 set -eu
-commit=$1
+commit=${1%-optimized}
 program=$2
-kept=${XDG_CACHE_HOME:-$HOME/.cache}/nomad-cpp/$commit-$(uname -m)
+kept=${XDG_CACHE_HOME:-$HOME/.cache}/nomad-cpp/$1-$(uname -m)
 if ! "$kept" version >/dev/null 2>&1; then
   git cat-file -e "$commit^{commit}" 2>/dev/null || exit 0
-  echo "building release $commit for the tests of upgrades"
+  echo "building release $1, once"
+  tests/deps.sh clang lld
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
   git archive "$commit" | tar -x -C "$source"
-  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" SAN= DEBUG= build/nomad >/dev/null
+  if [ "$commit" = "$1" ]; then
+    set -- build/debug/nomad VARIANT=debug OPT=-O0 GROUPS='-v depth=2 -v most=96 -v most_tests=32'
+  else
+    set -- build/nomad
+  fi
+  # DEPS: the packages are there, and that release's script would enable their services.
+  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" --no-print-directory SAN= DEBUG= DEPS= "$@"
   mkdir -p "$(dirname "$kept")"
-  cp "$source/build/nomad" "$kept.$$"
+  strip -o "$kept.$$" "$source/$1"
   mv "$kept.$$" "$kept"
 fi
 cp "$kept" "$program"

@@ -2,22 +2,27 @@
 # SPDX-License-Identifier: MPL-2.0
 # Runs each test program given, shows what it prints, and adds up their last lines into one:
 # "N passed, N failed". Lines "skipped: reason" and "failed: test" are shown again before it.
+# A program may be followed by its arguments, in the same word: "build/quick/sim --seeds 4".
 # NAME: only the test cases that match. REQUIRE_PROGRAMS: each skip fails unless allowed_skips.txt lists it.
 passed=0
 failed=0
 out=$(mktemp)
 notes=$(mktemp)
 trap 'rm -f "$out" "$notes"' EXIT
+run() {
+  case $1 in
+  */integration | */integration-*) tests/shards.sh 3 "$1" ${NAME:+"$NAME"} ;; # they mostly wait
+  */quick/test-core | */quick/test-store) tests/shards.sh "$(nproc)" "$1" ${NAME:+"$NAME"} ;;
+  */test-*) ${EMULATOR:-} "$1" ${NAME:+"$NAME"} ;;
+  *) $1 ;;
+  esac
+}
 for program in "$@"; do
-  echo "== $(basename "$program")"
+  echo "== $(date +%T) $program"
   case $program in
   */test-agent*) [ -z "${EMULATOR:-}" ] || { echo "skipped: test-agent: an emulator lacks system calls such as openat2" | tee -a "$notes"; continue; } ;;
   esac
-  case $program in
-  */integration | */integration-*) tests/integration/shards.sh "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
-  */test-*) ${EMULATOR:-} "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
-  *) "$program" >"$out" 2>&1 ;;
-  esac
+  run "$program" >"$out" 2>&1
   code=$?
   cat "$out"
   grep -aE '^(skipped|failed): ' "$out" >>"$notes"

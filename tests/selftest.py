@@ -8,6 +8,7 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from unittest import mock
 
@@ -52,6 +53,29 @@ class Libraries(WithFolder):
         code, said = self.check('-lm')
         self.assertEqual(code, 1)
         self.assertIn('does not name the package of the library m', said)
+
+
+class Mutants(WithFolder):
+    def verdict(self, mutated, unchanged):
+        for name, script in {'mutated': mutated, 'sim': unchanged, 'link': f'for last; do :; done; cp {self.folder}/mutated "$last"'}.items():
+            (self.folder / name).write_text(f'#!/bin/sh\n{script}\n')
+            (self.folder / name).chmod(0o755)
+        given = {'COMPILE': 'true', 'LINK': self.folder / 'link', 'OUT': self.folder, 'MUTANT': 'port-used-twice'}
+        return subprocess.run(['tests/mutants/run.sh'], cwd=ROOT, env={**os.environ, **given}, capture_output=True).returncode
+
+    def test_a_bug_is_found_only_by_a_seed_that_passes_without_it(self):
+        fails = 'echo "seed 7: a fault"; exit 1'
+        self.assertEqual(self.verdict(fails, 'echo "$*" | grep -e "--from 7 --seeds 1 "'), 0)
+        self.assertEqual(self.verdict(fails, fails), 1)
+        self.assertEqual(self.verdict('exit 2', 'true'), 1)
+        self.assertEqual(self.verdict('true', 'true'), 1)
+
+
+class Progress(unittest.TestCase):
+    def test_the_time_left_follows_from_the_weight_that_is_done(self):
+        began = str(int(time.time()) - 3000)
+        said = subprocess.check_output([ROOT / '.make/progress.sh', 'quick', '1', 'net/', '9', '110', began, '2', '90', '20'], text=True)
+        self.assertEqual(said, '  [3/9, about 5 min left] quick net/\n')
 
 
 class CheckAll(WithFolder):

@@ -75,35 +75,66 @@ mutants: $(OUT)/sim
 # ---- tests of the real program ----
 
 HARNESS := tests/integration/harness tests/integration/stand_ins
-INTEGRATION := $(OUT)/integration$(if $(ONLY),-$(subst /,-,$(ONLY)))
-$(INTEGRATION): $(CATCH) \
-  $(call objects,$(HARNESS) tests/integration$(if $(ONLY),/$(ONLY))) \
+# $(call integration_program,folder below tests/integration or nothing)
+integration_name = $(OUT)/integration$(if $(1),-$(subst /,-,$(1)))
+define integration_program
+$(call integration_name,$(1)): $(CATCH) \
+  $(call objects,$(HARNESS) tests/integration$(if $(1),/$(1))) \
   $(SUPPORT) $(call libs,net core)
-	$(call link,$(LIBS))
+	$$(call link,$$(LIBS))
+endef
+$(eval $(call integration_program,))
+$(foreach folder,$(sort jobs $(ONLY)),$(eval $(call integration_program,$(folder))))
 
-# The last release, from which the tests upgrade.
-RELEASED := build/nomad-9427ee0e
-$(RELEASED): | $(DEPS)
+# The tests upgrade from the last release. Some need 0.3, for which the product
+# has paths of its own.
+RELEASED := build/nomad-35355046
+RELEASE_03 := build/nomad-9427ee0e
+$(RELEASED) $(RELEASED)-optimized $(RELEASE_03): | $(DEPS)
 	@tests/released.sh $(@:build/nomad-%=%) $@
+# Each of these builds uses all processors.
+$(RELEASE_03): | $(RELEASED)
+released: $(RELEASED) $(RELEASE_03)
+released-optimized: $(RELEASED)-optimized
 
-PROGRAM := $(if $(filter release,$(VARIANT)),build/nomad,$(OUT)/nomad)
 WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
-  NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)'
-released: $(RELEASED)
+  NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' \
+  NOMAD_RELEASE_03_BIN='$(CURDIR)/$(RELEASE_03)'
 test-deps: | deps
 	@tests/deps.sh --tests
-integration: $(INTEGRATION) $(PROGRAM) | $(RELEASED) test-deps
+integration: $(call integration_name,$(ONLY)) $(PROGRAM) | released test-deps
 	@$(WITH_PROGRAM) tests/run.sh $<
 
-TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
-test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
-test: test-programs | $(RELEASED) test-deps
-	@$(WITH_PROGRAM) SIM=$(OUT)/sim tests/run.sh $(TEST_PROGRAMS) \
-	  tests/sim/cluster.sh tests/surface/api.py tests/surface/commands.py \
-	  tests/scenarios/run.py tests/install.sh tests/web/pages.sh tests/selftest.py
+# ---- the two suites ----
 
-scenarios: build/nomad | $(RELEASED)
-	@NOMAD_BIN=build/nomad tests/scenarios/run.py --all $(ONLY)
+# $(call seeds,servers,clusters,clients,gossip): so many of each simulator.
+seeds = '$(OUT)/sim --seeds $(1)' '$(OUT)/sim --cluster --seeds $(2)' \
+  '$(OUT)/sim --client --seeds $(3)' '$(OUT)/sim --gossip --seeds $(4)'
+SURFACE := tests/surface/api.py tests/surface/commands.py
+# They need no engine, no other server and no earlier release.
+MAIN_SCENARIOS := compose-data five-hosts volume-move volume-backups
+
+TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(call integration_name,jobs)
+test-programs: program $(TEST_PROGRAMS) $(OUT)/sim
+test: test-programs | $(filter demo,$(MAKECMDGOALS))
+	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) $(call seeds,3,4,10,3) \
+	  $(SURFACE) 'tests/scenarios/run.py $(MAIN_SCENARIOS)' tests/selftest.py
+
+# The integration tests only drive the program, so they need no optimization.
+INTEGRATION := build/quick/integration
+test-all-programs: | $(filter demo test,$(MAKECMDGOALS))
+	@$(MAKE) --no-print-directory SAN= VARIANT=quick $(INTEGRATION)
+	@$(MAKE) --no-print-directory program simulator
+	@$(MAKE) --no-print-directory released
+test-all: test-all-programs
+	@$(MAKE) --no-print-directory run-test-all
+simulator: $(OUT)/sim
+run-test-all: | test-deps
+	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) $(INTEGRATION) \
+	  $(SURFACE) tests/scenarios/run.py tests/install.sh tests/web/pages.sh
+
+scenarios: $(PROGRAM) | released
+	@$(WITH_PROGRAM) tests/scenarios/run.py $(ONLY)
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 
@@ -144,8 +175,8 @@ bench-programs: build/nomad
 	  build/release/nomad-load build/release/bench
 bench bench-save bench-compare: bench-programs
 	@tests/bench/run.sh $@
-bench-quick bench-released: bench-programs | $(RELEASED)
-	@$(WITH_PROGRAM) tests/bench/run.sh $@
+bench-quick bench-released: bench-programs | $(RELEASED)-optimized
+	@NOMAD_RELEASED_BIN='$(CURDIR)/$|' tests/bench/run.sh $@
 
 # ---- checks of the sources ----
 
@@ -156,7 +187,8 @@ standalone:
 check-all:
 	@tests/check_all.py $(ONLY)
 
-.PHONY: released test-deps bench-programs \
+.PHONY: released released-optimized test-deps bench-programs \
+  simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare \
   bench-quick bench-released lint standalone check-all

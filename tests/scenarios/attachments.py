@@ -128,4 +128,4 @@ def in_containers(results: Results, engine: str) -> None:
 
 SCENARIOS = [Scenario('attachments', [], versions),
              Scenario('attachments-no-engine', containers.NEEDS, lambda results: in_containers(results, 'builtin')),
-             Scenario('attachments-docker', [*containers.NEEDS, 'dockerd'], lambda results: in_containers(results, 'docker'), slow=True)]
+             Scenario('attachments-docker', [*containers.NEEDS, 'dockerd'], lambda results: in_containers(results, 'docker'))]

@@ -281,8 +281,8 @@ def lost_cluster(results: Results) -> None:
     results.check('\n20000\n' in dump, f'restic itself gets: {dump[:300]}')
 
 
-SCENARIOS = [Scenario('volume-backups', ['restic'], files, slow=True), Scenario('backup-quiet', ['restic'], quiet, slow=True),
-             Scenario('backup-schedule', ['restic'], schedule, slow=True), Scenario('backup-guards', ['restic'], guards),
-             Scenario('backup-no-engine', ['restic', *containers.NEEDS], lambda results: in_container(results, 'builtin'), slow=True),
-             Scenario('backup-docker', ['restic', 'dockerd', *containers.NEEDS], lambda results: in_container(results, 'docker'), slow=True),
-             Scenario('backup-lost-cluster', ['restic', 'minio', 'postgres'], lost_cluster, slow=True)]
+SCENARIOS = [Scenario('volume-backups', ['restic'], files), Scenario('backup-quiet', ['restic'], quiet),
+             Scenario('backup-schedule', ['restic'], schedule), Scenario('backup-guards', ['restic'], guards),
+             Scenario('backup-no-engine', ['restic', *containers.NEEDS], lambda results: in_container(results, 'builtin')),
+             Scenario('backup-docker', ['restic', 'dockerd', *containers.NEEDS], lambda results: in_container(results, 'docker')),
+             Scenario('backup-lost-cluster', ['restic', 'minio', 'postgres'], lost_cluster)]

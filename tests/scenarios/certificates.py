@@ -117,5 +117,5 @@ def forced_rotation(results: Results) -> None:
     results.check(before not in one.ok(f'cat {TLS}/ca.pem'), 'the old CA is trusted')
 
 
-SCENARIOS = [Scenario('names-and-contexts', [], names_and_contexts), Scenario('rotate-ca', [], rotation, slow=True),
-             Scenario('rotate-ca-forced', [], forced_rotation, slow=True)]
+SCENARIOS = [Scenario('names-and-contexts', [], names_and_contexts), Scenario('rotate-ca', [], rotation),
+             Scenario('rotate-ca-forced', [], forced_rotation)]

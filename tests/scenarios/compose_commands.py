@@ -123,20 +123,24 @@ def endings(results: Results, shop: Shop) -> None:
     shop.out('down', '-v')
 
 
-def commands(results: Results, engine: str) -> None:
-    push_tools()
-    if engine == 'docker':
-        host.start_docker()
-    api = node(engine, name='node')
+def shop_on(results: Results, api: Member, files: dict[str, str]) -> Shop:
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
     host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
     (host.WORK / 'shop').mkdir()
-    for name, text in {'compose.yaml': SHOP, 'compose.override.yaml': OVERRIDE, '.env': 'EDITION=one\n'}.items():
+    for name, text in files.items():
         host.write(f'shop/{name}', text)
+    return Shop(api)
+
+
+def commands(results: Results, engine: str) -> None:
+    push_tools()
+    if engine == 'docker':
+        host.start_docker()
+    shop = shop_on(results, node(engine, name='node'), {'compose.yaml': SHOP, 'compose.override.yaml': OVERRIDE, '.env': 'EDITION=one\n'})
     for part in (first_start, commands_inside, updates, endings):
-        part(results, Shop(api))
+        part(results, shop)
 
 
-SCENARIOS = [Scenario('compose-commands', NEEDS, lambda results: commands(results, 'builtin'), slow=True),
-             Scenario('compose-commands-docker', [*NEEDS, 'dockerd'], lambda results: commands(results, 'docker'), slow=True)]
+SCENARIOS = [Scenario('compose-commands', NEEDS, lambda results: commands(results, 'builtin')),
+             Scenario('compose-commands-docker', [*NEEDS, 'dockerd'], lambda results: commands(results, 'docker'))]

@@ -138,5 +138,5 @@ def project(results: Results, engine: str) -> None:
     failures(results, api)
 
 
-SCENARIOS = [Scenario('compose-without-engine', NEEDS, lambda results: project(results, 'builtin'), slow=True),
-             Scenario('compose-with-docker', [*NEEDS, 'dockerd'], lambda results: project(results, 'docker'), slow=True)]
+SCENARIOS = [Scenario('compose-without-engine', NEEDS, lambda results: project(results, 'builtin')),
+             Scenario('compose-with-docker', [*NEEDS, 'dockerd'], lambda results: project(results, 'docker'))]

@@ -359,9 +359,9 @@ def servers(results: Results) -> None:
         results.check('Exit Code: 0' in events(api, name), f'{name} has not ended by itself: {events(api, name)}')
 
 
-SCENARIOS = [Scenario('no-engine', NEEDS, without_engine), Scenario('both-engines', [*NEEDS, 'dockerd'], with_engine, slow=True),
+SCENARIOS = [Scenario('no-engine', NEEDS, without_engine), Scenario('both-engines', [*NEEDS, 'dockerd'], with_engine),
              Scenario('crun', [*NEEDS, 'crun'], lambda results: without_engine(results, True)),
-             Scenario('crun-and-docker', [*NEEDS, 'crun', 'dockerd'], lambda results: with_engine(results, True), slow=True),
-             Scenario('oci-and-userns-remap', [*NEEDS, 'dockerd'], beside_remapped_users, slow=True),
+             Scenario('crun-and-docker', [*NEEDS, 'crun', 'dockerd'], lambda results: with_engine(results, True)),
+             Scenario('oci-and-userns-remap', [*NEEDS, 'dockerd'], beside_remapped_users),
              Scenario('container-rights', NEEDS, allowed_more),
              Scenario('container-servers', [*NEEDS, 'nginx', 'redis-server', 'postgres'], servers)]

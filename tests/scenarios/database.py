@@ -253,4 +253,4 @@ def hand_over(results: Results) -> None:
     results.equal('the lines that its starts have found', lives.read_text().split(), ['1', '2'])
 
 
-SCENARIOS = [Scenario('hand-over', [], hand_over), Scenario('postgres', ['postgres'], postgres, slow=True)]
+SCENARIOS = [Scenario('hand-over', [], hand_over), Scenario('postgres', ['postgres'], postgres)]

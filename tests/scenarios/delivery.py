@@ -193,6 +193,6 @@ def plain_http(results: Results) -> None:
     results.check(done.returncode == 0 and not done.stdout.startswith('skipped'), done.stdout + done.stderr)
 
 
-SCENARIOS = [Scenario('unkind-receiver', [], unkind, slow=True), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum, slow=True),
+SCENARIOS = [Scenario('unkind-receiver', [], unkind), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum),
              Scenario('image-rights', NEEDS, image_rights),
-             Scenario('repeats', ['prometheus-alertmanager'], repeats, slow=True), Scenario('plain-http', ['chromium'], plain_http, slow=True)]
+             Scenario('repeats', ['prometheus-alertmanager'], repeats), Scenario('plain-http', ['chromium'], plain_http)]

@@ -8,7 +8,6 @@ import host
 import programs
 from containers import ONCE, events, stop
 from fleet import Member, health, job, running, submit
-from guards import RELEASED
 from scenario import Results, Scenario
 
 NODE = """server {{
@@ -137,7 +136,7 @@ def ranges(results: Results) -> None:
 def upgrade(results: Results) -> None:
     """The node lacks nft at first."""
     wire()
-    ours, programs.OURS = programs.OURS, str(RELEASED)
+    ours, programs.OURS = programs.OURS, programs.path('release-0.3')
     api = node()
     bridged(api, 'web', WEB)
     host.until('release 0.3 publishes the port', published)
@@ -164,4 +163,4 @@ def upgrade(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('firewall', ['nft'], rules), Scenario('port-ranges', ['nft'], ranges),
-             Scenario('firewall-upgrade', ['nft'], upgrade, slow=True)]
+             Scenario('firewall-upgrade', ['release-0.3', 'nft'], upgrade)]

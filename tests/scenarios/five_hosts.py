@@ -198,4 +198,4 @@ def five_hosts(results: Results) -> None:
     results.equal('the failed orders', [one['Failure'] for one in acme.certificates(admin).values()], ['', ''])
 
 
-SCENARIOS = [Scenario('shop-on-five-hosts', [*acme.NEEDS, *tunnels.NEEDS, 'tcpdump', 'postgres', 'redis-server'], five_hosts, slow=True)]
+SCENARIOS = [Scenario('shop-on-five-hosts', [*acme.NEEDS, *tunnels.NEEDS, 'tcpdump', 'postgres', 'redis-server'], five_hosts)]

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
-"""What nodes get in place of tokens, a leader of the last release, long names, and the import from an old Nomad."""
+"""What nodes get in place of tokens, a leader of release 0.3, long names, and the import from an old Nomad."""
 import http.server
 import json
-import os
 import threading
 import urllib.request
 import uuid
@@ -12,7 +11,6 @@ import host
 import programs
 from scenario import Results, Scenario
 
-RELEASED = os.path.abspath(os.environ.get('NOMAD_RELEASED_BIN', programs.ROOT / 'build/nomad-9427ee0e'))
 TOKEN = str(uuid.uuid4())
 ACL = 'acl { enabled = true }\n'
 TICKING = 'while echo tick; do sleep 0.2; done'
@@ -89,15 +87,15 @@ def revoke_during_stream(results, api, agent, one):
 
 def proofs(results: Results) -> None:
     servers = [server(0, 2), server(1, 2)]
-    clients = [client(0, [0]), client(1, [1]), client(2, [1], RELEASED)]
+    clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path('release-0.3'))]
     api = servers[0]
     allocations = tick_everywhere(api, 3)
-    host.until('the level is 4', lambda: ':4' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
+    host.until('the level is 5', lambda: ':5' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
     use_nodes(results, [*servers, clients[0]], allocations)
     revoke_during_stream(results, api, api, allocations['c2'])
     revoke_during_stream(results, api, clients[0], allocations['c1'])
 
-    # In the place of the node of the last release. It tries what it gets while the request is still open.
+    # In the place of the node of release 0.3. It tries what it gets while the request is still open.
     arrived, accepted = [], []
 
     def stand_in(request):
@@ -124,7 +122,7 @@ def proofs(results: Results) -> None:
 
 
 def old_leader(results: Results) -> None:
-    old = server(0, 1, RELEASED)
+    old = server(0, 1, programs.path('release-0.3'))
     host.until('the old server leads', lambda: old.get('/v1/status/leader'))
     new, clients = server(1, 2), [client(0, [0]), client(1, [1])]
     allocations = tick_everywhere(old, 2)
@@ -157,4 +155,4 @@ def long_names(results: Results) -> None:
     results.check(code == 0 and api.get('/v1/namespace/shop') is not None, f'the import from Nomad 1.3: {said}')
 
 
-SCENARIOS = [Scenario('proofs', [], proofs), Scenario('old-leader', [], old_leader), Scenario('long-names-old-import', [], long_names)]
+SCENARIOS = [Scenario('proofs', ['release-0.3'], proofs), Scenario('old-leader', ['release-0.3'], old_leader), Scenario('long-names-old-import', [], long_names)]

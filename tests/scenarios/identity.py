@@ -5,8 +5,8 @@ from typing import Any
 
 import fleet
 import host
+import programs
 from cluster import voters
-from guards import RELEASED
 from machines import Machine, plug_in_switch
 from scenario import Results, Scenario
 
@@ -86,7 +86,7 @@ def mixed_releases(results: Results) -> None:
     """Each release enrolls under a leader of the other. After the upgrade, a client of 0.3 is bound to its node."""
     plug_in_switch()
     one, two, three, four = (Machine(name, n) for n, name in enumerate(('one', 'two', 'three', 'four'), 1))
-    host.shell(f'mkdir {host.WORK}/old; ln -s {RELEASED} {host.WORK}/old/nomad')
+    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("release-0.3")} {host.WORK}/old/nomad')
     old = f'PATH={host.WORK}/old:$PATH; '
     one.set_up(old + 'nomad cluster init')
     two.set_up(one.ok('nomad cluster ticket -server'))
@@ -133,4 +133,4 @@ def names_like_ids(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('names-like-ids', [], names_like_ids), Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate),
-             Scenario('enrollment-mixed', [], mixed_releases, slow=True)]
+             Scenario('enrollment-mixed', ['release-0.3'], mixed_releases)]

@@ -339,9 +339,9 @@ def behind_nat(results: Results) -> None:
 
 
 ENGINE_NEEDS = [*containers.NEEDS, 'nft']
-SCENARIOS = [Scenario('names', NEEDS, names, slow=True), Scenario('names-private', NEEDS, private, slow=True),
-             Scenario('names-spare-server', NEEDS, spare_server, slow=True),
+SCENARIOS = [Scenario('names', NEEDS, names), Scenario('names-private', NEEDS, private),
+             Scenario('names-spare-server', NEEDS, spare_server),
              Scenario('names-no-engine', ENGINE_NEEDS, lambda results: engine(results, 'builtin')),
-             Scenario('names-docker', [*ENGINE_NEEDS, 'dockerd'], lambda results: engine(results, 'docker'), slow=True),
-             Scenario('names-podman', [*ENGINE_NEEDS, 'podman'], lambda results: engine(results, 'podman'), slow=True),
+             Scenario('names-docker', [*ENGINE_NEEDS, 'dockerd'], lambda results: engine(results, 'docker')),
+             Scenario('names-podman', [*ENGINE_NEEDS, 'podman'], lambda results: engine(results, 'podman')),
              Scenario('service-address', ['nft'], behind_nat)]

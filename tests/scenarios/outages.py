@@ -153,7 +153,7 @@ def full_disk(results: Results) -> None:
     api.wait('next', 'running')
 
 
-SCENARIOS = [Scenario('lease', [], lease, slow=True), Scenario('lease-and-leave', [], lease_and_leave, slow=True),
+SCENARIOS = [Scenario('lease', [], lease), Scenario('lease-and-leave', [], lease_and_leave),
              Scenario('paused-agent', [], paused), Scenario('full-disk', [], full_disk),
-             Scenario('lease-without-engine', containers.NEEDS, lambda results: leased_containers(results, 'builtin'), slow=True),
-             Scenario('lease-with-docker', [*containers.NEEDS, 'dockerd'], lambda results: leased_containers(results, 'docker'), slow=True)]
+             Scenario('lease-without-engine', containers.NEEDS, lambda results: leased_containers(results, 'builtin')),
+             Scenario('lease-with-docker', [*containers.NEEDS, 'dockerd'], lambda results: leased_containers(results, 'docker'))]

@@ -135,5 +135,5 @@ def docker_habits(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('oci-guards', NEEDS, lambda results: container_guards(results, ['oci'])),
-             Scenario('engine-guards', [*NEEDS, 'dockerd', 'podman'], lambda results: container_guards(results, ['docker', 'podman', 'oci']), slow=True),
+             Scenario('engine-guards', [*NEEDS, 'dockerd', 'podman'], lambda results: container_guards(results, ['docker', 'podman', 'oci'])),
              Scenario('process-guards', ['javac'], process_guards), Scenario('docker-habits', NEEDS, docker_habits)]

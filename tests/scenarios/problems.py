@@ -153,4 +153,4 @@ def older_than_history(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('older-than-history', [], older_than_history),
-             Scenario('waiting', [], waiting, slow=True), Scenario('hidden', [], hidden, slow=True), Scenario('missed', [], machines, slow=True)]
+             Scenario('waiting', [], waiting), Scenario('hidden', [], hidden), Scenario('missed', [], machines)]

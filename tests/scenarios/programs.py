@@ -9,6 +9,9 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
+# tests/released.sh builds them.
+RELEASES = {'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-35355046'),
+            'release-0.3': os.environ.get('NOMAD_RELEASE_03_BIN', ROOT / 'build/nomad-9427ee0e')}
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
 CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'minio': '2025.01.20.14.49.07'}
 CONDA_PACKAGES = {'minio': 'minio-server'}
@@ -29,6 +32,8 @@ def prefix(name: str) -> pathlib.Path:
 
 
 def find(name: str) -> str | None:
+    if name in RELEASES:
+        return shutil.which(os.path.abspath(RELEASES[name]))
     if name in CONDA and (named := os.environ.get(f'OFFICIAL_{name.upper()}')):
         return named
     if name == 'crun' and CRUN.exists():
@@ -59,6 +64,8 @@ def install(names: list[str]) -> str:
     for name in names:
         if find(name):
             continue
+        if name in RELEASES:
+            return f'{name} is not built; `make released` builds it from the git history'
         if name == 'crun':
             unpack_crun()
         elif name in DEBIAN:

@@ -242,6 +242,6 @@ def builds(results: Results) -> None:
     stop(api, 'built')
 
 
-SCENARIOS = [Scenario('pushed-images', NEEDS, pushed_images, slow=True),
-             Scenario('pushed-engines', [*NEEDS, 'dockerd', 'podman'], engines, slow=True),
-             Scenario('builds', [*NEEDS, 'dockerd', 'podman', 'buildah'], builds, slow=True)]
+SCENARIOS = [Scenario('pushed-images', NEEDS, pushed_images),
+             Scenario('pushed-engines', [*NEEDS, 'dockerd', 'podman'], engines),
+             Scenario('builds', [*NEEDS, 'dockerd', 'podman', 'buildah'], builds)]

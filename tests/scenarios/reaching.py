@@ -75,4 +75,4 @@ def ingress(results: Results) -> None:
     results.check(set(answers) == {(200, 'one\n'), (200, 'two\n')}, f'the answers are {answers}')
 
 
-SCENARIOS = [Scenario('dns', ['consul', 'dockerd'], dns), Scenario('ingress', ['traefik', 'dockerd'], ingress, slow=True)]
+SCENARIOS = [Scenario('dns', ['consul', 'dockerd'], dns), Scenario('ingress', ['traefik', 'dockerd'], ingress)]

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 
 import host
 import programs
-from guards import RELEASED
 from machines import Machine, join_command, plug_in_switch, recovery_key
 from scenario import Results, Scenario
 
@@ -289,13 +288,12 @@ def three_servers(results: Results) -> None:
 
 def going_back(results: Results) -> None:
     """The server is also a client. The other client stays on this release at first."""
-    assert os.path.exists(RELEASED), f'the last release is not at {RELEASED}: `make scenarios` builds it'
     machines = bare_machines('one', 'two')
     one, two = machines['one'], machines['two']
 
     def install(program: str) -> None:
         host.shell(f'ln -sf {program} {host.WORK}/bin/nomad')
-    install(RELEASED)
+    install(programs.path('last-release'))
     configure(one, 1, 'server', 'client')
     configure(two, 1, 'client')
     for machine in (one, two):
@@ -309,7 +307,7 @@ def going_back(results: Results) -> None:
     check_recovered(results, one, 'one', 'two')
 
     results.check('(operating.md#no-majority-of-servers) from step 2' in section('upgrading.md', 'Going back'), 'the recipe is another')
-    install(RELEASED)
+    install(programs.path('last-release'))
     steps = section('operating.md', 'No majority of servers', '###').split('**2. ')[1]
     Reader(results, machines, groups={'each': ['one'], 'all': ['one']}).follow(steps.replace('last.snap', 'before.snap'))
     results.equal('the jobs', one.get('/v1/jobs'), [])
@@ -369,8 +367,8 @@ SCENARIOS = [
     Scenario('lost-server', [], lost_server),
     Scenario('lone-server', [], lone_server),
     Scenario('joining-again', [], joining_again),
-    Scenario('no-majority', [], three_servers, slow=True),
-    Scenario('going-back', [], going_back, slow=True),
-    Scenario('most-servers-lost', [], most_servers_lost, slow=True),
-    Scenario('without-recovery-key', [], without_recovery_key, slow=True),
+    Scenario('no-majority', [], three_servers),
+    Scenario('going-back', ['last-release'], going_back),
+    Scenario('most-servers-lost', [], most_servers_lost),
+    Scenario('without-recovery-key', [], without_recovery_key),
 ]

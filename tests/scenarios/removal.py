@@ -5,7 +5,6 @@ import signal
 import host
 import programs
 from cluster import voters
-from guards import RELEASED
 from machines import Machine, join_command, plug_in_switch
 from scenario import Results, Scenario
 
@@ -157,7 +156,7 @@ def last_release(results: Results) -> None:
     """The leader has release 0.3."""
     plug_in_switch()
     one, two, three = Machine('one', 1), Machine('two', 2), Machine('three', 3)
-    host.shell(f'mkdir {host.WORK}/old; ln -s {RELEASED} {host.WORK}/old/nomad')
+    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("release-0.3")} {host.WORK}/old/nomad')
     printed = one.set_up(f'PATH={host.WORK}/old:$PATH; nomad cluster init')
     two.set_up(join_command(printed, 'server'))
     three.set_up(join_command(printed, 'client'))
@@ -170,6 +169,6 @@ def last_release(results: Results) -> None:
     results.equal('the nodes', nodes(two), {'two': 'ready'})
 
 
-SCENARIOS = [Scenario('removal', [], client_with_volume), Scenario('removal-of-leader', [], leader, slow=True),
-             Scenario('join-expired', [], expired, slow=True), Scenario('leave-container', ['dockerd'], container, slow=True),
-             Scenario('removal-mixed', [], last_release, slow=True)]
+SCENARIOS = [Scenario('removal', [], client_with_volume), Scenario('removal-of-leader', [], leader),
+             Scenario('join-expired', [], expired), Scenario('leave-container', ['dockerd'], container),
+             Scenario('removal-mixed', ['release-0.3'], last_release)]

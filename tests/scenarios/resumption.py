@@ -126,4 +126,4 @@ def refusals(results: Results) -> None:
     results.equal('a visit after the rotation', kept.visit(server, RPC), 'TLSV1_ALERT_UNKNOWN_CA')
 
 
-SCENARIOS = [Scenario('resumption', [], across_servers), Scenario('resumption-refused', [], refusals, slow=True)]
+SCENARIOS = [Scenario('resumption', [], across_servers), Scenario('resumption-refused', [], refusals)]

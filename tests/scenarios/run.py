@@ -12,6 +12,7 @@ import certificates
 import changes
 import cluster
 import compose_commands
+import compose_data
 import compose_jobs
 import container_scripts
 import containers
@@ -50,7 +51,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, resumption, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
+MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, resumption, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_data, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

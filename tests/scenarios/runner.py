@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Runs scenarios as root, each in namespaces of its own with no way out. Ends with "N passed, N failed"."""
+"""Runs scenarios as root, side by side, each in namespaces of its own with no way out. Ends with "N passed, N failed"."""
 import argparse
+import concurrent.futures
 import os
 import subprocess
 import sys
+import tempfile
 import time
 import traceback
 
@@ -12,6 +14,10 @@ import programs
 from scenario import Results, Scenario
 
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
+# Scenarios mostly wait. Their files are in memory.
+JOBS_PER_PROCESSOR = 3
+BYTES_PER_JOB = 2 << 30
+SCENARIO_SECONDS_MAX = 900
 
 
 def one_line(error: Exception) -> str:
@@ -41,29 +47,48 @@ def skip_reason(scenario: Scenario) -> str:
     """Installs the programs of the scenario. Returns why it cannot run here; empty if it can."""
     if os.geteuid() != 0:
         return 'it needs root'
-    if subprocess.call([*NAMESPACES, 'true']) != 0:
+    if subprocess.call([*NAMESPACES, 'true'], stderr=subprocess.DEVNULL) != 0:
         return 'root lacks the right to make namespaces here'
     return programs.install(scenario.needs)
+
+
+def run_apart(name: str) -> bool:
+    """Runs a scenario in its namespaces, and then prints its output in one piece."""
+    with tempfile.TemporaryFile('w+', errors='replace') as output:
+        try:
+            code = subprocess.call([*NAMESPACES, sys.executable, '-uB', sys.argv[0], '--inside', name], stdin=subprocess.DEVNULL,
+                                   stdout=output, stderr=output, timeout=SCENARIO_SECONDS_MAX)
+            ending = '' if code in (0, 1) else f'failed: {name}: it ended with status {code}\n'
+        except subprocess.TimeoutExpired:
+            code, ending = 1, f'failed: {name}: it did not end within {SCENARIO_SECONDS_MAX} s\n'
+        output.seek(0)
+        print(output.read() + ending, end='', flush=True)
+    return code == 0
+
+
+def usual_jobs() -> int:
+    memory = os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES')
+    return max(1, min(JOBS_PER_PROCESSOR * len(os.sched_getaffinity(0)), memory // BYTES_PER_JOB))
 
 
 def main(scenarios: list[Scenario]) -> int:
     by_name = {one.name: one for one in scenarios}
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('names', nargs='*', help=f'default: all but the slow ones. Known: {" ".join(by_name)}')
-    parser.add_argument('--all', action='store_true', help='without names, run the slow scenarios too')
+    parser.add_argument('names', nargs='*', help=f'default: all. Known: {" ".join(by_name)}')
+    parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or usual_jobs(), help='how many run at a time; default: $JOBS, or %(default)s')
     parser.add_argument('--inside', help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.inside:
         return run_inside(by_name[options.inside])
     if unknown := set(options.names) - by_name.keys():
         parser.error(f'no scenario is called {", ".join(sorted(unknown))}')
-    passed = failed = 0
-    for name in options.names or [one.name for one in scenarios if options.all or not one.slow]:
+    runnable = []
+    for name in options.names or by_name:
         if reason := skip_reason(by_name[name]):
             print(f'skipped: {name}: {reason}', flush=True)
-        elif subprocess.call([*NAMESPACES, sys.executable, '-B', sys.argv[0], '--inside', name]) == 0:
-            passed += 1
         else:
-            failed += 1
-    print(f'{passed} passed, {failed} failed')
-    return 1 if failed else 0
+            runnable.append(name)
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        passed = sum(pool.map(run_apart, runnable))
+    print(f'{passed} passed, {len(runnable) - passed} failed')
+    return 0 if passed == len(runnable) else 1

@@ -23,4 +23,3 @@ class Scenario:
     name: str
     needs: list[str]  # programs
     run: Callable[[Results], None]
-    slow: bool = False  # `make test` leaves it to `make scenarios`

@@ -211,5 +211,5 @@ def switch(results: Results) -> None:
     results.equal('the nodes when the command returns', [one['State'] for one in network(a).values()], ['ready'] * 2)
 
 
-SCENARIOS = [Scenario('tunnels', NEEDS, providers, slow=True), Scenario('tunnels-blocked', NEEDS, blocked, slow=True),
+SCENARIOS = [Scenario('tunnels', NEEDS, providers), Scenario('tunnels-blocked', NEEDS, blocked),
              Scenario('tunnels-switch', NEEDS, switch)]

@@ -100,4 +100,4 @@ def tutorial(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('tutorial', [*acme.NEEDS, *containers.NEEDS, 'wireguard-go', 'buildah', 'restic', 'postgres', 'redis-server'],
-                      tutorial, slow=True)]
+                      tutorial)]

@@ -208,10 +208,10 @@ def sealed_vault(results: Results) -> None:
 
 SCENARIOS = [
     Scenario('hidden-faults', [], hidden_faults),
-    Scenario('hidden-faults-end', [], faults_end, slow=True),
-    Scenario('hidden-faults-builtin', containers.NEEDS, functools.partial(container_faults, engine='builtin'), slow=True),
-    Scenario('hidden-faults-docker', [*containers.NEEDS, 'dockerd'], functools.partial(container_faults, engine='docker'), slow=True),
-    Scenario('hidden-faults-vault', ['vault'], sealed_vault, slow=True),
-    Scenario('machine-conditions', ['faketime'], machines, slow=True),
+    Scenario('hidden-faults-end', [], faults_end),
+    Scenario('hidden-faults-builtin', containers.NEEDS, functools.partial(container_faults, engine='builtin')),
+    Scenario('hidden-faults-docker', [*containers.NEEDS, 'dockerd'], functools.partial(container_faults, engine='docker')),
+    Scenario('hidden-faults-vault', ['vault'], sealed_vault),
+    Scenario('machine-conditions', ['faketime'], machines),
     Scenario('past-usage', [], past_usage),
 ]

@@ -10,8 +10,8 @@ from typing import Any
 
 import fleet
 import host
+import programs
 from fleet import Fleet, Member
-from guards import RELEASED
 from machines import Machine, join_command, plug_in_switch
 from scenario import Results, Scenario
 
@@ -204,9 +204,9 @@ def disks_of_last_release(results: Results) -> None:
     cluster = Fleet(1, 2)
     api, old = cluster.api, cluster.clients[1]
     old.stop()
-    old.program = RELEASED
+    old.program = programs.path('release-0.3')
     old.start()
-    host.until('the node has the last release', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes'].get('nomad.feature_level')
+    host.until('the node has release 0.3', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes'].get('nomad.feature_level')
                                                             for node in api.get('/v1/nodes')}) == 2)
     node, tree = planted_disk(api)
     content = (tree / 'second').read_bytes()
@@ -221,7 +221,7 @@ def disks_of_last_release(results: Results) -> None:
     succeeds(api, 'volume', 'create', host.write('rows.hcl', SPECIFICATION.format(name='rows')))
     succeeds(api, 'node', 'eligibility', '-enable', 'c1')
     code, said = api.command('volume', 'move', 'rows', 'c1')
-    results.check(code == 1 and 'older than release 0.4' in said, f'a move to the last release ends with {code}: {said}')
+    results.check(code == 1 and 'older than release 0.4' in said, f'a move to release 0.3 ends with {code}: {said}')
 
 
 def interrupted(results: Results) -> None:
@@ -277,5 +277,5 @@ def removal(results: Results) -> None:
 
 SCENARIOS = [Scenario('volume-move', [], move), Scenario('volume-twins', [], twins), Scenario('volume-kinds', [], kinds),
              Scenario('disk-attributes', [], disks),
-             Scenario('disk-last-release', [], disks_of_last_release, slow=True),
-             Scenario('volume-move-interrupted', [], interrupted, slow=True), Scenario('volume-move-removal', [], removal, slow=True)]
+             Scenario('disk-of-0.3', ['release-0.3'], disks_of_last_release),
+             Scenario('volume-move-interrupted', [], interrupted), Scenario('volume-move-removal', [], removal)]
