@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# clang-tidy over all code, tests too, with the checks of .clang-tidy. Files are read in the groups of the release
+# clang-tidy over all code, tests too, with the checks of .clang-tidy. Files are read in groups, as in the
 # build; a group that has passed is read again only after a change that reaches it. FILES=core/raft picks a folder.
 cd "$(dirname "$0")/../.." || exit 1
 command -v clang-tidy >/dev/null || { echo "skipped: clang-tidy is not installed"; exit 0; }
@@ -8,7 +8,7 @@ units=$(mktemp -d)
 trap 'rm -rf "$units"' EXIT
 # shellcheck disable=SC2086  # FILES is a list
 find ${FILES:-core store net agent cli tests} -name '*.cpp' | LC_ALL=C sort |
-  awk -v depth=2 -v most=96 -v most_tests=99 -f .make/groups.awk |
+  awk -v depth=2 -v most=96 -v test_depth=4 -v most_tests=64 -f .make/groups.awk |
   while IFS=: read -r object sources; do
     # shellcheck disable=SC2046  # no file here has a space in its name
     .make/group_source.sh $(echo "$sources" | tr : ' ') >"$units/$(echo "$object" | tr / _).cpp"
