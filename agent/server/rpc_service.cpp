@@ -12,6 +12,8 @@
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/server_conditions.h"
+#include "core/model/stored_record.h"
+#include "core/server/cluster/enrollment.h"
 #include "core/server/commands/members.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/attachment_grant.h"
@@ -44,6 +46,12 @@ core::Result<cs::Query> decode_query(core::ByteView body, bool only_of_nodes) {
   return cs::from_wire(std::move(wire));
 }
 
+bool is_removed_member(const core::model::StateView& view, const std::string& id) {
+  const auto record = view.record(cs::member_key(id));
+  const auto* member = record ? core::model::contents_of<cs::ClusterMember>(*record) : nullptr;
+  return member != nullptr && member->removed;
+}
+
 }  // namespace
 
 void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& sender,
@@ -53,7 +61,14 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
     return done(Error{Errc::denied, "Permission denied"});
   if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(cancellation), std::move(done));
   if (method == cs::kMethodOf<cs::FetchAllocs>) return fetch(body, std::move(done));
-  if (method == cs::kMethodOf<cs::AskStatus>) return status(body, std::move(done));
+  if (method == cs::kMethodOf<cs::AskStatus>) {
+    // `cluster join` takes an answer as proof of membership, and the listener learns of a revocation up to a
+    // second late.
+    if (is_removed_member(*driver_.view(), sender.member.id))
+      return done(
+          Error{Errc::denied, "the certificate belongs to a machine that was removed from the cluster"});
+    return status(body, std::move(done));
+  }
   if (method == cs::kMethodOf<cs::SignIdentities>) return sign(body, std::move(done));
   if (method == cs::kMethodOf<cs::DeriveVaultToken>) return derive(body, std::move(done));
   if (method == cs::kMethodOf<cs::ClaimCsiVolume>) return claim(body, std::move(done));

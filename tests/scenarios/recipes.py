@@ -339,8 +339,8 @@ def most_servers_lost(results: Results) -> None:
     reader.follow(section('cluster.md', 'When most servers are lost'))
     four.ok(f'cp {two.home}/last.snap .')
     reader.follow(section('cluster.md', 'When all servers are lost', '###'))
+    two.set_up(f'nomad cluster join -server {reader.values["<ticket>"]}')  # within a second of its revocation
     check_recovered(results, four, 'worker')
-    two.set_up(f'nomad cluster join -server {reader.values["<ticket>"]}')
     host.until('the remaining server votes again', lambda: voters(four) == 2)
 
 
