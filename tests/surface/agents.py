@@ -15,6 +15,7 @@ import time
 PROGRAM = os.path.abspath(os.environ.get('NOMAD_BIN', 'build/nomad'))
 SECRET = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'  # of the first token
 PATIENCE = 30  # seconds
+CRASH_LINES = 8
 # Above the ports that the scheduler hands out, and below those of the kernel.
 PORTS = random.sample(range(32001, 32766, 3), 255)
 
@@ -80,6 +81,15 @@ class Agent:
     def __exit__(self, *error):
         self.process.send_signal(signal.SIGTERM)
         self.process.wait()
+
+    def report_crash(self) -> None:
+        """Ends the test if the agent has ended, since every later check would fail and hide the cause."""
+        if self.process.poll() is None:
+            return
+        with open(self.directory + '/output', errors='replace') as output:
+            for line in output.readlines()[-CRASH_LINES:]:
+                print(f'failed: {self.name} ended with {self.process.returncode}: {line.rstrip()}', flush=True)
+        sys.exit(1)
 
     def ask(self, method, target, body=None, token=SECRET, headers=None, read=http.client.HTTPResponse.read):
         connection = http.client.HTTPConnection('127.0.0.1', self.http, timeout=PATIENCE)

@@ -178,6 +178,8 @@ class Round:
             answer = self.good(call)
             faults += self.faults_of(call, answer) + self.blocking_faults(call, answer)
             count.check(f'{call.name[:80]} at {self.agent.name}', faults)
+            for agent in self.node, self.agent:
+                agent.report_crash()
             if not faults and proves(call, answer):
                 self.proven.add(name)
 
