@@ -47,6 +47,7 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
       disk_(loop, {.name = "client-disk", .queue_max = kDiskJobsMax}),
       saves_(loop, disk_, db_, DiskReserve(options_.state_dir), log_, save_outlets()),
       removals_(loop, {.name = "client-remove", .queue_max = kDiskJobsMax, .threads = 2}),
+      log_keeper_(loop, {.name = "kept-logs", .queue_max = kDiskJobsMax}),
       networks_(loop, options_.networks, log_),
       cores_(options_.cores),
       setup_(

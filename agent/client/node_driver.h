@@ -32,6 +32,7 @@
 #include "agent/client/templates/hook_env.h"
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
+#include "net/uv/lazy_worker.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 #include "net/uv/step_driver.h"
@@ -214,7 +215,8 @@ class NodeDriver final : public LocalNode {
   net::uv::Timer timer_;
   net::uv::Worker disk_;  // saves state and creates directories
   SaveQueue saves_;
-  net::uv::Worker removals_;  // separate, because removals may take long
+  net::uv::Worker removals_;        // separate, because removals may take long
+  net::uv::LazyWorker log_keeper_;  // the one thread that may change KeptLogs
   NetworkManager networks_;
   std::map<core::AllocId, MountedVolumes> volumes_;  // only for groups with such volumes
   std::map<core::client::TaskId, std::unique_ptr<RunningTask>> tasks_;

@@ -138,22 +138,24 @@ void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<c
 
 void NodeDriver::on(cc::RemoveAlloc& action) {
   copies_.forget(action.alloc.text);
-  struct Removal {
-    KeptLogs::View logs;
-    core::Status status;
-  };
-  const auto answer = lifetime_.guard([this, id = action.alloc](core::Result<Removal> removal) {
-    if (removal->logs) options_.kept_logs->show(removal->logs);
-    tell(cc::AllocRemoved{.alloc = id, .status = std::move(removal->status)});
-  });
-  const auto remove = [directory = this->directory(action.alloc), alloc = this->alloc(action.alloc),
-                       kept = options_.kept_logs, now = loop_.wall()]() -> core::Result<Removal> {
-    const auto keep = [&](LogArchive& archive) { archive.keep(logs_of(*alloc), directory, now); };
-    auto logs = kept && alloc ? kept->change(keep) : nullptr;
-    return Removal{std::move(logs), directory.destroy()};
-  };
-  const auto submitted = removals_.submit(remove, answer);
-  if (!submitted.ok()) tell(cc::AllocRemoved{.alloc = action.alloc, .status = submitted});
+  const auto id = action.alloc;
+  const net::uv::Done<KeptLogs::View> destroy =
+      lifetime_.guard([this, id](const core::Result<KeptLogs::View>& logs) {
+        if (logs.ok() && *logs) options_.kept_logs->show(*logs);
+        const net::uv::Done<core::Unit> answer = lifetime_.guard([this, id](const core::Status& status) {
+          tell(cc::AllocRemoved{.alloc = id, .status = status});
+        });
+        const auto submitted = removals_.submit([dir = directory(id)] { return dir.destroy(); }, answer);
+        if (!submitted.ok()) answer(submitted);
+      });
+  const auto alloc = this->alloc(id);
+  if (!options_.kept_logs || !alloc) return destroy(KeptLogs::View());
+  log_keeper_.submit(
+      [kept = options_.kept_logs, alloc, dir = directory(id),
+       now = loop_.wall()]() -> core::Result<KeptLogs::View> {
+        return kept->change([&](LogArchive& archive) { archive.keep(logs_of(*alloc), dir, now); });
+      },
+      destroy);
 }
 
 // One whose tasks are still being stopped does not count, because that may take as long as the job likes.

@@ -32,12 +32,14 @@ void NodeDriver::carry_out(SaveQueue::Actions actions) {
 // A node offers the space that was free when its agent started. If the disk was nearly full then, the node
 // would get no work for as long as the agent runs.
 void NodeDriver::on(cc::MeasureDisk&) {
-  if (options_.kept_logs && removals_.pending() == 0)
-    (void)removals_.submit(
+  if (options_.kept_logs && !options_.kept_logs->view()->after().empty())
+    log_keeper_.submit(
         [kept = options_.kept_logs, now = loop_.wall()]() -> core::Result<KeptLogs::View> {
           return kept->change([&](LogArchive& archive) { archive.trim(now); });
         },
-        [kept = options_.kept_logs](core::Result<KeptLogs::View> view) { kept->show(std::move(*view)); });
+        [kept = options_.kept_logs](core::Result<KeptLogs::View> view) {
+          if (view.ok()) kept->show(std::move(*view));
+        });
   auto measured = measure_disk(options_.alloc_root);
   tell(measured.ok() ? *measured : cc::DiskMeasured{});
   change_node([this](core::model::Node& node) {
