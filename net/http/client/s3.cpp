@@ -64,4 +64,18 @@ void sign_for_s3(Outgoing& request, const S3Keys& keys, core::ByteView body_sha2
                                   keys.id, scope, names, core::hex(signature)));
 }
 
+std::string wrong_s3_region(const Response& refusal, std::string_view region) {
+  constexpr std::string_view kOpen = "<Region>";
+  if (refusal.status != 301 && refusal.status != 307 && refusal.status != 400) return {};
+  std::string right(refusal.headers.find("x-amz-bucket-region").value_or(""));
+  const auto xml = refusal.body.text();
+  if (const auto at = xml.find(kOpen); right.empty() && at != xml.npos)
+    right = xml.substr(at + kOpen.size(), xml.find('<', at + 1) - at - kOpen.size());
+  // The server may be one that an untrusted user has chosen.
+  if (right.empty() || right == region || right.size() > 64 ||
+      core::ascii::lower(right).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != right.npos)
+    return {};
+  return fmt::format("the bucket is in region {0}, not {1}: set AWS_REGION={0}", right, region);
+}
+
 }  // namespace net::http

@@ -18,4 +18,7 @@ struct S3Keys {
 // Host header and its whole target.
 void sign_for_s3(Outgoing& request, const S3Keys& keys, core::ByteView body_sha256, core::WallTime now);
 
+// If the refusal says that the bucket is not in `region`: a clause that names the right one. Else empty.
+std::string wrong_s3_region(const Response& refusal, std::string_view region);
+
 }  // namespace net::http

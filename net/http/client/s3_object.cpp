@@ -39,6 +39,8 @@ core::Result<std::optional<core::Bytes>> ask_s3(Method method, const std::string
   if (!response.ok()) return core::within(url, response.error());
   if (response->status / 100 == 2) return std::optional(std::move(content));
   if (response->status == 404 && method == Method::get) return std::optional<core::Bytes>();
+  if (const auto wrong = wrong_s3_region(*response, access.keys.region); !wrong.empty())
+    return core::Error{core::Errc::rejected, url + ": " + wrong};
   return core::Error{core::Errc::rejected, url + " answers " + std::to_string(response->status) +
                                                s3_error_code(response->body.text())};
 }
