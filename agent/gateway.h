@@ -32,8 +32,9 @@ struct SavedState {
 using ByteSource = std::function<void(net::uv::Done<core::Bytes>)>;
 
 struct RestoreOptions {
-  bool plan = false;          // change nothing
-  bool without_keys = false;  // restore even if variables cannot be decrypted
+  bool plan = false;                     // change nothing
+  bool without_keys = false;             // restore even if variables cannot be decrypted
+  bool takeover = false, trial = false;  // core/server/cluster/takeover.h
 };
 struct Restoration {
   core::Index index;                    // at which the state was replaced

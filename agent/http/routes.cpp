@@ -419,7 +419,7 @@ constexpr Route kRoutes[] = {
     {"/v1/history/why/:object", kGet, Right::history, history_why, "", For::server},
     {"/v1/history/diff", kGet, Right::history, history_diff, "since", For::server},
     {"/v1/operator/snapshot", kGet, Right::snapshot_save, save_snapshot},
-    {"/v1/operator/snapshot", kWrite, Right::management, restore_snapshot, "without_keys"},
+    {"/v1/operator/snapshot", kWrite, Right::management, restore_snapshot, "without_keys takeover trial"},
     {"/v1/operator/snapshot/plan", kWrite, Right::management, plan_snapshot_restore},
     {"/v1/operator/sql", kWrite, Right::management, operator_sql, "timeout", For::server},
     {"/v1/operator/simulate", kWrite, Right::operator_read, simulate},

@@ -10,6 +10,7 @@
 #include "core/base/text/base64.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
+#include "core/server/cluster/takeover.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/image.h"
 #include "store/state/read/reader.h"
@@ -116,6 +117,14 @@ struct Archives::Coming {
   RestoreOptions options;
   core::server::RestorePlan plan;
   net::uv::Done<Restoration> done;
+
+  core::model::SnapshotRestored event() const {
+    return {.restore = name,
+            .size = size,
+            .digest = digest,
+            .takeover = options.takeover,
+            .trial = options.trial};
+  }
 };
 
 Archives::Archives(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, Forwarder& forwarder,
@@ -220,6 +229,9 @@ void Archives::judge(const ComingPtr& coming, const core::model::StateView& snap
                   Error{Errc::rejected,
                         "the snapshot needs release " + release_of(level) +
                             " on all servers, and one runs an earlier release or has not been reached yet"});
+  if (const auto allowed = core::server::check_takeover(*driver_.view(), snapshot, coming->event());
+      !allowed.ok())
+    return finish(coming, allowed.error());
   const auto unreadable = unreadable_variables(snapshot, wrapping_.keys());
   if (coming->options.plan) {
     coming->plan = core::server::plan_restore(driver_.view().get(), snapshot);
@@ -266,14 +278,12 @@ void Archives::send_next(const ComingPtr& coming) {
 void Archives::replace_state(const ComingPtr& coming) {
   const auto close = [](Coming& upload) { return upload.file->close(); };  // frees its space
   run(coming, close, [this, coming](core::Unit) {
-    forwarder_.submit(
-        core::server::RestoreSnapshot{
-            {.restore = coming->name, .size = coming->size, .digest = coming->digest}},
-        lifetime_.guard([this, coming](const Result<core::server::Answer>& answer) {
-          if (answer.ok()) return finish(coming, answer->index);
-          if (answer.error().code != Errc::unknown_fate) return finish(coming, answer.error());
-          await_outcome(coming, answer.error());
-        }));
+    forwarder_.submit(core::server::RestoreSnapshot{coming->event()},
+                      lifetime_.guard([this, coming](const Result<core::server::Answer>& answer) {
+                        if (answer.ok()) return finish(coming, answer->index);
+                        if (answer.error().code != Errc::unknown_fate) return finish(coming, answer.error());
+                        await_outcome(coming, answer.error());
+                      }));
   });
 }
 

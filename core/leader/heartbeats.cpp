@@ -49,6 +49,10 @@ void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant n
   expected_at_ = now;
   ordinary_ = 2 * ttl_for(nodes.size()) + config_.grace;
   for (const auto& [node, at_least] : nodes) {
+    if (at_least < Duration::zero()) {
+      deadlines_.set(node, now);
+      continue;
+    }
     unheard_[node] = std::max({at_least, config_.failover_ttl, ordinary_});
     set_first_deadline(node);
   }

@@ -36,7 +36,8 @@ class HeartbeatTracker {
   // The node sent a heartbeat. Returns the time to live that it is told: uniform in [ttl, 2 ttl) with ttl =
   // max(min_ttl, nodes / max_per_second); its deadline is that plus the grace.
   Duration beat(const NodeId& node, Instant now);
-  // A new leader begins to wait for these nodes, each for at least the time given with it.
+  // A new leader begins to wait for these nodes, each for at least the time given with it. A node with a
+  // negative time is not waited for.
   void expect(const std::map<NodeId, Duration>& nodes, Instant now);
   // Replaces the set of nodes that are probably dead. This is a hint: it shortens only the wait for a node's
   // first heartbeat. A suspect that does send heartbeats is told the short TTL, so that the next leader hears

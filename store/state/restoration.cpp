@@ -11,8 +11,10 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
+#include "core/server/cluster/takeover.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -191,9 +193,19 @@ Status keep_records(Connection& image, const std::map<model::RecordKey, model::R
   for (const auto& [key, record] : records) {
     auto now = record ? std::make_shared<model::Record>(*record) : nullptr;
     if (now) now->modify_index = epoch;
+    if (now && key == model::kTrialRecord) now->create_index = epoch;
     TRY(write_record(rows, key, {.now = now, .fresh = false, .whole = true}));
   }
   return rows.finish();
+}
+
+Status write_off_nodes(Connection& image, const std::vector<model::NodePtr>& nodes) {
+  RowWriter rows(image);
+  for (const auto& node : nodes)
+    TRY(write_node(rows, node->id, {.now = node, .fresh = false, .whole = true}));
+  TRY(rows.finish());
+  for (const auto& node : nodes) TRY(image.run("DELETE FROM service WHERE node_id = ?1", node->id.text));
+  return core::ok_status();
 }
 
 Status begin_roll_call(Connection& image, const model::RestoreRoll& roll, core::Index epoch) {
@@ -240,7 +252,13 @@ Status move_to(Image& restored, const Position& to, const model::StateView& repl
   for (const auto& member : core::server::members_of(replaced))
     if (member.removed && !replaced.node(member.node) && !is_awaited_after_restore(replaced, member.node))
       roll.awaited.erase(member.node);  // an operator has removed it already
-  const auto lasting = lasting_records(replaced, *restored.view);
+  auto lasting = lasting_records(replaced, *restored.view);
+  auto takeover = core::server::plan_takeover(replaced, *restored.view, event);
+  lasting.merge(takeover.records);
+  if (takeover.trial) {  // no node of the other cluster will report
+    for (const auto& node : takeover.written_off) roll.awaited.erase(node->id);
+    roll.incomplete = false;
+  }
   restored.view.reset();
   TRY(const auto own, load_position(image));
   auto at = to;
@@ -250,6 +268,7 @@ Status move_to(Image& restored, const Position& to, const model::StateView& repl
   if (has_epochs) index = model::first_index_of_epoch(index, at.time);
   TRY(auto transaction, Transaction::begin(image, Transaction::Kind::write));
   TRY(move_position(image, at, index.value - at.applied.index.value));
+  TRY(write_off_nodes(image, takeover.written_off));
   TRY(move_indexes(image, index.value));
   if (has_epochs) TRY(begin_epoch(image, {at.applied.index, index, event.restore}, replaced, at.time));
   if (event.roll_call) {

@@ -6,6 +6,7 @@
 #include "core/base/assert.h"
 #include "core/base/fields.h"
 #include "core/model/log/payload.h"
+#include "core/model/settings/trial.h"
 #include "store/state/apply/apply.h"
 #include "store/state/commit.h"
 #include "store/state/read/alloc_file.h"
@@ -241,7 +242,8 @@ struct StateMachine::State {
       if (entry.request.set()) draft->settle(settled(entry, applied));
       return core::ok_status();
     }
-    TRY(move_to(*image, place_of_restored(), *view, event));
+    const bool trial = event.trial || model::is_trial(*view);  // never takes the snapshot's cluster ID
+    TRY(move_to(*image, trial ? books.position : place_of_restored(), *view, event));
     TRY(take_over(image->scratch.db(), entry, applied));
     settle(batch);
     draft.reset();  // it is in the file

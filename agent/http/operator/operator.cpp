@@ -73,7 +73,9 @@ void save_snapshot(const Call& call) {
 
 core::Status restore_snapshot(const Call& call) {
   TRY(const auto without_keys, bool_parameter(call.request(), "without_keys", false));
-  send_snapshot(call, {.plan = false, .without_keys = without_keys});
+  TRY(const auto takeover, bool_parameter(call.request(), "takeover", false));
+  TRY(const auto trial, bool_parameter(call.request(), "trial", false));
+  send_snapshot(call, {.plan = false, .without_keys = without_keys, .takeover = takeover, .trial = trial});
   return core::ok_status();
 }
 

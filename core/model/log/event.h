@@ -267,14 +267,17 @@ struct SnapshotRestored {
   static constexpr const char* kName = "SnapshotRestored";
   std::string restore;
   std::uint64_t size = 0;
-  std::string digest;      // SHA-256 of the database in hex, from the snapshot's trailer
-  bool roll_call = false;  // begin one: core/model/settings/restore_roll.h
+  std::string digest;                    // SHA-256 of the database in hex, from the snapshot's trailer
+  bool roll_call = false;                // begin one: core/model/settings/restore_roll.h
+  bool takeover = false, trial = false;  // core/server/cluster/takeover.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Restore", &SnapshotRestored::restore);
     visit("Size", &SnapshotRestored::size);
     visit("Digest", &SnapshotRestored::digest);
     visit("RollCall", &SnapshotRestored::roll_call, kLevel4);
+    visit("Takeover", &SnapshotRestored::takeover, kLevel5);
+    visit("Trial", &SnapshotRestored::trial, kLevel5);
   }
 };
 

@@ -9,6 +9,7 @@
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
+#include "core/server/cluster/takeover.h"
 
 namespace core::server {
 namespace {
@@ -68,7 +69,9 @@ std::map<NodeId, Duration> expected_nodes(const model::StateView& view, Duration
   const auto left = restored ? std::max(Duration::zero(), restore_ttl - since) : Duration::zero();
   std::map<NodeId, Duration> out;
   view.each_node([&](const model::NodePtr& node) {
-    if (node->status != model::NodeStatus::down)
+    if (restored && is_written_off(*node))
+      out.emplace_hint(out.end(), node->id, Duration(-1));
+    else if (node->status != model::NodeStatus::down)
       out.emplace_hint(out.end(), node->id, restored && node->modify_index <= epoch ? restore_ttl : left);
   });
   return out;

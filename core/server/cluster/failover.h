@@ -35,7 +35,8 @@ Suspects find_suspects(const model::StateView& view, const std::vector<FailedSer
 bool changes_suspects(const model::Record& record);
 
 // The nodes that are not down, each with what it has left of `restore_ttl`. A node that has not registered
-// since the last restore gets all of it, whenever that restore was.
+// since the last restore gets all of it, whenever that restore was. The time of a node that the restore
+// has written off (takeover.h) is negative.
 std::map<NodeId, Duration> expected_nodes(const model::StateView& view, Duration restore_ttl, WallTime now);
 
 }  // namespace core::server
