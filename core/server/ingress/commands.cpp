@@ -9,6 +9,7 @@
 #include "core/ingress/orders.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
+#include "core/model/settings/trial.h"
 
 namespace core::server {
 namespace {
@@ -173,6 +174,7 @@ Result<Prepared> prepare(ChangeCertificate&& command, Setting& s) {
     case CertificateVerb::remove:
       return remove_certificate(command.name, s);
     case CertificateVerb::retry:
+      if (model::is_trial(s.view)) return invalid("a trial cluster orders no certificates");
       return retry_order(command.name, s);
   }
   UNREACHABLE();

@@ -9,6 +9,7 @@
 #include "core/ingress/jobs.h"
 #include "core/ingress/orders.h"
 #include "core/ingress/owners.h"
+#include "core/model/settings/trial.h"
 
 namespace core::server {
 namespace {
@@ -189,7 +190,7 @@ void IngressDuty::settle_claims(Round& round) {
 void IngressDuty::follow_order(Round& round, const Certificate& certificate) {
   const auto& order = *certificate.order;
   auto next = certificate;
-  if (!round.wanted.contains(certificate.name)) {
+  if (!round.wanted.contains(certificate.name) || model::is_trial(round.s.view)) {
     next.order.reset();
     return round.store(next);
   }
@@ -313,7 +314,8 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
       round.write.removed_variables.push_back(ingress::certificate_variable(host, false));
     }
   }
-  begin_orders(round);
+  // A trial would use up production's rate limits, and write to its DNS zones.
+  if (!model::is_trial(s.view)) begin_orders(round);
   keep_jobs(round);
   writing_until_.reset();
   if (records.records.empty() && records.removed.empty()) return std::move(round.events);

@@ -10,7 +10,9 @@
 #include "core/ingress/tags.h"
 #include "core/model/access/workload.h"
 #include "core/model/settings/name_space.h"
+#include "core/model/settings/trial.h"
 #include "core/model/validation/warnings.h"
+#include "core/server/cluster/backups.h"
 #include "core/server/ingress/duty.h"
 #include "core/server/queries/view_answers.h"
 #include "core/server/stored_records.h"
@@ -323,6 +325,17 @@ TEST_CASE("a certificate is ordered once, and renewed after two thirds of its li
   scene.wall = kIngressNow + 60 * 24h;
   scene.settle();
   CHECK(scene.certificate().order);
+}
+
+TEST_CASE("a trial cluster drops the order of its backup, and begins none", "[ingress]") {
+  IngressScene scene;
+  scene.ask_for_shop();
+  const auto job = ingress::job_key(scene.certificate().order.value().job.text);
+  scene.store(server::cluster_record(kTrialRecord, "{}"));
+  scene.wall = kIngressNow + 24h;
+  scene.settle();
+  CHECK_FALSE(scene.certificate().order);
+  CHECK_FALSE(scene.state.job(job));
 }
 
 TEST_CASE("a failed order is a problem with its cause, and is repeated within the rate limits", "[ingress]") {
