@@ -58,6 +58,11 @@ core::Status plan_image_push(const Call& call) {
 core::Status push_image(const Call& call) {
   TRY(auto ns, one_namespace(call));
   TRY(auto push, body_as<core::model::ImagePush>(call));
+  if (push.name.empty() && !push.node.empty()) {
+    call.write(cs::PushImage{std::move(ns), std::move(push)},
+               [](const cs::Answer& answer) { return "{\"Index\":" + core::to_string(answer.index) + "}"; });
+    return core::ok_status();
+  }
   TRY(const auto name, core::model::pushed_name(push.name));
   call.submit(cs::PushImage{std::move(ns), std::move(push)},
               [call, name](const core::Result<cs::Answer>& answer) {

@@ -6,7 +6,8 @@
 
 namespace core::server {
 
-// Writes nothing if the name has this content already, and no copy has failed.
+// Writes nothing if the name has this content already, and no copy has failed. Without a name, it only notes
+// that the node has got the blobs of a known image.
 struct PushImage {
   static constexpr const char* kName = "Image.Push";
   std::string ns;

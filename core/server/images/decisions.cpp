@@ -5,6 +5,7 @@
 
 #include "core/base/limits/images.h"
 #include "core/model/images/names.h"
+#include "core/model/node/advertised.h"
 #include "core/server/images/answers.h"
 #include "core/server/images/placing.h"
 
@@ -13,10 +14,24 @@ namespace {
 
 constexpr std::size_t kCopyErrorBytes = 500;
 
+// After a restore the server's node may be the only one. It passes the image on to the namespace's pools.
+Result<Prepared> add_image_copy(const PushImage& command, const model::StateView& view) {
+  const model::ImageKey key{command.ns, command.push.content.digest()};
+  if (!view.record(model::image_key(key))) return invalid("a new image needs a name");
+  const auto node = view.node(command.push.node);
+  if (!node || !(ImagePlaces(view, key.ns).allows(*node) || node->attributes.find(model::kServerAttribute)))
+    return invalid("node " + quoted(command.push.node.text) + " cannot keep images of namespace " +
+                   quoted(key.ns));
+  return Prepared(Write{
+      model::ImageCopiesChanged{.image = key, .added = {node->id}, .reported = model::ImageCopy{node->id}},
+      {}});
+}
+
 }  // namespace
 
 Result<Prepared> prepare(PushImage&& command, Setting& s) {
   auto& push = command.push;
+  if (push.name.empty()) return add_image_copy(command, s.view);
   TRY(auto name, check_push(s.view, command.ns, push));
   const auto node = s.view.node(push.node);
   if (!node || !ImagePlaces(s.view, command.ns).allows(*node))
