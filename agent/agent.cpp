@@ -104,6 +104,7 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
         {.on_failed = on_failed, .tls = rpc_tls_, .own_certificate = [this] { return certificate(); }}, log_);
     if (!started.ok()) return core::within("server setup failed", std::move(started).error());
     server_ = std::move(*started);
+    server_->backups().reach_nodes_with([this] { return certificates_.other_agents; });
   } else {
     // A client has a key only if it was given one for RPC, so the key vouches for servers without TLS.
     rpc_tls_->key_suffices = [](net::rpc::Role) { return true; };

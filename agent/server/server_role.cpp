@@ -108,7 +108,7 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
   TRY(authority_, Authority::open({loop_, *driver_, *forwarder_, *queries_, *gossip_}, config,
                                   logger.named("authority")));
   backups_ = std::make_unique<Backups>(Backups::Dependencies{loop_, env_, *driver_, *forwarder_, *queries_,
-                                                             *archives_, *wrapping_, *authority_},
+                                                             *archives_, *wrapping_, *authority_, *tunnels_},
                                        config, metrics, logger.named("backup"));
   ca_rotation_ = std::make_unique<CaRotation>(
       CaRotation::Dependencies{*driver_, *forwarder_, *peers_, *wire_, *gossip_, own_keyring_.get(),

@@ -118,4 +118,12 @@ void ScheduledBackups::start(Node& node, const backup::Prune& work) {
   });
 }
 
+void ScheduledBackups::start(Node& node, const backup::ListBlobs&) {
+  call(node, [] { return Done{}; });
+}
+
+void ScheduledBackups::start(Node& node, const backup::SaveBlob&) {
+  call(node, [] { return Done{}; });
+}
+
 }  // namespace sim

@@ -35,6 +35,8 @@ class ScheduledBackups {
   void start(Node& node, const core::server::backup::DropState& work);
   void start(Node& node, const core::server::backup::Store& work);
   void start(Node& node, const core::server::backup::Prune& work);
+  void start(Node& node, const core::server::backup::ListBlobs& work);
+  void start(Node& node, const core::server::backup::SaveBlob& work);
   // Does `work` a little later, unless the server has ended by then.
   void later(Node& node, std::function<void()> work);
   // The same for a call that may fail instead.

@@ -17,12 +17,20 @@
 namespace agent::server {
 namespace {
 
-core::Result<core::Bytes> backup_piece(store::File& file, std::uint64_t size, std::uint64_t at) {
-  return file.read_exactly(at, std::min<std::uint64_t>(core::limits::kMiB, size - at));
+core::Result<core::Bytes> backup_piece(const BackupContent& content, std::uint64_t at) {
+  if (at >= content.bytes) return core::Bytes();
+  return content.read(at, std::min<std::uint64_t>(core::limits::kMiB, content.bytes - at));
 }
 
-core::Status check_read_back(core::Sha256& read, const SavedState& state, const std::string& where) {
-  if (read.take() == state.sha256) return core::ok_status();
+BackupPlace::Sink into_hash(core::Sha256& hash) {
+  return [&hash](core::ByteView piece) {
+    hash.add(piece);
+    return core::ok_status();
+  };
+}
+
+core::Status check_read_back(core::Sha256& read, const BackupContent& content, const std::string& where) {
+  if (read.take() == content.sha256) return core::ok_status();
   return core::Error{
       core::Errc::corrupt,
       where + ": verification failed: the backup that was read back differs from the one written"};
@@ -32,11 +40,16 @@ class BackupDirectory final : public BackupPlace {
  public:
   BackupDirectory(store::Env& env, std::string path) : env_(env), path_(std::move(path)) {}
 
-  core::Result<std::string> put(const std::string& name, const SavedState& state) override {
-    // The temporary file has one name for each cluster, so that crashes leave one file at most.
+  core::Result<std::string> put(const std::string& name, const BackupContent& content) override {
+    // The temporary file has one name for each cluster or blob, so that crashes do not pile up files.
     const auto unfinished = path_ + "/." + name.substr(0, name.rfind('-')) + ".unfinished";
     TRY(env_.make_directories(path_));
-    if (const auto copied = copy(state, unfinished); !copied.ok()) {
+    if (content.reserve > 0)
+      if (const auto free = env_.free_bytes(path_); free.ok() && *free < content.bytes + content.reserve)
+        return core::Error{core::Errc::no_space, path_ + " would have less than " +
+                                                     std::to_string(content.reserve / core::limits::kMiB) +
+                                                     " MiB free"};
+    if (const auto copied = copy(content, unfinished); !copied.ok()) {
       (void)env_.remove(unfinished);
       return copied.error();
     }
@@ -46,23 +59,32 @@ class BackupDirectory final : public BackupPlace {
   }
   core::Result<std::vector<std::string>> list(const std::string&) override { return env_.list(path_); }
   core::Status remove(const std::string& name) override { return env_.remove(path_ + "/" + name); }
+  core::Status get(const std::string& name, const Sink& sink) override {
+    return read_file(path_ + "/" + name, sink);
+  }
 
  private:
-  core::Status copy(const SavedState& state, const std::string& path) {
+  core::Status read_file(const std::string& path, const Sink& sink) {
+    TRY(const auto file, env_.open(path, store::Open::read));
+    TRY(const auto size, file->size());
+    for (std::uint64_t at = 0; at < size; at += core::limits::kMiB) {
+      TRY(const auto piece, file->read_exactly(at, std::min<std::uint64_t>(core::limits::kMiB, size - at)));
+      TRY(sink(piece));
+    }
+    return core::ok_status();
+  }
+
+  core::Status copy(const BackupContent& content, const std::string& path) {
     TRY(auto file, env_.open(path, store::Open::replace));
-    for (std::uint64_t at = 0; at < state.bytes; at += core::limits::kMiB) {
-      TRY(const auto piece, backup_piece(*state.file, state.bytes, at));
+    for (std::uint64_t at = 0; at < content.bytes; at += core::limits::kMiB) {
+      TRY(const auto piece, backup_piece(content, at));
       TRY(file->write_at(at, piece));
     }
     TRY(file->sync());
     TRY(file->close());
-    TRY(file, env_.open(path, store::Open::read));
     core::Sha256 read;
-    for (std::uint64_t at = 0; at < state.bytes; at += core::limits::kMiB) {
-      TRY(const auto piece, backup_piece(*file, state.bytes, at));
-      read.add(piece);
-    }
-    return check_read_back(read, state, path);
+    TRY(read_file(path, into_hash(read)));
+    return check_read_back(read, content, path);
   }
 
   store::Env& env_;
@@ -90,6 +112,7 @@ class BackupBucket final : public BackupPlace {
       : keys_{or_variable(plan.s3_region, "AWS_REGION"), or_variable(plan.s3_access_key, "AWS_ACCESS_KEY_ID"),
               or_variable(plan.s3_secret_key, "AWS_SECRET_ACCESS_KEY")},
         token_(plan.s3_access_key.empty() ? or_variable("", "AWS_SESSION_TOKEN") : "") {
+    keys_.region = or_variable(keys_.region, "AWS_DEFAULT_REGION");
     if (keys_.region.empty()) keys_.region = "us-east-1";
     const auto place = core::ascii::trim(std::string_view(plan.path).substr(5), "/");
     bucket_ = place.substr(0, place.find('/'));
@@ -99,20 +122,33 @@ class BackupBucket final : public BackupPlace {
            "/" + bucket_;
   }
 
-  core::Result<std::string> put(const std::string& name, const SavedState& state) override {
-    TRY(send(net::http::Method::put, object(name), {}, &state));
+  core::Result<std::string> put(const std::string& name, const BackupContent& content) override {
+    TRY(send(net::http::Method::put, object(name), {}, &content));
     core::Sha256 read;
-    TRY(send(net::http::Method::get, object(name), [&](core::ByteView piece) { read.add(piece); }));
+    TRY(send(net::http::Method::get, object(name), into_hash(read)));
     const auto where = "s3://" + bucket_ + "/" + folder_ + name;
-    TRY(check_read_back(read, state, where));
+    TRY(check_read_back(read, content, where));
     return where;
   }
-  // Lists the first thousand objects, which are the oldest.
+  core::Status get(const std::string& name, const Sink& sink) override {
+    return send(net::http::Method::get, object(name), sink);
+  }
   core::Result<std::vector<std::string>> list(const std::string& prefix) override {
-    std::string xml;
-    TRY(send(net::http::Method::get, "?list-type=2&prefix=" + net::http::percent_encode(folder_ + prefix),
-             [&](core::ByteView piece) { xml.append(piece); }));
-    auto names = xml_elements(xml, "Key");
+    const auto query = "?list-type=2&delimiter=%2F&prefix=" + net::http::percent_encode(folder_ + prefix);
+    std::vector<std::string> names;
+    for (std::string page;;) {
+      std::string xml;
+      TRY(send(net::http::Method::get, query + page, [&](core::ByteView piece) {
+        xml.append(piece);
+        return core::ok_status();
+      }));
+      for (auto& name : xml_elements(xml, "Key")) names.push_back(std::move(name));
+      const auto tokens = xml_elements(xml, "NextContinuationToken");
+      if (tokens.empty() || tokens.front().empty()) break;
+      const auto next = "&continuation-token=" + net::http::percent_encode(tokens.front());
+      if (std::exchange(page, next) == next)
+        return core::Error{core::Errc::rejected, url_ + " repeats a page of its list of objects"};
+    }
     for (auto& name : names) name.erase(0, name.rfind('/') + 1);
     return names;
   }
@@ -125,9 +161,8 @@ class BackupBucket final : public BackupPlace {
     return "/" + net::http::percent_encode(folder_ + name, true);
   }
 
-  core::Status send(net::http::Method method, const std::string& rest,
-                    const std::function<void(core::ByteView)>& take = {},
-                    const SavedState* body = nullptr) const {
+  core::Status send(net::http::Method method, const std::string& rest, const Sink& take = {},
+                    const BackupContent* body = nullptr) const {
     if (keys_.id.empty() || keys_.secret.empty())
       return core::invalid(
           "S3 needs s3_access_key and s3_secret_key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
@@ -140,20 +175,20 @@ class BackupBucket final : public BackupPlace {
       request.more_bytes = body->bytes;
       // After a failed read the body is short, which ends the request.
       request.more = [body, at = std::uint64_t{0}]() mutable {
-        auto piece = backup_piece(*body->file, body->bytes, std::exchange(at, at + core::limits::kMiB));
+        auto piece = backup_piece(*body, std::exchange(at, at + core::limits::kMiB));
         return piece.ok() ? std::move(*piece) : core::Bytes();
       };
     }
     if (!token_.empty()) request.headers.set("x-amz-security-token", token_);
     net::http::sign_for_s3(request, keys_, body != nullptr ? body->sha256 : core::sha256(""),
                            net::uv::Loop().wall());
-    const auto response =
-        net::http::transfer(where, std::move(request), [&](const auto&, core::ByteView piece) {
-          if (take) take(piece);
-          return core::ok_status();
-        });
+    const auto response = net::http::transfer(
+        where, std::move(request),
+        [&](const auto&, core::ByteView piece) { return take ? take(piece) : core::ok_status(); });
     if (!response.ok()) return core::within(url_, response.error());
     if (response->status / 100 == 2) return core::ok_status();
+    if (const auto wrong = net::http::wrong_s3_region(*response, keys_.region); !wrong.empty())
+      return core::Error{core::Errc::rejected, url_ + ": " + wrong + ", or s3_region in a snapshot_schedule"};
     const auto reported = xml_elements(response->body.text(), "Message");
     return core::Error{core::Errc::rejected,
                        url_ + " answers " + std::to_string(response->status) +
@@ -165,6 +200,16 @@ class BackupBucket final : public BackupPlace {
 };
 
 }  // namespace
+
+BackupContent BackupContent::of(const SavedState& state) {
+  return {state.bytes, state.sha256,
+          [&state](std::uint64_t at, std::size_t size) { return state.file->read_exactly(at, size); }};
+}
+
+BackupContent BackupContent::of(core::ByteView bytes) {
+  return {bytes.size(), core::sha256(bytes),
+          [bytes](std::uint64_t at, std::size_t size) { return core::Bytes(bytes.substr(at, size)); }};
+}
 
 std::unique_ptr<BackupPlace> backup_place(store::Env& env, core::server::BackupPlan plan) {
   if (plan.path.starts_with("s3://")) return std::make_unique<BackupBucket>(plan);

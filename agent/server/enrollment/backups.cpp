@@ -155,7 +155,7 @@ void Backups::start(const backup::Store& work) {
              name = core::server::backup_name(deps_.driver.cluster_id(), work.at),
              kept = std::exchange(state_, {})]() mutable -> core::Result<backup::Done> {
     const auto state = std::move(kept);
-    TRY(auto where, backup_place(env, plan)->put(name, state));
+    TRY(auto where, backup_place(env, plan)->put(name, BackupContent::of(state)));
     backup::Done done{.text = std::move(where), .bytes = state.bytes};
     if (done.text.starts_with('/')) note_storage(data_dir, done);
     return done;
@@ -174,10 +174,11 @@ void Backups::start(const backup::Prune& work) {
   });
 }
 
-void Backups::on_worker(std::function<core::Result<backup::Done>()> work) {
+void Backups::on_worker(std::function<core::Result<backup::Done>()> work, std::function<void()> then) {
   if (!worker_) worker_.emplace(deps_.loop, net::uv::Worker::Options{.name = "backup"});
-  const auto submitted =
-      worker_->submit(std::move(work), lifetime_.guard([this](core::Result<backup::Done> done) {
+  const auto submitted = worker_->submit(
+      std::move(work), lifetime_.guard([this, then = std::move(then)](core::Result<backup::Done> done) {
+        if (done.ok() && then) return then();
         done.ok() ? answer(std::move(*done)) : answer({done.error()});
       }));
   if (!submitted.ok()) answer({submitted});

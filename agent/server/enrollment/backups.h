@@ -9,7 +9,9 @@
 #include "agent/server/archives.h"
 #include "agent/server/enrollment/authority.h"
 #include "agent/server/keys/wrapping_keys.h"
+#include "agent/server/node_tunnels.h"
 #include "core/metrics/registry.h"
+#include "net/http/client/client.h"
 #include "net/uv/worker.h"
 
 namespace agent::server {
@@ -25,6 +27,7 @@ class Backups {
     Archives& archives;
     WrappingKeys& wrapping;
     Authority& authority;
+    NodeTunnels& tunnels;
   };
   Backups(Dependencies deps, const config::Config& config, core::metrics::Registry& metrics,
           core::Logger logger);
@@ -38,8 +41,12 @@ class Backups {
   // Seals the present keys for the present recovery key. Succeeds if there is none.
   void seal_keys(net::uv::Done<core::Unit> done);
   void set_gauges();
+  // For nodes that speak https.
+  void reach_nodes_with(std::function<net::tls::ContextPtr()> tls) { other_agents_ = std::move(tls); }
 
  private:
+  struct BlobCopy;
+
   void carry_out(core::server::backup::Output& out);
   void start(const core::server::backup::GatherKeys& work);
   void start(const core::server::backup::SealKit& work);
@@ -48,8 +55,16 @@ class Backups {
   void start(const core::server::backup::DropState& work);
   void start(const core::server::backup::Store& work);
   void start(const core::server::backup::Prune& work);
+  // In backup_images.cpp:
+  void start(const core::server::backup::ListBlobs& work);
+  void start(const core::server::backup::SaveBlob& work);
+  void fetch_piece(const std::shared_ptr<BlobCopy>& copy);
+  void store_piece(const std::shared_ptr<BlobCopy>& copy, core::Bytes piece);
+
   void answer(core::server::backup::Done done) { deps_.driver.tell_backups({std::move(done)}); }
-  void on_worker(std::function<core::Result<core::server::backup::Done>()> work);
+  // Answers with the result, unless it is good and there is a `then`.
+  void on_worker(std::function<core::Result<core::server::backup::Done>()> work,
+                 std::function<void()> then = {});
   void write_kit(const std::string& public_key, core::Index renews, net::uv::Done<core::Unit> done);
   core::Result<std::string> sealed_kit(const std::string& public_key) const;
 
@@ -61,6 +76,8 @@ class Backups {
   SavedState state_;  // between SaveState and Store
   std::map<core::server::Ticket, net::uv::Done<core::server::BackupStatus>> asking_;
   core::server::Ticket last_ticket_ = 0;
+  std::function<net::tls::ContextPtr()> other_agents_;
+  net::http::Client nodes_{deps_.loop};
   std::optional<net::uv::Worker> worker_;
   net::uv::Lifetime lifetime_;
 };

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: MPL-2.0
 // Makes the backups of `snapshot_schedule` while this server leads, and one on request on any server.
 //
-//   gather keys ─> seal the kit ─> write it ─> save the state ─> store, read back ─> prune ─> note
+//   gather keys ─> seal the kit ─> write it ─> save the state ─> store, read back ─> prune ─> images ─> note
 //        ^                                          │ the kit was replaced meanwhile
 //        └──────────────────────────────────────────┘
 //
 // A backup counts only once it is noted in the state, and older ones are deleted only after it was read back.
 // So an interrupted one leaves at most a surplus file, and the next leader finds a backup due.
+//
+// If only the pushed images fail, only they are tried again. A new snapshot each minute would soon push all
+// older backups out.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 
 #include "core/model/view.h"
 #include "core/server/backup/backup_io.h"
@@ -36,7 +41,22 @@ class BackupDuty {
   model::BackupStatus status(const model::StateView& view) const;
 
  private:
-  enum class Stage { gathering, sealing, writing_kit, saving, dropping, storing, pruning, noting };
+  enum class Stage {
+    gathering,
+    sealing,
+    writing_kit,
+    saving,
+    dropping,
+    storing,
+    pruning,
+    listing,
+    copying,
+    noting
+  };
+  struct Copy {
+    std::string image;      // its name, for messages
+    backup::SaveBlob work;  // without a node if none has the image
+  };
   struct Run {
     Ticket ticket = 0;
     Stage stage = Stage::gathering;
@@ -44,6 +64,9 @@ class BackupDuty {
     std::string public_key = {};
     Index kit = {};  // the modify index of the kit that the snapshot must have; 0: there is none
     model::BackupStatus attempt = {};
+    std::map<model::ImageKey, model::PushedImage> images = {};
+    std::vector<Copy> copies = {};  // each missing blob from each node that has it; the last is under way
+    std::string prune_error = {}, image_error = {};
   };
   struct Leading {
     WallTime since;
@@ -55,11 +78,17 @@ class BackupDuty {
   void enter(Stage stage, backup::Work work, backup::Output& out);
   void seal(const Moment& at, backup::Output& out);
   void begin_again(const Moment& at, backup::Output& out);
+  void add_images(const model::StateView& view);
+  void list_blobs(backup::Output& out);
+  void plan_copies(const std::set<std::string>& files, const model::StateView& view);
+  void end_copy(const Status& outcome);
+  void copy_next(const Moment& at, backup::Output& out);
   void note(std::string error, const Moment& at, backup::Output& out);
 
   backup::Schedule schedule_;
   std::optional<Leading> leading_;
   std::optional<Run> run_;
+  std::optional<Run> lacks_images_;  // the last run, if it has stored the state but not all images
   std::optional<model::BackupStatus> unnoted_;
 };
 

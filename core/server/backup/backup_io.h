@@ -44,7 +44,22 @@ struct Prune {
   WallTime newest;
   std::int64_t keep = 1;
 };
-using Work = std::variant<GatherKeys, SealKit, Submit, SaveState, DropState, Store, Prune>;
+// Store the list of the blobs that this backup needs, unless it is empty, and delete what
+// surplus_image_files() names. Done::files is what the folder of images has (saved_images.h).
+// Done::text says why the deletion has failed.
+struct ListBlobs {
+  WallTime backup;
+  std::vector<std::string> names;
+};
+// Read the blob from the node, and store its pieces. Errc::unavailable is the node's fault, and any other
+// error the place's.
+struct SaveBlob {
+  std::string public_key, ns;
+  model::ImageBlob blob;
+  model::NodePtr node;
+};
+using Work =
+    std::variant<GatherKeys, SealKit, Submit, SaveState, DropState, Store, Prune, ListBlobs, SaveBlob>;
 
 // An attempt is over. `ticket`: of who asked for it; 0 for the schedule.
 struct Ended {
@@ -68,6 +83,7 @@ struct Done {
   std::uint64_t bytes = 0;
   Index index = {};
   bool beside_state = false, remote = false;  // as in BackupStatus
+  std::vector<std::string> files = {};
 };
 struct Input {
   std::variant<Asked, Done> what;

@@ -27,7 +27,7 @@ bool backup_overdue(const BackupStatus& status, WallTime now) {
 }
 
 std::string backup_prefix(std::string_view cluster_id) {
-  return "nomad-" + std::string(cluster_id.substr(0, kClusterIdDigits)) + "-";
+  return std::string(kBackupNames) + std::string(cluster_id.substr(0, kClusterIdDigits)) + "-";
 }
 
 std::string backup_name(std::string_view cluster_id, WallTime at) {
@@ -46,6 +46,21 @@ std::vector<std::string> surplus_backups(std::vector<std::string> names, std::st
   std::ranges::sort(names);
   names.resize(static_cast<std::size_t>(std::max<std::int64_t>(0, std::ssize(names) - (keep - 1))));
   return names;
+}
+
+std::vector<std::string> newest_backups(std::vector<std::string> names) {
+  const auto size = backup_name(std::string(kClusterIdDigits, '0'), {std::nano::den}).size();
+  std::erase_if(names, [&](const std::string& name) {
+    return !name.starts_with(kBackupNames) || !name.ends_with("Z.snap") || name.size() != size;
+  });
+  std::ranges::sort(names, std::greater(), [](std::string_view name) {
+    return name.substr(kBackupNames.size() + kClusterIdDigits);
+  });
+  return names;
+}
+
+std::string cluster_of_backup(const std::string& name) {
+  return name.substr(kBackupNames.size(), kClusterIdDigits);
 }
 
 }  // namespace core::server

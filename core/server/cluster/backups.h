@@ -47,6 +47,7 @@ bool backup_due(const BackupStatus& last, Duration every, WallTime since, WallTi
 // Whether two backups in a row are missing.
 bool backup_overdue(const BackupStatus& status, WallTime now);
 
+inline constexpr std::string_view kBackupNames = "nomad-";
 // Names sort by time. Clusters that share a place do not delete each other's backups.
 std::string backup_prefix(std::string_view cluster_id);
 std::string backup_name(std::string_view cluster_id, WallTime at);
@@ -54,5 +55,9 @@ std::string backup_name(std::string_view cluster_id, WallTime at);
 // clock was wrong.
 std::vector<std::string> surplus_backups(std::vector<std::string> names, std::string_view cluster_id,
                                          std::string_view newest, std::int64_t keep);
+// The backups of all clusters among the files, the newest first.
+std::vector<std::string> newest_backups(std::vector<std::string> names);
+// REQUIRES: the name is one of newest_backups().
+std::string cluster_of_backup(const std::string& name);
 
 }  // namespace core::server
