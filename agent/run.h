@@ -73,6 +73,11 @@ struct SnapshotState {
 core::Result<SnapshotState> load_snapshot(const std::string& path);
 // The number of its variables that these keys of a secrets.keyring do not decrypt.
 std::uint64_t unreadable_variables(const core::model::StateView& view, const std::vector<std::string>& keys);
+// The files in a place of backups: at least those that begin with `prefix`. A directory must be absolute.
+core::Result<std::vector<std::string>> list_backup_files(const core::server::BackupPlan& place,
+                                                         const std::string& prefix);
+core::Status read_backup_file(const core::server::BackupPlan& place, const std::string& name,
+                              const std::function<core::Status(core::ByteView)>& sink);
 // Runs an SQL statement as /v1/operator/sql does, and returns the same JSON. `path` is a snapshot, a state
 // database, or the data directory of a server, which may be running.
 core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed);

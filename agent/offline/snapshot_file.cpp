@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/offline/write_state.h"
 #include "agent/run.h"
+#include "agent/server/enrollment/backup_place.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/queries/sql_queries.h"
@@ -71,6 +72,18 @@ core::Result<SnapshotState> load_snapshot(const std::string& path) {
 std::uint64_t unreadable_variables(const core::model::StateView& view, const std::vector<std::string>& keys) {
   auto keyring = server::decode_keyring(core::to_json(keys));
   return server::unreadable_variables(view, keyring.ok() ? std::optional(std::move(*keyring)) : std::nullopt);
+}
+
+core::Result<std::vector<std::string>> list_backup_files(const core::server::BackupPlan& place,
+                                                         const std::string& prefix) {
+  store::PosixEnv env;
+  return server::backup_place(env, place)->list(prefix);
+}
+
+core::Status read_backup_file(const core::server::BackupPlan& place, const std::string& name,
+                              const std::function<core::Status(core::ByteView)>& sink) {
+  store::PosixEnv env;
+  return server::backup_place(env, place)->get(name, sink);
 }
 
 core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed) {

@@ -8,6 +8,7 @@
 #include "agent/run.h"
 #include "cli/cluster/requests.h"
 #include "cli/cluster/restore.h"
+#include "cli/cluster/restore_images.h"
 #include "cli/contexts.h"
 #include "cli/network/switching.h"
 #include "net/secure/keys.h"
@@ -20,31 +21,31 @@ using core::server::MemberRole;
 
 constexpr const char* kOwnPorts = "A firewall may block this machine's own ports.";
 
-core::Status choose_backups(const Call& call, core::server::ServerSecrets& secrets) {
+core::Status choose_backups(const Call& call, const Backup* backup, core::server::ServerSecrets& secrets) {
+  if (call.has("trial")) return core::ok_status();
   if (!secrets.backups) secrets.backups = {.every = std::chrono::hours(1), .keep = 24, .path = "backups"};
-  if (!call.has("backup-to")) return core::ok_status();
-  auto& plan = *secrets.backups;
-  plan = {.every = plan.every, .keep = plan.keep, .path = call.text("backup-to")};
-  if (!plan.path.starts_with("s3://"))
-    return plan.path.starts_with('/') ? core::ok_status()
-                                      : call.misused("-backup-to must begin with / or s3://");
-  plan.s3_endpoint = call.context.env("AWS_ENDPOINT_URL");
-  plan.s3_region = call.context.env("AWS_REGION");
-  plan.s3_access_key = call.context.env("AWS_ACCESS_KEY_ID");
-  plan.s3_secret_key = call.context.env("AWS_SECRET_ACCESS_KEY");
-  if (!plan.s3_access_key.empty() && !plan.s3_secret_key.empty()) return core::ok_status();
-  return call.misused("Backups to S3 need $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY");
+  auto plan = backup != nullptr && !backup->is_named_file ? backup->place : *secrets.backups;
+  if (call.has("backup-to")) {
+    TRY(plan, place_of_backups(call, call.text("backup-to")));
+    if (!plan.path.starts_with("s3://") && !plan.path.starts_with('/'))
+      return call.misused("-backup-to must begin with / or s3://");
+  }
+  plan.every = secrets.backups->every;
+  plan.keep = secrets.backups->keep;
+  secrets.backups = std::move(plan);
+  return core::ok_status();
 }
 
 // A backup of a cluster that was configured by hand has no CA, and may have no gossip key.
-core::Status make_keys(const Call& call, core::server::RecoveryKit kit, Machine& machine) {
+core::Status make_keys(const Call& call, const Backup* backup, Machine& machine) {
+  auto kit = backup != nullptr && !call.has("trial") ? backup->kit : core::server::RecoveryKit{};
   if (kit.secrets.authority_key.empty()) {
     TRY(auto made, net::tls::make_authority({.name = "", .days = net::tls::kAuthorityDays}));
     kit.authority = std::move(made.certificate);
     kit.secrets.authority_key = std::move(made.key);
   }
   if (kit.secrets.gossip_keys.empty()) kit.secrets.gossip_keys = {net::secure::generate_key()};
-  TRY(choose_backups(call, kit.secrets));
+  TRY(choose_backups(call, backup, kit.secrets));
   machine.authority = kit.authority;
   machine.server = kit.secrets;
   machine.key = net::tls::make_key();
@@ -114,9 +115,11 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
   TRY(const auto api, own_api(machine, token));
   std::string recovery_key;
   if (backup != nullptr) {
-    TRY(upload_backup(api, *backup));
+    TRY(const auto images, send_images(call, api, *backup));
+    TRY(upload_backup(call, api, *backup));
     TRY(make_first_token(machine, installation, token));
     TRY(api.put("/v1/agent/reload", ""));  // makes the server list itself among the restored members
+    announce_images(call, api, images);
   } else {
     TRY(api.get("/.well-known/jwks.json"));  // makes the key of variables, so that every snapshot has it
     TRY(recovery_key, new_recovery_key(api));
@@ -135,15 +138,19 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
         "\nOnly this recovery key opens the cluster's backups. It is not shown again: keep it elsewhere.\n\n "
         "   " +
         recovery_key);
-  else
-    TRY(recall_clients(call, api, *backup, machine));
+  else if (!call.has("trial"))
+    TRY(recall_clients(call, *backup, machine));
   if (const auto printed = print_tickets(call, api); !printed.ok())
     return core::within("The cluster runs, but has made no tickets; `nomad cluster ticket` makes them",
                         printed.error());
+  if (backup != nullptr) print_next_step(call, *backup);
   return core::ok_status();
 }
 
 core::Result<int> init_cluster(Call& call) {
+  if (call.has("trial") && !call.has("restore")) return call.misused("-trial needs -restore");
+  if (call.has("trial") && call.has("backup-to"))
+    return call.misused("-backup-to cannot be used with -trial: a trial makes no backups");
   if (call.has("plan")) return print_backup_plan(call);
   if (call.has("without-keys") && !call.has("restore")) return call.misused("-without-keys needs -restore");
   if (call.has("network-range") && call.has("restore"))
@@ -155,16 +162,17 @@ core::Result<int> init_cluster(Call& call) {
       return call.misused("-network-range: " + range.error().detail);
   std::optional<Backup> backup;
   if (call.has("restore")) {
-    TRY(backup, open_backup(call, call.text("restore")));
+    TRY(backup, open_backup(call));
+    if (call.has("trial")) explain_trial(call);
   }
   TRY(installation.begin());
   TRY(auto machine, choose_machine(call, true, ""));
-  machine.region = backup ? backup->region : call.has("region") ? call.text("region") : "global";
+  machine.region = backup ? backup->state.region : call.has("region") ? call.text("region") : "global";
   if (call.has("region") && machine.region != call.text("region"))
     return call.misused("-region must match the backup's region, which is " + machine.region);
   TRY(core::server::check_member_name(machine.region));
-  TRY(make_keys(call, backup ? backup->kit : core::server::RecoveryKit{}, machine));
-  if (backup && backup->kit.authority != machine.authority)
+  TRY(make_keys(call, backup ? &*backup : nullptr, machine));
+  if (backup && !call.has("trial") && backup->kit.authority != machine.authority)
     call.err(
         "Warning: the backup's cluster had no certificate authority of its own, so its clients must join "
         "anew");
@@ -191,11 +199,15 @@ Commands cluster_init_commands() {
                     "Where backups are stored: a directory that all servers have, "
                     "or s3://bucket/prefix. S3 uses the keys, region and endpoint "
                     "of the AWS_ variables. Default: each server's own disk."),
-             option("restore", "file",
-                    "Restore the cluster from this backup. The recovery key is "
+             option("restore", "place",
+                    "Restore the cluster from this backup, or from the newest one in this directory or "
+                    "s3://bucket/prefix. The recovery key is "
                     "read from $NOMAD_RECOVERY_KEY or standard input."),
              flag("plan",
                   "With -restore: list the allocations that the restore would start, and change nothing."),
+             flag("trial",
+                  "With -restore: make a separate cluster for a drill, which leaves the machines and the "
+                  "backups of the original alone. Its jobs do run."),
              flag("without-keys",
                   "With -restore: go on even if the backup lacks the key of its variables.")}),
         "Sets up this machine as the first server of a secured cluster. Creates a CA, keys and the first "

@@ -8,10 +8,7 @@
 
 #include "agent/run.h"
 #include "cli/common/restore_text.h"
-#include "core/base/text/ascii.h"
-#include "core/base/text/base64.h"
-#include "core/model/stored_record.h"
-#include "net/secure/sealed_box.h"
+#include "core/model/volume/made_volume.h"
 
 namespace cli::enroll {
 namespace {
@@ -51,75 +48,71 @@ core::Result<std::vector<std::string>> send_hints(const std::vector<core::server
   return missed;
 }
 
-core::Error has_no_keys(const std::string& path) {
-  return core::invalid(
-      path + " has no keys: its cluster had no recovery key. Use `nomad operator snapshot restore`.");
-}
-
 }  // namespace
 
-core::Result<Backup> open_backup(const Call& call, const std::string& path) {
-  TRY(const auto file, agent::inspect_snapshot(path));
-  TRY(const auto state, agent::load_snapshot(path));
-  const auto record = state.view->record(core::server::kRecoveryRecord);
-  if (!record) return has_no_keys(path);
-  TRY(const auto recovery, core::model::decode_record<core::server::RecoveryRecord>(*record));
-  auto typed = call.context.env("NOMAD_RECOVERY_KEY");
-  if (typed.empty()) typed = call.context.ui.ask("Recovery key: ").value_or("");
-  const auto key = net::secure::parse_key(core::ascii::trim(typed));
-  const auto opened =
-      key.ok() ? net::secure::open_box(*key, core::from_base64(recovery.sealed).value_or("")) : key.error();
-  if (!opened.ok()) return core::Error{core::Errc::denied, "The recovery key does not decrypt " + path};
-  Backup out{path, state.region, file.bytes, {}, core::server::members_of(*state.view)};
-  TRY(out.kit, core::from_json<core::server::RecoveryKit>(*opened));
+core::Result<Backup> open_backup(const Call& call) {
+  TRY(auto out, find_backup(call));
   // A snapshot that an operator saved before the first backup has the keys of the cluster's first moment.
-  const auto unreadable = agent::unreadable_variables(*state.view, out.kit.wrapping_keys);
+  const auto unreadable = agent::unreadable_variables(*out.state.view, out.kit.wrapping_keys);
   out.without_keys = unreadable > 0;
   if (out.without_keys && !call.has("without-keys"))
     return core::invalid(fmt::format(
         "{} lacks the key that decrypts {} of its variables, so nothing was changed. The key is in the file "
         "secrets.keyring of the cluster's servers, and in each scheduled backup. To restore without those "
         "variables, use -without-keys.",
-        path, unreadable));
+        out.where, unreadable));
   return out;
 }
 
 core::Result<int> print_backup_plan(const Call& call) {
   if (!call.has("restore")) return call.misused("-plan needs -restore");
-  const auto path = call.text("restore");
-  TRY(agent::inspect_snapshot(path));
-  TRY(const auto state, agent::load_snapshot(path));
-  if (!state.view->record(core::server::kRecoveryRecord)) return has_no_keys(path);
-  call.out(restore_plan_text(core::server::plan_restore(nullptr, *state.view)));
+  TRY(const auto backup, find_backup(call));
+  if (call.has("trial")) explain_trial(call);
+  call.out(restore_plan_text(core::server::plan_restore(nullptr, *backup.state.view)));
   return 0;
 }
 
-core::Status upload_backup(const Api& api, const Backup& backup) {
+core::Status upload_backup(const Call& call, const Api& api, const Backup& backup) {
   std::ifstream file(backup.path, std::ios::binary);
-  Api::Parameters parameters;
+  Api::Parameters parameters{{call.has("trial") ? "trial" : "takeover", "true"}};
   if (backup.without_keys) parameters.emplace_back("without_keys", "true");
   TRY(api.upload("/v1/operator/snapshot", backup.bytes, file, parameters));
   return core::ok_status();
 }
 
-core::Status recall_clients(const Call& call, const Api& api, const Backup& backup, const Machine& machine) {
+core::Status recall_clients(const Call& call, const Backup& backup, const Machine& machine) {
   std::vector<core::server::ClusterMember> clients;
-  for (const auto& member : backup.members) {
-    if (member.removed) continue;
-    if (member.role == core::server::MemberRole::client)
-      clients.push_back(member);
-    else
-      TRY(api.remove("/v1/cluster/member/" + member.id));
-  }
+  for (const auto& member : core::server::members_of(*backup.state.view))
+    if (!member.removed && member.role == core::server::MemberRole::client) clients.push_back(member);
   TRY(const auto missed, send_hints(clients, machine));
   if (!clients.empty())
     call.say(fmt::format("{} of {} clients were told of this server.", clients.size() - missed.size(),
                          clients.size()));
   if (!missed.empty())
-    call.err(fmt::format("Warning: on {}, set client.servers to [\"{}\"] and reload the agent.",
-                         fmt::join(missed, ", "),
-                         core::join_host_port(machine.ip, static_cast<std::uint16_t>(machine.port + 1))));
+    call.err(fmt::format(
+        "Warning: on {}, set client.servers to [\"{}\"] and reload the agent. If such a machine is lost too, "
+        "jobs and volumes wait five minutes for it, or until `nomad cluster remove -force <name>`.",
+        fmt::join(missed, ", "),
+        core::join_host_port(machine.ip, static_cast<std::uint16_t>(machine.port + 1))));
   return core::ok_status();
+}
+
+void explain_trial(const Call& call) {
+  call.say(
+      "This is a trial. The cluster has keys of its own, contacts no machine of the backup's cluster, writes "
+      "no backups, orders no certificates and has no CSI volumes.");
+  call.err(
+      "Warning: the jobs do run in a trial, with their real variables. They can send mail, and write to "
+      "databases and other services outside the cluster.");
+}
+
+void print_next_step(const Call& call, const Backup& backup) {
+  bool backed_up = false;
+  core::model::each_made_volume(*backup.state.view, [&](const core::model::MadeVolume& volume, const auto&) {
+    backed_up |= volume.backup.has_value();
+  });
+  if (backed_up)
+    call.out("\nNext, bring back the volumes of the lost machines:\n\n    nomad volume restore -lost");
 }
 
 }  // namespace cli::enroll

@@ -4,24 +4,21 @@
 
 #include <string>
 
+#include "cli/cluster/backup_source.h"
 #include "cli/cluster/installation.h"
 
 namespace cli::enroll {
 
-struct Backup {
-  std::string path, region;
-  std::uint64_t bytes = 0;
-  core::server::RecoveryKit kit;
-  std::vector<core::server::ClusterMember> members;
-  bool without_keys = false;  // some of its variables cannot be decrypted, and the user has accepted that
-};
-// Checks the file, and opens its keys with the recovery key from the environment or the user.
-core::Result<Backup> open_backup(const Call& call, const std::string& path);
-// `-plan`: prints what the file alone tells. Needs no recovery key.
+// As find_backup(), and checks that the keys decrypt the variables.
+core::Result<Backup> open_backup(const Call& call);
+// `-plan`: prints what the backup alone tells.
 core::Result<int> print_backup_plan(const Call& call);
-core::Status upload_backup(const Api& api, const Backup& backup);
-// Revokes the lost servers, so that none can come back and split the cluster, and tells the clients where the
-// new one is. REQUIRES: the agent runs with the backup's state.
-core::Status recall_clients(const Call& call, const Api& api, const Backup& backup, const Machine& machine);
+// The restore revokes the lost servers, so that none can come back and split the cluster.
+core::Status upload_backup(const Call& call, const Api& api, const Backup& backup);
+// Tells the clients where the new server is. REQUIRES: the agent runs with the backup's state.
+core::Status recall_clients(const Call& call, const Backup& backup, const Machine& machine);
+void explain_trial(const Call& call);
+// Names the command that restores the volumes, if any has backups.
+void print_next_step(const Call& call, const Backup& backup);
 
 }  // namespace cli::enroll

@@ -18,6 +18,7 @@ import container_scripts
 import containers
 import database
 import delivery
+import disaster
 import fetching
 import firewall
 import five_hosts
@@ -51,7 +52,7 @@ import usage
 import volumes
 import task_logs
 
-MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, resumption, identity, guards, recipes, restoring, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_data, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
+MODULES = [cluster, tutorial, removal, database, volumes, backups, attachments, certificates, resumption, identity, guards, recipes, restoring, disaster, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, five_hosts, containers, compose_commands, compose_data, compose_jobs, container_scripts, habits, firewall, tunnels, names, policies, runtimes, images, pulls, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
