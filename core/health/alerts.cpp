@@ -29,9 +29,7 @@ const Ledger* stored_ledger(const model::StateView& view, const std::string& rul
 
 std::vector<Silence> stored_silences(const model::StateView& view) {
   std::vector<Silence> out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (const auto* silence = model::contents_of<Silence>(*record)) out.push_back(*silence);
-  });
+  view.each<Silence>([&](const Silence& silence) { out.push_back(silence); });
   return out;
 }
 

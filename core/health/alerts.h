@@ -79,6 +79,7 @@ struct Message {
 };
 
 struct Ledger {
+  static constexpr model::RecordPlace kPlace{.prefix = kLedgerRecords};
   std::vector<Alert> open;  // without their texts
   std::vector<Message> outbox;
   std::string error;           // of the last attempt to post a message that still waits
@@ -98,6 +99,7 @@ struct Ledger {
 
 // Problems that match a silence are not announced before `until`.
 struct Silence {
+  static constexpr model::RecordPlace kPlace{.prefix = kSilenceRecords};
   std::string id;
   std::string name = "*";  // a pattern
   std::string ns, kind;    // empty: any

@@ -95,8 +95,7 @@ std::optional<Certificate> find_certificate(const model::StateView& view, const 
 Book Book::of(const model::StateView& view) {
   Book out{settings_of(view), {}, {}, {}};
   if (!view.record(kSettingsRecord) && !view.record(kRevisionRecord)) return out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (!is_ingress_record(*record)) return;
+  view.each_record_in({.prefix = kRecords}, [&](const model::RecordPtr& record) {
     out.index = std::max(out.index, record->modify_index);
     if (record->name.starts_with(kClaimRecords)) {
       if (const auto claim = readable<Claim>(record.get())) out.claims.emplace(claim->job, *claim);

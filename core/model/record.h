@@ -63,6 +63,14 @@ struct RecordKey {
   }
 };
 
+// Where the records of a type are: each type has one as `kPlace`. See StateView::get() and each().
+struct RecordPlace {
+  RecordKind kind = RecordKind::cluster;
+  std::string_view prefix = {};
+
+  RecordKey key(std::string_view name) const { return {kind, std::string(prefix).append(name)}; }
+};
+
 // A record's document as its struct (core/server/stored_records.h). A copy is empty, since its document may
 // be edited.
 struct RecordContents {

@@ -124,6 +124,25 @@ class StateView {
   virtual Index services_index() const { return {}; }
   virtual RecordPtr record(const RecordKey& key) const = 0;
   virtual void each_record(RecordKind kind, const std::function<void(const RecordPtr&)>& visit) const = 0;
+  // The view of the state visits them without a look at the other records.
+  virtual void each_record_in(RecordPlace place, const std::function<void(const RecordPtr&)>& visit) const {
+    each_record(place.kind, [&](const RecordPtr& record) {
+      if (record->name.starts_with(place.prefix)) visit(record);
+    });
+  }
+  // The contents of a record, valid as long as the view. Null if there is none, or if it cannot be read.
+  template <class T>
+  const T* get(std::string_view name) const {
+    const auto found = record(T::kPlace.key(name));
+    return found ? std::any_cast<T>(&found->contents.value) : nullptr;
+  }
+  // Records that cannot be read are left out.
+  template <class T, class Visit>
+  void each(Visit visit) const {
+    each_record_in(T::kPlace, [&](const RecordPtr& found) {
+      if (const auto* contents = std::any_cast<T>(&found->contents.value)) visit(*contents);
+    });
+  }
   // The index of the last change to any record that this process saw.
   virtual Index records_index() const = 0;
   // Summaries of jobs, variables and their root keys. Only the view of the state itself has them, not the

@@ -36,6 +36,13 @@ std::any contents_as(const model::Record& record) {
   return decoded.ok() ? std::any(std::move(*decoded)) : std::any();
 }
 
+template <class... Types>
+std::any contents_by_place(const model::Record& record) {
+  std::any out;
+  ((record.name.starts_with(Types::kPlace.prefix) ? void(out = contents_as<Types>(record)) : void()), ...);
+  return out;
+}
+
 std::any contents_by_kind(const model::Record& record) {
   using enum model::RecordKind;
   switch (record.kind) {
@@ -86,23 +93,15 @@ std::any contents_by_kind(const model::Record& record) {
       if (ingress::is_ingress_record(record)) return ingress::contents_of_record(record);
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
       if (key(record) == model::kCaRotationRecord) return contents_as<model::CaRotation>(record);
-      if (record.name.starts_with(model::kCaProgressRecords)) return contents_as<model::CaProgress>(record);
       if (key(record) == model::kRestoreRollRecord) return contents_as<model::RestoreRoll>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
       if (key(record) == model::kServerConditionsRecord) return contents_as<model::ServerConditions>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
       if (key(record) == model::kNetworkRecord) return contents_as<model::ClusterNetwork>(record);
-      if (record.name.starts_with(model::kPeerRecords)) return contents_as<model::NetworkPeer>(record);
-      if (record.name.starts_with(model::kRemovalRecords)) return contents_as<model::Removal>(record);
-      if (record.name.starts_with(model::kImageRecords)) return contents_as<model::PushedImage>(record);
-      if (record.name.starts_with(model::kImageTagRecords)) return contents_as<model::ImageTag>(record);
-      if (record.name.starts_with(model::kNodeImagesRecords)) return contents_as<model::NodeImages>(record);
-      if (record.name.starts_with(kTicketRecords)) return contents_as<JoinTicket>(record);
-      if (record.name.starts_with(kMemberRecords)) return contents_as<ClusterMember>(record);
-      if (record.name.starts_with(health::kLedgerRecords)) return contents_as<health::Ledger>(record);
-      if (record.name.starts_with(health::kSilenceRecords)) return contents_as<health::Silence>(record);
-      return {};
+      return contents_by_place<model::CaProgress, model::NetworkPeer, model::Removal, model::PushedImage,
+                               model::ImageTag, model::NodeImages, JoinTicket, ClusterMember, health::Ledger,
+                               health::Silence>(record);
     case name_address:   // only core/server/names reads it, once
     case acl_bootstrap:  // only its existence and index count
       return {};

@@ -21,6 +21,7 @@ constexpr std::array<std::string_view, 2> words(MemberRole) { return {"client", 
 inline constexpr std::string_view kTicketRecords = "ticket/", kMemberRecords = "member/";
 
 struct JoinTicket {
+  static constexpr RecordPlace kPlace{.prefix = kTicketRecords};
   std::string id;      // the beginning of the digest
   std::string digest;  // of its secret
   MemberRole role = MemberRole::client;
@@ -40,6 +41,7 @@ struct JoinTicket {
 };
 
 struct ClusterMember {
+  static constexpr RecordPlace kPlace{.prefix = kMemberRecords};
   std::string id;    // of its key
   std::string name;  // a label, which follows the name of the machine
   MemberRole role = MemberRole::client;

@@ -127,8 +127,11 @@ class ClusterView final : public StateView {
     return records_.find({to_word(key.kind), key.name});
   }
   void each_record(RecordKind kind, const std::function<void(const RecordPtr&)>& visit) const override {
-    records_.scan({to_word(kind), {}}, [&](const auto& record) {
-      if (record->kind != kind) return false;
+    each_record_in({kind}, visit);
+  }
+  void each_record_in(RecordPlace place, const std::function<void(const RecordPtr&)>& visit) const override {
+    records_.scan({to_word(place.kind), place.prefix}, [&](const auto& record) {
+      if (record->kind != place.kind || !record->name.starts_with(place.prefix)) return false;
       visit(record);
       return true;
     });

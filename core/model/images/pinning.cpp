@@ -28,8 +28,7 @@ bool has_pushed_repository(const std::string& image, const std::string& ns, cons
   if (!name.ok()) return false;
   const auto prefix = image_tag_key(ns, name->substr(0, name->rfind(':') + 1)).name;
   bool found = false;
-  view.each_record(RecordKind::cluster,
-                   [&](const RecordPtr& record) { found = found || record->name.starts_with(prefix); });
+  view.each_record_in({.prefix = prefix}, [&](const RecordPtr&) { found = true; });
   return found;
 }
 

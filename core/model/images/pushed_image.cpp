@@ -95,8 +95,7 @@ std::optional<PushedImage> find_image(const StateView& view, const std::string& 
 std::vector<PushedImage> images_of(const StateView& view, std::string_view ns) {
   const auto prefix = std::string(kImageRecords) + (ns == "*" ? "" : std::string(ns) + "/");
   std::vector<PushedImage> out;
-  view.each_record(RecordKind::cluster, [&](const RecordPtr& record) {
-    if (!record->name.starts_with(prefix)) return;
+  view.each_record_in({.prefix = prefix}, [&](const RecordPtr& record) {
     if (auto image = image_in(record)) out.push_back(std::move(*image));
   });
   return out;

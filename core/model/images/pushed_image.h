@@ -83,6 +83,7 @@ struct ImageCopy {
 };
 
 struct PushedImage {
+  static constexpr RecordPlace kPlace{.prefix = kImageRecords};
   ImageKey key;
   ImageContent content;
   std::string pushed_as;           // its last name, which may have moved on
@@ -105,6 +106,7 @@ struct PushedImage {
 };
 
 struct ImageTag {
+  static constexpr RecordPlace kPlace{.prefix = kImageTagRecords};
   std::string digest;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -122,6 +124,7 @@ struct NodeImage {
   }
 };
 struct NodeImages {
+  static constexpr RecordPlace kPlace{.prefix = kNodeImagesRecords};
   std::vector<NodeImage> images;
   template <class Visit>
   static void fields(Visit&& visit) {

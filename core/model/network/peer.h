@@ -31,6 +31,7 @@ inline constexpr std::string_view kPeerWireGuardAttribute = "unique.network.clus
 inline constexpr std::string_view kPeerFaultAttribute = "unique.network.cluster.fault";
 
 struct NetworkPeer {
+  static constexpr RecordPlace kPlace{.prefix = kPeerRecords};
   NodeId node;
   std::string name = {};
   std::string member = {};  // empty: the node has no member's certificate

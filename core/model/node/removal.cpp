@@ -26,8 +26,7 @@ std::optional<Removal> find_removal(const StateView& view, std::string_view id) 
 
 std::vector<Removal> removals_of(const StateView& view) {
   std::vector<Removal> out;
-  view.each_record(RecordKind::cluster, [&](const RecordPtr& record) {
-    if (!record->name.starts_with(kRemovalRecords)) return;
+  view.each_record_in(Removal::kPlace, [&](const RecordPtr& record) {
     if (auto removal = decode_record<Removal>(*record); removal.ok()) out.push_back(std::move(*removal));
   });
   return out;

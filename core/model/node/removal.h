@@ -43,6 +43,7 @@ constexpr std::array<std::string_view, 4> words(RemovalStage) {
 }
 
 struct Removal {
+  static constexpr RecordPlace kPlace{.prefix = kRemovalRecords};
   MachineIds machine;
   Duration deadline{};  // as DrainStrategy::deadline
   bool force = false;   // data may be lost

@@ -43,6 +43,7 @@ struct CaStraggler {
 };
 
 struct CaRotation {
+  static constexpr RecordPlace kPlace{.prefix = "ca-rotation"};
   CaPhase phase = CaPhase::none;
   std::uint64_t step = 0;                    // counts the phases of all rotations
   std::string old_authority, new_authority;  // in PEM
@@ -61,7 +62,10 @@ struct CaRotation {
   }
 };
 
+inline constexpr std::string_view kCaProgressRecords = "ca-progress/";
+
 struct CaProgress {
+  static constexpr RecordPlace kPlace{.prefix = kCaProgressRecords};
   std::uint64_t step = 0;  // the last that the member has completed
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -69,8 +73,7 @@ struct CaProgress {
   }
 };
 
-inline const RecordKey kCaRotationRecord{RecordKind::cluster, "ca-rotation"};
-inline constexpr std::string_view kCaProgressRecords = "ca-progress/";
+inline const RecordKey kCaRotationRecord = CaRotation::kPlace.key("");
 inline RecordKey ca_progress_key(std::string_view member) {
   return {RecordKind::cluster, std::string(kCaProgressRecords) + std::string(member)};
 }

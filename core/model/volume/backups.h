@@ -111,6 +111,7 @@ struct BackupOutcome {
 };
 
 struct VolumeBackups {
+  static constexpr RecordPlace kPlace{RecordKind::volume_backups};
   std::string ns = {}, volume = {}, name = {};
   BackupPolicy policy = {};
   // Newest first: the complete ones of this volume, and of earlier volumes of its name.

@@ -38,6 +38,7 @@ constexpr std::array<std::string_view, 4> words(MadeVolumeState) {
 }
 
 struct MadeVolume {
+  static constexpr RecordPlace kPlace{RecordKind::host_volume};
   std::string id, name;
   std::string ns = "default";  // Namespace
   std::string plugin_id;       // empty: a directory that existed, and was registered

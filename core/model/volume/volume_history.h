@@ -13,6 +13,7 @@
 namespace core::model {
 
 struct VolumeHistory {
+  static constexpr RecordPlace kPlace{RecordKind::volume_history};
   std::string ns;
   JobId job;  // of a periodic or dispatched job: its parent
   std::string name;

@@ -34,6 +34,7 @@ constexpr std::array<std::string_view, 8> words(MoveStage) {
 }
 
 struct VolumeMove {
+  static constexpr RecordPlace kPlace{RecordKind::volume_move};
   std::string id, ns;
   std::vector<MadeVolume> volumes;  // as they were on the source
   NodeId source, target;

@@ -25,8 +25,7 @@ Duration standing_interval(const model::StateView& view, bool rotating) {
 Duration forced_patience(const model::StateView& view) { return 2 * standing_interval(view, false) + 5s; }
 
 bool has_completed(const model::StateView& view, std::string_view member, std::uint64_t step) {
-  const auto record = view.record(model::ca_progress_key(member));
-  const auto* progress = record ? model::contents_of<model::CaProgress>(*record) : nullptr;
+  const auto* progress = view.get<model::CaProgress>(member);
   return progress != nullptr && progress->step == step;
 }
 
@@ -107,9 +106,8 @@ model::CaRotationChanged entering_phase(const model::StateView& view, model::CaR
   if (phase == CaPhase::issue || phase == CaPhase::seal)
     for (const auto& ticket : tickets_of(view)) event.removed.push_back(ticket_key(ticket.id));
   if (!under_way(phase))
-    view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-      if (record->name.starts_with(model::kCaProgressRecords)) event.removed.push_back(key(*record));
-    });
+    view.each_record_in(model::CaProgress::kPlace,
+                        [&](const model::RecordPtr& record) { event.removed.push_back(key(*record)); });
   return event;
 }
 

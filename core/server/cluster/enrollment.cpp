@@ -21,12 +21,9 @@ Bytes ticket_sum(MemberRole role, ByteView body) {
 }
 
 template <class T>
-std::vector<T> records_below(const model::StateView& view, std::string_view prefix) {
+std::vector<T> all_records(const model::StateView& view) {
   std::vector<T> out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    const auto* contents = model::contents_of<T>(*record);
-    if (contents != nullptr && record->name.starts_with(prefix)) out.push_back(*contents);
-  });
+  view.each<T>([&](const T& contents) { out.push_back(contents); });
   return out;
 }
 
@@ -61,12 +58,10 @@ Result<TicketText> parse_ticket(std::string_view text) {
   return out;
 }
 
-std::vector<JoinTicket> tickets_of(const model::StateView& view) {
-  return records_below<JoinTicket>(view, kTicketRecords);
-}
+std::vector<JoinTicket> tickets_of(const model::StateView& view) { return all_records<JoinTicket>(view); }
 
 std::vector<ClusterMember> members_of(const model::StateView& view) {
-  return records_below<ClusterMember>(view, kMemberRecords);
+  return all_records<ClusterMember>(view);
 }
 
 std::vector<std::string> ticket_servers(const model::StateView& view, const std::string& own) {
@@ -80,9 +75,8 @@ std::vector<std::string> ticket_servers(const model::StateView& view, const std:
 
 std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node) {
   std::optional<ClusterMember> out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    const auto* member = model::contents_of<ClusterMember>(*record);
-    if (member != nullptr && !node.empty() && member->node == node) out = *member;
+  view.each<ClusterMember>([&](const ClusterMember& member) {
+    if (!node.empty() && member.node == node) out = member;
   });
   return out;
 }
@@ -105,9 +99,9 @@ model::CertifiedMember certified_by(const std::vector<std::string>& names, std::
 
 std::set<std::string> revoked_names(const model::StateView& view, std::string_view region) {
   std::set<std::string> out;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
+  view.each_record_in(ClusterMember::kPlace, [&](const model::RecordPtr& record) {
     const auto* member = model::contents_of<ClusterMember>(*record);
-    if (record->name.starts_with(kMemberRecords) && (member == nullptr || member->removed))
+    if (member == nullptr || member->removed)
       out.insert(member_name(record->name.substr(kMemberRecords.size()), region));
   });
   return out;

@@ -118,10 +118,8 @@ Result<std::string> check_push(const model::StateView& view, const std::string& 
     return Error{Errc::not_found, "namespace " + quoted(ns) + " does not exist"};
   const auto images = model::image_key({ns, ""}).name, tags = model::image_tag_key(ns, "").name;
   std::size_t image_count = 0, tag_count = 0;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (record->name.starts_with(images)) ++image_count;
-    if (record->name.starts_with(tags)) ++tag_count;
-  });
+  view.each_record_in({.prefix = images}, [&](const model::RecordPtr&) { ++image_count; });
+  view.each_record_in({.prefix = tags}, [&](const model::RecordPtr&) { ++tag_count; });
   if ((image_count >= limits::kPushedImagesMax &&
        !view.record(model::image_key({ns, push.content.digest()}))) ||
       (tag_count >= limits::kPushedNamesMax && !view.record(model::image_tag_key(ns, name))))

@@ -25,8 +25,8 @@ void unlist_image(std::map<Key, std::set<model::ImageKey>>& index, const Key& ke
 }  // namespace
 
 void ImageUpkeep::rebuild(const model::StateView& view, Instant now) {
-  view.each_record(model::RecordKind::cluster,
-                   [&](const model::RecordPtr& record) { on_record(record, false, now); });
+  view.each_record_in(model::PushedImage::kPlace,
+                      [&](const model::RecordPtr& record) { on_record(record, false, now); });
   if (!images_.empty()) view.each_job([&](const model::JobPtr& job) { on_job(key(*job), job.get(), now); });
 }
 

@@ -26,8 +26,7 @@ model::PeerNews first_peer_news(const model::StateView& view, const std::string&
   auto news = news_without_peers(view, cluster);
   news.whole = known.index == Index{} || !known.same_history(news.position);
   if (!news.network) return news;
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (!is_peer_record(*record)) return;
+  view.each_record_in(model::NetworkPeer::kPlace, [&](const model::RecordPtr& record) {
     ++news.count;
     if (!news.whole && record->modify_index <= known.index) return;
     if (auto peer = model::peer_in(*record)) news.peers.push_back(std::move(*peer));
@@ -49,8 +48,7 @@ model::PeerNews PeerFeed::first_news(const model::StateView& view, const std::st
 void PeerFeed::count_peers(const model::StateView& view) {
   count_ = 0;
   counted_ = view.index();
-  view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (!is_peer_record(*record)) return;
+  view.each_record_in(model::NetworkPeer::kPlace, [&](const model::RecordPtr& record) {
     ++*count_;
     changed_ = std::max(changed_, record->modify_index);
   });
