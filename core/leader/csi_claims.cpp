@@ -15,6 +15,7 @@ constexpr Duration kReleaseAgain = 10s;
 
 void CsiClaims::forget(const std::string& record) {
   for (const auto& alloc : claims_[record]) {
+    ended_.erase(alloc);
     by_alloc_[alloc].erase(record);
     if (by_alloc_[alloc].empty()) by_alloc_.erase(alloc);
   }
@@ -74,7 +75,7 @@ bool CsiClaims::on_change(const model::Change& change, Instant now) {
 }
 
 std::optional<Duration> CsiClaims::left(const model::StateView& view, const AllocId& id,
-                                        const model::CsiClaim& claim, WallTime wall) const {
+                                        const model::CsiClaim& claim, WallTime wall) {
   const auto alloc = view.alloc(id);
   if (alloc && !alloc->client_terminal()) return std::nullopt;
   const auto node = view.node(claim.node);
@@ -86,7 +87,8 @@ std::optional<Duration> CsiClaims::left(const model::StateView& view, const Allo
     return std::max(Duration::zero(), threshold_ - (wall - since));
   }
   if (!alloc || !node || node->status == model::NodeStatus::down) return Duration::zero();
-  return std::max(Duration::zero(), threshold_ - (wall - alloc->modify_time));
+  return std::max(Duration::zero(),
+                  threshold_ - (wall - ended_.try_emplace(id, alloc->modify_time).first->second));
 }
 
 std::vector<model::CsiVolumesChanged::Key> CsiClaims::take_due(const model::StateView& view, Instant now,

@@ -35,7 +35,7 @@ class CsiClaims {
   void forget(const std::string& record);
   // How long until the claim is to be released; unset while the allocation runs.
   std::optional<Duration> left(const model::StateView& view, const AllocId& alloc,
-                               const model::CsiClaim& claim, WallTime wall) const;
+                               const model::CsiClaim& claim, WallTime wall);
 
   Duration threshold_;
   std::map<AllocId, std::set<std::string>> by_alloc_;  // -> names of volumes' records
@@ -43,6 +43,7 @@ class CsiClaims {
   std::map<NodeId, std::set<std::string>> by_node_;
   std::map<std::string, std::set<AllocId>> holders_;  // as claims_, with those that wait for a controller
   Deadlines<std::string> look_at_;                    // volumes, by record
+  std::map<AllocId, WallTime> ended_;  // a node that reports an end again does not prolong the claim
 };
 
 }  // namespace core::leader
