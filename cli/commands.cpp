@@ -85,6 +85,8 @@ Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
 Commands volume_move_commands();
+Commands volume_trash_commands();
+Commands procedure_commands();
 Commands volume_backup_commands();
 Commands volume_snapshot_commands();
 Commands root_keyring_commands();
@@ -170,6 +172,8 @@ const Commands& commands() {
                              var_lock_commands,
                              volume_commands,
                              volume_move_commands,
+                             volume_trash_commands,
+                             procedure_commands,
                              volume_backup_commands,
                              volume_snapshot_commands,
                              version_commands}) {

@@ -37,6 +37,7 @@ constexpr std::array kGroups{
     Group{"plugin", "Shows the storage plugins of the cluster"},
     Group{"server", "Shows servers, and joins them to each other"},
     Group{"registry", "Stores logins for container registries"},
+    Group{"procedure", "Shows and cancels moves, restores, removals and other procedures"},
     Group{"scaling", "Shows scaling policies"},
     Group{"service", "Shows and deletes service registrations"},
     Group{"setup", "Prepares Consul and Vault for the identities of tasks"},

@@ -295,7 +295,7 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::task_api] = sockets_->step();
   options.steps[StartStep::proxy] = services::set_up_proxies(loop_, std::move(proxies));
   options.steps[StartStep::csi_plugin] = csi_->step();
-  backups_ = std::make_shared<BackupRole>(loop_, backup_options(config), *link_, logger);
+  backups_ = std::make_shared<BackupRole>(made_volumes_->tools(), backup_options(config), logger);
   options.steps[StartStep::backups] = backups_->step();
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
@@ -342,7 +342,8 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
     driver_->tell(core::client::NodeChanged{.urgent = true});
   });
   if (consul_tokens_) follow_consul_tokens();
-  made_volumes_->serve(*driver_);
+  made_volumes_->serve(*driver_, {std::bind_front(&BackupRole::follow, backups_.get()),
+                                  std::bind_front(&Firewall::set_closed, &*firewall_)});
   backups_->serve(*driver_);
 }
 

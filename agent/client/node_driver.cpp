@@ -12,6 +12,7 @@
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/images/depot_role.h"
 #include "agent/client/users.h"
+#include "core/client/disks/local_data.h"
 #include "core/client/env/host_env.h"
 
 extern char** environ;
@@ -95,10 +96,10 @@ void NodeDriver::begin() {
   tell(cc::Woke{});
 }
 
-void NodeDriver::change_node(const std::function<bool(core::model::Node&)>& change) {
+void NodeDriver::change_node(const std::function<bool(core::model::Node&)>& change, bool urgent) {
   if (!change(options_.node)) return;
   link_.set_node(options_.node);
-  tell(cc::NodeChanged{});
+  tell(cc::NodeChanged{.urgent = urgent});
 }
 
 void NodeDriver::change_meta(MetaChanges changes, net::uv::Done<NodeMeta> done) {
@@ -326,8 +327,12 @@ void NodeDriver::on(cc::StartTask& action) {
   hook_env_.erase(action.task);  // of the last run
   auto spec = this->spec(action.task, action.run, action.alloc);
   const auto mounted = volumes_.find(action.task.alloc);
-  auto volumes = volumes_of(*action.alloc, *spec.task, spec.env, options_.node,
-                            mounted == volumes_.end() ? MountedVolumes{} : mounted->second);
+  auto sound =
+      cc::check_host_volumes(*action.alloc, options_.node);  // a task without mounts may use the path
+  if (sound.ok() && check_copies) sound = check_copies(*action.alloc);
+  auto volumes = !sound.ok() ? sound.error()
+                             : volumes_of(*action.alloc, *spec.task, spec.env, options_.node,
+                                          mounted == volumes_.end() ? MountedVolumes{} : mounted->second);
   if (!volumes.ok())
     return tell(cc::TaskStartFailed{.task = action.task,
                                     .run = action.run,

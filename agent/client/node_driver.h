@@ -79,7 +79,7 @@ class NodeDriver final : public LocalNode {
   void tell(core::client::Input input);
   void tell_soon(core::client::Input input);  // in the next turn of the loop
   // Calls `change`; if it returns true, sends the changed node to the servers.
-  void change_node(const std::function<bool(core::model::Node&)>& change);
+  void change_node(const std::function<bool(core::model::Node&)>& change, bool urgent = false);
   // Adds a function that is told the life cycle of every task.
   void follow_tasks(std::function<void(const core::client::TaskTransition&)> follower) {
     task_followers_.push_back(std::move(follower));
@@ -89,6 +89,8 @@ class NodeDriver final : public LocalNode {
   using AllocFollower =
       std::function<void(const core::AllocId& alloc, const core::client::AllocRunner* runner)>;
   void follow_allocs(AllocFollower follower) { alloc_followers_.push_back(std::move(follower)); }
+  // Asked before each start of a task.
+  std::function<core::Status(const core::model::Allocation&)> check_copies;
   void use_name_servers(NetworkManager::NameServers servers) {
     networks_.use_name_servers(std::move(servers));
   }

@@ -150,4 +150,10 @@ std::uint64_t start_ticks(std::int32_t pid) {
   return ticks;
 }
 
+std::uint64_t bytes_transferred(std::int32_t pid) {
+  const auto text = read_file("/proc/" + std::to_string(pid) + "/io");
+  unsigned long long in = 0, out = 0;
+  return text.ok() && std::sscanf(text->c_str(), "rchar: %llu wchar: %llu", &in, &out) == 2 ? in + out : 0;
+}
+
 }  // namespace agent::client::posix

@@ -35,5 +35,7 @@ std::vector<std::string> list(const std::string& directory);  // names, sorted; 
 std::string boot_id();
 // The start time of a process in clock ticks since boot; 0 if there is none, or only a zombie.
 std::uint64_t start_ticks(std::int32_t pid);
+// That a process has read from and written to files and sockets; 0 if the kernel does not say.
+std::uint64_t bytes_transferred(std::int32_t pid);
 
 }  // namespace agent::client::posix

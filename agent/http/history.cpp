@@ -63,7 +63,8 @@ core::history::Sight sight_of(const Asker& asker) {
               [asker](const std::string& ns, const std::string& path) {
                 return may_variable(asker, {ns, path}, Right::variables_list);
               },
-          .alerts = may(asker, Right::operator_read, "") && may(asker, Right::node_read, "")};
+          .alerts = may(asker, Right::operator_read, "") && may(asker, Right::node_read, ""),
+          .volumes_in = [asker](std::string_view ns) { return may(asker, Right::host_volume_read, ns); }};
 }
 
 core::Result<History::View> view_of(const Call& call) {

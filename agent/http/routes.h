@@ -213,6 +213,15 @@ core::Status delete_volume_snapshot(const Call& call);
 core::Status list_volume_snapshots(const Call& call);
 core::Status list_plugins(const Call& call);
 void read_plugin(const Call& call);
+// agent/http/operator/procedures.cpp
+void list_procedures(const Call& call);
+void read_procedure(const Call& call);
+void cancel_procedure(const Call& call);
+// agent/http/volumes/trash.cpp
+void list_trash(const Call& call);
+void erase_trash_entry(const Call& call);
+core::Status undelete_volume(const Call& call);
+core::Status adopt_volume_copy(const Call& call);
 // agent/http/volumes/volume_moves.cpp
 core::Status move_host_volume(const Call& call);
 void cancel_volume_move(const Call& call);

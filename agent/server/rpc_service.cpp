@@ -73,7 +73,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::kMethodOf<cs::DeriveVaultToken>) return derive(body, std::move(done));
   if (method == cs::kMethodOf<cs::ClaimCsiVolume>) return claim(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchCsiWork>) return fetch_csi_work(body, std::move(done));
-  if (method == cs::kMethodOf<cs::FetchHostVolumes>) return fetch_host_volumes(body, std::move(done));
+  if (method == cs::kMethodOf<cs::FetchOrders>) return fetch_host_volumes(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchAttachments>) return fetch_attachments(body, std::move(done));
   if (is_image_request(method)) return answer_image_request(driver_, queries_, method, body, std::move(done));
   if (method == cs::kMethodOf<core::model::FetchNames>) {
@@ -297,15 +297,10 @@ void RpcService::fetch_csi_work(core::ByteView body, Done done) {
   csi_.fetch(*asked, std::move(done));
 }
 
-// Not from a server that lags behind: it would not know a volume that the node has just made.
 void RpcService::fetch_host_volumes(core::ByteView body, Done done) {
-  const auto asked = decode_body<cs::FetchHostVolumes>(body);
+  const auto asked = decode_body<cs::FetchOrders>(body);
   if (!asked.ok()) return done(asked.error());
-  driver_.barrier([this, asked = *asked, done = std::move(done)](const core::Result<cs::Answer>& current) {
-    if (!current.ok()) return done(current.error());
-    if (const auto known = authenticate(asked.node, asked.secret_id); !known.ok()) return done(known.error());
-    done(core::to_compact_json(cs::host_volumes_on(*driver_.view(), asked.node)));
-  });
+  answer_orders(secrets_, driver_, *asked, loop_.wall(), std::move(done));
 }
 
 core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body, Done on_item) {
@@ -334,7 +329,7 @@ void RpcService::Watch::look() {
     if (const auto holds = core::model::check_instance(*stored, instance_); !holds.ok())
       return on_item_(holds.error());
   if (std::exchange(records_, view.records_index()) != view.records_index())
-    volumes_ = cs::host_volumes_on(view, node()).stamp;
+    volumes_ = cs::orders_for(view, node()).stamp;
   const auto item = stream_.next(view, volumes_);
   const auto again = stream_.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain;
   ticket_ = driver_.watch({cs::Topic::assignment, node().text}, again, [this] { look(); });

@@ -11,7 +11,7 @@
 //   Node.DeriveVaultToken               one request, one VaultGrant
 //   CSIVolume.Claim                     one request, one ClaimedCsiVolume
 //   CSIController.Fetch                 one request, one FetchedCsiWork
-//   HostVolume.Fetch                    one request, one FetchedHostVolumes
+//   HostVolume.Fetch                    one request, one model::NodeOrders
 #pragma once
 
 #include <functional>

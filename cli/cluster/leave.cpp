@@ -38,7 +38,9 @@ void print_kept_data(const Call& call, const agent::MachineSetup& setup) {
   std::vector<Row> rows{{"Kept", "Path"}};
   for (std::filesystem::directory_iterator at(setup.host_volumes_dir, ignored), end; !ignored && at != end;
        at.increment(ignored))
-    rows.push_back({"host volume", at->path().string()});
+    rows.push_back(
+        {at->path().filename().string().starts_with('.') ? "trash and marks of volumes" : "host volume",
+         at->path().string()});
   for (const auto& path : setup.host_volumes) rows.push_back({"host volume", path});
   for (const auto& [what, path] :
        {std::pair{"directories of tasks", setup.alloc_dir}, {"backups", setup.data_dir + "/backups"}})

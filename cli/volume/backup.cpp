@@ -4,13 +4,17 @@
 #include <algorithm>
 
 #include "cli/commands.h"
+#include "cli/common/follower.h"
 #include "cli/common/job_file.h"
 #include "cli/common/progress.h"
 #include "cli/volume/host_volume.h"
+#include "cli/volume/move.h"
 #include "core/base/json_members.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/client/backups/restic.h"
+#include "core/procedures/adapters.h"
+#include "core/server/commands/volume_backup_api.h"
 #include "net/http/client/s3_object.h"
 #include "net/secure/sealed_box.h"
 
@@ -21,8 +25,6 @@ using core::model::BackupOutcome;
 using core::model::BackupStage;
 
 constexpr core::Duration kBackupLookEvery = std::chrono::milliseconds(200);
-// A leader may be elected, or a server restart, during a long run.
-constexpr int kBackupLooksMissed = 150;
 constexpr int kFirstListingLooks = 50;
 
 struct ShownBackups : core::model::VolumeBackups {
@@ -43,19 +45,6 @@ struct BegunRun {
   }
 };
 
-std::string_view stage_text(BackupStage stage) {
-  constexpr std::array<std::string_view, 9> kTexts{"Reading the repository",
-                                                   "Saving",
-                                                   "Marking the backup as complete",
-                                                   "Removing old backups",
-                                                   "Fetching the backup",
-                                                   "Stopping the allocations that use the volume",
-                                                   "Switching to the restored data",
-                                                   "Offering the volume on its new node",
-                                                   "Running restore_command"};
-  return kTexts.at(static_cast<std::size_t>(stage));
-}
-
 core::Result<std::string> opened_password(const Call& call, std::string_view sealed) {
   auto typed = call.context.env("NOMAD_RECOVERY_KEY");
   if (typed.empty()) typed = call.context.ui.ask("Recovery key: ").value_or("");
@@ -71,6 +60,7 @@ core::Result<std::string> opened_password(const Call& call, std::string_view sea
 // The requests about the volume that the command's first word names.
 class BackupsOf {
  public:
+  BackupsOf(const Call& call, HostVolumeStub volume) : call_(call), volume_(std::move(volume)) {}
   static core::Result<BackupsOf> named(const Call& call) {
     TRY(auto volume, host_volume_named(call, call.word(0)));
     if (!volume)
@@ -86,35 +76,33 @@ class BackupsOf {
 
   core::Result<std::string> begin(std::string_view failing, const char* what, std::string body) const {
     TRY(const auto reply, call_.put(failing, path(what), std::move(body), scope()));
+    show_volume_warnings(call_, reply);
     TRY(const auto run, call_.shown<BegunRun>(failing, reply.body.root()));
     return run.id;
   }
   core::Result<BackupOutcome> follow(std::string_view failing, const std::string& run, bool tells) const {
     BackupOutcome outcome;
-    std::string said;
-    int missed = 0;
-    TRY(poll_progress(kBackupLookEvery, [&]() -> core::Result<bool> {
-      const auto all = read();
-      if (!all.ok())
-        return all.error().code != core::Errc::not_found && ++missed < kBackupLooksMissed
-                   ? core::Result<bool>(false)
-                   : all.error();
-      missed = 0;
-      if (all->run && all->run->id == run) {
-        const auto text =
-            std::string(stage_text(all->run->stage)) +
-            (all->run->trouble.empty() ? "" : " has failed, and is tried again: " + all->run->trouble);
-        if (tells && std::exchange(said, text) != text) call_.out("==> " + text);
-        return false;
-      }
-      const auto found = std::ranges::find(all->outcomes, run, &BackupOutcome::run);
-      outcome =
-          found != all->outcomes.end() ? *found : BackupOutcome{.error = "its outcome is no longer known"};
-      return true;
+    const auto look = [&]() -> core::Result<Procedure> {
+      TRY(const auto all, read());
+      if (const auto found = std::ranges::find(all.outcomes, run, &BackupOutcome::run);
+          found != all.outcomes.end())
+        outcome = *found;
+      for (auto& one : core::procedures::procedures_in(all))
+        if (one.id == run) return std::move(one);
+      return core::within(failing, {core::Errc::not_found, "its outcome is no longer known"});
+    };
+    TRY(follow_procedure(call_, look, [&](const Procedure& now) {
+      if (tells) show_stage(call_, now);
+      return core::ok_status();
     }));
     if (!outcome.error.empty()) return core::within(failing, {core::Errc::rejected, outcome.error});
     return outcome;
   }
+  core::Status end() const {
+    const auto done = call_.api.remove(path("/backups"), scope());
+    return done.ok() ? core::ok_status() : core::within("Error ending the backups", done.error());
+  }
+
   core::Status cancel() const {
     const auto done = call_.api.remove(path("/backups/run"), scope());
     return done.ok() ? core::ok_status() : core::within("Error canceling", done.error());
@@ -131,9 +119,14 @@ class BackupsOf {
   }
 
   // Has the node read the repository. With `unlocks`, one of another cluster is opened by its recovery key.
-  core::Status refresh(bool unlocks) const {
+  core::Status refresh(bool unlocks, const std::string& node = "") const {
     constexpr std::string_view kFailing = "Error reading the repository";
-    TRY(auto run, begin(kFailing, "/backups/refresh", "{}"));
+    const auto request = [&](const std::string& password) {
+      core::json::Writer body;
+      core::JsonMembers(body).add("Password", password).add("Node", node);
+      return body.take();
+    };
+    TRY(auto run, begin(kFailing, "/backups/refresh", request("")));
     const auto listed = follow(kFailing, run, false);
     if (listed.ok()) return core::ok_status();
     TRY(const auto all, read());
@@ -143,21 +136,26 @@ class BackupsOf {
                          all.error + ", which had no recovery key. Restore a snapshot of that cluster."};
     call_.err("Another cluster has made these backups. Its recovery key opens them.");
     TRY(const auto password, opened_password(call_, all.sealed_password));
-    core::json::Writer body;
-    core::JsonMembers(body).add("Password", password);
-    TRY(run, begin(kFailing, "/backups/refresh", body.take()));
+    TRY(run, begin(kFailing, "/backups/refresh", request(password)));
     TRY(follow(kFailing, run, false));
     return core::ok_status();
   }
 
  private:
-  BackupsOf(const Call& call, HostVolumeStub volume) : call_(call), volume_(std::move(volume)) {}
   std::string path(const char* what) const { return "/v1/volume/host/" + path_id(volume_.id) + what; }
   Api::Parameters scope() const { return {{"namespace", volume_.ns}}; }
 
   const Call& call_;
   HostVolumeStub volume_;
 };
+
+void warn_if_foreign(const Call& call, const ShownBackups& all) {
+  if (all.foreign)
+    call.err(
+        "Warning: another cluster writes to this repository, so this one makes no backups of the volume. If "
+        "that cluster is lost: " +
+        core::model::volume_command("backup -take-over", all.ns, all.volume));
+}
 
 void show_backup_state(const Call& call, const ShownBackups& all) {
   const auto& policy = all.policy;
@@ -167,13 +165,17 @@ void show_backup_state(const Call& call, const ShownBackups& all) {
                          core::model::repository_name(all.ns, all.name)},
       {"Every", core::format_duration(policy.every)},
       {"Keep", std::to_string(policy.keep)}};
-  if (all.run) lines.emplace_back("Now", stage_text(all.run->stage));
+  if (all.run) lines.emplace_back("Now", core::procedures::procedures_in(all).back().row().text);
   if (!all.run)
-    lines.emplace_back(
-        "Next", all.next.at.set() ? core::format_rfc3339(all.next.at) : "none, until a restore has finished");
+    lines.emplace_back("Next", all.next.at.set() ? core::format_rfc3339(all.next.at)
+                               : all.ended       ? "none: the job has no backup block"
+                                                 : "none, until a restore has finished");
+  lines.emplace_back(
+      "Read Back", all.read_back.at.set() ? "all data, " + call.time(all.read_back.at) : "not all data yet");
   if (!all.error.empty()) lines.emplace_back("Last Failure", all.error);
   call.out(call.key_values(lines));
   if (all.locked) call.err("Another cluster has made the backups: -unlock opens them with its recovery key.");
+  warn_if_foreign(call, all);
   if (!all.has_recovery_key)
     call.err("Warning: this cluster has no recovery key, so only the cluster itself can open these backups.");
   if (!policy.command.empty() && policy.restore_command.empty())
@@ -183,7 +185,14 @@ void show_backup_state(const Call& call, const ShownBackups& all) {
 
 core::Result<int> list_backups(Call& call) {
   TRY(const auto volume, BackupsOf::named(call));
-  if (call.has("refresh") || call.has("unlock")) TRY(volume.refresh(call.has("unlock")));
+  if (call.has("end")) {
+    TRY(volume.end());
+    return call.say("The backups of volume " + core::quoted(volume.name()) +
+                    " have ended. Their repository stays."),
+           0;
+  }
+  if (call.has("refresh") || call.has("unlock") || call.has("node"))
+    TRY(volume.refresh(call.has("unlock"), call.text("node")));
   TRY(volume.await_first_listing());
   TRY(const auto reply, volume.get());
   if (call.as_data()) return call.show_data(reply.body.root());
@@ -207,7 +216,13 @@ core::Result<int> back_up(Call& call) {
   constexpr std::string_view kFailing = "Error backing up the volume";
   TRY(const auto volume, BackupsOf::named(call));
   if (call.has("cancel")) return cancel_run(call, volume);
-  TRY(const auto run, volume.begin(kFailing, "/backups", "{}"));
+  if (call.has("take-over")) {
+    TRY(volume.await_first_listing());
+    TRY(const auto all, volume.read());
+    if (all.locked) TRY(volume.refresh(true));
+  }
+  TRY(const auto run,
+      volume.begin(kFailing, call.has("take-over") ? "/backups/take-over" : "/backups", "{}"));
   if (call.has("detach"))
     return call.out("The backup of volume " + core::quoted(volume.name()) + " has begun"), 0;
   TRY(const auto outcome, volume.follow(kFailing, run, true));
@@ -236,8 +251,95 @@ core::Result<std::string> restore_request(const Call& call, const ShownBackups& 
   return body.take();
 }
 
+constexpr std::string_view kRestoreFailing = "Error restoring the volume";
+
+core::Status follow_restore(const Call& call, const BackupsOf& volume, const std::string& run) {
+  if (call.has("detach"))
+    return call.out("The restore of volume " + core::quoted(volume.name()) + " has begun"), core::ok_status();
+  TRY(const auto outcome, volume.follow(kRestoreFailing, run, true));
+  call.out("Restored backup " + call.id(outcome.backup) + " of volume " + core::quoted(volume.name()));
+  if (const auto all = volume.read(); all.ok()) {
+    for (const auto& one : all->backups)
+      if (one.id == outcome.backup)
+        call.say("It lacks what was written after " + core::format_rfc3339(one.time.at) + ".");
+    warn_if_foreign(call, *all);
+  }
+  if (!outcome.replaced.empty())
+    call.say("The data that it had before is in " + outcome.replaced + " until you remove it." +
+             (outcome.replaced.ends_with("/old") ? ""
+                                                 : " Nodes keep such data of `mkdir` volumes in their trash; "
+                                                   "see `nomad volume trash -verbose`."));
+  return core::ok_status();
+}
+
+struct NodeStatusStub {
+  std::string id, status;
+  std::string name;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &NodeStatusStub::id);
+    visit("Status", &NodeStatusStub::status);
+    visit("Name", &NodeStatusStub::name);
+  }
+};
+
+// After a restore of the servers, a node that has not answered yet may still have its volumes.
+core::Result<std::vector<HostVolumeStub>> lost_volumes(const Call& call) {
+  const Api::Parameters scope{{"type", "host"},
+                              {"namespace", call.has("namespace") ? call.text("namespace") : "*"}};
+  std::vector<HostVolumeStub> lost;
+  std::set<std::string> named;
+  TRY(poll_progress(std::chrono::seconds(1), [&]() -> core::Result<bool> {
+    TRY(const auto nodes, call.read<std::vector<NodeStatusStub>>("Error querying nodes", "/v1/nodes"));
+    TRY(lost, call.read<std::vector<HostVolumeStub>>("Error querying volumes", "/v1/volumes", scope));
+    bool certain = true;
+    std::erase_if(lost, [&](const HostVolumeStub& volume) {
+      const auto node = std::ranges::find(nodes, volume.node_id, &NodeStatusStub::id);
+      if (node == nodes.end() || node->status == "down" || node->status == "disconnected") return false;
+      certain = certain && !volume.node_awaited;
+      if (volume.node_awaited && named.insert(node->id).second)
+        call.say("==> Waiting until node " + node->name +
+                 " answers or counts as down. If it is lost: nomad cluster remove -force " + node->name);
+      return true;
+    });
+    return certain;
+  }));
+  return lost;
+}
+
+// All begin before the first is followed: a task that is to load a dump may need the other volumes too.
+core::Result<int> restore_lost(const Call& call) {
+  TRY(const auto lost, lost_volumes(call));
+  if (lost.empty()) return call.out("No volume is on a node that is down or gone"), 0;
+  int code = 0;
+  const auto fail = [&](const std::string& name, const std::string& why) {
+    code = 1, call.err("Volume " + core::quoted(name) + ": " + why);
+  };
+  std::vector<std::pair<BackupsOf, std::string>> begun;
+  for (const auto& stub : lost) {
+    const BackupsOf volume(call, stub);
+    if (!stub.has_backups && !volume.read().ok()) {
+      fail(stub.name,
+           "it has no backups. If its node does not return, its jobs start without its data after: " +
+               core::model::volume_command("delete -type host -force", stub.ns, stub.id));
+      continue;
+    }
+    core::json::Writer body;
+    core::JsonMembers(body).add("Node", call.has("node") ? call.text("node") : core::server::kAnyNode);
+    const auto run = volume.begin(kRestoreFailing, "/restore", body.take());
+    run.ok() ? void(begun.emplace_back(volume, *run)) : fail(stub.name, run.error().detail);
+  }
+  for (const auto& [volume, run] : begun)
+    if (const auto done = follow_restore(call, volume, run); !done.ok())
+      fail(volume.name(), done.error().detail);
+  return code;
+}
+
 core::Result<int> restore_backup(Call& call) {
-  constexpr std::string_view kFailing = "Error restoring the volume";
+  if (call.has("lost") && (!call.words.empty() || call.has("backup") || call.has("cancel")))
+    return call.misused("-lost takes no volume and no backup");
+  if (call.has("lost")) return restore_lost(call);
+  if (call.words.empty()) return call.misused("Name a volume, or use -lost");
   TRY(const auto volume, BackupsOf::named(call));
   if (call.has("cancel")) return cancel_run(call, volume);
   TRY(auto all, volume.read());
@@ -246,13 +348,8 @@ core::Result<int> restore_backup(Call& call) {
     TRY(all, volume.read());
   }
   TRY(auto body, restore_request(call, all));
-  TRY(const auto run, volume.begin(kFailing, "/restore", std::move(body)));
-  if (call.has("detach"))
-    return call.out("The restore of volume " + core::quoted(volume.name()) + " has begun"), 0;
-  TRY(const auto outcome, volume.follow(kFailing, run, true));
-  call.out("Restored backup " + call.id(outcome.backup) + " of volume " + core::quoted(volume.name()));
-  if (!outcome.replaced.empty())
-    call.say("The data that it had before is in " + outcome.replaced + " until you remove it.");
+  TRY(const auto run, volume.begin(kRestoreFailing, "/restore", std::move(body)));
+  TRY(follow_restore(call, volume, run));
   return 0;
 }
 
@@ -261,7 +358,8 @@ core::Result<std::string> sealed_password_in(const Call& call, const std::string
   const auto place =
       core::client::backups::place_at_endpoint(repository, call.context.env("AWS_ENDPOINT_URL"));
   if (!place.ok()) return core::within(repository, place.error());
-  const auto region = core::client::backups::signing_region(*place, call.context.env("AWS_REGION"));
+  const auto region = core::client::backups::signing_region(
+      *place, call.context.env(call.context.env("AWS_REGION").empty() ? "AWS_DEFAULT_REGION" : "AWS_REGION"));
   const net::http::S3Access access{
       {region, call.context.env("AWS_ACCESS_KEY_ID"), call.context.env("AWS_SECRET_ACCESS_KEY")},
       call.context.env("AWS_SESSION_TOKEN")};
@@ -293,32 +391,40 @@ Commands volume_backup_commands() {
                 "The repository is the `to` of the backup block, followed by /NAMESPACE/NAME. For S3, set "
                 "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."};
   password.asks = Asks::no_agent;
-  return {{{"volume backup",
-            "Backs up a host volume now",
-            {"volume"},
-            {kDetach, kCancel, kVerbose},
-            "Makes a backup as the volume's `backup` block says, beside those of its schedule."},
-           back_up},
-          {{"volume backups",
-            "Lists the backups of a host volume",
-            {"volume"},
-            {flag("refresh", "Have the volume's node read the repository first."),
-             flag("unlock", "The same, and open the backups of a lost cluster with its recovery key."),
-             kVerbose, kJson, kTemplate}},
-           list_backups},
-          {{"volume restore",
-            "Restores a backup of a host volume",
-            {"volume", "[backup]", "[node]"},
-            {option("backup", "id", "The backup; by default the newest."),
-             option("node", "node", "The node that gets the volume; by default the one that has it."),
-             kDetach, kCancel, kVerbose},
-            "Fetches the whole backup first. Files then take the place of the volume's, while its jobs are "
-            "stopped; "
-            "the replaced files stay on the node. A dump is fed to restore_command in the running task. The "
-            "backups of "
-            "a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
-           restore_backup},
-          {std::move(password), print_backup_password}};
+  return {
+      {{"volume backup",
+        "Backs up a host volume now",
+        {"volume"},
+        {flag("take-over",
+              "Accept the repository as it is: that of a lost cluster, or a new one in the place of one that "
+              "is gone."),
+         kDetach, kCancel, kVerbose},
+        "Makes a backup as the volume's `backup` block says, beside those of its schedule."},
+       back_up},
+      {{"volume backups",
+        "Lists the backups of a host volume",
+        {"volume"},
+        {flag("refresh", "Have a node read the repository first."),
+         option("node", "node", "The same, with this node."),
+         flag("unlock", "The same, and open the backups of a lost cluster with its recovery key."),
+         flag("end", "Confirm that the backups end, after the job has lost its backup block."), kVerbose,
+         kJson, kTemplate}},
+       list_backups},
+      {{"volume restore",
+        "Restores a backup of a host volume",
+        {"[volume]", "[backup]", "[node]"},
+        {option("backup", "id", "The backup; by default the newest."),
+         option("node", "node", "The node that gets the volume; by default the one that has it."),
+         flag("lost",
+              "Restore the volumes of all nodes that are down or gone, on nodes that can run their jobs."),
+         kDetach, kCancel, kVerbose},
+        "Fetches the whole backup first. Files then take the place of the volume's, while its jobs are "
+        "stopped; "
+        "the replaced files stay on the node. A dump is fed to restore_command in the running task. The "
+        "backups of "
+        "a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
+       restore_backup},
+      {std::move(password), print_backup_password}};
 }
 
 }  // namespace cli

@@ -25,7 +25,7 @@ struct HostVolumeRequest {
 
 struct ShownHostVolume : HostVolumeStub {
   std::int64_t capacity = 0;
-  std::string host_path, failure;
+  std::string host_path, failure, hold;
   std::vector<core::model::CsiCapability> capabilities;
   std::vector<core::model::Constraint> constraints;
   std::vector<AllocStub> allocations;
@@ -35,6 +35,7 @@ struct ShownHostVolume : HostVolumeStub {
     visit("CapacityBytes", &ShownHostVolume::capacity);
     visit("HostPath", &ShownHostVolume::host_path);
     visit("Failure", &ShownHostVolume::failure);
+    visit("Hold", &ShownHostVolume::hold);
     visit("RequestedCapabilities", &ShownHostVolume::capabilities);
     visit("Constraints", &ShownHostVolume::constraints);
     visit("Allocations", &ShownHostVolume::allocations);
@@ -148,6 +149,7 @@ core::Result<std::optional<HostVolumeStub>> host_volume_named(const Call& call, 
 core::Result<int> delete_host_volume(const Call& call, const HostVolumeStub& volume) {
   auto parameters = inside(volume.ns);
   if (call.has("force")) parameters.emplace_back("force", "true");
+  if (call.has("purge")) parameters.emplace_back("purge", "true");
   const auto gone = call.api.remove(std::string(kHostVolumes) + path_id(volume.id), std::move(parameters));
   if (!gone.ok()) return core::within("Error deleting volume", gone.error());
   call.out("Successfully deleted volume \"" + volume.id + "\"!");
@@ -172,6 +174,7 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
       {"State", volume.state},
       {"Host Path", volume.host_path.empty() ? "<none>" : volume.host_path}};
   if (!volume.move.empty()) lines.emplace_back("Move", volume.move);
+  if (!volume.hold.empty()) lines.emplace_back("Held", "it " + volume.hold);
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);
   call.out(call.key_values(lines));
   if (call.has("short")) return 0;

@@ -18,6 +18,8 @@ extern const std::string_view kHostVolumeExample;
 struct HostVolumeStub {
   std::string id, name, ns, plugin_id, node_id, node_pool, state;
   std::string move = {};  // its id, while the volume is being copied to another node
+  bool has_backups = false;
+  bool node_awaited = false;  // it has not answered since the servers were restored
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &HostVolumeStub::id);
@@ -28,6 +30,8 @@ struct HostVolumeStub {
     visit("NodePool", &HostVolumeStub::node_pool);
     visit("State", &HostVolumeStub::state);
     visit("MoveID", &HostVolumeStub::move);
+    visit("HasBackups", &HostVolumeStub::has_backups);
+    visit("NodeAwaited", &HostVolumeStub::node_awaited);
   }
 };
 

@@ -3,9 +3,10 @@
 #include "cli/volume/move.h"
 
 #include "cli/commands.h"
-#include "cli/common/progress.h"
+#include "cli/common/follower.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
+#include "core/procedures/adapters.h"
 
 namespace cli {
 namespace {
@@ -14,9 +15,6 @@ using core::model::MoveStage;
 using core::model::VolumeMove;
 
 constexpr std::string_view kMoveFailing = "Error moving volume";
-constexpr core::Duration kMovePollInterval = std::chrono::milliseconds(200);
-// Long enough for an election.
-constexpr core::Duration kMoveUnseenFor = std::chrono::minutes(1);
 
 struct StartedMove {
   std::string id;
@@ -38,7 +36,7 @@ std::string stage_text(const VolumeMove& move) {
     case MoveStage::starting:
       return "Verified the copy; starting what uses " + what + " on " + move.target_name;
     case MoveStage::cleaning:
-      return "Deleting the old copy of " + what + " on " + move.source_name;
+      return "Removing the old copy of " + what + " on " + move.source_name;
     case MoveStage::done:
       return "Moved " + what + " to " + move.target_name;
     case MoveStage::undoing:
@@ -49,33 +47,30 @@ std::string stage_text(const VolumeMove& move) {
   UNREACHABLE();
 }
 
+core::Status show_move(const Call& call, const VolumeMove& move) {
+  if (move.failed()) return core::Error{core::Errc::rejected, stage_text(move)};
+  if (move.reason.empty()) return call.say(stage_text(move)), core::ok_status();
+  if (move.stage == MoveStage::done)
+    return core::Error{core::Errc::unavailable, "The move has deleted nothing in " +
+                                                    move.volumes.at(0).host_path + " on " + move.source_name +
+                                                    ": " + move.reason};
+  return core::Error{core::Errc::io, "The data is on " + move.target_name + ", but " + move.source_name +
+                                         " cannot delete the old copy, and keeps trying: " + move.reason};
+}
+
 core::Result<int> follow_move(const Call& call, const std::string& ns, const std::string& id) {
-  std::optional<MoveStage> shown;
-  auto seen_at = call.context.now();
-  TRY(poll_progress(kMovePollInterval, [&]() -> core::Result<bool> {
-    const auto move = call.read<VolumeMove>(
-        "The servers go on with the move, but this command cannot follow it; run it again",
-        "/v1/volumes/move/" + path_id(id), {{"namespace", ns}});
-    if (!move.ok() && call.context.now() - seen_at < kMoveUnseenFor) return false;
-    if (!move.ok()) return move.error();
-    seen_at = call.context.now();
-    if (move->failed()) return core::Error{core::Errc::rejected, stage_text(*move)};
-    if (move->stage == MoveStage::done && !move->reason.empty())
-      return core::Error{core::Errc::unavailable, "The move has deleted nothing in " +
-                                                      move->volumes.at(0).host_path + " on " +
-                                                      move->source_name + ": " + move->reason};
-    if (std::exchange(shown, move->stage) != move->stage) call.say(stage_text(*move));
-    if (!move->reason.empty())
-      return core::Error{core::Errc::io,
-                         "The data is on " + move->target_name + ", but " + move->source_name +
-                             " cannot delete the old copy, and keeps trying: " + move->reason};
-    if (move->stage != MoveStage::done) return false;
-    for (const auto& volume : move->volumes)
-      if (volume.plugin_id.empty())
-        call.say("The directory " + volume.host_path + " on " + move->source_name +
-                 " was registered, so it is kept.");
-    return true;
-  }));
+  VolumeMove move;
+  const auto read = [&]() -> core::Result<Procedure> {
+    TRY(move, call.read<VolumeMove>(
+                  "The servers go on with the move, but this command cannot follow it; run it again",
+                  "/v1/volumes/move/" + path_id(id), {{"namespace", ns}}));
+    return core::procedures::procedure_of(move);
+  };
+  TRY(follow_procedure(call, read, [&](const Procedure&) { return show_move(call, move); }));
+  for (const auto& volume : move.volumes)
+    if (volume.plugin_id.empty())
+      call.say("The directory " + volume.host_path + " on " + move.source_name +
+               " was registered, so it is kept.");
   return 0;
 }
 
@@ -172,7 +167,7 @@ Commands volume_move_commands() {
              flag("cancel", "Undo a move that is still copying. The volume stays where it is.")},
             "Copies a host volume to another node while its jobs run, stops them, copies the rest, and "
             "starts them "
-            "there. The source is deleted when the copy is verified. Volumes that a group uses together move "
+            "there. The source then goes to the trash. Volumes that a group uses together move "
             "together. Without a node, the servers choose one on which the jobs can run. The command only "
             "follows "
             "the move: it may be interrupted and run again."},

@@ -226,6 +226,7 @@ core::Result<int> delete_volume(Call& call) {
     return Error{Errc::not_found, "Error deleting volume: no such volume: " + call.word(0)};
   }
   if (call.has("force")) return call.misused("-force can be used only with volumes of type host");
+  if (call.has("purge")) return call.misused("-purge can be used only with volumes of type host");
   TRY(auto secrets, secrets_header(call));
   const auto gone =
       call.api.remove("/v1/volume/csi/" + path_id(call.word(0)) + "/delete", {}, std::move(secrets));
@@ -454,7 +455,8 @@ Commands volume_commands() {
         "Deletes a volume",
         {"volume"},
         {option("type", "type", "The type of volume: \"csi\" (the default) or \"host\"."), kVolumeSecret,
-         flag("force", "Delete a host volume even if its node is down. The data stays on the node.")},
+         flag("force", "Delete a host volume even if its node is down. The data stays on the node."),
+         flag("purge", "Delete a host volume's data at once, instead of moving it to the trash.")},
         "Deletes an unused volume with its data, and removes it from the cluster."},
        delete_volume},
       {{"volume detach",

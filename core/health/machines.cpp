@@ -223,11 +223,13 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
     using model::ConditionKind;
     if (condition.kind == ConditionKind::disk_full && condition.severe)
       set(CauseKind::disk_full, "its disk is nearly full, or not writable",
-          "Free space there; `nomad system gc` deletes what finished jobs have left. For a failed file "
+          "Free space there; `nomad system gc` deletes what finished jobs have left, and `nomad volume "
+          "trash` lists deleted volumes. For a failed file "
           "system, read the kernel's log.");
     else if (condition.kind == ConditionKind::disk_full || condition.kind == ConditionKind::inodes_full)
       set(CauseKind::disk_full, "its disk is nearly full",
-          "Free space there; `nomad system gc` deletes what finished jobs have left.");
+          "Free space there; `nomad system gc` deletes what finished jobs have left, and `nomad volume "
+          "trash` lists deleted volumes.");
     else if (condition.kind == ConditionKind::clock_wrong)
       set(CauseKind::clock_wrong, "its clock is wrong",
           "Run a time service on all machines: timedatectl set-ntp true");

@@ -9,9 +9,9 @@
 namespace core::health {
 
 // What a problem is about. The words are also the kinds of alerts and silences.
-enum class ObjectKind : std::uint8_t { job, node, server, backup, certificate, webhook };
-constexpr std::array<std::string_view, 6> words(ObjectKind) {
-  return {"job", "node", "server", "backup", "certificate", "webhook"};
+enum class ObjectKind : std::uint8_t { job, node, server, backup, certificate, webhook, volume, procedure };
+constexpr std::array<std::string_view, 8> words(ObjectKind) {
+  return {"job", "node", "server", "backup", "certificate", "webhook", "volume", "procedure"};
 }
 
 // warning: the work is still done. critical: it is not, or data is in danger.
@@ -68,9 +68,13 @@ enum class CauseKind : std::uint8_t {
   certificate_expiring,
   certificate_unavailable,
   host_refused,
-  webhook_refuses
+  webhook_refuses,
+  volume_missing,
+  volume_forked,
+  volume_unknown,
+  stuck
 };
-constexpr std::array<std::string_view, 47> words(CauseKind) {
+constexpr std::array<std::string_view, 51> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -118,9 +122,13 @@ constexpr std::array<std::string_view, 47> words(CauseKind) {
           "certificate_expiring",
           "certificate_unavailable",
           "host_refused",
-          "webhook_refuses"};
+          "webhook_refuses",
+          "volume_missing",
+          "volume_forked",
+          "volume_unknown",
+          "stuck"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::webhook_refuses) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::stuck) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {
@@ -128,7 +136,7 @@ struct Problem {
   // change. Other objects have one for each cause: "node/NAME/disk_full".
   std::string id = {};
   ObjectKind kind = ObjectKind::job;
-  std::string ns = {}, name = {};  // only jobs and the backups of volumes have a namespace
+  std::string ns = {}, name = {};  // only jobs, and all about volumes, have a namespace
   std::string object_id = {};      // of a node or a server
   Severity severity = Severity::warning;
   CauseKind cause = CauseKind::none;

@@ -40,6 +40,7 @@ bool concerns_cluster(const HistoryEntry& history_entry) {
 bool Sight::sees(const HistoryEntry& history_entry) const {
   if (history_entry.kind == Kind::token || history_entry.kind == Kind::setting) return askers;
   if (history_entry.kind == Kind::alert && history_entry.ns.empty()) return alerts;
+  if (history_entry.kind == Kind::volume) return !volumes_in || volumes_in(history_entry.ns);
   if (history_entry.kind == Kind::variable)
     return !variables || variables(history_entry.ns, history_entry.id);
   return history_entry.kind == Kind::node ? nodes : !jobs_in || jobs_in(history_entry.ns);

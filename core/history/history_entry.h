@@ -18,9 +18,21 @@
 namespace core::history {
 
 // The numbers of both enumerations are part of the index's format (docs/formats/history.md).
-enum class Kind : std::uint8_t { job, node, alloc, eval, deployment, variable, alert, token, setting };
-constexpr std::array<std::string_view, 9> words(Kind) {
-  return {"job", "node", "allocation", "evaluation", "deployment", "variable", "alert", "token", "setting"};
+enum class Kind : std::uint8_t {
+  job,
+  node,
+  alloc,
+  eval,
+  deployment,
+  variable,
+  alert,
+  token,
+  setting,
+  volume
+};
+constexpr std::array<std::string_view, 10> words(Kind) {
+  return {"job",      "node",  "allocation", "evaluation", "deployment",
+          "variable", "alert", "token",      "setting",    "volume"};
 }
 // The role of a history entry in the search of causes (why.h).
 enum class Turn : std::uint8_t {
@@ -38,7 +50,8 @@ struct HistoryEntry {
   Kind kind = Kind::job;
   Turn turn = Turn::detail;
   std::string id;
-  std::string name;     // of a node, of the block that posted an alert, or of a token before the change
+  std::string
+      name;  // of a node or a volume, of the block that posted an alert, or of a token before the change
   std::string ns, job;  // empty for nodes; the alert about a job has only `ns`
   std::string node;     // of an allocation, or that an evaluation is about
   std::string what;
@@ -86,7 +99,8 @@ struct Sight {
   bool askers = true;         // who asked for a change
   std::string accessor = {};  // its own requests it always sees
   std::function<bool(const std::string& ns, const std::string& path)> variables = {};  // unset: all
-  bool alerts = true;  // about anything but jobs
+  bool alerts = true;                                        // about anything but jobs
+  std::function<bool(std::string_view ns)> volumes_in = {};  // unset: in every namespace
 
   bool sees(const HistoryEntry& history_entry) const;
   // Without what is hidden. REQUIRES: sees(history entry).

@@ -4,8 +4,10 @@
 #include <map>
 
 #include "core/health/alerts.h"
+#include "core/history/procedures.h"
 #include "core/model/access/acl.h"
 #include "core/model/stored_record.h"
+#include "core/procedures/adapters.h"
 
 namespace core::history {
 namespace {
@@ -77,12 +79,15 @@ void say_alerts(std::string_view rule, const model::Record* was, const model::Re
 }  // namespace
 
 bool has_history(const model::Record& record) {
-  return record.kind == RecordKind::acl_token || is_ledger(record) || !setting_name(record).empty();
+  return record.kind == RecordKind::acl_token || record.kind == RecordKind::host_volume ||
+         procedures::may_have_procedures(record) || is_ledger(record) || !setting_name(record).empty();
 }
 
 void say_changed(const model::Record* was, const model::Record* now, HistoryEntries& out) {
   if (was == nullptr && now == nullptr) return;
   const auto& record = was != nullptr ? *was : *now;
+  if (record.kind == RecordKind::host_volume) return say_volume(was, now, out);
+  if (procedures::may_have_procedures(record)) return say_procedures(was, now, out);
   if (is_ledger(record))
     return say_alerts(std::string_view(record.name).substr(health::kLedgerRecords.size()), was, now, out);
   auto& one = out.emplace_back();

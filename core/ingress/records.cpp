@@ -9,8 +9,7 @@
 namespace core::ingress {
 namespace {
 
-constexpr std::string_view kClaimRecords = "ingress/job/", kOrderedRecords = "ingress/certificate/",
-                           kOwnRecords = "ingress/own/";
+constexpr std::string_view kClaimRecords = "ingress/job/", kOwnRecords = "ingress/own/";
 
 template <class T>
 model::Record as_record(const model::RecordKey& key, const T& value) {

@@ -15,7 +15,7 @@
 
 namespace core::ingress {
 
-inline constexpr std::string_view kRecords = "ingress/";
+inline constexpr std::string_view kRecords = "ingress/", kOrderedRecords = "ingress/certificate/";
 inline const model::RecordKey kSettingsRecord{model::RecordKind::cluster, "ingress/settings"};
 // Each write of the leader's duty changes this record, on condition that no other has since it looked. So
 // does each removal of a record, which leaves no other index behind.

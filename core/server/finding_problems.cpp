@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "core/ingress/report.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
+#include "core/server/procedures/stuck.h"
 #include "core/server/state.h"
 #include "core/server/volume_backups/problems.h"
+#include "core/server/volume_copies/problems.h"
 
 namespace core::server {
 namespace {
@@ -64,21 +67,31 @@ void look_at_certificates(State& s) {
   s.duties->problems.report(ProblemPart::certificates, std::move(found), next, s.now, s.wall);
 }
 
+void look_at_volumes(State& s) {
+  auto [found, next] = volume_backup_problems(*s.view, s.wall);
+  if (model::cluster_level(*s.view) >= kLevel5) {
+    for (auto& one : copy_problems(*s.view)) found.push_back(std::move(one));
+    for (auto& one : stuck_procedures(*s.view, s.wall)) found.push_back(std::move(one));
+  }
+  s.duties->problems.report(ProblemPart::volumes, std::move(found), std::min(next, kQuietLooksApart), s.now,
+                            s.wall);
+}
+
 void propose_records(State& s, model::RecordsChanged event) {
   if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
 }
 
 }  // namespace
 
-void advance_problems(State& s) {
+void advance_health(State& s, Output&) {
+  propose_records(s, s.duties->health.advance(*s.view, s.now, s.wall, s.duties->problems));
+}
+
+void advance_problems(State& s, Output&) {
   auto& duties = *s.duties;
-  propose_records(s, duties.health.advance(*s.view, s.now, s.wall, duties.problems));
   if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
   if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
-  if (duties.problems.is_due(ProblemPart::volumes, s.now)) {
-    auto backups = volume_backup_problems(*s.view, s.wall);
-    duties.problems.report(ProblemPart::volumes, std::move(backups.found), backups.next, s.now, s.wall);
-  }
+  if (duties.problems.is_due(ProblemPart::volumes, s.now)) look_at_volumes(s);
   propose_records(s, duties.problems.advance(*s.view, s.now, s.wall));
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/model/alloc/absence.h"
-#include "core/model/node/last_drain.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/state.h"
 
@@ -123,84 +122,6 @@ void cancel_duplicates(State& s) {
   if (!event.evals.empty()) propose(s, std::move(event));
 }
 
-// The details of a drain's event replace those of the events before, so the operator's are repeated.
-void end_drain(State& s, const NodeId& node, const std::string& left_behind) {
-  model::NodeDrainChanged event{.node = node,
-                                .drain = std::nullopt,
-                                .mark_eligible = false,
-                                .event = "Node drain complete",
-                                .evals = {}};
-  if (left_behind.empty()) {
-    LOG(s.log, info, "node drain complete", {"node_id", node});
-    return propose(s, std::move(event));
-  }
-  LOG(s.log, warn, "node drain ended before its hand-over", {"node_id", node}, {"left_behind", left_behind});
-  if (model::cluster_level(*s.view) >= kLevel2) {
-    if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
-    event.meta[model::kLeftBehind] = left_behind;
-  }
-  propose(s, std::move(event));
-}
-
-void advance_drains(State& s) {
-  auto step = s.duties->drainer.advance(*s.view, s.now, s.wall);
-  auto context = setting(s);
-  if (!step.migrate.empty()) {
-    std::map<model::JobKey, model::JobPtr> jobs;
-    for (const auto& [id, transition] : step.migrate)
-      if (const auto alloc = s.view->alloc(id)) jobs.emplace(alloc->job_key(), alloc->job);
-    model::AllocTransitionsSet event{.allocs = std::move(step.migrate), .evals = {}};
-    for (const auto& [key, job] : jobs)
-      event.evals.push_back(make_eval(*job, model::trigger::kNodeDrain, context));
-    propose(s, std::move(event));
-  }
-  for (const auto& node : step.done) end_drain(s, node, step.left_behind[node]);
-}
-
-void advance_volume_moves(State& s) {
-  auto context = setting(s);
-  for (auto& step : s.duties->volume_moves.advance(context, s.now)) propose(s, std::move(step));
-}
-
-model::DeploymentStatusSet failure_of(const leader::Deployments::Failure& failure) {
-  return {.deployment = failure.deployment,
-          .status = model::DeploymentStatus::failed,
-          .description = failure.why,
-          .revert = failure.revert,
-          .evals = {}};
-}
-
-// Each step of a deployment comes with a new evaluation of its job.
-void advance_deployments(State& s) {
-  auto step = s.duties->deployments.advance(*s.view, s.now, s.wall);
-  auto context = setting(s);
-  const auto evals_of = [&](const DeploymentId& id) {
-    std::vector<model::Evaluation> out;
-    const auto deployment = s.view->deployment(id);
-    const auto job = deployment ? s.view->job(deployment->job_key()) : nullptr;
-    if (!job) return out;
-    out.push_back(make_eval(*job, model::trigger::kDeploymentWatcher, context));
-    out.back().deployment_id = id;
-    return out;
-  };
-  model::EvalsUpdated evaluated;
-  for (const auto& id : step.evaluate)
-    for (auto& eval : evals_of(id)) evaluated.evals.push_back(std::move(eval));
-  if (!evaluated.evals.empty()) propose(s, std::move(evaluated));
-  for (auto& [id, allocs] : step.reschedule)
-    propose(s, model::AllocTransitionsSet{.allocs = std::move(allocs), .evals = evals_of(id)});
-  for (const auto& id : step.promote) {
-    LOG(s.log, info, "promoting a deployment automatically", {"deployment_id", id});
-    propose(s, model::DeploymentPromoted{.deployment = id, .groups = {}, .evals = evals_of(id)});
-  }
-  for (const auto& failure : step.fail) {
-    LOG(s.log, warn, "deployment failed", {"deployment_id", failure.deployment}, {"reason", failure.why});
-    auto event = failure_of(failure);
-    event.evals = evals_of(failure.deployment);
-    propose(s, std::move(event));
-  }
-}
-
 void enqueue_collection(State& s, const std::string& kind) {
   model::Evaluation eval;
   eval.id = EvalId{make_uuid(s.rng)};
@@ -210,33 +131,6 @@ void enqueue_collection(State& s, const std::string& kind) {
   eval.job_id = JobId{kind};
   eval.create_index = eval.modify_index = s.view->index();
   s.duties->broker.enqueue(std::make_shared<const model::Evaluation>(std::move(eval)), s.now, s.wall);
-}
-
-void launch_periodic(State& s) {
-  auto context = setting(s);
-  for (const auto& due : s.duties->launches.take_due(s.now, s.wall))
-    if (const auto job = s.view->job(due.job)) propose(s, make_launch(*job, due.planned, false, context));
-}
-
-void release_csi_claims(State& s) {
-  model::CsiVolumesChanged event;
-  event.released = s.duties->csi_claims.take_due(*s.view, s.now, s.wall);
-  if (!event.released.empty()) propose(s, std::move(event));
-}
-
-void address_names(State& s) {
-  auto& addresses = s.duties->name_addresses;
-  const bool starved = addresses.starved() > 0;
-  auto event = addresses.advance(s.names, s.now);
-  if (!starved && addresses.starved() > 0)
-    LOG(s.log, error, "the cluster network has no free address for the names of new groups and services");
-  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
-}
-
-void advance_ingress(State& s) {
-  if (!s.duties->ingress.due(s.now)) return;
-  auto context = setting(s);
-  for (auto& event : s.duties->ingress.advance(context, s.log, s.now)) propose(s, std::move(event));
 }
 
 void raise_level(State& s) {
@@ -278,22 +172,8 @@ void begin_duties(State& s) {
   });
   duties.heartbeats.expect(expected_nodes(*s.view, s.config.restore_heartbeat_ttl, s.wall), s.now);
   update_suspects(s);
-  duties.drainer.rebuild(*s.view);
-  duties.deployments.rebuild(*s.view);
-  duties.health.rebuild(*s.view, s.now);
-  duties.problems.rebuild(*s.view, s.now, s.wall);
   duties.began = s.now;
-  duties.removals.rebuild(*s.view, s.now);
-  duties.volume_backups.rebuild(*s.view, s.now);
-  duties.images.rebuild(*s.view, s.now);
-  duties.subnets.rebuild(*s.view, s.config.network_range, s.now);
-  duties.ingress.rebuild(*s.view, s.now);
-  duties.volume_moves.rebuild(*s.view, s.now);
-  duties.launches.rebuild(*s.view, s.wall);
-  duties.csi_claims.rebuild(*s.view, s.now);
-  duties.variable_locks.rebuild(*s.view, s.now);
-  duties.roll_call.rebuild(*s.view, s.now);
-  duties.name_addresses.rebuild(s.names, *s.view, s.now);
+  for (const auto& duty : all_duties()) duty.rebuild(s);
   s.alerts.rebuild();
 }
 
@@ -363,7 +243,7 @@ void welcome_back(State& s, const std::set<NodeId>& nodes) {
   if (!event.nodes.empty()) propose(s, std::move(event));
 }
 
-void advance_duties(State& s) {
+void advance_duties(State& s, Output& out) {
   if (!s.duties) return;
   auto& duties = *s.duties;
   raise_level(s);
@@ -383,37 +263,8 @@ void advance_duties(State& s) {
   give_up_failed(s);
   cancel_superseded(s);
   cancel_duplicates(s);
-  advance_drains(s);
-  advance_volume_moves(s);
-  advance_deployments(s);
-  launch_periodic(s);
-  advance_ingress(s);
-  for (auto& event : duties.images.advance(*s.view, s.now)) propose(s, std::move(event));
-  if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
-  auto for_backups = setting(s);
-  for (auto& step : duties.volume_backups.advance(for_backups, s.now)) propose(s, std::move(step));
-  advance_problems(s);
-  release_csi_claims(s);
-  address_names(s);
-  if (auto peers = duties.subnets.advance(*s.view, s.now)) propose(s, std::move(*peers));
-  if (auto called = duties.roll_call.advance(*s.view, s.now)) propose(s, std::move(*called));
-  for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
-}
-
-// No driver waits for the ticket 0.
-void advance_removals(State& s, Output& out) {
-  if (!s.duties || !s.duties->removals.due(s.now)) return;
-  auto context = setting(s);
-  auto actions = s.duties->removals.advance(s.raft.status(), context, s.now);
-  for (auto& event : actions.events) propose(s, std::move(event));
-  if (actions.take_vote) {
-    LOG(s.log, info, "removing a server from the Raft configuration", {"id", *actions.take_vote});
-    step_raft(s, raft::PeerChangeAsked{raft::RemovePeer{*actions.take_vote}, 0}, out);
-  }
-  if (actions.hand_over) {
-    LOG(s.log, info, "this server is being removed: handing over the leadership");
-    step_raft(s, raft::TransferAsked{std::nullopt, 0}, out);
-  }
+  for (const auto& duty : all_duties())
+    if (s.duties) duty.advance(s, out);
 }
 
 std::optional<Instant> next_duty(const State& s) {
@@ -421,19 +272,9 @@ std::optional<Instant> next_duty(const State& s) {
   const auto& duties = *s.duties;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
-  next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
-  next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
-  next = earlier(next, earlier(duties.problems.next_deadline(), duties.volume_backups.next_deadline()));
-  next = earlier(next, duties.name_addresses.next_deadline());
-  next = earlier(next, duties.images.next_deadline());
-  next = earlier(next, duties.subnets.next_deadline());
-  next = earlier(next, duties.ingress.next_deadline());
-  next = earlier(next, duties.volume_moves.next_deadline());
+  next = earlier(next, duties.gc.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
-  next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
-  next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));
-  next = earlier(
-      next, earlier(duties.launches.next_deadline(s.now, s.wall), duties.variable_locks.next_deadline()));
+  for (const auto& duty : all_duties()) next = earlier(next, duty.next_deadline(s));
   return earlier(next, duties.blocked.size() > 0 ? std::optional(duties.retry_max_plans_at) : std::nullopt);
 }
 

@@ -99,6 +99,7 @@ void Proposals::on_refused(const raft::Refused& refused, std::vector<Reply>& rep
   if (it == waiting_.end()) return;
   forget(it->second);
   if (it->second.ticket != 0) replies.push_back({it->second.ticket, refused.error});
+  if (it->second.on_outcome) it->second.on_outcome(false);
   if (it->second.lease) refused_.push_back(std::move(*it->second.lease));
   waiting_.erase(it);
 }
@@ -110,6 +111,7 @@ void Proposals::on_applied(const AppliedEntry& entry, std::vector<Reply>& replie
   appended_.erase(it);
   forget(pending);
   if (pending.lease) settled_.push_back(std::move(*pending.lease));
+  if (pending.on_outcome) pending.on_outcome(id == entry.id && entry.outcome.ok());
   if (pending.ticket == 0) return;
   // Another leader's entry took the place of ours: ours is gone for good.
   if (id != entry.id)

@@ -39,6 +39,8 @@ class Proposals {
     RequestId request = {};  // unset: the caller will not repeat it
     model::JobPtr job = {};  // see each_job()
     model::Origin origin = {};
+    // Tells a duty whether the event was applied. Not called if the leadership is lost first.
+    std::function<void(bool)> on_outcome = {};
   };
 
   // Queues an event for the next raft::Proposed. Errc::busy when too many are in flight.

@@ -189,6 +189,12 @@ void keep_blocked(State& s, const model::EvalPtr& eval) {
   if (auto again = s.duties->blocked.block(eval)) enqueue(s, std::move(*again));
 }
 
+void on_csi_change(State& s, const model::Change& change) {
+  if (!s.duties->csi_claims.on_change(change, s.now)) return;
+  if (const auto* freed = change.fact.get_if<model::RecordChanged>()) claim_freed_volume(s, *freed->record);
+  for (auto& eval : s.duties->blocked.unblock_escaped(change.index)) enqueue(s, std::move(eval));
+}
+
 void on_applied(State& s, Applied input, Output& out) {
   ASSERT(input.view != nullptr);
   ASSERT(input.view->index() >= s.view->index());
@@ -225,24 +231,8 @@ void on_applied(State& s, Applied input, Output& out) {
       change.fact.visit(React{s, change.index});
       if (const auto* changed = change.fact.get_if<model::AllocChanged>())
         spoke.insert(changed->alloc->node_id);
-      s.duties->drainer.on_change(change);
-      s.duties->deployments.on_change(change);
-      s.duties->health.on_change(change, s.now);
+      for (const auto& duty : all_duties()) duty.on_change(s, change);
       s.alerts.on_change(change);
-      s.duties->problems.on_change(change, s.now, s.wall);
-      s.duties->removals.on_change(change, s.now);
-      s.duties->volume_backups.on_change(change, s.now);
-      s.duties->images.on_change(change, s.now);
-      s.duties->subnets.on_change(change, s.now);
-      if (s.duties->ingress.on_change(change, s.now))
-        s.duties->problems.look_at(leader::ProblemTracker::Part::certificates, s.now + 500ms);
-      s.duties->volume_moves.on_change(change, s.now);
-      s.duties->launches.on_change(change, s.wall);
-      s.duties->variable_locks.on_change(change, s.now);
-      if (!s.duties->csi_claims.on_change(change, s.now)) continue;
-      if (const auto* freed = change.fact.get_if<model::RecordChanged>())
-        claim_freed_volume(s, *freed->record);
-      for (auto& eval : s.duties->blocked.unblock_escaped(change.index)) enqueue(s, std::move(eval));
     }
     wake_waiting(s, input.changes);
     welcome_back(s, spoke);

@@ -8,6 +8,7 @@
 #include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
+#include "core/model/volume/copies.h"
 #include "core/model/volume/volume_move.h"
 
 namespace core::server {
@@ -94,6 +95,8 @@ struct Touch {
     }
     if (const auto* backups = model::contents_of<model::VolumeBackups>(r))
       for (const auto& node : backups->nodes) add(Topic::assignment, node.text);
+    if (const auto* copies = model::contents_of<model::NodeCopies>(r))
+      add(Topic::assignment, copies->node.text);
     if (r.kind == model::RecordKind::host_volume)
       add(Topic::assignment, model::volume_or_failed<model::MadeVolume>(r).node.text);
     if (const auto* move = model::contents_of<model::VolumeMove>(r))

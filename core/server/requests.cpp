@@ -191,7 +191,8 @@ void on_disk_full(State& s, const DiskFull& input, Output& out) {
 
 namespace {
 
-void propose_whole(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
+void propose_whole(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease,
+                   const std::function<void(bool)>& on_outcome = {}) {
   const char* const name = model::name_of(event);
   const bool urgent = !event.is<model::EvalsUpdated>();
   // If there are too many proposals already, or a server cannot apply this one yet, the duty proposes the
@@ -199,13 +200,15 @@ void propose_whole(State& s, model::Event event, std::optional<Proposals::LeaseR
   auto added =
       s.restoring ? Status(Error{Errc::busy, "a snapshot is being restored"}) : s.levels.check(event);
   if (added.ok())
-    added = s.proposals.add(std::move(event), s.wall, {.ticket = 0, .answer = {}, .lease = lease});
+    added = s.proposals.add(std::move(event), s.wall,
+                            {.ticket = 0, .answer = {}, .lease = lease, .on_outcome = on_outcome});
   if (urgent)
     s.proposals_urgent = true;
   else
     s.proposals_due = s.proposals_due.value_or(s.now + kPatience);
   if (added.ok()) return;
   LOG(s.log, warn, "cannot propose", {"event", name}, {"error", added.error()});
+  if (on_outcome) on_outcome(false);
   if (!lease) return;
   s.duties->check.settle(lease->plan);
   s.duties->broker.nack(lease->eval, lease->token, s.now);
@@ -216,6 +219,14 @@ void propose_whole(State& s, model::Event event, std::optional<Proposals::LeaseR
 void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
   if (lease) return propose_whole(s, std::move(event), lease);
   for (auto& part : in_parts(std::move(event))) propose_whole(s, std::move(part), std::nullopt);
+}
+
+// The agenda outlives the proposals: see drop_duties() and renew_duties().
+void propose(State& s, Agenda& agenda, std::vector<Proposal> proposals) {
+  for (auto& one : proposals)
+    propose_whole(s, std::move(one.event), std::nullopt, [&s, &agenda, subject = one.subject](bool applied) {
+      agenda.on_outcome(subject, applied, s.now);
+    });
 }
 
 void name_child(Result<Answer>& answer, const model::StateView& view) {

@@ -139,8 +139,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
   for (const auto ticket : s.reads.take_expired(now)) out.woken.push_back(ticket);
   if (s.loading) advance_loading(s, out);
   if (!s.restoring) {
-    advance_removals(s, out);
-    advance_duties(s);
+    advance_duties(s, out);
     advance_alerts(s, out);
     submit_plans(s);
   }

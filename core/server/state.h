@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
@@ -32,13 +33,14 @@
 #include "core/server/loading.h"
 #include "core/server/mesh/subnets.h"
 #include "core/server/names/name_addresses.h"
+#include "core/server/procedures/runner.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/removal/removals.h"
 #include "core/server/server.h"
 #include "core/server/server_levels.h"
 #include "core/server/volume_backups/schedule.h"
-#include "core/server/volume_moves/move_duty.h"
+#include "core/server/volume_copies/adopter.h"
 
 namespace core::server {
 
@@ -69,13 +71,12 @@ struct Duties {
   std::shared_ptr<const sched::Roster> roster = {};  // that a worker has used last
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
-  Removals removals = {};
+  ProcedureRunner procedures = {};
   BackupSchedule volume_backups = {};
   IngressDuty ingress = {};
   Subnets subnets = {};
-  MoveDuty volume_moves = {};
+  Adopter adopter = {};
   std::optional<Instant> rebalance_at = {};
-  CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
   NameAddresses name_addresses = {};
@@ -136,6 +137,8 @@ void on_disk_full(State& s, const DiskFull& input, Output& out);
 // for another write to share its disk sync: else a lone client that makes one write after the other would pay
 // two syncs for each.
 void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease = {});
+// The same for a duty that awaits the outcome.
+void propose(State& s, Agenda& agenda, std::vector<Proposal> proposals);
 // Sets `job_id` in the answer to a repeated request. The stored outcome has only the evaluation, and that
 // names the job that was dispatched.
 void name_child(Result<Answer>& answer, const model::StateView& view);
@@ -146,6 +149,7 @@ void step_raft(State& s, const raft::Input& input, Output& out);
 // reactions.cpp
 // Keeps a blocked evaluation until there is room, or until the jobs are as far that it waits for.
 void keep_blocked(State& s, const model::EvalPtr& eval);
+void on_csi_change(State& s, const model::Change& change);
 void on_applied(State& s, Applied input, Output& out);
 
 // scheduling.cpp
@@ -162,7 +166,8 @@ std::optional<Instant> next_hand_out(const State& s);
 
 // finding_problems.cpp
 // Judges the jobs, nodes and servers that are due, and stores what has changed.
-void advance_problems(State& s);
+void advance_health(State& s, Output&);
+void advance_problems(State& s, Output&);
 void on_dismissed(State& s, const ServerDismissed& input);
 void on_certificate(State& s, CertificateRead input);
 
@@ -176,10 +181,17 @@ void drop_duties(State& s, Output& out);
 void welcome_back(State& s, const std::set<NodeId>& nodes);
 // Tells the heartbeat tracker which nodes are probably dead. Does nothing on a follower.
 void update_suspects(State& s);
-// Does what is due by time.
-void advance_duties(State& s);
-// Takes the next steps of removals. One of them may end this server's leadership.
-void advance_removals(State& s, Output& out);
+// Does what is due by time. That may end this server's leadership.
+void advance_duties(State& s, Output& out);
 std::optional<Instant> next_duty(const State& s);
+
+// duties/list.cpp: a duty that follows the state.
+struct Duty {
+  void (*rebuild)(State&);
+  void (*on_change)(State&, const model::Change&);
+  void (*advance)(State&, Output&);
+  std::optional<Instant> (*next_deadline)(const State&);
+};
+std::span<const Duty> all_duties();
 
 }  // namespace core::server

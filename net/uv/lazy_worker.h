@@ -18,10 +18,10 @@ class LazyWorker {
   // `done` is called once, after this call has returned, unless the worker is destroyed first.
   template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
   void submit(Work work, std::type_identity_t<Done<T>> done) {
-    if (!worker_) worker_.emplace(loop_, options_);
-    const auto queued = worker_->submit(std::move(work), done);
+    const auto queued = started().submit(std::move(work), done);
     if (!queued.ok()) loop_.defer(lifetime_.guard([done, queued] { done(queued.error()); }));
   }
+  Worker& started() { return worker_ ? *worker_ : worker_.emplace(loop_, options_); }
 
  private:
   Loop& loop_;

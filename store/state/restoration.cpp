@@ -61,6 +61,7 @@ Result<std::shared_ptr<const model::StateView>> check_restorable(Connection& ima
   if (page != kPageBytes)
     return Error{Errc::corrupt, "its pages are not of " + std::to_string(kPageBytes) + " bytes"};
   TRY(migrate(image));
+  TRY(image.execute("DROP VIEW IF EXISTS procedures"));  // it comes back with the feature level
   TRY(check_schema(image));
   model::Cluster cluster;
   Books books;

@@ -274,7 +274,9 @@ def lost_cluster(results: Results) -> None:
     results.check(code == 1 and 'does not open' in said, f'another recovery key ends with {code}: {said}')
     two.ok(f'NOMAD_RECOVERY_KEY={key} nomad volume restore db')
     results.check(rows_on(two) == saved, 'the new cluster does not have the rows')
-    two.ok('nomad volume backup db')
+    code, said = two.run('nomad volume backup db')
+    results.check(code == 1 and 'only reads it' in said, f'a backup to the repository of another cluster ends with {code}: {said}')
+    two.ok('nomad volume backup -take-over db')
     # Without any cluster.
     dump = two.ok(f"""export {S3_KEYS} RESTIC_REPOSITORY=s3:http://{SWITCH}:9000/bucket/volumes/default/db NOMAD_ADDR=http://127.0.0.1:1
         RESTIC_PASSWORD=$(NOMAD_RECOVERY_KEY={other_key} nomad volume backup-password $RESTIC_REPOSITORY) restic dump --tag complete latest /dump""")

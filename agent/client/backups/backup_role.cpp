@@ -3,14 +3,10 @@
 
 #include <algorithm>
 
-#include "core/server/commands/volume_backup_api.h"
-
 namespace agent::client {
 namespace {
 
 namespace backups = core::client::backups;
-
-constexpr core::Duration kBackupAnswerTime = std::chrono::seconds(30);
 
 // The host volumes of a task by name, each with whether the task may write to it. A task that cannot mount
 // volumes may use those of its group by their paths.
@@ -48,16 +44,16 @@ BackupRole::Options backup_options(const config::Config& config) {
                                             : client.volume_backup_dirs};
 }
 
-BackupRole::BackupRole(net::uv::Loop& loop, Options options, ServerLink& link, const core::Logger& logger)
-    : loop_(loop),
+BackupRole::BackupRole(VolumeTools& tools, Options options, const core::Logger& logger)
+    : loop_(tools.loop),
       options_(std::move(options)),
-      link_(link),
+      tools_(tools),
       log_(logger.named("volume_backups")),
-      pauses_(loop, options_.state),
+      pauses_(loop_, options_.state),
       gate_([this](const core::client::TaskId& task) { return may_start(task); }),
-      disk_(loop, {.name = "restores"}),
-      waits_(loop, {.name = "backups", .threads = 4}),
-      machine_(loop, [this](backups::Output& out) { carry_out(out); }) {}
+      disk_(tools.worker),
+      waits_(loop_, {.name = "backups", .threads = 4}),
+      machine_(loop_, [this](backups::Output& out) { carry_out(out); }) {}
 
 MakeStep BackupRole::step() {
   return [this](TaskSpec& spec, const SetupOutlets& outlets) {
@@ -76,8 +72,6 @@ bool BackupRole::may_start(const core::client::TaskId& task) const {
 
 void BackupRole::serve(NodeDriver& node) {
   node_ = &node;
-  link_.follow_backups(
-      lifetime_.guard([this](const std::string& stamp) { machine_.tell(backups::Hinted{stamp}); }));
   node.follow_tasks(lifetime_.guard([this](const core::client::TaskTransition& transition) {
     if (holds_.empty() || transition.kind != core::client::TaskTransition::Kind::started) return;
     backups::WriterStarted started{transition.alloc->ns, {}};
@@ -85,7 +79,6 @@ void BackupRole::serve(NodeDriver& node) {
       if (writes) started.volumes.insert(name);
     machine_.tell(std::move(started));
   }));
-  if (has_workplaces(options_.volumes.volumes)) machine_.tell(backups::FoundWorkplaces{});
 }
 
 // An allocation that has yet to start a task counts too, since a restore must wait for it.
@@ -124,6 +117,7 @@ void BackupRole::carry_out(backups::Output& out) {
   for (const auto& run : out.released) {
     pauses_.thaw(run);
     holds_.erase(run);
+    held_passes_.erase(run);
   }
   if (!out.released.empty()) loop_.defer(lifetime_.guard([this] { gate_.look(); }));
   for (const auto call : out.calls.cancelled) running_.erase(call);
@@ -150,17 +144,11 @@ void BackupRole::start(core::CallId call, const backups::Request& request) {
     if (!report.error.empty())
       LOG(log_, warn, "a backup or restore has failed", {"volume", report.volume},
           {"stage", core::to_word(report.stage)}, {"error", report.error});
-    link_.ask(core::server::ReportVolumeBackup{{}, {}, report}, kBackupAnswerTime,
-              [reply](const core::Result<core::Bytes>& body) {
-                body.ok() ? reply(backups::Response()) : reply(body.error());
-              });
+    tools_.report(report, machine_.reply_to<backups::Replied>(call));
   } else {
-    link_.ask(
-        core::server::FetchBackupOrders{}, kBackupAnswerTime, [reply](const core::Result<core::Bytes>& body) {
-          auto orders =
-              body.ok() ? core::from_json<backups::Orders>(*body, {.bytes = body->size()}) : body.error();
-          orders.ok() ? reply(backups::Response(std::move(*orders))) : reply(orders.error());
-        });
+    const auto pass = held_passes_[std::get<backups::Measure>(request).run].lock();
+    machine_.reply_to<backups::Replied>(call)(pass ? pass->progress()
+                                                   : core::Error{core::Errc::not_found, "restic has ended"});
   }
 }
 

@@ -10,7 +10,7 @@
 #include "agent/client/backups/repository.h"
 #include "agent/client/backups/restic_process.h"
 #include "agent/client/backups/volume_files.h"
-#include "agent/client/host_volumes/volume_plugins.h"
+#include "agent/client/host_volumes/volume_tools.h"
 #include "agent/client/launch_gate.h"
 #include "agent/client/node_driver.h"
 #include "agent/config/config.h"
@@ -27,13 +27,16 @@ class BackupRole {
     VolumePlaces volumes;
     std::vector<std::string> allowed;  // see BackupPlaces
   };
-  // `link` must outlive the object.
-  BackupRole(net::uv::Loop& loop, Options options, ServerLink& link, const core::Logger& logger);
+  // `tools` must outlive the object.
+  BackupRole(VolumeTools& tools, Options options, const core::Logger& logger);
 
   // Holds back the start of a task during the last pass over a volume to which it writes.
   MakeStep step();
   // `node` must outlive the object, and start no task after the object's end.
   void serve(NodeDriver& node);
+  void follow(const core::model::NodeOrders& orders) {
+    machine_.tell(core::client::backups::Listed{orders.backups, orders.has_all_backups});
+  }
 
  private:
   using Work = core::client::backups::Work;
@@ -67,16 +70,17 @@ class BackupRole {
 
   net::uv::Loop& loop_;
   Options options_;
-  ServerLink& link_;
+  VolumeTools& tools_;
   core::Logger log_;
   NodeDriver* node_ = nullptr;
   bool sparse_ = false;  // as the last probe has found
   Pauses pauses_;
   std::map<std::string, core::client::backups::OrderPtr> holds_;  // by run
   LaunchGate gate_;
-  net::uv::LazyWorker disk_;   // one thread, so that a sweep never overtakes the work of its run
+  net::uv::LazyWorker& disk_;  // one thread, so that a sweep never overtakes the work of its run
   net::uv::LazyWorker waits_;  // for the place of the backups, and for syncs
-  std::map<core::CallId, std::shared_ptr<void>> running_;  // destroying an entry ends its processes
+  std::map<core::CallId, std::shared_ptr<void>> running_;            // destroying an entry ends its processes
+  std::map<std::string, std::weak_ptr<ResticProcess>> held_passes_;  // by run
   net::uv::StepDriver<core::client::backups::BackupRunner> machine_;
   net::uv::Lifetime lifetime_;
 };

@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <span>
 
+#include "agent/client/executor/inherited.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
@@ -24,6 +25,7 @@ namespace {
 constexpr std::uint64_t kReadFile = LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE;
 constexpr std::uint64_t kReadAll = kReadFile | LANDLOCK_ACCESS_FS_READ_DIR;
 constexpr std::uint64_t kEveryAccess = (LANDLOCK_ACCESS_FS_REFER << 1) - 1;
+constexpr int kResticOomScore = 500;    // the kernel ends a backup before the database
 constexpr long kLandlockWithLinks = 2;  // the first version forbids hard links between directories
 
 core::Status allow_beneath(int ruleset, const core::Result<paths::Descriptor>& file, bool writes) {
@@ -105,6 +107,7 @@ int run_confined(int argc, char** argv) {
     std::fputs("nomad executor is started by the agent, not by hand\n", stderr);
     return 1;
   }
+  shed_privileged_treatment(kResticOomScore);
   char** const program = &*(end + 1);
   const auto confined = confine_to({words.begin() + 2, end}, program[0]);
   if (confined.ok()) ::execv(program[0], program);

@@ -32,9 +32,11 @@ core::Result<BackupPlace> ordered_place(const BackupOrder& order) {
 
 core::Result<net::http::S3Access> s3_access(const BackupOrder& order, const BackupPlace& place) {
   const auto item = [&](const char* name) { return s3_setting(order, name); };
-  net::http::S3Access access{{core::client::backups::signing_region(place, item("AWS_REGION")),
-                              item("AWS_ACCESS_KEY_ID"), item("AWS_SECRET_ACCESS_KEY")},
-                             item("AWS_SESSION_TOKEN")};
+  net::http::S3Access access{
+      {core::client::backups::signing_region(
+           place, item(item("AWS_REGION").empty() ? "AWS_DEFAULT_REGION" : "AWS_REGION")),
+       item("AWS_ACCESS_KEY_ID"), item("AWS_SECRET_ACCESS_KEY")},
+      item("AWS_SESSION_TOKEN")};
   if (access.keys.id.empty() || access.keys.secret.empty())
     return core::invalid(
         fmt::format("the credentials for S3 are missing: nomad var put {}{} AWS_ACCESS_KEY_ID=... "
@@ -63,6 +65,19 @@ core::Result<std::optional<std::string>> read_in_repository(const BackupOrder& o
   auto text = posix::read_file(repository_directory(order) + "/" + name);
   if (!text.ok() && text.error().code != core::Errc::not_found) return text.error();
   return text.ok() ? std::optional(std::move(*text)) : std::nullopt;
+}
+
+core::Status write_in_repository(const BackupOrder& order, const std::string& name, const std::string& text) {
+  TRY(const auto place, ordered_place(order));
+  if (place.is_s3()) {
+    TRY(const auto access, s3_access(order, place));
+    TRY(net::http::put_s3_object(object_url(order, place, access, name), access, text));
+  } else {
+    TRY(posix::replace_file(repository_directory(order), name, text, true));
+  }
+  TRY(const auto stored, read_in_repository(order, name));
+  if (stored == text) return core::ok_status();
+  return core::Error{core::Errc::corrupt, "the repository's file " + name + " differs when it is read back"};
 }
 
 // The path with the links of its existing part resolved, and a final slash.
@@ -128,24 +143,23 @@ core::Result<core::client::backups::Repository> probe_repository(const BackupOrd
   if (!config) return core::client::backups::Repository{};
   TRY(const auto sealed, read_in_repository(order, core::model::kRecoveryKeyFile));
   const auto text = std::string(core::ascii::trim(sealed.value_or("")));
-  return core::client::backups::Repository{true, core::from_base64(text) ? text : ""};
+  core::client::backups::Repository out{true, core::from_base64(text) ? text : ""};
+  TRY(const auto claim, read_in_repository(order, core::model::kOwnerFile));
+  if (claim) {
+    const auto owner = core::from_json<core::model::RepositoryOwner>(*claim);
+    out.owner = owner.ok() ? *owner : core::model::RepositoryOwner{};  // a damaged file is nobody's
+  }
+  return out;
 }
 
-core::Status store_recovery_file(const BackupOrder& order, const std::string& password) {
+core::Status store_own_files(const core::client::backups::Work& work) {
+  const auto& order = *work.order;
+  if (!work.owner.cluster.empty())
+    TRY(write_in_repository(order, core::model::kOwnerFile, core::to_json(work.owner) + "\n"));
   if (order.run.recovery.empty()) return core::ok_status();
-  TRY(const auto sealed, net::secure::seal_box(core::from_base64(order.run.recovery).value_or(""), password));
-  const auto text = core::to_base64(sealed) + "\n";
-  TRY(const auto place, ordered_place(order));
-  if (place.is_s3()) {
-    TRY(const auto access, s3_access(order, place));
-    TRY(net::http::put_s3_object(object_url(order, place, access, core::model::kRecoveryKeyFile), access,
-                                 text));
-  } else {
-    TRY(posix::replace_file(repository_directory(order), core::model::kRecoveryKeyFile, text, true));
-  }
-  TRY(const auto stored, read_in_repository(order, core::model::kRecoveryKeyFile));
-  if (stored == text) return core::ok_status();
-  return core::Error{core::Errc::corrupt, "the file for the recovery key differs when it is read back"};
+  TRY(const auto sealed,
+      net::secure::seal_box(core::from_base64(order.run.recovery).value_or(""), work.password));
+  return write_in_repository(order, core::model::kRecoveryKeyFile, core::to_base64(sealed) + "\n");
 }
 
 }  // namespace agent::client

@@ -24,7 +24,7 @@ std::string repository_directory(const core::model::BackupOrder& order);
 // Both block.
 core::Result<core::client::backups::Repository> probe_repository(const core::model::BackupOrder& order,
                                                                  const BackupPlaces& places);
-// Does nothing if the cluster has no recovery key. The file is read back.
-core::Status store_recovery_file(const core::model::BackupOrder& order, const std::string& password);
+// The owner, and the password for the recovery key if the cluster has one. Both are read back.
+core::Status store_own_files(const core::client::backups::Work& work);
 
 }  // namespace agent::client

@@ -71,6 +71,17 @@ core::Result<std::unique_ptr<ResticProcess>> ResticProcess::start(net::uv::Loop&
   return self;
 }
 
+core::Result<core::client::backups::Progress> ResticProcess::progress() const {
+  clockid_t clock{};
+  timespec used{};
+  if (ended_ || ::clock_getcpuclockid(process_->pid(), &clock) != 0 || ::clock_gettime(clock, &used) != 0)
+    return core::Error{core::Errc::not_found, "restic has ended"};
+  return core::client::backups::Progress{
+      posix::bytes_transferred(process_->pid()),
+      std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
+      core::client::backups::retries_in(collected_text(errors_))};
+}
+
 ResticProcess::~ResticProcess() {
   if (process_ && !ended_) signal_process_group(process_->pid(), SIGINT);
 }

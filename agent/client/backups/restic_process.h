@@ -33,6 +33,7 @@ class ResticProcess {
   static core::Result<std::unique_ptr<ResticProcess>> start(net::uv::Loop& loop, const ResticCommand& command,
                                                             Done done);
   ~ResticProcess();
+  core::Result<core::client::backups::Progress> progress() const;
 
  private:
   ResticProcess() = default;

@@ -27,8 +27,16 @@ void allow_repository(ResticCommand& command, const core::model::BackupOrder& or
 
 }  // namespace
 
+// The servers' path is outdated when an operator has moved the node's volumes.
 paths::Place BackupRole::place_of(const Work& work) const {
-  return place_of_host_volume(work.order->volume.host_path, node_->node());
+  const auto& volume = work.order->volume;
+  const auto& node = node_->node();
+  if (volume.is_mkdir()) return {options_.volumes.volumes + "/" + volume.id, ""};
+  const auto offered = node.host_volumes.find(volume.name);
+  return place_of_host_volume(offered != node.host_volumes.end() && offered->second.id == volume.id
+                                  ? offered->second.path
+                                  : volume.host_path,
+                              node);
 }
 
 template <class Job>
@@ -54,9 +62,12 @@ core::Result<ResticCommand> BackupRole::restic_command(
 
 core::Status BackupRole::run_restic(core::CallId call, const Work& work, const ResticCommand& command,
                                     const Reply& reply) {
-  TRY(running_[call], ResticProcess::start(loop_, command, [work, reply](const auto& end) {
+  TRY(const std::shared_ptr<ResticProcess> process,
+      ResticProcess::start(loop_, command, [work, reply](const auto& end) {
         end.ok() ? reply(restic_result(work, *end)) : reply(end.error());
       }));
+  running_[call] = process;
+  if (const auto& run = work.order->run.id; holds_.contains(run)) held_passes_[run] = process;
   return core::ok_status();
 }
 
@@ -143,14 +154,13 @@ core::Status BackupRole::fetch(core::CallId call, const Work& work, const Reply&
 }
 
 core::Status BackupRole::exchange(const Work& work, const Reply& reply) {
-  return on_worker(
-      disk_, reply,
-      [files = files_of(work), place = place_of(work), order = work.order,
-       plugins = VolumePlugins(options_.volumes)]() -> core::Result<core::client::backups::Switched> {
-        if (!order->run.elsewhere()) return files.exchange(place);
-        TRY(const auto made, plugins.make(core::model::restored_elsewhere(order->volume, order->run.node)));
-        return files.exchange({made.path, ""});
-      });
+  return on_worker(disk_, reply,
+                   [files = files_of(work), order = work.order, disk = tools_.disk, now = loop_.wall()] {
+                     core::client::volumes::Copies copies(*disk, now);
+                     return files.replaces_directory()
+                                ? copies.replace(*order, std::bind_front(&RestoreFiles::rename_to, files))
+                                : copies.rewrite(*order, std::bind_front(&RestoreFiles::exchange, files));
+                   });
 }
 
 core::Status BackupRole::feed(core::CallId call, const Work& work, const Reply& reply) {
@@ -159,7 +169,7 @@ core::Status BackupRole::feed(core::CallId call, const Work& work, const Reply& 
     if (!dump.ok()) return dump.error();
     const RemoteCommand command{work.tasks.at(0), work.order->policy().restore_command, false, "a restore"};
     TRY(running_[call],
-        feed_to_task(loop_, *node_, command, std::move(**dump), disk_, [reply](const core::Status& fed) {
+        feed_to_task(loop_, *node_, command, std::move(**dump), waits_, [reply](const core::Status& fed) {
           fed.ok() ? reply(BackupResponse()) : reply(fed.error());
         }));
     return core::ok_status();
@@ -181,6 +191,10 @@ core::Status BackupRole::start(core::CallId call, const Work& work, const Reply&
   using core::client::backups::Step;
   const auto& order = work.order;
   switch (work.step) {
+    case Step::confirm:
+      tools_.with_copies([order](auto copies) { return copies.confirm(order->volume); },
+                         machine_.reply_to<core::client::backups::Replied>(call));
+      return core::ok_status();
     case Step::probe:
       return probe(work, reply);
     case Step::list:
@@ -193,8 +207,7 @@ core::Status BackupRole::start(core::CallId call, const Work& work, const Reply&
       return run_restic(call, work, command, reply);
     }
     case Step::store_key:
-      return on_worker(waits_, reply,
-                       [order, password = work.password] { return store_recovery_file(*order, password); });
+      return on_worker(waits_, reply, [work] { return store_own_files(work); });
     case Step::find_users:
       reply(BackupResponse(users_of(order->volume)));
       return core::ok_status();

@@ -7,6 +7,7 @@
 
 #include <cstdio>
 
+#include "agent/client/host_volumes/copy/attributes.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/client/backups/restic.h"
@@ -89,13 +90,10 @@ core::Result<paths::Descriptor> restored_directory(int work, const std::string& 
 core::Status bring_in(int volume, int work) {
   TRY(const auto restored, restored_directory(work, "fetched"));
   struct stat info {};
-  if (::fstat(restored.number(), &info) != 0) return posix::failure("stat the restored directory");
+  TRY(const auto wanted, copy::read_entry(restored.number(), ".", "the restored directory", info));
   TRY(move_entries(restored.number(), volume));
-  const bool root = ::geteuid() == 0;
-  TRY(paths::set_owner(
-      volume,
-      {info.st_mode & 07777, root ? std::int64_t{info.st_uid} : -1, root ? std::int64_t{info.st_gid} : -1},
-      "the volume"));
+  TRY(const auto present, copy::read_entry(volume, ".", "the volume", info));
+  TRY(copy::set_attributes(volume, ".", present, wanted, false));
   TRY(sync_files_of(work));
   return rename_entry(work, "fetched", work, "done");
 }
@@ -130,7 +128,7 @@ core::Result<paths::Descriptor> RestoreFiles::workplace(bool create) const {
 
 core::Result<Workplace> RestoreFiles::look() const {
   if (!volumes_.empty()) TRY(posix::make_directories(volumes_, 0711));
-  if (!order_->run.elsewhere()) TRY(paths::find(volume_, paths::Links::follow));
+  if (!order_->run.elsewhere() && !order_->volume.is_mkdir()) TRY(paths::find(volume_, paths::Links::follow));
   Workplace out{.in_volume = is_in_volume()};
   const auto work = workplace(false);
   if (!work.ok() && work.error().code != core::Errc::not_found) return work.error();
@@ -172,11 +170,34 @@ core::Status RestoreFiles::discard() const {
   return paths::remove_tree(work.number(), "fetched");
 }
 
-core::Result<core::client::backups::Switched> RestoreFiles::exchange(const paths::Place& place) const {
-  TRY(const auto volume, paths::find(place, paths::Links::follow));
+// An agent of release 0.4 may have begun to exchange the entries.
+bool RestoreFiles::replaces_directory() const {
+  const auto work = workplace(false);
+  const bool begun = work.ok() && (has_entry(work->number(), "leaving") || has_entry(work->number(), "old"));
+  const bool is_link = paths::find(volume_, paths::Links::follow).ok() &&
+                       !paths::find_directory({volumes_, order_->volume.id}).ok();
+  return is_dump() ||
+         (!begun && (order_->run.elsewhere() || (order_->volume.is_mkdir() && !is_link && !is_in_volume())));
+}
+
+core::Status RestoreFiles::rename_to(const std::string& path) const {
+  TRY(const auto work, workplace(false));
+  TRY(restored_directory(work.number(), "fetched"));
+  TRY(const auto fetched, paths::find_directory(work.number(), "fetched"));
+  const auto [above, name] = paths::split_last(path);
+  TRY(const auto volumes, paths::open_root(above));
+  for (const auto& only : paths::list(fetched.number()))
+    TRY(rename_entry(fetched.number(), only, volumes.number(), name));
+  return sync_files_of(work.number());
+}
+
+core::Result<core::client::backups::Switched> RestoreFiles::exchange() const {
+  TRY(const auto volume,
+      paths::find(order_->run.elsewhere() ? paths::Place{volumes_, order_->volume.id} : volume_,
+                  paths::Links::follow));
   TRY(const auto work, workplace(false));
   if (!has_entry(work.number(), "old")) TRY(set_aside(volume.number(), work.number()));
-  if (!is_dump() && !has_entry(work.number(), "done")) TRY(bring_in(volume.number(), work.number()));
+  if (!has_entry(work.number(), "done")) TRY(bring_in(volume.number(), work.number()));
   TRY(sync_files_of(work.number()));
   TRY(const auto old, paths::find_directory(work.number(), "old"));
   core::client::backups::Switched out;
@@ -192,11 +213,6 @@ core::Result<paths::Descriptor> RestoreFiles::take_dump() const {
   TRY(rename_entry(work.number(), "dump", work.number(), "fed"));
   TRY(sync_files_of(work.number()));
   return paths::open_file(work.number(), "fed", O_RDONLY);
-}
-
-bool has_workplaces(const std::string& volumes) {
-  const auto all = paths::find_directory({volumes, kWorkplaces});
-  return all.ok() && !paths::list(all->number()).empty();
 }
 
 core::Status sweep_workplaces(const std::string& volumes, const std::set<std::string>& runs) {

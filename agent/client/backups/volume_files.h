@@ -5,7 +5,8 @@
 // there into the volume, <volume>/.nomad-restore/<run>. The names in it say how far the restore is, so that
 // it goes on after a crash:
 //
-//   fetching ─> fetched ─> fetched, leaving ─> fetched, old ─> done, old      files
+//   fetching ─> fetched                                                        files, for the directory
+//   fetching ─> fetched ─> fetched, leaving ─> fetched, old ─> done, old      files, for its entries
 //   fetching ─> dump ─> fed                                                    a dump
 //
 // `old` has what the volume had before, and is never removed.
@@ -35,8 +36,10 @@ class RestoreFiles {
   core::Result<paths::Descriptor> begin_dump() const;
   core::Status seal() const;
   core::Status discard() const;
-  // `volume`: the directory that gets the files. See Step::exchange.
-  core::Result<core::client::backups::Switched> exchange(const paths::Place& volume) const;
+  // Whether the volume gets a new directory, by rename_to(). Otherwise exchange() replaces its entries.
+  bool replaces_directory() const;
+  core::Status rename_to(const std::string& path) const;
+  core::Result<core::client::backups::Switched> exchange() const;
   // Works once.
   core::Result<paths::Descriptor> take_dump() const;
 
@@ -50,7 +53,6 @@ class RestoreFiles {
   core::client::backups::OrderPtr order_;
 };
 
-bool has_workplaces(const std::string& volumes);
 core::Status sweep_workplaces(const std::string& volumes, const std::set<std::string>& runs);
 
 }  // namespace agent::client

@@ -11,7 +11,6 @@
 #include <optional>
 
 #include "agent/client/networks/program.h"
-#include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
@@ -25,7 +24,7 @@ using core::Result;
 using core::Status;
 using core::model::MadeVolume;
 
-constexpr const char* kMkdir = "mkdir";
+constexpr const char* kMkdir = core::model::kMkdirPlugin;
 constexpr const char* kMkdirVersion = "0.0.1";  // as in Nomad
 constexpr core::Duration kVersionTimeout = std::chrono::seconds(5);
 constexpr unsigned kPassableFolder = 0711;
@@ -84,13 +83,15 @@ Result<std::string> real_folder(const std::string& path) {
 // ---- mkdir -------------------------------------------------------------------------------------------
 
 struct FolderRules {
-  unsigned mode = 0700;
-  std::optional<unsigned> uid, gid;
+  std::optional<unsigned> mode, uid, gid;
 };
 
+// Of a volume that is being changed, only the parameters that change.
 Result<FolderRules> folder_rules(const MadeVolume& volume) {
   FolderRules out;
+  auto before = volume.before.given() ? core::from_json<MadeVolume>(volume.before.text) : MadeVolume{};
   for (const auto& [name, text] : volume.parameters) {
+    if (before.ok() && before->parameters.contains(name) && before->parameters.at(name) == text) continue;
     const auto wrong = core::invalid("parameter " + name + " of plugin mkdir: " + core::quoted(text));
     if (name == "mode") {
       char* end = nullptr;
@@ -115,7 +116,7 @@ Status follow_rules(const std::string& path, const FolderRules& rules) {
   if ((rules.uid || rules.gid) &&
       ::chown(path.c_str(), rules.uid.value_or(kSame), rules.gid.value_or(kSame)) != 0)
     return posix::failure("chown " + path);
-  if (::chmod(path.c_str(), rules.mode) != 0) return posix::failure("chmod " + path);
+  if (rules.mode && ::chmod(path.c_str(), *rules.mode) != 0) return posix::failure("chmod " + path);
   return core::ok_status();
 }
 
@@ -204,6 +205,7 @@ core::Status VolumePlugins::check_directory(const std::string& path) const {
   const auto wrong = core::invalid(path + " cannot be a volume: the agent has its own files there");
   if (const auto volumes = real_folder(places_.volumes); volumes.ok()) {
     if (volumes->starts_with(folder)) return wrong;  // it would show all other volumes
+    if (folder.starts_with(*volumes + kHiddenVolumeFolder + "/")) return wrong;
     if (folder.starts_with(*volumes)) return core::ok_status();
   }
   for (const auto& reserved : places_.reserved) {
@@ -231,19 +233,9 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
   return made;
 }
 
-std::string VolumePlugins::existing_folder(const MadeVolume& volume) const {
-  const auto path = places_.volumes + "/" + volume.id;
-  return volume.plugin_id == kMkdir && posix::exists(path) ? path : "";
-}
-
-void VolumePlugins::remove_if_empty(const MadeVolume& volume) const {
-  if (const auto path = existing_folder(volume); !path.empty()) ::rmdir(path.c_str());
-}
-
-core::Status VolumePlugins::remove(const MadeVolume& volume) const {
+core::Status VolumePlugins::ask_to_delete(const MadeVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id.empty()) return core::ok_status();
-  if (volume.plugin_id == kMkdir) return paths::remove_tree(places_.volumes + "/" + volume.id);
   TRY(ask(volume, "delete"));
   return core::ok_status();
 }

@@ -12,10 +12,13 @@
 
 #include "core/base/log.h"
 #include "core/base/time.h"
-#include "core/model/volume/made_volume.h"
+#include "core/client/volumes/disk.h"
 #include "net/uv/pipe.h"
 
 namespace agent::client {
+
+// Among the volumes: their marks, links by name, and the trash.
+inline constexpr const char* kHiddenVolumeFolder = ".nomad";
 
 struct VolumePlaces {
   std::string volumes;                // where plugins make volumes; empty: nowhere, so there are no plugins
@@ -30,18 +33,11 @@ class VolumePlugins {
   // The versions of all plugins by name. Programs that do not answer properly are logged and left out.
   std::map<std::string, std::string> versions(core::Logger& log) const;
 
-  struct Made {
-    std::string path;
-    std::int64_t capacity = 0;  // bytes; 0: no limit
-  };
+  using Made = core::client::volumes::Made;
   // Safe to repeat. For a registered volume, only checks that its directory is there.
   core::Result<Made> make(const core::model::MadeVolume& volume) const;
-  // The directory that "mkdir" would use for the volume, if that is there already; else empty.
-  std::string existing_folder(const core::model::MadeVolume& volume) const;
-  // Removes existing_folder(), unless it has content.
-  void remove_if_empty(const core::model::MadeVolume& volume) const;
-  // The directory of a registered volume stays.
-  core::Status remove(const core::model::MadeVolume& volume) const;
+  // For the volume of a program. The directory of a registered volume stays.
+  core::Status ask_to_delete(const core::model::MadeVolume& volume) const;
   // The agent stops: whoever waits for a program, also one of a copy of this object, soon waits no longer.
   void leave() const;
 

@@ -343,7 +343,6 @@ void ServerLink::on(const cc::Watch&) {
         if (!assignment.ok()) return;
         cs::complete(*assignment, *whole);
         if (volumes_changed_) volumes_changed_(assignment->host_volumes);
-        if (backups_told_) backups_told_(assignment->host_volumes);
         on_epoch(assignment->epoch);
         if (images_told_) images_told_(assignment->images);
         tell_(cc::Assigned{.index = assignment->index,

@@ -70,14 +70,12 @@ class ServerLink {
     (void)learned_.set(servers);
     keep_ = std::move(keep);
   }
-  // Calls `changed` when servers say that the node's host volumes are others; see FetchedHostVolumes::stamp.
+  // Calls `changed` when servers say that the node's host volumes are others; see NodeOrders::stamp.
   void follow_volumes(std::function<void(const std::string& stamp)> changed) {
     volumes_changed_ = std::move(changed);
   }
   // Calls `told` with the stamp of each assignment; see model::node_images_stamp().
   void follow_images(std::function<void(const std::string& stamp)> told) { images_told_ = std::move(told); }
-  // The same stamp, for the node's work on backups.
-  void follow_backups(std::function<void(const std::string& stamp)> told) { backups_told_ = std::move(told); }
   // Calls `restored` when the servers' state was replaced by a snapshot, which may lack what this node has
   // told them. The node is registered again in any case.
   void follow_restores(std::function<void()> restored) { restored_ = std::move(restored); }
@@ -154,7 +152,7 @@ class ServerLink {
   net::rpc::ClientPool pool_;
   ServerRounds rounds_;
   net::rpc::CallId watch_ = 0;
-  std::function<void(const std::string&)> volumes_changed_, backups_told_;
+  std::function<void(const std::string&)> volumes_changed_;
   std::function<void()> restored_;
   std::function<void(const std::string&)> images_told_;
   std::function<void(const std::vector<std::string>&)> keep_;

@@ -37,6 +37,7 @@ class Firewall {
   void serve_dns(std::string address);
   // See Reconciler::SetCluster.
   void set_cluster(std::shared_ptr<const fw::ClusterRules> rules);
+  void set_closed(std::set<std::string> allocs) { machine().tell(Reconciler::SetClosed{std::move(allocs)}); }
   using Refusals = std::vector<core::client::names::Refused>;
   void read_refusals(net::uv::Done<Refusals> done);
 

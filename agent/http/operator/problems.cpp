@@ -11,7 +11,7 @@ bool may_read_problem(const Asker& asker, const core::health::Problem& problem) 
   using core::health::ObjectKind;
   if (asker.free()) return true;
   if (problem.kind == ObjectKind::job) return may(asker, Right::read_job, problem.ns);
-  if (problem.kind == ObjectKind::backup && !problem.ns.empty())
+  if (problem.kind != ObjectKind::certificate && !problem.ns.empty())
     return may(asker, Right::host_volume_read, problem.ns);
   return may(asker, problem.kind == ObjectKind::node ? Right::node_read : Right::operator_read, "");
 }

@@ -6,6 +6,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/streams.h"
 #include "agent/server/enrollment/authority.h"
+#include "core/base/json_members.h"
 #include "core/server/volume_backups/orders.h"
 #include "core/server/volume_backups/step.h"
 #include "net/secure/keys.h"
@@ -25,9 +26,11 @@ struct RestoreVolumeBody {
 };
 struct RefreshBackupsBody {
   std::string password;
+  std::string node;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Password", &RefreshBackupsBody::password);
+    visit("Node", &RefreshBackupsBody::node);
   }
 };
 
@@ -41,8 +44,9 @@ void begin_backup_run(const Call& call, const cs::RunVolumeBackup& command, unsi
     if (!done.ok() && done.error().code == core::Errc::conflict && tries > 0)
       return begin_backup_run(call, command, tries - 1);
     if (!done.ok()) return call.fail(done.error());
-    call.ok("{\"RunID\":\"" + command.run + "\",\"Index\":" + core::to_string(done->index) + "}",
-            done->index);
+    core::json::Writer w;
+    core::JsonMembers(w).add("RunID", command.run).add("Index", done->index).add("Warnings", done->warnings);
+    call.ok(w.take(), done->index);
   });
 }
 
@@ -81,6 +85,14 @@ void back_up_volume(const Call& call) {
   begin_backup_run(call, backup_command(call, cs::BackupWish::backup));
 }
 
+void take_over_backups(const Call& call) {
+  begin_backup_run(call, backup_command(call, cs::BackupWish::take_over));
+}
+
+void end_volume_backups(const Call& call) {
+  begin_backup_run(call, backup_command(call, cs::BackupWish::forget));
+}
+
 void cancel_volume_backup(const Call& call) {
   begin_backup_run(call, backup_command(call, cs::BackupWish::cancel));
 }
@@ -89,7 +101,8 @@ void cancel_volume_backup(const Call& call) {
 core::Status refresh_volume_backups(const Call& call) {
   TRY(const auto body,
       call.request().body.empty() ? RefreshBackupsBody{} : body_as<RefreshBackupsBody>(call));
-  const auto command = backup_command(call, cs::BackupWish::list);
+  auto command = backup_command(call, cs::BackupWish::list);
+  command.node = body.node;
   if (body.password.empty()) return begin_backup_run(call, command), core::ok_status();
   if (!may(call.asker(), Right::host_volume_register, call.ns()))
     return permission_denied(call.asker(), "host-volume-register, to open the backups of another cluster");

@@ -10,6 +10,8 @@ namespace agent::http {
 
 void list_volume_backups(const Call& call);
 void back_up_volume(const Call& call);
+void take_over_backups(const Call& call);
+void end_volume_backups(const Call& call);
 void cancel_volume_backup(const Call& call);
 core::Status refresh_volume_backups(const Call& call);
 core::Status restore_volume(const Call& call);

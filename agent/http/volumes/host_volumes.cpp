@@ -182,6 +182,7 @@ core::Status delete_host_volume(const Call& call) {
   TRY(const auto force, bool_parameter(call.request(), "force", false));
   auto request = host_volume_command(HostVolumeOperation::remove, call.ns(), call.id());
   request.force = force;
+  TRY(request.volume.purge, bool_parameter(call.request(), "purge", false));
   ask_node(call, std::move(request),
            [call](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
              answer.ok() ? call.ok_empty(done.index)

@@ -15,6 +15,7 @@
 #include "core/history/difference.h"
 #include "core/history/why.h"
 #include "core/model/settings/epochs.h"
+#include "core/model/volume/own_volumes.h"
 #include "store/history/verify.h"
 
 namespace agent::server {
@@ -77,12 +78,16 @@ Subject with_node_named(Subject subject, const core::model::StateView& now,
                         const core::history::Sight& sight) {
   if (subject.id.empty()) return subject;
   const bool sees_job = !sight.jobs_in || sight.jobs_in(subject.ns);
-  if (!sight.nodes || (sees_job && now.job({subject.ns, core::JobId{subject.id}}))) return subject;
+  if (sees_job && now.job({subject.ns, core::JobId{subject.id}})) return subject;
   core::model::NodePtr newest;
   now.each_node([&](const core::model::NodePtr& node) {
     if (node->name == subject.id && (!newest || node->create_index > newest->create_index)) newest = node;
   });
-  if (newest) subject.id = newest->id.text;
+  if (newest && sight.nodes) return {subject.ns, newest->id.text};
+  const auto volumes = core::model::volumes_named(now, subject.ns, subject.id);
+  if (volumes.size() == 1 && !now.variable({subject.ns, subject.id}) &&
+      (!sight.volumes_in || sight.volumes_in(subject.ns)))
+    subject.id = volumes.front().id;
   return subject;
 }
 

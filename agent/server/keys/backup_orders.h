@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Answers a node's FetchBackupOrders, and makes the cluster's secret for backups when it is first needed.
+// Answers a node's FetchOrders and FetchBackupOrders, and makes the cluster's secret for backups when it is
+// first needed.
 #pragma once
 
 #include "agent/server/secrets.h"
@@ -7,7 +8,8 @@
 
 namespace agent::server {
 
-// `secrets` calls back only while it lives, and `driver` outlives it.
+void answer_orders(Secrets& secrets, ServerDriver& driver, const core::server::FetchOrders& asked,
+                   core::WallTime now, net::uv::Done<core::Bytes> done);
 void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::FetchBackupOrders asked,
                           net::uv::Done<core::Bytes> done);
 

@@ -10,6 +10,7 @@
 
 #include "core/base/calls.h"
 #include "core/client/records.h"
+#include "core/client/volumes/copies.h"
 #include "core/model/volume/backups.h"
 
 namespace core::client::backups {
@@ -21,6 +22,7 @@ using Snapshots = std::vector<model::VolumeBackup>;
 struct Repository {
   bool exists = false;
   std::string sealed_password = {};
+  std::optional<model::RepositoryOwner> owner = {};  // release 0.4 has written none
 };
 
 // A task that mounts the volume, in an allocation that has not ended.
@@ -46,17 +48,16 @@ struct Workplace {
   bool in_volume = false;  // so nothing is fetched while tasks have the volume
 };
 
-struct Switched {
-  std::string host_path, replaced;
-};
+using volumes::Switched;
 
 // The steps of a stage, each with its response. Those that name none have Unit.
 enum class Step {
+  confirm,     // volumes::Copies::confirm()
   probe,       // Repository. Refuses a place that the node does not allow.
   list,        // Snapshots. Errc::denied: the password is wrong.
   init,        //
-  store_key,   // writes model::kRecoveryKeyFile
-  unlock,      // removes the locks of processes that are gone
+  store_key,   // writes model::kRecoveryKeyFile, and Work::owner to model::kOwnerFile
+  unlock,      // removes the locks of processes that are gone; after a lost machine, all
   find_users,  // Users
   sync,        // writes the volume's dirty pages, so that later changes of mapped files change their times
   first_pass,  // Snapshots: the new one, or none if the pass has missed files
@@ -66,7 +67,7 @@ enum class Step {
   touch,       // makes restic read again the files that have changed since Work::since
   last_pass,   // Snapshots: the new one. It fails if it has missed a file.
   dump,        // Snapshots: the new one. It fails unless the command in Work::tasks ends with 0.
-  check,       // whether the repository has all that its snapshots need
+  check,       // whether the repository has all that its snapshots need; reads back one of Work::parts of it
   mark,        // Work::snapshots as complete
   forget,      // Work::snapshots, and their data
   look,        // Workplace
@@ -85,9 +86,18 @@ struct Work {
   std::vector<TaskId> tasks = {};
   WallTime since = {};
   std::uint64_t bytes = 0;  // of the snapshot to mark
+  std::uint32_t parts = 1;
+  model::RepositoryOwner owner = {};
 };
-// Response: Orders, from the servers' newest state.
-struct FetchOrders {};
+// Response: Progress of the run's restic.
+struct Measure {
+  std::string run;
+};
+struct Progress {
+  std::uint64_t bytes = 0;  // that it has read and written
+  Duration processor = {};
+  std::size_t retries = 0;  // of requests to the repository
+};
 struct SendReport {
   model::BackupReport report;
 };
@@ -95,23 +105,22 @@ struct SendReport {
 struct Sweep {
   std::set<std::string> runs;
 };
-using Request = std::variant<Work, FetchOrders, SendReport, Sweep>;
-using Response = std::variant<Unit, Orders, Repository, Snapshots, Users, Workplace, Switched>;
+using Request = std::variant<Work, Measure, SendReport, Sweep>;
+using Response = std::variant<Unit, Progress, Repository, Snapshots, Users, Workplace, Switched>;
 using Replied = Reply<Response>;
 
-// FetchedHostVolumes::stamp, with each assignment.
-struct Hinted {
-  std::string stamp;
+// All runs in which the node works.
+struct Listed {
+  Orders orders;
+  bool complete = true;  // NodeOrders::has_all_backups
 };
-// An earlier agent has left workplaces.
-struct FoundWorkplaces {};
 // A task has started that writes to these volumes of its namespace.
 struct WriterStarted {
   std::string ns;
   std::set<std::string> volumes;
 };
 struct Wake {};
-using Input = std::variant<Hinted, FoundWorkplaces, WriterStarted, Replied, Wake>;
+using Input = std::variant<Listed, WriterStarted, Replied, Wake>;
 
 struct Output {
   Calls<Request> calls;

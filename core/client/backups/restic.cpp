@@ -133,9 +133,12 @@ std::vector<std::string> restic_arguments(const Work& work, const ResticPaths& p
     case Step::init:
       return {"init"};
     case Step::unlock:
+      if (work.order->interrupted || work.order->run.takes_over) return {"unlock", "--remove-all"};
       return {"unlock"};
     case Step::check:
-      return {"check", "--with-cache"};
+      return {"check", "--with-cache",
+              "--read-data-subset=" + std::to_string(work.order->parts_read % work.parts + 1) + "/" +
+                  std::to_string(work.parts)};
     case Step::dump:
       return {"backup", "--json", "--quiet", "--tag", tags_of(work), "--stdin", "--stdin-filename", "dump"};
     case Step::first_pass:
@@ -182,6 +185,12 @@ Result<Response> restic_result(const Work& work, const ResticEnd& end) {
   Snapshots out;
   for (const auto& one : *listed) out.push_back(tagged_backup(one));
   return Response(std::move(out));
+}
+
+std::size_t retries_in(std::string_view errors) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(ascii::fields(errors, "\n"),
+                            [](std::string_view line) { return line.find("retrying after") != line.npos; }));
 }
 
 Result<bool> restic_has_sparse(std::string_view version) {

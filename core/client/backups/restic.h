@@ -41,6 +41,8 @@ struct ResticEnd {
 };
 // The response to the step.
 Result<Response> restic_result(const Work& work, const ResticEnd& end);
+// See Progress.
+std::size_t retries_in(std::string_view errors);
 // From the output of `restic version`. Errc::unsupported if it is too old.
 Result<bool> restic_has_sparse(std::string_view version);
 

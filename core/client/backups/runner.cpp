@@ -2,12 +2,15 @@
 #include "core/client/backups/runner.h"
 
 #include "core/base/limits/volume_backups.h"
-#include "core/base/text/ascii.h"
 
 namespace core::client::backups {
 namespace {
 
-const std::string kOrderList;
+// An idle restic does less between two measurements.
+constexpr std::uint64_t kProgressBytes = 16 * 1024;
+constexpr Duration kProgressProcessor = 50ms, kMeasuresApart = 1s;
+// A repository that refuses all data keeps restic busy too.
+constexpr std::size_t kRetriesWhileHeld = 5;
 // A report is sent until the order changes: a leader that did not know the stage yet has ignored it.
 constexpr Duration kReportAgain = 2s;
 
@@ -23,14 +26,8 @@ Output BackupRunner::step(const Input& input, Now now) {
                           : "no task that mounts the volume has started, so restore_command did not run");
   }
   for (const auto& id : waits_.take_due(now.at)) wake(id);
+  for (const auto& id : measures_.take_due(now.at)) measures_.call(id, Measure{id});
   return {outbox_.take(), std::exchange(released_, {})};
-}
-
-void BackupRunner::on(const Hinted& in) {
-  std::string hint;
-  for (const auto word : ascii::fields(in.stamp, " "))
-    if (word.starts_with(model::kBackupStamp)) hint += word;
-  if (std::exchange(hint_, hint) != hint) fetch_orders();
 }
 
 void BackupRunner::on(const WriterStarted& in) {
@@ -38,17 +35,19 @@ void BackupRunner::on(const WriterStarted& in) {
     if (run.order->volume.ns == in.ns && in.volumes.contains(run.order->volume.name)) run.disturbed = true;
 }
 
-// One request at a time, so that an older list never follows a newer one.
-void BackupRunner::fetch_orders() {
-  fetch_again_ = waits_.in_call(kOrderList);
-  if (!fetch_again_) waits_.call(kOrderList, FetchOrders{});
+void BackupRunner::on_measured(Run& run, const Result<Progress>& progress) {
+  if (!progress.ok() || progress->bytes >= run.progress.bytes + kProgressBytes ||
+      progress->processor >= run.progress.processor + kProgressProcessor)
+    run.progressed = now_.at;
+  if (progress.ok()) run.progress = *progress;
+  if (now_.at - run.progressed >= limits::kQuiescedStallMax || run.progress.retries >= kRetriesWhileHeld)
+    return fail(run, "the repository has stopped taking data during the last pass, so the tasks go on");
+  measures_.until(run.order->run.id, now_.at + kMeasuresApart);
 }
 
-void BackupRunner::on_orders(const Result<Orders>& orders) {
-  if (!orders.ok()) return waits_.until(kOrderList, now_.at + fetch_retry_.next());
-  fetch_retry_.reset();
+void BackupRunner::on(const Listed& in) {
   std::set<std::string> ordered;
-  for (const auto& order : *orders)
+  for (const auto& order : in.orders)
     if (order.volume.backup && is_uuid(order.run.id)) ordered.insert(order.run.id);
   for (auto at = runs_.begin(); at != runs_.end();) {
     if (ordered.contains(at->first)) {
@@ -59,23 +58,25 @@ void BackupRunner::on_orders(const Result<Orders>& orders) {
     waits_.clear(at->first);
     at = runs_.erase(at);
   }
-  (void)outbox_.call(Sweep{ordered});
-  for (const auto& order : *orders) {
+  if (in.complete) (void)outbox_.call(Sweep{ordered});
+  for (const auto& order : in.orders) {
     if (!ordered.contains(order.run.id)) continue;
     auto& run = runs_[order.run.id];
     if (run.order && run.order->run.stage == order.run.stage) continue;
     if (run.order) release(run);
-    run = Run{.order = std::make_shared<const model::BackupOrder>(order), .password = run.password};
+    run = Run{.order = std::make_shared<const model::BackupOrder>(order),
+              .password = run.password,
+              .repository = run.repository};
     waits_.clear(order.run.id);
     begin_stage(run);
   }
-  if (fetch_again_) fetch_orders();
 }
 
 void BackupRunner::on(const Replied& in) {
+  if (const auto measured = measures_.take_caller(in.call))
+    return on_measured(runs_.at(*measured), in.as<Progress>());
   const auto id = waits_.take_caller(in.call);
   if (!id) return;
-  if (*id == kOrderList) return on_orders(in.as<Orders>());
   auto& run = runs_.at(*id);
   if (const auto* working = std::get_if<Working>(&run.state))
     return in.result.ok() ? on_step(run, working->step, in)
@@ -84,11 +85,9 @@ void BackupRunner::on(const Replied& in) {
   const bool tries_again = in.result.ok() && sent.touched && sent.stage == model::BackupStage::switching;
   if (tries_again) run.state = Resting{};
   waits_.until(*id, now_.at + (tries_again ? run.retry.next() : kReportAgain));
-  if (in.result.ok()) fetch_orders();
 }
 
 void BackupRunner::wake(const std::string& id) {
-  if (id == kOrderList) return fetch_orders();
   auto& run = runs_.at(id);
   if (const auto* working = std::get_if<Working>(&run.state)) return ask(run, working->step);
   if (const auto* reporting = std::get_if<Reporting>(&run.state))
@@ -98,6 +97,12 @@ void BackupRunner::wake(const std::string& id) {
 
 void BackupRunner::ask(Run& run, Step step, Work work) {
   run.state = Working{step};
+  measures_.clear(run.order->run.id);
+  if (step == Step::last_pass && run.holding) {
+    run.progress = {};
+    run.progressed = now_.at;
+    measures_.until(run.order->run.id, now_.at + kMeasuresApart);
+  }
   work.step = step;
   work.order = run.order;
   if (work.password.empty()) work.password = run.password.value_or("");
@@ -115,6 +120,7 @@ void BackupRunner::report(Run& run, model::BackupReport report) {
   report.ns = order.volume.ns;
   report.volume = order.volume.id;
   report.run = order.run.id;
+  if (run.repository.owner) report.repository = run.repository.owner->id;
   report.stage = order.run.stage;
   run.state = Reporting{report};
   waits_.call(order.run.id, SendReport{std::move(report)});
@@ -126,6 +132,7 @@ void BackupRunner::fail(Run& run, const std::string& error) {
 
 void BackupRunner::release(Run& run) {
   limits_.erase(run.order->run.id);
+  measures_.clear(run.order->run.id);
   if (std::exchange(run.holding, false)) released_.push_back(run.order->run.id);
 }
 

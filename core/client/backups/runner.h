@@ -3,8 +3,9 @@
 // agent, the ordered stage begins again.
 //
 // Guarantees: a snapshot is reported only if no writer ran during its last pass, or if its command ended with
-// 0; tasks go on when the pass ends, fails, takes too long or is no longer ordered; files are switched only
-// when the whole backup is on the node and no allocation has the volume; a dump is fed at most once.
+// 0; tasks go on when the pass ends, fails, stalls, takes too long or is no longer ordered; files are
+// switched only when the whole backup is on the node and no allocation has the volume; a dump is fed at most
+// once.
 #pragma once
 
 #include <map>
@@ -31,7 +32,9 @@ class BackupRunner {
   BackupRunner& operator=(const BackupRunner&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
-  std::optional<Instant> next_deadline() const { return earlier(waits_.next_deadline(), limits_.next()); }
+  std::optional<Instant> next_deadline() const {
+    return earlier(earlier(waits_.next_deadline(), measures_.next_deadline()), limits_.next());
+  }
   bool idle() const { return runs_.empty(); }
 
  private:
@@ -57,17 +60,17 @@ class BackupRunner {
     bool touched = false;                                             // the volume may have been changed
     std::set<std::pair<TaskId, WallTime>> paused = {}, stopped = {};  // with their start
     std::string failure = {};                                         // to be reported after `discard`
+    Progress progress = {};                                           // as last measured
+    Instant progressed = {};  // when the last pass has last got further
     Backoff retry{5s, 5min};
   };
 
   // runner.cpp
-  void on(const Hinted& in);
-  void on(const FoundWorkplaces&) { fetch_orders(); }
+  void on(const Listed& in);
   void on(const WriterStarted& in);
   void on(const Replied& in);
   void on(const Wake&) {}
-  void fetch_orders();
-  void on_orders(const Result<Orders>& orders);
+  void on_measured(Run& run, const Result<Progress>& progress);
   void wake(const std::string& id);
   void ask(Run& run, Step step, Work work = {});
   void ask_later(Run& run, Step step, Duration delay);
@@ -92,13 +95,11 @@ class BackupRunner {
 
   Now now_ = {};
   Outbox<Request> outbox_;
-  Waits<std::string, Request> waits_{outbox_};  // by run; "" is the list of orders
-  Deadlines<std::string> limits_;               // of a hold, or of the wait for a task
+  Waits<std::string, Request> waits_{outbox_};     // by run
+  Waits<std::string, Request> measures_{outbox_};  // likewise, during a last pass
+  Deadlines<std::string> limits_;                  // of a hold, or of the wait for a task
   std::map<std::string, Run> runs_;
   std::vector<std::string> released_;
-  std::string hint_;
-  bool fetch_again_ = false;
-  Backoff fetch_retry_{250ms, 30s};
 };
 
 }  // namespace core::client::backups

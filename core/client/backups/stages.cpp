@@ -2,7 +2,7 @@
 // The steps of each stage. "open" is probe, and list with each password until one fits.
 //
 //   listing    open
-//   saving     open or init, store_key, unlock, [forget], then one of these, and check:
+//   saving     confirm, open or init, store_key, unlock, [forget], then one of these, and check:
 //                find_users, dump
 //                sync, first_pass, hold, (find_users, pause or stop)..., touch, last_pass
 //   keeping    mark, list
@@ -13,6 +13,7 @@
 #include <algorithm>
 
 #include "core/base/limits/volume_backups.h"
+#include "core/client/backups/ownership.h"
 #include "core/client/backups/runner.h"
 
 namespace core::client::backups {
@@ -31,6 +32,13 @@ bool is_ready_for_dump(const User& user, WallTime now) {
   if (user.checks == User::Checks::passing) return true;
   const auto needed = user.checks == User::Checks::none ? kReadyWithoutChecks : kReadyDespiteChecks;
   return now - user.started >= needed || user.started > now + needed;
+}
+
+// restic divides its files into 256 parts at most.
+std::uint32_t parts_to_read(const model::VolumeBackup& made, const model::BackupPolicy& policy) {
+  if (made.bytes <= limits::kReadBackWholeBytesMax) return 1;
+  return static_cast<std::uint32_t>(
+      std::clamp<std::int64_t>(limits::kReadBackTimeMax / policy.every, 1, 256));
 }
 
 bool has_snapshot(const Snapshots& snapshots, const std::string& id) {
@@ -79,8 +87,7 @@ void BackupRunner::begin_stage(Run& run) {
   run.touched = stage == BackupStage::switching || stage == BackupStage::feeding;
   if (stage == BackupStage::switching) return ask(run, Step::find_users);
   if (stage == BackupStage::fetching || stage == BackupStage::feeding) return ask(run, Step::look);
-  if (run.password && stage == BackupStage::tidying)
-    return ask(run, Step::forget, {.snapshots = run.order->run.expired});
+  if (stage == BackupStage::saving) return ask(run, Step::confirm);
   if (run.password && stage == BackupStage::keeping) return on_open(run);
   open(run);
 }
@@ -96,6 +103,10 @@ void BackupRunner::open(Run& run) {
 void BackupRunner::on_probed(Run& run, Repository repository) {
   const auto& order = *run.order;
   run.repository = std::move(repository);
+  // A backup that is named may come from any repository.
+  if (const auto same = check_identity(order, run.repository);
+      !same.ok() && order.run.stage < BackupStage::fetching)
+    return fail(run, same.error().detail);
   if (run.repository.exists) return ask(run, Step::list, {.password = order.passwords.front()});
   if (order.run.stage == BackupStage::listing) return report(run, {});
   if (order.run.stage != BackupStage::saving)
@@ -110,6 +121,16 @@ void BackupRunner::on_probed(Run& run, Repository repository) {
 void BackupRunner::on_listed(Run& run, Snapshots snapshots) {
   run.snapshots = std::move(snapshots);
   if (!run.password) run.password = run.order->passwords.at(run.passwords_tried);
+  const auto& order = *run.order;
+  if (order.run.stage < BackupStage::fetching &&
+      is_foreign(order, run.repository, *run.password, run.snapshots)) {
+    if (order.run.stage == BackupStage::listing)
+      return report(run, {.snapshots = run.snapshots, .foreign = true});
+    return report(run, {.error = "another cluster writes to the repository in " + order.policy().to +
+                                 ", so this one only reads it. If that cluster is lost: " +
+                                 model::volume_command("backup -take-over", order.volume.ns, order.volume.id),
+                        .foreign = true});
+  }
   on_open(run);
 }
 
@@ -120,7 +141,9 @@ void BackupRunner::on_open(Run& run) {
     case BackupStage::saving:
       for (const auto& one : snapshots)
         if (one.kind == BackupKind::files) run.parent = one.id;
-      return ask(run, Step::store_key);
+      if (run.order->owner.cluster.empty()) return ask(run, Step::store_key);
+      run.repository.owner = claim_of(*run.order, run.repository);
+      return ask(run, Step::store_key, {.owner = *run.repository.owner});
     case BackupStage::keeping:
       if (std::exchange(run.marked, true) || std::ranges::any_of(snapshots, [&](const auto& one) {
             return one.complete && one.run == ordered.id;
@@ -200,7 +223,7 @@ void BackupRunner::on_pass(Run& run, Step step, const Snapshots& made) {
   if (run.holding && run.disturbed) return ask(run, Step::find_users);
   run.made = made.front();
   release(run);
-  ask(run, Step::check);
+  ask(run, Step::check, {.parts = parts_to_read(run.made, run.order->policy())});
 }
 
 void BackupRunner::on_workplace(Run& run, Workplace workplace) {
@@ -221,6 +244,8 @@ void BackupRunner::on_workplace(Run& run, Workplace workplace) {
 void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
   const auto& policy = run.order->policy();
   switch (step) {
+    case Step::confirm:
+      return open(run);
     case Step::probe:
       return on_probed(run, reply.as<Repository>().value());
     case Step::list:
@@ -255,7 +280,7 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
     case Step::dump:
       return on_pass(run, step, reply.as<Snapshots>().value());
     case Step::check:
-      return report(run, {.snapshots = {run.made}});
+      return report(run, {.snapshots = {run.made}, .parts = parts_to_read(run.made, policy)});
     case Step::mark:
       return ask(run, Step::list);
     case Step::look:
@@ -287,6 +312,12 @@ void BackupRunner::on_step_failed(Run& run, Step step, const Error& error) {
   }
   if (step == Step::forget && run.order->run.stage == BackupStage::saving)
     return on_step(run, step, Replied{0, Response()});  // the backup matters more
+  if (step == Step::check)
+    return fail(run,
+                "the stored data cannot be read back. If it is damaged, rename the repository, and start a "
+                "new one with `" +
+                    model::volume_command("backup -take-over", run.order->volume.ns, run.order->volume.id) +
+                    "`: " + error.detail);
   if (step == Step::pause) {
     run.can_pause = false;
     return ask(run, Step::find_users);

@@ -77,8 +77,9 @@ std::optional<std::string> Reconciler::parting_script() const {
       (round == nullptr || std::ranges::none_of(round->endpoints, gone)))
     return std::nullopt;
   return table_changes(settings_, nullptr,
-                       wants_table(endpoints_, true) ? table_of(settings_, endpoints_, guarded_, cluster_)
-                                                     : no_table(settings_));
+                       wants_table(endpoints_, true)
+                           ? table_of(settings_, with_closed(endpoints_), guarded_, cluster_)
+                           : no_table(settings_));
 }
 
 // A table without endpoints stays, so that a container without ports starts without a change to it.
@@ -132,6 +133,17 @@ void Reconciler::on(const SetCluster& cluster, Instant, Output& out) {
   ask_for_round(out);
 }
 
+void Reconciler::on(const SetClosed& closed, Instant, Output& out) {
+  closed_ = closed.allocs;
+  if (!endpoints_.empty()) ask_for_round(out);
+}
+
+std::vector<Endpoint> Reconciler::with_closed(std::vector<Endpoint> endpoints) const {
+  for (auto& endpoint : endpoints)
+    for (const auto& alloc : closed_) endpoint.closed |= endpoint.id.find(alloc) != std::string::npos;
+  return endpoints;
+}
+
 void Reconciler::on(const Wake&, Instant now, Output& out) {
   const auto* resting = std::get_if<Resting>(&state_);
   if (resting != nullptr && resting->until.value_or(now) <= now) ask_for_round(out);
@@ -160,7 +172,8 @@ void Reconciler::begin(Mending& round) {
     guarded_[family] =
         sight.guarded[family] || (!sight.forwards[family] && needs_forwarding(round.endpoints, family));
   const bool wanted = wants_table(round.endpoints, sight.table.has_value());
-  round.table = wanted ? table_of(settings_, round.endpoints, guarded_, cluster_) : no_table(settings_);
+  round.table =
+      wanted ? table_of(settings_, with_closed(round.endpoints), guarded_, cluster_) : no_table(settings_);
   const bool intact = applied_ && sight.table == applied_->seen;
   auto script = table_changes(settings_, intact ? &applied_->table : nullptr, round.table);
   if (script.empty() && intact) applied_->table = round.table;

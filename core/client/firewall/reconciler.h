@@ -63,6 +63,10 @@ class Reconciler {
   struct SetCluster {
     std::shared_ptr<const ClusterRules> rules;
   };
+  // The allocations whose endpoints are closed, also those that are attached later.
+  struct SetClosed {
+    std::set<std::string> allocs;
+  };
   struct Looked {
     Result<Sight> sight;
   };
@@ -70,7 +74,7 @@ class Reconciler {
     Status status;
   };
   struct Wake {};
-  using Input = std::variant<Found, Attach, Detach, ServeDns, SetCluster, Looked, Done, Wake>;
+  using Input = std::variant<Found, Attach, Detach, ServeDns, SetCluster, SetClosed, Looked, Done, Wake>;
 
   struct Look {};
   struct ReplaceTable {  // or only elements of it
@@ -154,9 +158,11 @@ class Reconciler {
   void on(const Detach& detach, Instant now, Output& out);
   void on(const ServeDns& dns, Instant now, Output& out);
   void on(const SetCluster& cluster, Instant now, Output& out);
+  void on(const SetClosed& closed, Instant now, Output& out);
   void on(const Looked& looked, Instant now, Output& out);
   void on(const Done& done, Instant now, Output& out);
   void on(const Wake& wake, Instant now, Output& out);
+  std::vector<Endpoint> with_closed(std::vector<Endpoint> endpoints) const;
   bool remove(const std::string& id);
   void ask_for_round(Output& out);
   bool wants_table(const std::vector<Endpoint>& endpoints, bool exists) const;
@@ -169,6 +175,7 @@ class Reconciler {
   Settings settings_;
   bool used_;                        // whether the table is this agent's business
   std::vector<Endpoint> endpoints_;  // newest first
+  std::set<std::string> closed_;
   std::string dns_address_;
   std::shared_ptr<const ClusterPart> cluster_, translated_;  // as wanted, and as the last table had it
   std::variant<Resting, Looking, Mending> state_;

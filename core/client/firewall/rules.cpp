@@ -91,6 +91,17 @@ RuleTexts forward_rules(const Settings& settings, ByFamily<bool> guarded) {
   return out;
 }
 
+RuleTexts closed_rules(const std::vector<Endpoint>& endpoints) {
+  RuleTexts out;
+  for (const auto& endpoint : endpoints)
+    for (const auto family : kFamilies)
+      if (const auto& address = endpoint.address[family]; endpoint.closed && !address.empty())
+        for (const char* verdict : {"meta l4proto tcp reject with tcp reset", "drop"})
+          out.push_back(fmt::format("{0} daddr {1} {0} saddr != {1} ct direction original {2}",
+                                    header_of(family), address, verdict));
+  return out;
+}
+
 RuleTexts no_router_rules(const std::vector<Endpoint>& endpoints, bool in_cluster) {
   RuleTexts out{fmt::format("iifgroup {} accept", kInterfaceGroup),
                 fmt::format("oifgroup {} accept", kInterfaceGroup),
@@ -185,6 +196,8 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
         {"ip daddr 127.0.0.0/8 return", "ip6 daddr ::1 return", "jump published"});
   chain("output", "nat hook output priority -101", {"ip6 daddr ::1 return", "jump published"});
   chain("postrouting", "nat hook postrouting priority 99", masquerade_rules(settings));
+  if (const auto closed = closed_rules(endpoints); !closed.empty())
+    chain("closed", "filter hook forward priority -5", closed);
   // The copy lacks the last chain, because only one chain can take the mark of NOMAD-ADMIN.
   if (cluster && cluster->has_groups)
     out.held_script = fmt::format(

@@ -60,6 +60,7 @@ struct Endpoint {
   Origin origin = Origin::bridge;
   ByFamily<std::string> address = {};
   std::vector<PortMapping> ports = {};
+  bool closed = false;  // only the node itself reaches it
   bool on_bridge() const { return origin == Origin::bridge || origin == Origin::inherited; }
   bool needs_table() const { return origin != Origin::plugins; }
   friend bool operator==(const Endpoint&, const Endpoint&) = default;

@@ -31,6 +31,9 @@ ProblemTracker::Subject ProblemTracker::subject_of(const Problem& problem) {
     case health::ObjectKind::server:
     case health::ObjectKind::backup:
       return {problem.ns.empty() ? Part::servers : Part::volumes, ""};
+    case health::ObjectKind::volume:
+    case health::ObjectKind::procedure:
+      return {Part::volumes, ""};
     case health::ObjectKind::certificate:
       return {Part::certificates, ""};
     case health::ObjectKind::webhook:
@@ -93,12 +96,9 @@ void ProblemTracker::on_change(const model::Change& change, Instant now, WallTim
     return touch_node(node->name, now + kProblemsGathered);
   }
   if (const auto* gone = change.fact.get_if<model::NodeRemoved>()) return forget_node(gone->node, now);
-  const model::Record* record = nullptr;
-  if (const auto* changed = change.fact.get_if<model::RecordChanged>()) record = changed->record.get();
-  if (const auto* gone = change.fact.get_if<model::RecordRemoved>()) record = gone->record.get();
+  const auto* record = model::record_in(change);
   if (record == nullptr) return;
   if (record->kind == model::RecordKind::cluster) look_at(Part::servers, now + kProblemsGathered);
-  if (record->kind == model::RecordKind::volume_backups) look_at(Part::volumes, now + kProblemsGathered);
   if (key(*record) == model::kLevelRecord)
     for (const auto& [id, problem] : current_) unstored_.insert(id);
   if (record->kind != model::RecordKind::problem) return;

@@ -104,6 +104,13 @@ struct Change {
 // One batch of entries may make a hundred thousand of them.
 static_assert(sizeof(Change) <= 40);
 
+// The record that was changed or removed; null if the change is about something else.
+inline const Record* record_in(const Change& change) {
+  if (const auto* changed = change.fact.get_if<RecordChanged>()) return changed->record.get();
+  const auto* gone = change.fact.get_if<RecordRemoved>();
+  return gone != nullptr ? gone->record.get() : nullptr;
+}
+
 }  // namespace core::model
 
 extern template class core::OneOf<core::model::FactKinds>;

@@ -32,10 +32,13 @@ std::string repository_name(std::string_view ns, std::string_view volume_name) {
   return as_repository_part(ns) + "/" + as_repository_part(volume_name);
 }
 
-MadeVolume restored_elsewhere(MadeVolume volume, const NodeId& node) {
+MadeVolume restored_volume(MadeVolume volume, const BackupRun& run) {
+  if (run.generation) volume.generation = *run.generation;
+  volume.origin.reset();
+  if (!run.elsewhere()) return volume;
   if (volume.plugin_id != "mkdir") volume.parameters.clear();
   volume.plugin_id = "mkdir";
-  volume.node = node;
+  volume.node = run.node;
   volume.host_path.clear();
   volume.capacity = 0;
   volume.failure.clear();
@@ -66,15 +69,34 @@ bool creates_volume(const Volume& request, const std::string& name) {
          (request.per_alloc ? name.starts_with(request.source + "[") : name == request.source);
 }
 
+const VolumeCreation* creation_of(const Job& job, const std::string& name) {
+  const VolumeCreation* out = nullptr;
+  for (const auto& group : job.groups)
+    for (const auto& [label, request] : group.volumes)
+      if (creates_volume(request, name) && (out == nullptr || !out->backup)) out = &*request.create;
+  return out;
+}
+
+bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view) {
+  if (volume.created_by.empty() || volume.pinned || job.ends()) return false;
+  const auto creator = view.job({volume.ns, volume.created_by});
+  return !creator || (creator->ends() && !volume.backup);
+}
+
 std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& view) {
   std::set<std::string> out;
   for (const auto& group : job.groups)
     for (const auto& one : group.volumes) {
       const auto& request = one.second;
-      if (!request.create || !request.create->backup) continue;
-      each_made_volume(view, [&](const MadeVolume& volume, const auto&) {
-        const bool follows = volume.created_by == job.id && !(volume.backup && volume.backup->by_operator);
-        if (volume.ns == job.ns && creates_volume(request, volume.name) && !follows)
+      if (!request.create) continue;
+      view.each<MadeVolume>([&](const MadeVolume& volume) {
+        if (volume.ns != job.ns || !creates_volume(request, volume.name)) return;
+        const bool follows = (volume.created_by == job.id || passes_to(volume, job, view)) &&
+                             !(volume.backup && volume.backup->by_operator);
+        if (follows && volume.backup && !creation_of(job, volume.name)->backup)
+          out.insert("The backups of volume " + quoted(volume.name) +
+                     " end: this version of the job has no backup block for it.");
+        if (request.create->backup && !follows)
           out.insert(
               "The backup block of volume " + quoted(volume.name) +
               " has no effect: the volume does not follow this job. Put the block into the volume's file, "

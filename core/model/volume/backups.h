@@ -9,7 +9,8 @@
 //                      │                          └─> placing ─┬───────────> end
 //                      └───────────────────────────────────────┴─> feeding ─> end
 //
-// `placing` is for a restore on another node, `feeding` for a dump.
+// `placing` is for a restore on another node, `feeding` for a dump. A restore of the newest backup begins
+// with `listing`.
 #pragma once
 
 #include <array>
@@ -70,10 +71,15 @@ struct BackupRun {
   Index epoch = {};           // a run that a restored snapshot of the cluster has is not resumed
   std::string recovery = {};  // the public half of the recovery key, in base64; empty: there is none
   VolumeBackup backup = {};   // that was saved, or is restored
-  std::vector<std::string> expired = {};  // ids, for `tidying`
-  bool was_torn = false;                  // VolumeBackups::torn when it began
-  std::string replaced = {};              // see BackupOutcome
-  std::string trouble = {};               // why `switching` is tried again
+  std::vector<std::string> expired = {};      // ids, for `tidying`
+  bool was_torn = false;                      // VolumeBackups::torn when it began
+  std::string replaced = {};                  // see BackupOutcome
+  std::string trouble = {};                   // why `switching` is tried again
+  Timestamp changed = {};                     // when it reached its stage
+  std::optional<Generation> generation = {};  // that a restore begins
+  bool chooses = false;                       // a restore that takes the newest backup from its listing
+  bool anew = false;        // the node has lost its copy, so a dump is restored as on another node
+  bool takes_over = false;  // an operator accepts the repository as it is
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &BackupRun::id);
@@ -89,9 +95,14 @@ struct BackupRun {
     visit("WasTorn", &BackupRun::was_torn);
     visit("Replaced", &BackupRun::replaced);
     visit("Trouble", &BackupRun::trouble);
+    visit("Changed", &BackupRun::changed, kLevel5);
+    visit("Generation", &BackupRun::generation, kLevel5);
+    visit("Chooses", &BackupRun::chooses, kLevel5);
+    visit("Anew", &BackupRun::anew, kLevel5);
+    visit("TakesOver", &BackupRun::takes_over, kLevel5);
   }
-  bool restores() const { return stage >= BackupStage::fetching; }
-  bool elsewhere() const { return node != from; }
+  bool restores() const { return chooses || stage >= BackupStage::fetching; }
+  bool elsewhere() const { return node != from || anew; }
   bool is_nodes_turn() const { return stage != BackupStage::stopping && stage != BackupStage::placing; }
 };
 
@@ -101,12 +112,16 @@ struct BackupOutcome {
   // Where the data is that a restore has replaced: "NODE:PATH". If the new node had an earlier copy, " and
   // NODE:PATH" follows.
   std::string replaced = {};
+  bool restored = false;  // the run was a restore
+  Timestamp time = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("RunID", &BackupOutcome::run);
     visit("Error", &BackupOutcome::error);
     visit("BackupID", &BackupOutcome::backup);
     visit("Replaced", &BackupOutcome::replaced);
+    visit("Restored", &BackupOutcome::restored, kLevel5);
+    visit("Time", &BackupOutcome::time, kLevel5);
   }
 };
 
@@ -134,6 +149,14 @@ struct VolumeBackups {
   std::optional<BackupRun> run = {};
   std::vector<NodeId> nodes = {};            // whose orders the last change concerns
   std::vector<BackupOutcome> outcomes = {};  // the last few, oldest first
+  std::string repository = {};               // RepositoryOwner::id
+  NodeId seen_on = {};           // the node that has made the list; others may not reach the same directory
+  bool foreign = false;          // another cluster writes to the repository
+  bool interrupted = false;      // a lost machine may have left a lock
+  bool unfilled = false;         // the volume was made empty for a dump, which is not loaded
+  std::uint32_t parts_read = 0;  // of the stored data, in the present round of reading it back
+  Timestamp read_back = {};      // the end of the last round
+  bool ended = false;            // the volume's job has lost the `backup` block
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &VolumeBackups::ns);
@@ -157,6 +180,28 @@ struct VolumeBackups {
     visit("Run", &VolumeBackups::run);
     visit("Nodes", &VolumeBackups::nodes);
     visit("Outcomes", &VolumeBackups::outcomes);
+    visit("RepositoryID", &VolumeBackups::repository, kLevel5);
+    visit("SeenOnNodeID", &VolumeBackups::seen_on, kLevel5);
+    visit("Foreign", &VolumeBackups::foreign, kLevel5);
+    visit("Interrupted", &VolumeBackups::interrupted, kLevel5);
+    visit("Unfilled", &VolumeBackups::unfilled, kLevel5);
+    visit("PartsRead", &VolumeBackups::parts_read, kLevel5);
+    visit("ReadBack", &VolumeBackups::read_back, kLevel5);
+    visit("Ended", &VolumeBackups::ended, kLevel5);
+  }
+};
+
+// The contents of kOwnerFile: the repository's identity, and the one cluster that writes to it.
+struct RepositoryOwner {
+  std::string id = {};
+  std::string cluster =
+      {};            // follows from the cluster's secret for backups, so a restored cluster has the same
+  Index epoch = {};  // of two such clusters, the one that was restored later owns the repository
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &RepositoryOwner::id);
+    visit("Cluster", &RepositoryOwner::cluster);
+    visit("Epoch", &RepositoryOwner::epoch);
   }
 };
 
@@ -167,7 +212,11 @@ struct BackupOrder {
   // The first is the cluster's, for a new repository. An operator may have given one of a lost cluster.
   std::vector<std::string> passwords = {};
   Items credentials = {};
-  std::string refusal = {};  // why the secrets are missing
+  std::string refusal = {};    // why the secrets are missing
+  RepositoryOwner owner = {};  // as the servers expect it; `cluster` is empty before kLevel5
+  bool has_backups = false;    // the servers know of some in the repository that this node reaches
+  bool interrupted = false;    // these two: see VolumeBackups
+  std::uint32_t parts_read = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Run", &BackupOrder::run);
@@ -175,6 +224,10 @@ struct BackupOrder {
     visit("Passwords", &BackupOrder::passwords);
     visit("Credentials", &BackupOrder::credentials);
     visit("Refusal", &BackupOrder::refusal);
+    visit("Owner", &BackupOrder::owner);
+    visit("HasBackups", &BackupOrder::has_backups);
+    visit("Interrupted", &BackupOrder::interrupted);
+    visit("PartsRead", &BackupOrder::parts_read);
   }
   const BackupPolicy& policy() const { return *volume.backup; }
 };
@@ -189,6 +242,9 @@ struct BackupReport {
   std::vector<VolumeBackup> snapshots = {};   // `listing`, `keeping`: all; `saving`: the new one
   std::string host_path = {}, replaced = {};  // `switching`
   bool touched = false;                       // `switching` or `feeding` failed after it changed the volume
+  std::string repository = {};                // these two: see VolumeBackups
+  bool foreign = false;
+  std::uint32_t parts = 0;  // `saving` has read back one of so many parts of the stored data
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &BackupReport::ns);
@@ -202,28 +258,36 @@ struct BackupReport {
     visit("HostPath", &BackupReport::host_path);
     visit("Replaced", &BackupReport::replaced);
     visit("Touched", &BackupReport::touched);
+    visit("RepositoryID", &BackupReport::repository);
+    visit("Foreign", &BackupReport::foreign);
+    visit("Parts", &BackupReport::parts);
   }
 };
 
 // The file in a repository that has its password, sealed for the recovery key, in base64.
 inline constexpr const char* kRecoveryKeyFile = "nomad-recovery";
-// In FetchedHostVolumes::stamp, the beginning of the words that are about runs.
+inline constexpr const char* kOwnerFile = "nomad-owner";
+// In NodeOrders::stamp, the beginning of the words that are about runs.
 inline constexpr std::string_view kBackupStamp = "backup:";
 
 // "NAMESPACE/NAME" below the policy's place. Characters that a path or a URL would misread are "~XX".
 std::string repository_name(std::string_view ns, std::string_view volume_name);
-// The volume as it is after a restore on another node.
-MadeVolume restored_elsewhere(MadeVolume volume, const NodeId& node);
-
+// The volume with the node and the generation that the run gives it.
+MadeVolume restored_volume(MadeVolume volume, const BackupRun& run);
 // Visits the records with a run in which the node works.
 void each_backup_run(const StateView& view, const NodeId& node,
                      const std::function<void(const VolumeBackups&)>& visit);
-// Changes whenever the orders of the node do. It is part of FetchedHostVolumes::stamp.
+// Changes whenever the orders of the node do. It is part of NodeOrders::stamp.
 std::string backup_stamp(const StateView& view, const NodeId& node);
 
 // Whether the request has a `create` block for a volume of this name.
 bool creates_volume(const Volume& request, const std::string& name);
-// Warnings for a job whose `backup` blocks have no effect, because it has not created those volumes.
+// The job's `create` block for it, if possible one with a `backup` block; null if there is none.
+const VolumeCreation* creation_of(const Job& job, const std::string& name);
+// Whether a volume leaves the job that has created it for `job`, if that has a `create` block for it: a
+// one-off task may have been the first to use it.
+bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view);
+// Warnings for a job whose `backup` blocks have no effect, or that ends the backups of a volume.
 std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& view);
 
 RecordKey volume_backups_key(std::string_view ns, std::string_view volume_id);

@@ -64,8 +64,8 @@ void encode(json::Writer& w, const MadeVolume& volume) {
   static const MadeVolume kUsual;
   w.begin_object();
   MadeVolume::fields([&](json::Name name, auto at, auto... level) {
-    core::detail::encode_member(w, name, volume.*at, kUsual.*at,
-                                sizeof...(level) > 0 ? Zeros::omit : Zeros::keep);
+    if (sizeof...(level) == 0 || !core::detail::equal(volume.*at, kUsual.*at))
+      core::detail::encode_member(w, name, volume.*at, kUsual.*at, Zeros::keep);
   });
   w.end_object();
 }
@@ -153,7 +153,7 @@ MadeVolume volume_to_create(const Job& job, const Volume& request, std::string n
 }
 
 std::string refusal(const MadeVolume& volume, const Volume& request) {
-  if (!volume.hold.empty()) return "host volume " + volume.name + " " + volume.hold;
+  if (volume.is_held()) return "host volume " + volume.name + " " + std::string(to_word(volume.hold));
   if (volume.state == MadeVolumeState::failed && !volume.created_by.empty())
     return "host volume " + volume.name + " could not be created: " + volume.failure;
   if (volume.state != MadeVolumeState::ready && !is_being_created(volume))
@@ -175,6 +175,27 @@ const Volume* host_volume_request(const Allocation& alloc, std::string_view volu
   for (const auto& [name, request] : group->volumes)
     if (asks_for_host(request) && volume_source_of(request, alloc.name) == volume_name) return &request;
   return nullptr;
+}
+
+bool asks_for_volume(const TaskGroup& group, const std::string& name) {
+  return std::ranges::any_of(group.volumes, [&](const auto& one) {
+    const auto& request = one.second;
+    return asks_for_host(request) &&
+           (request.per_alloc ? name.starts_with(request.source + "[") : name == request.source);
+  });
+}
+
+std::vector<AllocPtr> volume_users(const StateView& view, const MadeVolume& volume) {
+  auto allocs = view.pick_on(volume.node, holds_room);
+  std::erase_if(allocs, [&](const AllocPtr& alloc) {
+    return alloc->ns != volume.ns || host_volume_request(*alloc, volume.name) == nullptr;
+  });
+  return allocs;
+}
+
+std::string volume_command(std::string_view verb, const std::string& ns, const std::string& id) {
+  return "nomad volume " + std::string(verb) + (ns == "default" ? " " : " -namespace " + ns + " ") +
+         id.substr(0, 8);
 }
 
 }  // namespace core::model

@@ -24,6 +24,7 @@
 #include "core/model/job/resources/csi.h"
 #include "core/model/record.h"
 #include "core/model/view.h"
+#include "core/model/volume/generation.h"
 
 namespace core::model {
 
@@ -36,6 +37,15 @@ enum class MadeVolumeState { pending, ready, deleting, failed };
 constexpr std::array<std::string_view, 4> words(MadeVolumeState) {
   return {"pending", "ready", "deleting", "failed"};
 }
+
+// Why no allocation gets a volume. The words are stored, and follow the volume's name in messages.
+enum class VolumeHold { none, move, restore, fork };
+constexpr std::array<std::string_view, 4> words(VolumeHold) {
+  return {"", "is being moved", "is being restored", "has copies that differ"};
+}
+
+// The plugin that is part of the agent. Only its volumes have a trash.
+inline constexpr const char* kMkdirPlugin = "mkdir";
 
 struct MadeVolume {
   static constexpr RecordPlace kPlace{RecordKind::host_volume};
@@ -56,9 +66,12 @@ struct MadeVolume {
   JobId created_by = {};  // the job whose `create` block made it
   bool pinned = false;    // VolumeCreation::pinned
   std::string move = {};  // the id of the move that has yet to switch it over (volume_move.h)
-  std::string hold = {};  // why no allocation gets it now, such as "is being moved"
+  VolumeHold hold = VolumeHold::none;
   std::optional<BackupPolicy> backup = {};
   bool filled = false;  // an operator has put data into it, so it is no empty twin (volume_history.h)
+  Generation generation = {};
+  std::optional<VolumeOrigin> origin = {};  // while an adoption is pending
+  bool purge = false;                       // while it is being deleted: it does not go to the trash
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &MadeVolume::id);
@@ -85,7 +98,13 @@ struct MadeVolume {
     visit("Hold", &MadeVolume::hold, kLevel4);
     visit("Backup", &MadeVolume::backup, kLevel4);
     visit("Filled", &MadeVolume::filled, kLevel4);
+    visit("Generation", &MadeVolume::generation, kLevel5);
+    visit("Origin", &MadeVolume::origin, kLevel5);
+    visit("Purge", &MadeVolume::purge, kLevel5);
   }
+
+  bool is_held() const { return hold != VolumeHold::none; }
+  bool is_mkdir() const { return plugin_id == kMkdirPlugin; }
 };
 // Leaves out the members that have a feature level, unless they are set: release 0.3 stores the same text.
 void encode(json::Writer& w, const MadeVolume& volume);
@@ -143,6 +162,13 @@ std::string refusal(const MadeVolume& volume, const Volume& request);
 bool exclude_each_other(const Volume& one, const Volume& other);
 // The allocation's request for the host volume of this name; null if there is none.
 const Volume* host_volume_request(const Allocation& alloc, std::string_view volume_name);
+// Whether some instance of the group asks for the host volume of this name.
+bool asks_for_volume(const TaskGroup& group, const std::string& name);
+// The allocations that may have the volume open.
+std::vector<AllocPtr> volume_users(const StateView& view, const MadeVolume& volume);
+// `verb`, and the arguments by which a command names the volume: "nomad volume VERB -namespace shop
+// 0a1b2c3d".
+std::string volume_command(std::string_view verb, const std::string& ns, const std::string& id);
 
 }  // namespace core::model
 

@@ -23,7 +23,8 @@ OwnVolumes own_volumes(const Job& job, const TaskGroup& group, std::string_view 
 // Whether a `create` block has to use this volume instead of making one. One that a job could not create has
 // no data, and is replaced.
 inline bool stands_for_creation(const MadeVolume& volume) {
-  return volume.state != MadeVolumeState::failed || volume.created_by.empty();
+  return volume.state != MadeVolumeState::failed || volume.created_by.empty() ||
+         !volume.generation.id.empty();
 }
 // The volumes of this name for which stands_for_creation() holds. Goes through all volumes.
 std::vector<MadeVolume> volumes_named(const StateView& view, std::string_view ns, std::string_view name);

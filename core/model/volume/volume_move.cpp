@@ -37,6 +37,7 @@ const NodeId& discarding_node(const VolumeMove& move) {
 MadeVolume volume_on_target(const VolumeMove& move, MadeVolume volume) {
   volume.node = move.target;
   volume.host_path.clear();
+  if (move.epoch) volume.generation = volume.generation.successor(move.id, *move.epoch);
   if (!volume.plugin_id.empty()) return volume;
   volume.plugin_id = VolumeCreation{}.plugin_id;
   volume.parameters.clear();
@@ -75,14 +76,6 @@ std::vector<VolumeMove> moves_off(const StateView& view, const NodeId& node) {
     if (move.source == node && move.active() && !move.failed()) out.push_back(move);
   });
   return out;
-}
-
-bool is_discarding(const StateView& view, const NodeId& node, const MadeVolume& volume) {
-  bool found = false;
-  each_volume_move(view, [&](const VolumeMove& move, Index) {
-    found = found || (!move.before_switch() && working_node(move) == node && move.has_volume(volume.id));
-  });
-  return found;
 }
 
 }  // namespace core::model

@@ -45,6 +45,7 @@ struct VolumeMove {
   std::uint64_t bytes = 0;       // sent while the jobs ran
   std::uint64_t last_bytes = 0;  // sent while they were stopped
   Timestamp started, changed;
+  std::optional<Index> epoch = {};  // in which it began; unset: it begins no generation
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeMove::id);
@@ -61,6 +62,7 @@ struct VolumeMove {
     visit("LastBytes", &VolumeMove::last_bytes);
     visit("Started", &VolumeMove::started);
     visit("Changed", &VolumeMove::changed);
+    visit("Epoch", &VolumeMove::epoch, kLevel5, kOmittedIfUnused);
   }
   bool active() const { return stage != MoveStage::done && stage != MoveStage::undone; }
   bool before_switch() const { return stage <= MoveStage::finishing; }
@@ -129,7 +131,5 @@ void each_volume_move(const StateView& view,
                       const std::function<void(const VolumeMove&, Index changed)>& visit);
 // The moves that are taking volumes off the node: they have neither ended nor failed.
 std::vector<VolumeMove> moves_off(const StateView& view, const NodeId& node);
-// Whether a move has ordered the node to delete its copy of the volume, and waits for that.
-bool is_discarding(const StateView& view, const NodeId& node, const MadeVolume& volume);
 
 }  // namespace core::model

@@ -13,8 +13,6 @@ namespace {
 
 using model::CaPhase;
 
-constexpr Duration kRotationReview = 250ms;
-
 // All agents together ask 50 times a second at most, and 200 times during a rotation.
 Duration standing_interval(const model::StateView& view, bool rotating) {
   const auto nodes = static_cast<std::int64_t>(view.node_count());
@@ -140,15 +138,10 @@ CaRotationStatus ca_rotation_status(const model::StateView& view) {
   return out;
 }
 
-std::optional<model::CaRotationChanged> CaRotator::advance(const model::StateView& view, Instant now) {
-  if (review_at_ ? now < *review_at_ : records_seen_ == view.records_index()) return std::nullopt;
-  records_seen_ = view.records_index();
+std::optional<model::CaRotationChanged> next_in_rotation(const model::StateView& view, Duration in_phase) {
   auto status = ca_rotation_status(view);
-  review_at_.reset();
-  if (!under_way(status.phase)) return std::nullopt;
-  review_at_ = now + kRotationReview;
-  if (std::exchange(step_, status.step) != status.step) step_seen_ = now;
-  const bool gives_up = status.forced && now - step_seen_ >= forced_patience(view);
+  ASSERT(under_way(status.phase));
+  const bool gives_up = status.forced && in_phase >= forced_patience(view);
   if (!status.servers_suffice || (!status.waiting.empty() && !gives_up)) return std::nullopt;
   status.left_behind.insert(status.left_behind.end(), status.waiting.begin(), status.waiting.end());
   return entering_phase(view, status, phase_after(status.phase));

@@ -57,18 +57,7 @@ struct CaRotationStatus : model::CaRotation {
 };
 CaRotationStatus ca_rotation_status(const model::StateView& view);
 
-// Holds nothing that a new leader would miss.
-class CaRotator {
- public:
-  // The event that ends the present phase, if that is due. It is returned again until it is applied.
-  std::optional<model::CaRotationChanged> advance(const model::StateView& view, Instant now);
-  std::optional<Instant> next_deadline() const { return review_at_; }
-
- private:
-  std::optional<Index> records_seen_;
-  std::optional<Instant> review_at_;  // set while a rotation is under way
-  std::uint64_t step_ = 0;
-  Instant step_seen_;  // when this leader first saw that step
-};
+// The event that ends the present phase, if that is due. REQUIRES: a rotation is under way.
+std::optional<model::CaRotationChanged> next_in_rotation(const model::StateView& view, Duration in_phase);
 
 }  // namespace core::server

@@ -25,6 +25,7 @@
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
 #include "core/server/commands/volume_backup_api.h"
+#include "core/server/commands/volume_copy_api.h"
 #include "core/server/commands/volume_move_api.h"
 
 namespace core::server {
@@ -267,7 +268,8 @@ struct CommandKinds
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
             StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
             SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup,
-            ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume> {};
+            ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume,
+            ReportCopies, AdoptCopy, UndeleteVolume, EraseTrash> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -105,6 +105,11 @@ Result<Prepared> prepare(const MoveVolume& command, Setting& s);
 Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);
 Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s);
 Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
+// These four are in core/server/volume_copies.
+Result<Prepared> prepare(ReportCopies&& command, Setting& s);
+Result<Prepared> prepare(const AdoptCopy& command, Setting& s);
+Result<Prepared> prepare(const UndeleteVolume& command, Setting& s);
+Result<Prepared> prepare(const EraseTrash& command, Setting& s);
 
 // Whether the variable is locked under this id. Errc::not_found, conflict.
 Status check_holder(const model::StateView& view, const model::VariableKey& variable,

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Requests about host volumes that are made by command (core/model/volume/made_volume.h).
 //
-// Servers never call a node. A node hears with its assignments that its volumes changed, fetches their list,
-// makes or deletes what is pending, and reports the results. So outstanding work is part of the replicated
-// state, and goes on after a change of leader or a restart of the agent.
-//
-//   ChangeHostVolume: create ──> pending ── FetchHostVolumes ── ReportHostVolume ──> ready
-//   ChangeHostVolume: remove ──> deleting ─ FetchHostVolumes ── ReportHostVolume ──> (gone)
+//   ChangeHostVolume: create ──> pending ── FetchOrders ── ReportHostVolume ──> ready
+//   ChangeHostVolume: remove ──> deleting ─ FetchOrders ── ReportHostVolume ──> (gone)
 #pragma once
 
 #include <array>
@@ -16,7 +12,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/model/volume/volume_move.h"
+#include "core/model/volume/orders.h"
 
 namespace core::server {
 
@@ -36,7 +32,7 @@ constexpr std::array<std::string_view, 5> words(HostVolumeOperation) {
 struct ChangeHostVolume {
   static constexpr const char* kName = "HostVolume.Change";
   HostVolumeOperation operation = HostVolumeOperation::create;
-  model::MadeVolume volume;  // remove, give_back: namespace and id
+  model::MadeVolume volume;  // remove, give_back: namespace and id; remove: `purge`
   bool force = false;        // remove: also if its node is away, which then keeps the data
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -48,39 +44,22 @@ struct ChangeHostVolume {
 
 // ---- nodes -------------------------------------------------------------------------------------------
 
-struct FetchHostVolumes {
+// The answer is a model::NodeOrders.
+struct FetchOrders {
   static constexpr const char* kName = "HostVolume.Fetch";
   NodeId node;
   std::string secret_id;
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("NodeID", &FetchHostVolumes::node);
-    visit("SecretID", &FetchHostVolumes::secret_id);
+    visit("NodeID", &FetchOrders::node);
+    visit("SecretID", &FetchOrders::secret_id);
   }
 };
-struct NodeVolume {
-  model::MadeVolume volume;
-  Index change;  // the record's modify index, which a report names
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Volume", &NodeVolume::volume);
-    visit("Change", &NodeVolume::change);
-  }
-};
-struct FetchedHostVolumes {
-  std::string stamp;  // another one whenever a volume of the node changed; empty: there are none
-  std::vector<NodeVolume> volumes;           // all of the node
-  std::vector<model::MoveOrder> moves = {};  // that have not ended, from or to the node
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Stamp", &FetchedHostVolumes::stamp);
-    visit("Volumes", &FetchedHostVolumes::volumes);
-    visit("Moves", &FetchedHostVolumes::moves);
-  }
-};
-FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node);
-// Its part about moves; in core/server/volume_moves.
-void add_move_orders(const model::StateView& view, const NodeId& node, FetchedHostVolumes& out);
+// Without the backups (core/server/volume_backups/orders.h), the cluster's id and the time.
+model::NodeOrders orders_for(const model::StateView& view, const NodeId& node);
+// Its parts in core/server/volume_moves and core/server/volume_copies.
+void add_move_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
+void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 
 // The result of creating or deleting a volume. A report about a change that is no longer the last one
 // succeeds, too, and has no effect.

@@ -8,6 +8,7 @@
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
+#include "core/procedures/locks.h"
 #include "core/sched/rules/constraint.h"
 #include "core/server/commands/commands.h"
 
@@ -17,9 +18,6 @@ namespace {
 using model::HostVolumesChanged;
 using model::MadeVolume;
 using model::MadeVolumeState;
-
-// The plugin that is part of the agent. Its volumes are directories in the node's own file system.
-constexpr std::string_view kBuiltIn = "mkdir";
 
 // `replaces`: modify index of the record with the old contents; 0: the volume is new.
 Prepared write_volume(MadeVolume volume, Index replaces = {}) {
@@ -54,7 +52,7 @@ std::string unfit(const MadeVolume& volume, const std::vector<sched::Predicate>&
   if (has_name || node.host_volumes.contains(volume.name)) return "with a host volume of that name";
   const auto free =
       parse_integer<std::int64_t>(node.attributes.find("unique.storage.bytesfree").value_or(""));
-  if (volume.plugin_id == kBuiltIn && free && volume.capacity_min > *free) return "with too little free disk";
+  if (volume.is_mkdir() && free && volume.capacity_min > *free) return "with too little free disk";
   return {};
 }
 
@@ -119,18 +117,6 @@ std::string twin_warning(const MadeVolume& twin, const Setting& s) {
          "start on it. To change a volume, give its ID; to move it, use `nomad volume move`";
 }
 
-Status check_not_restoring(const MadeVolume& volume, const Setting& s) {
-  if (!model::running_restore(s.view, volume)) return ok_status();
-  return Error{Errc::rejected,
-               "volume " + volume.id + " is being restored; `nomad volume restore -cancel` stops that"};
-}
-
-Status check_not_moving(const MadeVolume& volume) {
-  if (volume.move.empty()) return ok_status();
-  return Error{Errc::rejected,
-               "volume " + volume.id + " is being moved; `nomad volume move -cancel` stops that"};
-}
-
 Result<Prepared> create(MadeVolume volume, Setting& s) {
   set_default_capability(volume);
   volume.host_path.clear();  // only its node says it: plugins delete what is there
@@ -169,8 +155,7 @@ Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
 Result<Prepared> change(MadeVolume wanted, Setting& s) {
   TRY(const auto record, known_made_volume(wanted, s));
   const auto stored = model::volume_or_failed<MadeVolume>(*record);
-  TRY(check_not_moving(stored));
-  TRY(check_not_restoring(stored, s));
+  TRY(procedures::check_unlocked(s.view, {{stored.id}}));
   if (stored.state != MadeVolumeState::ready)
     return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
                                      ", and cannot be changed now"};
@@ -198,7 +183,12 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
   next.state = MadeVolumeState::pending;
   next.failure.clear();
   next.before = {to_json(stored)};
-  return write_volume(std::move(next), record->modify_index);
+  const bool ends_backups = stored.backup && !next.backup && stored.created_by.empty();
+  auto prepared = write_volume(std::move(next), record->modify_index);
+  if (ends_backups)
+    std::get<Write>(prepared).answer.warnings = {"the backups of volume " + quoted(stored.name) +
+                                                 " end: the file has no backup block"};
+  return prepared;
 }
 
 // Whether allocations use it depends on the order of the log: the state machine checks that.
@@ -210,13 +200,15 @@ Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) 
   if (!there && !command.force && volume.state != MadeVolumeState::failed)
     return Error{Errc::rejected, "node " + volume.node.text + (node ? " is down" : " no longer exists") +
                                      ": with -force the volume is forgotten, and its data stays there"};
+  if (!there && command.volume.purge)
+    return Error{Errc::rejected, "the data cannot be purged while its node is away"};
   if (!there || volume.state == MadeVolumeState::failed) {
     HostVolumesChanged event;
     event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
     return Prepared(Write{std::move(event), Answer{}});
   }
-  TRY(check_not_moving(volume));
-  TRY(check_not_restoring(volume, s));
+  TRY(procedures::check_unlocked(s.view, {{volume.id}}));
+  volume.purge = command.volume.purge;
   volume.state = MadeVolumeState::deleting;
   volume.failure.clear();
   return write_volume(std::move(volume), record->modify_index);
@@ -233,20 +225,24 @@ Result<Prepared> give_back(const MadeVolume& wanted, const Setting& s) {
 // The new state of a volume that its node could not make, change or delete.
 MadeVolume failed(MadeVolume volume, const std::string& why) {
   if (volume.before.given()) {
+    const auto hold = volume.hold;
     if (auto before = from_json<MadeVolume>(volume.before.text); before.ok()) volume = std::move(*before);
+    volume.hold = hold;
     volume.state = MadeVolumeState::ready;
   } else {
     volume.state =
         volume.state == MadeVolumeState::deleting ? MadeVolumeState::ready : MadeVolumeState::failed;
   }
+  if (volume.origin) volume.state = MadeVolumeState::pending;
+  volume.purge = false;
   volume.failure = why.substr(0, limits::kVolumeErrorBytesMax);
   return volume;
 }
 
 }  // namespace
 
-FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node) {
-  FetchedHostVolumes out;
+model::NodeOrders orders_for(const model::StateView& view, const NodeId& node) {
+  model::NodeOrders out;
   view.each_record(model::RecordKind::host_volume, [&](const model::RecordPtr& record) {
     // Every node asks after every change of a record: the volumes of others are not even copied.
     if (const auto* stored = model::contents_of<MadeVolume>(*record);
@@ -258,6 +254,7 @@ FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& n
     out.volumes.push_back({std::move(volume), record->modify_index});
   });
   add_move_orders(view, node, out);
+  add_copy_orders(view, node, out);
   out.stamp += model::backup_stamp(view, node);
   return out;
 }
@@ -285,6 +282,10 @@ Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
   auto volume = model::volume_or_failed<MadeVolume>(*record);
   if (volume.node != node->id) return Error{Errc::denied, "volume " + command.id + " is not on this node"};
   const bool pending = volume.state == MadeVolumeState::pending;
+  // An operator has moved the node's volumes to another directory.
+  if (volume.state == MadeVolumeState::ready && volume.move.empty() && command.error.empty() &&
+      std::exchange(volume.host_path, command.host_path) != command.host_path)
+    return write_volume(std::move(volume), record->modify_index);
   if (!pending && volume.state != MadeVolumeState::deleting) return Prepared(Answer{});
   if (!command.error.empty())
     return write_volume(failed(std::move(volume), command.error), record->modify_index);
@@ -293,6 +294,7 @@ Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
     volume.state = MadeVolumeState::ready;
     volume.failure.clear();
     volume.before = {};
+    volume.origin.reset();
     volume.host_path = std::move(command.host_path);
     volume.capacity = command.capacity;
     event.volume = std::move(volume);

@@ -11,10 +11,19 @@
 
 namespace core::server {
 
-enum class BackupWish { list, backup, restore, cancel };
-constexpr std::array<std::string_view, 4> words(BackupWish) {
-  return {"list", "backup", "restore", "cancel"};
+enum class BackupWish {
+  list,
+  backup,
+  restore,
+  cancel,
+  take_over,  // a backup that accepts the repository as it is
+  forget      // that the backups have ended
+};
+constexpr std::array<std::string_view, 6> words(BackupWish) {
+  return {"list", "backup", "restore", "cancel", "take-over", "forget"};
 }
+
+inline constexpr const char* kAnyNode = "*";
 
 // Begins a run, and ends a scheduled one for it. The answer does not wait: VolumeBackups::outcomes will say
 // how it went.
@@ -24,7 +33,7 @@ struct RunVolumeBackup {
   std::string ns, volume;
   std::string run;          // its id, a new UUID
   std::string backup = {};  // restore: the beginning of its id; empty: the newest
-  std::string node = {};    // restore: a name, or the beginning of an id; empty: the volume's
+  std::string node = {};    // list, restore: a name, the beginning of an id, or kAnyNode; empty: the volume's
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Wish", &RunVolumeBackup::wish);
@@ -36,7 +45,7 @@ struct RunVolumeBackup {
   }
 };
 
-// The answer is the JSON of a list of model::BackupOrder: all runs in which the node works.
+// The method of release 0.4 for NodeOrders::backups. The answer is the JSON of that list.
 struct FetchBackupOrders {
   static constexpr const char* kName = "HostVolume.FetchBackups";
   NodeId node;

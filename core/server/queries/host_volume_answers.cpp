@@ -7,6 +7,7 @@
 
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
 
@@ -40,6 +41,8 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
       .add("ModifyIndex", record.modify_index)
       .add("ModifyTime", volume.modify_time);
   if (!volume.created_by.empty()) out.add("CreatedByJob", volume.created_by);
+  if (volume.backup) out.add("HasBackups", true);
+  if (model::is_awaited_after_restore(view, volume.node)) out.add("NodeAwaited", true);
   if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 
@@ -140,6 +143,8 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetHostVolum
         .add("Parameters", volume.parameters)
         .add("HostPath", volume.host_path)
         .add("Failure", volume.failure);
+    if (!volume.generation.id.empty()) out.add("GenerationID", volume.generation.id);
+    if (volume.is_held()) out.add("Hold", volume.hold);
     if (volume.backup) out.add("Backup", *volume.backup);
     write_users(out.under("Allocations"), volume, view);
   }

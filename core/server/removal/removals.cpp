@@ -5,6 +5,7 @@
 
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
+#include "core/procedures/procedure.h"
 #include "core/server/cluster/enrollment.h"
 #include "core/server/images/answers.h"
 #include "core/server/removal/stranded.h"
@@ -18,7 +19,8 @@ using model::RemovalStage;
 
 // Neither the end of a drain nor a change of Raft's configuration wakes this duty.
 constexpr Duration kRemovalLookEvery = 250ms;
-constexpr Duration kRemovalAskAgain = 2s;
+// Raft has changed its configuration or its leader by then, or is asked again.
+constexpr Duration kRaftChangeTakes = 1s;
 // Servers look for revocations once a second. A removal is not done while they accept the certificate.
 constexpr Duration kRefusedByAllWithin = 1250ms;
 // A voter that has been silent for longer does not count towards the majority that must stay.
@@ -93,18 +95,19 @@ model::RemovalStarted removal_started(Removal removal, bool drains, Setting& s) 
   return event;
 }
 
-void take_removal_step(RemovalStep step, const Removal& removal, Setting& s, Removals::Actions& out) {
+void take_removal_step(RemovalStep step, const Removal& removal, Setting& s, NextStep& out) {
   const auto& machine = removal.machine;
   const auto advance = [&](RemovalStage stage, std::string reason = "",
                            std::vector<model::Evaluation> evals = {}) {
-    out.events.emplace_back(model::RemovalAdvanced{machine.id(), stage, std::move(reason), std::move(evals)});
+    ASSERT(procedures::may_follow(procedures::Kind::removal, to_word(removal.stage), to_word(stage)));
+    out.event.emplace(model::RemovalAdvanced{machine.id(), stage, std::move(reason), std::move(evals)});
   };
   switch (step) {
     case RemovalStep::wait:
       return;
     case RemovalStep::drain:
       if (auto again = prepare(DrainNode{machine.node, removal_drain(removal, s.now)}, s); again.ok())
-        out.events.push_back(std::move(std::get<Write>(*again).event));
+        out.event.emplace(std::move(std::get<Write>(*again).event));
       return;
     case RemovalStep::cancel:
       return advance(RemovalStage::stopped, kRemovalCancelled);
@@ -125,7 +128,7 @@ void take_removal_step(RemovalStep step, const Removal& removal, Setting& s, Rem
       out.take_vote = machine.server;
       return;
     case RemovalStep::revoke:
-      out.events.emplace_back(model::MemberRevoked{machine.member});
+      out.event.emplace(model::MemberRevoked{machine.member});
       return;
     case RemovalStep::purge: {
       const auto node = s.view.node(machine.node);
@@ -186,45 +189,18 @@ Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
   return Prepared(Write{std::move(event), std::move(answer)});
 }
 
-void Removals::rebuild(const model::StateView& view, Instant now) {
-  *this = Removals();
-  for (const auto& removal : model::removals_of(view))
-    if (removal.active()) active_.try_emplace(removal.machine.id());
-  if (!active_.empty()) look_at_ = now;
-}
-
-void Removals::on_change(const model::Change& change, Instant now) {
-  const auto* changed = change.fact.get_if<model::RecordChanged>();
-  if (changed == nullptr || changed->record->kind != model::RecordKind::cluster) return;
-  const auto& name = changed->record->name;
-  if (name.starts_with(model::kRemovalRecords))
-    active_.try_emplace(name.substr(model::kRemovalRecords.size()));
-  if (!active_.empty()) look_at_ = now;
-}
-
-Removals::Actions Removals::advance(const raft::StatusReport& raft, Setting& s, Instant now) {
-  Actions out;
-  for (auto at = active_.begin(); at != active_.end();) {
-    const auto removal = model::find_removal(s.view, at->first);
-    if (!removal || !removal->active()) {
-      at = active_.erase(at);
-      continue;
-    }
-    auto& asked = (at++)->second;
-    const auto& machine = removal->machine;
-    const RemovalFacts facts{.node = node_facts(s.view, machine),
-                             .server = server_facts(raft, machine.server, now),
-                             .certified = is_certified(s.view, machine.member)};
-    const auto step = next_removal_step(removal->stage, facts);
-    if (step == RemovalStep::purge && asked.step != step && !machine.member.empty())
-      asked = {step, now + kRefusedByAllWithin};
-    if (step == asked.step && now < asked.again_at) continue;
-    asked = {step, now + kRemovalAskAgain};
-    take_removal_step(step, *removal, s, out);
-  }
-  // Otherwise two servers that are being removed could hand the leadership back and forth.
-  if (out.take_vote) out.hand_over = false;
-  look_at_ = active_.empty() ? std::nullopt : std::optional(now + kRemovalLookEvery);
+NextStep next_in_removal(Turn& turn) {
+  const auto& removal = *model::contents_of<Removal>(turn.record);
+  const auto& machine = removal.machine;
+  const RemovalFacts facts{.node = node_facts(turn.s.view, machine),
+                           .server = server_facts(turn.raft, machine.server, turn.now),
+                           .certified = is_certified(turn.s.view, machine.member)};
+  const auto step = next_removal_step(removal.stage, facts);
+  NextStep out{.look_again = kRemovalLookEvery};
+  if (step == RemovalStep::purge && !machine.member.empty() && turn.lasts("revoked") < kRefusedByAllWithin)
+    return out;
+  take_removal_step(step, removal, turn.s, out);
+  if (out.take_vote || out.hand_over) out.look_again = kRaftChangeTakes;
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/orders.h"
 #include "core/server/volume_moves/planning.h"
 
 namespace core::server {
@@ -83,6 +84,22 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
     if (volume.id.empty() && !volume.read_only && !writers[name].empty()) add("", name, volume.path);
 }
 
+// These need no force: the volumes themselves are elsewhere, or are named on their own.
+void add_earlier_data(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
+  view.each<model::VolumeBackups>([&](const model::VolumeBackups& all) {
+    if (all.seen_on == node && all.policy.to.starts_with('/') && !all.backups.empty())
+      out.push_back({StrandedKind::copy, all.ns, all.name,
+                     "the backups of volume " + quoted(all.name) + " stay in " + all.policy.to +
+                         " of this machine: copy them, unless other machines mount that directory"});
+  });
+  if (const auto* copies = view.get<model::NodeCopies>(node.text))
+    for (const auto& entry : copies->trash)
+      if (entry.reason == model::TrashReason::deleted || entry.reason == model::TrashReason::replaced)
+        out.push_back({StrandedKind::copy, entry.volume.ns, entry.volume.name,
+                       "the trash of this machine has data of volume " + quoted(entry.volume.name) + ", in " +
+                           entry.path});
+}
+
 // The single-writer CSI volumes to which a task on the node may still write without the servers knowing.
 std::vector<Stranded> unconfirmed_writers(const model::StateView& view, const NodeId& id, bool silent) {
   std::vector<Stranded> out;
@@ -141,6 +158,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
                      "group " + quoted(group->name) + " of " + job_label(*alloc) + " fits on no other node"});
   }
   add_host_volumes(view, *node, std::move(writers), moving, out);
+  add_earlier_data(view, id, out);
   std::ranges::stable_sort(out, {}, &Stranded::kind);
   return out;
 }

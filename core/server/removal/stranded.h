@@ -13,9 +13,9 @@
 
 namespace core::server {
 
-enum class StrandedKind { host_volume, disk, writer, job, move };
-constexpr std::array<std::string_view, 5> words(StrandedKind) {
-  return {"host-volume", "disk", "writer", "job", "move"};
+enum class StrandedKind { host_volume, disk, writer, job, copy, move };
+constexpr std::array<std::string_view, 6> words(StrandedKind) {
+  return {"host-volume", "disk", "writer", "job", "copy", "move"};
 }
 
 struct Stranded {

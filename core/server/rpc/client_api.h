@@ -31,7 +31,7 @@ struct WatchAssignment {
 struct Assignment {
   Index index;                      // of the state it was read from
   std::map<AllocId, Index> allocs;  // with their AllocModifyIndex
-  std::string host_volumes;         // FetchedHostVolumes::stamp
+  std::string host_volumes;         // NodeOrders::stamp
   bool added = false;               // `allocs` are the new ones; those of the stream's last item hold too
   std::map<AllocId, model::Predecessor> waits = {};  // all allocations that must not start yet
   Index epoch = {};                                  // model::Epochs::current()

@@ -145,7 +145,7 @@ inline constexpr std::uint16_t kMethodOf<ChangeCsiVolume> = 84;
 template <>
 inline constexpr std::uint16_t kMethodOf<ChangeHostVolume> = 90;
 template <>
-inline constexpr std::uint16_t kMethodOf<FetchHostVolumes> = 91;
+inline constexpr std::uint16_t kMethodOf<FetchOrders> = 91;
 template <>
 inline constexpr std::uint16_t kMethodOf<ReportHostVolume> = 92;
 template <>
@@ -156,6 +156,14 @@ template <>
 inline constexpr std::uint16_t kMethodOf<DrainWithVolumes> = 182;
 template <>
 inline constexpr std::uint16_t kMethodOf<ReportVolumeMove> = 183;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportCopies> = 210;
+template <>
+inline constexpr std::uint16_t kMethodOf<AdoptCopy> = 211;
+template <>
+inline constexpr std::uint16_t kMethodOf<UndeleteVolume> = 212;
+template <>
+inline constexpr std::uint16_t kMethodOf<EraseTrash> = 213;
 // Tickets, members and alerts.
 template <>
 inline constexpr std::uint16_t kMethodOf<IssueTicket> = 100;

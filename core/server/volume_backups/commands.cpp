@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "core/base/text/utf8.h"
-#include "core/server/volume_backups/step.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/trial.h"
+#include "core/procedures/locks.h"
+#include "core/server/volume_backups/restoring.h"
 
 namespace core::server {
 namespace {
@@ -14,77 +17,39 @@ constexpr std::size_t kReportedTextBytes = 1024;
 
 Error backup_refused(std::string why) { return {Errc::rejected, std::move(why)}; }
 
-Result<model::VolumeBackup> backup_named(const model::VolumeBackups& all, const std::string& typed) {
-  if (all.locked)
-    return backup_refused("another cluster has made the backups of volume " + quoted(all.name) +
-                          ": give its recovery key to `nomad volume restore`");
-  const auto matches = [&](const model::VolumeBackup& one) { return one.id.starts_with(typed); };
-  const auto found = std::ranges::find_if(all.backups, matches);
-  if (found == all.backups.end())
-    return Error{Errc::not_found, "volume " + quoted(all.name) + " has no backup" +
-                                      (typed.empty() ? "" : " " + quoted(typed)) +
-                                      (all.error.empty() ? "" : ": " + all.error)};
-  if (!typed.empty() && std::ranges::count_if(all.backups, matches) > 1)
-    return invalid(quoted(typed) + " is the beginning of several backups");
-  return *found;
-}
-
-Result<model::NodePtr> restore_target(const model::StateView& view, const std::string& typed) {
-  std::vector<model::NodePtr> found;
-  view.each_node([&](const model::NodePtr& node) {
-    if (node->name == typed || node->id.text.starts_with(typed)) found.push_back(node);
-  });
-  const auto keep_if = [&](auto is) {
-    if (std::ranges::any_of(found, is)) std::erase_if(found, std::not_fn(is));
+// Any node of the volume's pool can read the repository. It gets the password and the keys for that.
+Result<NodeId> listing_node(const std::string& typed, const model::MadeVolume& volume,
+                            const model::StateView& view) {
+  auto out = volume.node;
+  const auto may_read = [&](const model::Node& node) {
+    return node.id == volume.node || (node.takes_work() && node.node_pool == volume.node_pool);
   };
-  keep_if([&](const model::NodePtr& node) { return node->name == typed; });
-  keep_if([](const model::NodePtr& node) { return !node->away(); });
-  if (found.empty()) return Error{Errc::not_found, "there is no node " + quoted(typed)};
-  if (found.size() > 1) return invalid(quoted(typed) + " names several nodes");
-  return found.front();
+  if (!typed.empty() && typed != kAnyNode) {
+    TRY(const auto named, node_named(view, typed));
+    if (!may_read(*named))
+      return backup_refused("node " + named->name + " is not eligible, or not in the volume's node pool");
+    return named->id;
+  }
+  if (model::cluster_level(view) >= kLevel5 && !unfit_for_backups(view, out).empty())
+    view.each_node([&](const model::NodePtr& node) {
+      if (out == volume.node && may_read(*node) && unfit_for_backups(view, node->id).empty()) out = node->id;
+    });
+  return out;
 }
 
-// Why the volume cannot become one of the node.
-Status check_new_home(const model::MadeVolume& volume, const model::Node& node,
-                      const model::StateView& view) {
-  if (!node.takes_work()) return backup_refused("node " + node.name + " is not eligible");
-  if (!node.attributes.find("plugins.host_volume.mkdir.version"))
-    return backup_refused("node " + node.name + " creates no host volumes");
-  if (model::is_discarding(view, node.id, volume))
-    return backup_refused("node " + node.name + " is still deleting the copy of " + quoted(volume.name) +
-                          " that a move has left there; try again when the move has ended");
-  const auto offered = node.host_volumes.find(volume.name);
-  bool taken = offered != node.host_volumes.end() && offered->second.id != volume.id;
-  model::each_made_volume(view, [&](const model::MadeVolume& other, const auto&) {
-    taken = taken || (other.node == node.id && other.name == volume.name);
-  });
-  return taken
-             ? backup_refused("node " + node.name + " has a host volume " + quoted(volume.name) + " already")
-             : ok_status();
+Status check_may_save(BackupStep& step, const model::StateView& view) {
+  const auto which = "volume " + quoted(step.volume().name);
+  if (model::is_trial(view)) return backup_refused("this is a trial cluster, which only reads backups");
+  if (step.backups().torn) return backup_refused(which + " has an unfinished restore");
+  if (step.volume().hold == model::VolumeHold::fork) return backup_refused(which + " has copies that differ");
+  return step.volume().state == model::MadeVolumeState::ready ? ok_status()
+                                                              : backup_refused(which + " is not ready");
 }
 
-Status begin_restore(const RunVolumeBackup& command, BackupStep& step, const Setting& s) {
-  const auto& volume = step.volume();
-  TRY(auto backup, backup_named(step.backups(), command.backup));
-  auto node = volume.node;
-  if (!command.node.empty()) {
-    TRY(const auto target, restore_target(s.view, command.node));
-    node = target->id;
-    if (node != volume.node && !target->away()) TRY(check_new_home(volume, *target, s.view));
-  }
-  if (const auto why = unfit_for_backups(s.view, node); !why.empty())
-    return backup_refused(why + (command.node.empty() ? ": name another node to restore the volume on" : ""));
-  if (node == volume.node && volume.state != model::MadeVolumeState::ready)
-    return backup_refused("volume " + quoted(volume.name) + " is not ready");
-  if (backup.kind == model::BackupKind::dump) {
-    if (step.backups().policy.restore_command.empty())
-      return backup_refused("the backup is a dump, and the volume's `backup` block has no restore_command");
-    if (node == volume.node && step.users().empty())
-      return backup_refused("the backup is a dump, which restore_command reads in a task: run the job first");
-  }
-  step.begin(command.run, BackupStage::fetching, node, false);
-  step.run().backup = std::move(backup);
-  return ok_status();
+void note_read_back(std::uint32_t parts, model::VolumeBackups& all, WallTime now) {
+  if (parts == 0 || ++all.parts_read < parts) return;
+  all.parts_read = 0;
+  all.read_back = {now};
 }
 
 // A restore gives way only to another one, and only if it is stuck.
@@ -112,7 +77,8 @@ bool is_snapshot_id(const std::string& id) {
 
 // The node is not trusted with the size of the state, nor with the arguments of another node's restic.
 void restrain(model::BackupReport& report) {
-  for (auto* text : {&report.error, &report.sealed_password, &report.host_path, &report.replaced})
+  for (auto* text :
+       {&report.error, &report.sealed_password, &report.host_path, &report.replaced, &report.repository})
     *text = utf8::repaired(std::string_view(*text).substr(0, kReportedTextBytes));
   std::erase_if(report.snapshots, [](const model::VolumeBackup& one) {
     return !is_snapshot_id(one.id) || !is_uuid(one.volume) || !is_uuid(one.run) || one.time.at.ns < 0 ||
@@ -126,15 +92,17 @@ void on_kept(model::BackupReport report, BackupStep& step) {
   });
   if (made == report.snapshots.end()) return step.end("the new backup is not in the repository");
   step.run().backup = *made;
-  step.take_listing(std::move(report.snapshots));
+  step.take_listing(std::move(report));
   step.backups().recovery = step.run().recovery;
+  step.backups().unfilled = step.backups().interrupted = false;
   step.backups().incomplete = step.backups().torn;  // only a user asks for a backup after a failed restore
-  step.run().stage = BackupStage::tidying;
+  step.enter(BackupStage::tidying);
   if (step.run().expired.empty()) step.end("");
 }
 
 void on_stage_failed(const model::BackupReport& report, BackupStep& step) {
   auto& all = step.backups();
+  all.foreign |= report.foreign;
   if (report.locked) {
     all.locked = true;
     all.sealed_password = report.sealed_password;
@@ -145,15 +113,17 @@ void on_stage_failed(const model::BackupReport& report, BackupStep& step) {
   step.end(report.error);
 }
 
-void on_stage_done(model::BackupReport report, BackupStep& step) {
+void on_stage_done(model::BackupReport report, BackupStep& step, const Setting& s) {
   switch (report.stage) {
     case BackupStage::listing:
-      step.take_listing(std::move(report.snapshots));
+      if (step.run().chooses) return choose_backup(std::move(report), step, s);
+      step.take_listing(std::move(report));
       return step.end("");
     case BackupStage::saving:
       if (report.snapshots.size() != 1) return step.end("the node has reported no snapshot");
       step.run().backup = report.snapshots.front();
-      step.run().stage = BackupStage::keeping;
+      note_read_back(report.parts, step.backups(), s.now);
+      step.enter(BackupStage::keeping);
       return;
     case BackupStage::keeping:
       return on_kept(std::move(report), step);
@@ -177,21 +147,30 @@ Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s) {
   if (!is_uuid(command.run)) return invalid("the id of a run must be a UUID");
   TRY(auto step, BackupStep::of(s, command.ns, command.volume));
   const auto& volume = step.volume();
+  if (command.wish >= BackupWish::take_over && model::cluster_level(s.view) < kLevel5)
+    return backup_refused("all servers must have release " + release_of(kLevel5) + " first");
+  if (command.wish == BackupWish::forget) {
+    if (!std::exchange(step.backups().ended, false))
+      return backup_refused("volume " + quoted(volume.name) + " still has a `backup` block");
+    return Prepared(Write{std::move(step).take(), Answer{}});
+  }
+  const auto earlier_run = step.backups().run ? step.run().id : "";
   TRY(make_way(command.wish, step, s));
   if (command.wish == BackupWish::cancel) return Prepared(Write{std::move(step).take(), Answer{}});
-  if (!volume.move.empty()) return Error{Errc::in_use, "volume " + quoted(volume.name) + " is being moved"};
+  TRY(procedures::check_unlocked(s.view, {{volume.id}}, earlier_run));
   if (volume.state == model::MadeVolumeState::deleting)
     return backup_refused("volume " + quoted(volume.name) + " is being deleted");
   if (command.wish == BackupWish::restore) {
-    TRY(begin_restore(command, step, s));
-    return Prepared(Write{std::move(step).take(), Answer{}});
+    Answer answer;
+    TRY(answer.warnings, begin_restore(command, step, s));
+    return Prepared(Write{std::move(step).take(), std::move(answer)});
   }
-  if (const auto why = unfit_for_backups(s.view, volume.node); !why.empty()) return backup_refused(why);
-  const bool saves = command.wish == BackupWish::backup;
-  if (saves && (volume.state != model::MadeVolumeState::ready || step.backups().torn))
-    return backup_refused("volume " + quoted(volume.name) +
-                          (step.backups().torn ? " has an unfinished restore" : " is not ready"));
-  step.begin(command.run, saves ? BackupStage::saving : BackupStage::listing, volume.node, false);
+  const bool saves = command.wish != BackupWish::list;
+  if (saves) TRY(check_may_save(step, s.view));
+  TRY(const auto node, saves ? Result<NodeId>(volume.node) : listing_node(command.node, volume, s.view));
+  if (const auto why = unfit_for_backups(s.view, node); !why.empty()) return backup_refused(why);
+  step.begin(command.run, saves ? BackupStage::saving : BackupStage::listing, node, false);
+  step.run().takes_over = command.wish == BackupWish::take_over;
   return Prepared(Write{std::move(step).take(), Answer{}});
 }
 
@@ -208,7 +187,7 @@ Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {
   if (auto why = why_run_is_over(*step, s.view); !why.empty())
     step->drop(why);
   else if (report.error.empty())
-    on_stage_done(std::move(report), *step);
+    on_stage_done(std::move(report), *step, s);
   else
     on_stage_failed(report, *step);
   return Prepared(Write{std::move(*step).take(), Answer{}});

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/model/volume/backups.h"
+#include "core/model/volume/orders.h"
 
 namespace core::server {
 
@@ -24,5 +24,8 @@ using OpenVariableBytes = std::function<Result<Bytes>(const model::Variable&)>;
 // Errc::not_found: there is an order, and kBackupSeed does not exist yet.
 Result<std::vector<model::BackupOrder>> backup_orders(const model::StateView& view, const NodeId& node,
                                                       const OpenVariableBytes& open);
+// Adds them, unless a secret is missing.
+void add_backup_orders(const model::StateView& view, const NodeId& node, const OpenVariableBytes& open,
+                       model::NodeOrders& out);
 
 }  // namespace core::server

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 
@@ -44,6 +45,14 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
                  backups.torn ? "no job gets the volume, since its files may be incomplete"
                               : "its data may be incomplete, so no backups are made",
                  "Accept its data by a backup, or restore it again: nomad volume restore");
+  if (backups.ended)
+    return found(backup_overdue, "backups have ended", "the present version of its job has no backup block",
+                 "Put the block back, or confirm their end: nomad volume backups -end",
+                 health::Severity::warning);
+  if (backups.foreign)
+    return found(backup_failed, "backups fail",
+                 "another cluster writes to the repository, so this one only reads it",
+                 "Choose another place. Only if that cluster is lost: nomad volume backup -take-over");
   if (backups.locked)
     return found(backup_failed, "backups fail", backups.error,
                  "Give the recovery key of the cluster that made them: nomad volume backups -unlock");
@@ -66,7 +75,7 @@ BackupProblems volume_backup_problems(const model::StateView& view, WallTime now
   BackupProblems out{{}, kVolumeProblemsLook};
   view.each_record(model::RecordKind::volume_backups, [&](const model::RecordPtr& record) {
     const auto* backups = model::contents_of<model::VolumeBackups>(*record);
-    if (backups == nullptr) return;
+    if (backups == nullptr || (model::is_trial(view) && !backups->incomplete && !backups->torn)) return;
     if (auto problem = volume_backup_problem(*backups, now)) out.found.push_back({std::move(*problem)});
     if (const auto from = missing_from(*backups); from > now) out.next = std::min(out.next, from - now);
   });

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "core/server/commands/commands.h"
+#include "core/server/duties/turn.h"
 
 namespace core::server {
 
@@ -28,9 +28,10 @@ class BackupStep {
   // REQUIRES: there is one.
   model::BackupRun& run() { return *backups().run; }
   // The allocations that may have the volume open.
-  std::vector<model::AllocPtr> users() const;
+  std::vector<model::AllocPtr> users() const { return model::volume_users(s_->view, volume_); }
 
   void begin(std::string id, model::BackupStage stage, const NodeId& node, bool scheduled);
+  void enter(model::BackupStage stage);
   // Holds the volume, and stops those of its users that were not told yet. Returns whether there were any.
   bool stop_users();
   void begin_switch();
@@ -38,13 +39,16 @@ class BackupStep {
   void switched(const model::BackupReport& report);
   void placed();
   void begin_feeding();
-  void take_listing(std::vector<model::VolumeBackup> snapshots);
+  // Whether the run's node has listed a directory of its own, which lacks the newest backup that is known.
+  bool misses_newest(const std::vector<model::VolumeBackup>& snapshots);
+  void take_listing(model::BackupReport report);
   // Ends the run; `error` is empty if it has succeeded.
   void end(const std::string& error);
   // Ends the run, and does not count it as a failed attempt.
   void drop(const std::string& why);
 
-  model::VolumeBackupsChanged take() && { return std::move(event_); }
+  // Without what the cluster's feature level does not have.
+  model::VolumeBackupsChanged take() &&;
 
  private:
   BackupStep(Setting& s, model::MadeVolume volume) : s_(&s), volume_(std::move(volume)) {}
@@ -60,5 +64,13 @@ class BackupStep {
 std::string why_run_is_over(BackupStep& step, const model::StateView& view);
 // Why the node cannot work on backups now; empty if it can.
 std::string unfit_for_backups(const model::StateView& view, const NodeId& node);
+
+// Adds to the event the users of the volume that were not told to stop yet.
+void stop_volume_users(const model::MadeVolume& volume, model::VolumeBackupsChanged& event, Setting& s);
+// Errc::rejected if the node has another volume of that name.
+Status check_name_is_free_on(const model::Node& node, const model::MadeVolume& volume,
+                             const model::StateView& view);
+// next_step.cpp
+NextStep next_in_run(Turn& turn);
 
 }  // namespace core::server

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/volume_moves/advancing.h"
 
+#include "core/model/settings/epochs.h"
+#include "core/procedures/procedure.h"
+
 #include <set>
 
 namespace core::server {
@@ -18,6 +21,8 @@ bool is_unmarked_user(const model::Allocation& alloc) {
 model::VolumeMoveAdvanced advance_move(const model::VolumeMove& move, model::MoveStage to, Setting& s,
                                        std::string reason) {
   using enum model::MoveStage;
+  ASSERT(procedures::may_follow(procedures::Kind::move, to_word(move.stage), to_word(to)));
+  ASSERT(to > starting || !is_from_snapshot(move, s.view));
   model::VolumeMoveAdvanced event{
       .ns = move.ns, .id = move.id, .from = move.stage, .to = to, .reason = std::move(reason)};
   if (to == stopping)
@@ -31,6 +36,10 @@ model::VolumeMoveAdvanced advance_move(const model::VolumeMove& move, model::Mov
     if (const auto job = s.view.job(key))
       event.evals.push_back(make_eval(*job, model::trigger::kNodeDrain, s));
   return event;
+}
+
+bool is_from_snapshot(const model::VolumeMove& move, const model::StateView& view) {
+  return move.before_switch() && move.epoch && *move.epoch != model::Epochs::of(view).current();
 }
 
 }  // namespace core::server

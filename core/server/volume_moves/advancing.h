@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/server/commands/commands.h"
+#include "core/server/duties/turn.h"
 
 namespace core::server {
 
@@ -16,5 +16,10 @@ bool is_unmarked_user(const model::Allocation& alloc);
 
 model::VolumeMoveAdvanced advance_move(const model::VolumeMove& move, model::MoveStage to, Setting& s,
                                        std::string reason = {});
+
+// Such a move may have ended since the snapshot was saved, so it is undone instead of resumed.
+bool is_from_snapshot(const model::VolumeMove& move, const model::StateView& view);
+// next_step.cpp
+NextStep next_in_move(Turn& turn);
 
 }  // namespace core::server

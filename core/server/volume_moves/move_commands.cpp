@@ -19,14 +19,19 @@ Result<model::MadeVolume> volume_to_move(const std::string& ns, const std::strin
   return std::move(*volume);
 }
 
-// Such a disk is lost whenever its allocation changes the node, so this is only a warning.
-std::vector<std::string> disks_left_behind(const model::VolumeMove& move, const Setting& s) {
+// A sticky disk is lost whenever its allocation changes the node, so this is only a warning.
+std::vector<std::string> left_behind_by(const model::VolumeMove& move, const Setting& s) {
   std::vector<std::string> out;
   for (const auto& alloc : users_of_move(s.view, move)) {
     const auto& disk = alloc->job->group(alloc->task_group)->ephemeral_disk;
     if (disk && disk->sticky && !disk->migrate)
       out.push_back("the sticky disk of " + alloc->name + " stays behind: ephemeral_disk.migrate is not set");
   }
+  for (const auto& volume : move.volumes)
+    if (volume.backup && volume.backup->to.starts_with('/'))
+      out.push_back("the backups of volume " + quoted(volume.name) + " stay in " + volume.backup->to +
+                    " of " + move.source_name + ", unless " + move.target_name +
+                    " mounts that directory too");
   return out;
 }
 
@@ -54,9 +59,10 @@ model::VolumeMoveAdvanced after_copy(const model::VolumeMove& move, model::MoveR
 
 }  // namespace
 
-void add_move_orders(const model::StateView& view, const NodeId& node, FetchedHostVolumes& out) {
+void add_move_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out) {
   model::each_volume_move(view, [&](const model::VolumeMove& move, Index changed) {
-    if (!move.active() || (move.source != node && move.target != node)) return;
+    if (!move.active() || (move.source != node && move.target != node) || is_from_snapshot(move, view))
+      return;
     out.stamp += move.id + "@" + to_string(changed) + " ";
     auto& order = out.moves.emplace_back(model::MoveOrder{move});
     const auto source = view.node(move.source);
@@ -74,7 +80,7 @@ Result<Prepared> prepare(const MoveVolume& command, Setting& s) {
   if (!move.ok()) return within("cannot move volume " + quoted(volume.name), std::move(move).error());
   move->id = command.id;
   Answer answer;
-  answer.warnings = disks_left_behind(*move, s);
+  answer.warnings = left_behind_by(*move, s);
   return Prepared(Write{model::VolumeMoveStarted{std::move(*move)}, std::move(answer)});
 }
 
@@ -82,7 +88,9 @@ Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s) {
   TRY(const auto volume, volume_to_move(command.ns, command.volume, s));
   const auto move = model::find_volume_move(s.view, volume.ns, volume.move);
   if (!move || !move->before_switch())
-    return Error{Errc::rejected, "volume " + quoted(volume.name) + " is not being copied to another node"};
+    return Error{Errc::rejected, "volume " + quoted(volume.name) +
+                                     " is not being copied to another node. If its new node is lost, `nomad "
+                                     "volume adopt` takes the copy on the old one"};
   return Prepared(Write{advance_move(*move, MoveStage::undoing, s, "it was canceled"), Answer{}});
 }
 
@@ -94,7 +102,7 @@ Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s) {
   if (!why.empty()) return Error{Errc::rejected, "the node is not drained: cannot move " + why};
   auto& write = std::get<Write>(prepared);
   for (const auto& move : plan.moves)
-    for (auto& warning : disks_left_behind(move, s)) write.answer.warnings.push_back(std::move(warning));
+    for (auto& warning : left_behind_by(move, s)) write.answer.warnings.push_back(std::move(warning));
   write.event.get_if<model::NodeDrainChanged>()->moves = std::move(plan.moves);
   return prepared;
 }
@@ -103,7 +111,7 @@ Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
   auto& result = command.result;
   const auto move = model::find_volume_move(s.view, result.ns, result.id);
-  if (!move || move->stage != result.stage) return Prepared(Answer{});
+  if (!move || move->stage != result.stage || is_from_snapshot(*move, s.view)) return Prepared(Answer{});
   if (model::working_node(*move) != node->id) return Error{Errc::denied, "this node has no work in the move"};
   result.error.resize(std::min<std::size_t>(result.error.size(), limits::kVolumeErrorBytesMax));
   if (move->before_switch()) return Prepared(Write{after_copy(*move, std::move(result), s), Answer{}});

@@ -7,7 +7,10 @@
 
 #include "core/base/text/integer.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
+#include "core/model/volume/backups.h"
 #include "core/model/volume/volume_history.h"
+#include "core/procedures/locks.h"
 #include "core/sched/rank/select.h"
 
 namespace core::server {
@@ -95,7 +98,11 @@ class MovePlanner {
         return unmovable("job " + quoted(volume.created_by.text) + " uses paths of the host " +
                          source_->name + ", and " + which + " keeps it there");
       if (!volume.move.empty()) return unmovable(which + " is being moved already");
-      if (!volume.hold.empty()) return unmovable(which + " " + volume.hold);
+      if (volume.is_held()) return unmovable(which + " " + std::string(to_word(volume.hold)));
+      TRY(procedures::check_unlocked(view_, {{volume.id}}));
+      if (const auto* backups = view_.get<model::VolumeBackups>(volume.ns + "/" + volume.id);
+          backups != nullptr && backups->unfilled)
+        return unmovable(which + " has an unfinished restore");
       if (volume.state != model::MadeVolumeState::ready || !source_->host_volumes.contains(volume.name))
         return unmovable(which + " is not ready");
     }
@@ -106,6 +113,7 @@ class MovePlanner {
     TRY(check_source(load));
     TRY(const auto target, choose(load, wanted));
     load.move.id = make_uuid(rng_);
+    if (model::cluster_level(view_) >= kLevel5) load.move.epoch = model::Epochs::of(view_).current();
     load.move.target = target->id;
     load.move.target_name = target->name;
     promise(load.move);

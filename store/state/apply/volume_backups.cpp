@@ -14,7 +14,7 @@ Status check_backup_step(const model::VolumeBackupsChanged& event, const model::
   };
   if (index_of(backups) != event.backups_index || index_of(volume) != event.volume_index)
     return core::Error{core::Errc::conflict, "volume " + event.id + " was changed meanwhile"};
-  if (!volume) return core::ok_status();
+  if (!volume) return event.volume ? check_volume_name_is_free(*event.volume, draft) : core::ok_status();
   const auto stored = model::volume_or_failed<model::MadeVolume>(*volume);
   bool used = false;
   if (event.unused)
@@ -38,6 +38,8 @@ Status apply(model::VolumeBackupsChanged event, Draft& draft, Applied& applied) 
     if (event.volume->node != stored.node) withdraw_host_volume(stored, draft);
     event.volume->modify_time = draft.time();
     draft.put(model::to_record(*event.volume));
+  } else if (event.volume) {
+    put_host_volume(std::move(*event.volume), draft);
   }
   if (event.backups)
     draft.put(model::to_record(*event.backups));

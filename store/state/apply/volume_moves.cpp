@@ -13,8 +13,6 @@ namespace {
 using model::MoveStage;
 using model::VolumeMove;
 
-constexpr const char* kHeldForMove = "is being moved";
-
 core::Error move_conflict(const std::string& why) { return {core::Errc::conflict, why}; }
 
 std::optional<model::MadeVolume> current_volume(const model::MadeVolume& earlier, const Draft& draft) {
@@ -46,8 +44,8 @@ Status check_move_step(const VolumeMove& move, const model::VolumeMoveAdvanced& 
   const auto volumes = volumes_in_move(move, draft);
   if (volumes.size() != move.volumes.size()) return move_conflict("a volume of the move was deleted");
   for (const auto& volume : volumes)
-    if (event.from == MoveStage::copying && !volume.hold.empty())
-      return move_conflict("volume " + volume.id + " " + volume.hold);
+    if (event.from == MoveStage::copying && volume.is_held())
+      return move_conflict("volume " + volume.id + " " + std::string(core::to_word(volume.hold)));
   if (event.to == MoveStage::stopping) return core::ok_status();
   bool used = false;
   draft.each_alloc_on(move.source,
@@ -85,11 +83,11 @@ void stop_for_move(VolumeMove& move, const std::vector<core::AllocId>& allocs, D
 void change_moved_volume(model::MadeVolume volume, const VolumeMove& move,
                          const model::VolumeMoveAdvanced& event, Draft& draft) {
   if (event.to == MoveStage::stopping) {
-    volume.hold = kHeldForMove;
+    volume.hold = model::VolumeHold::move;
     return put_host_volume(std::move(volume), draft);
   }
   volume.move.clear();
-  if (event.from != MoveStage::copying) volume.hold.clear();
+  if (event.from != MoveStage::copying) volume.hold = model::VolumeHold::none;
   if (event.to == MoveStage::undoing) return put_host_volume(std::move(volume), draft);
   withdraw_host_volume(volume, draft);
   const auto& made = *std::ranges::find(event.volumes, volume.id, &model::MovedVolume::id);
@@ -121,7 +119,8 @@ Status check_volume_moves(const std::vector<VolumeMove>& moves, const Draft& dra
     for (const auto& earlier : move.volumes) {
       const auto volume = current_volume(earlier, draft);
       if (!volume || volume->node != move.source || volume->state != model::MadeVolumeState::ready ||
-          volume->host_path != earlier.host_path || !volume->move.empty() || !volume->hold.empty())
+          volume->host_path != earlier.host_path || !volume->move.empty() || volume->is_held() ||
+          volume->generation != earlier.generation)
         return move_conflict("volume " + earlier.id + " was changed meanwhile");
     }
   }

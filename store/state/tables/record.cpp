@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // record: objects that operators set by name.
+#include "core/model/settings/cluster_level.h"
 #include "core/server/stored_records.h"
+#include "store/state/tables/procedures_view.h"
 #include "store/state/tables/rows.h"
 
 namespace store::state {
@@ -10,6 +12,8 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
     TRY(rows.remove(kRecordTable, "kind = ?1 AND name = ?2", {core::to_word(key.kind), key.name}));
   if (!mark.now) return core::ok_status();
   const auto& record = *mark.now;
+  if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5)
+    TRY(add_procedures_view(rows.db()));
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),
                                  .name = record.name,
                                  .doc = record.doc.text,

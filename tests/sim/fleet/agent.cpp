@@ -142,6 +142,9 @@ void Agent::carry_out(const cc::StartTask& order) {
         cc::TaskStartFailed{order.task, order.run, {core::Errc::not_found, "the volume is not mounted"}});
   if (const auto offered = cc::check_host_volumes(*order.alloc, machine_.node); !offered.ok())
     return answer(cc::TaskStartFailed{order.task, order.run, offered.error()});
+  for (const auto& [name, volume] : machine_.node.host_volumes)
+    if (core::model::host_volume_request(*order.alloc, name) != nullptr)
+      machine_.mounted[order.task.alloc][name] = volume.id;
   starts_.insert(order.task);
   process_.in(process_.rng().jitter(kStartMost), [this, order] {
     if (starts_.erase(order.task) == 0) return;

@@ -11,7 +11,7 @@
 #include "core/client/disks/disk_copy.h"
 #include "tests/sim/fleet/groups.h"
 #include "tests/sim/fleet/link.h"
-#include "tests/sim/fleet/volume_role.h"
+#include "tests/sim/fleet/volumes/node_io.h"
 
 namespace sim::fleet {
 
@@ -30,7 +30,7 @@ class Agent {
   bool removed() const { return removed_; }
   const core::client::Client& client() const { return client_; }
   const Groups& groups() const { return groups_; }
-  VolumeRole& volume_role() { return volume_role_; }
+  const VolumeIo& volumes() const { return volumes_; }
 
  private:
   using AllocSetup = core::client::AllocSetup;
@@ -98,7 +98,7 @@ class Agent {
   std::optional<Renewer> renewer_;
   bool plugin_healthy_ = false, removed_ = false;
   std::map<core::AllocId, std::shared_ptr<Copying>> copies_;  // the last attempt of each
-  VolumeRole volume_role_{machine_, process_, link_};
+  VolumeIo volumes_{machine_, process_, link_, [this](const core::client::Input& input) { answer(input); }};
 };
 
 }  // namespace sim::fleet

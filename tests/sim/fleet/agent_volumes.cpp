@@ -77,7 +77,6 @@ void Agent::call_plugin(const csi::CallPlugin& call, const Done<MountResponse>& 
 
 void Agent::look_at_plugin() {
   process_.in(kPluginLook, [this] { look_at_plugin(); });
-  volume_role_.look();
   const bool runs = machine_.runs(Service::plugin), has_controller = machine_.fleet.disks.has_controller;
   if (runs && has_controller) work_for_controller();
   if (std::exchange(plugin_healthy_, runs) == runs) return;

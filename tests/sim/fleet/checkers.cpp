@@ -6,7 +6,6 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/cluster/enrollment.h"
-#include "tests/sim/fleet/moves.h"
 
 namespace sim::fleet {
 namespace {
@@ -47,7 +46,7 @@ std::uint64_t write_to_inherit(const Allocation& alloc, const Fleet& fleet) {
 std::uint64_t write_to_find(const Allocation& alloc, const Fleet& fleet) {
   const auto service = service_of(alloc);
   if (service == Service::migrating || service == Service::sticky) return write_to_inherit(alloc, fleet);
-  if (has_host_volumes(service)) return 0;  // write_to_volumes() checks more
+  if (has_host_volumes(service)) return 0;  // VolumeLedger checks more
   const auto last = fleet.writes.of_name.find(alloc.name);
   return last == fleet.writes.of_name.end() ? 0 : last->second.number;
 }
@@ -73,7 +72,6 @@ std::string check_machine_converged(const Machine& machine) {
 std::string check_service_converged(Service service, const Fleet& fleet) {
   const auto& state = fleet.observed.state();
   const auto job = state.job(job_key(service));
-  if (has_host_volumes(service) && fleet.observed.volumes_displaced()) return "";
   if (service == Service::shared && fleet.observed.level() < core::kLevel4) return "";
   if (!job) return "there is no job " + job_key(service).id.text;
   std::int64_t live = 0;
@@ -105,6 +103,10 @@ std::string check_one_instance(const Allocation& alloc, const Machine& machine) 
     const bool here = other.get() == &machine;
     if (service == Service::plugin && !here) continue;
     for (const auto& running : other->running()) {
+      if (here && service == Service::backed && service_of(*running) == service &&
+          machine.mounted.at(running->id) == machine.mounted.at(alloc.id))
+        return "I27: " + label(alloc) + " starts on " + machine.name + " while " + label(*running) +
+               " writes to its volume";
       if (running->name != alloc.name) continue;
       // A job that the restored snapshot did not have does not wait ("Starts after a restore" in
       // docs/operating.md).
@@ -132,8 +134,7 @@ std::string check_data_found(const Allocation& alloc, Machine& machine) {
 std::string check_storage_stays(const Allocation& alloc, Machine& machine) {
   const auto service = service_of(alloc);
   if (service == Service::plugin || service == Service::leased || service == Service::ingress ||
-      service == Service::named || service == Service::backed || has_host_volumes(service) ||
-      machine.store_of(alloc) != nullptr)
+      service == Service::named || has_host_volumes(service) || machine.store_of(alloc) != nullptr)
     return "";
   return "I22: " + label(alloc) + " runs on " + machine.name + " without its storage";
 }
@@ -164,8 +165,8 @@ std::string check_handed_over(const Machine& machine) {
 
 std::string check_removed(const Machine& machine) {
   const auto& state = machine.fleet.observed.state();
-  for (const auto& [id, data] : machine.volumes)
-    if (auto breach = check_volume_left(machine, id); !breach.empty()) return breach;
+  for (const auto& [id, data] : machine.volumes.directories)
+    if (auto breach = machine.fleet.volumes.check_left(machine, id); !breach.empty()) return breach;
   if (state.node(machine.node.id)) return "I24: " + machine.name + " is removed, but has a node";
   const auto standing = core::server::standing_of(state, machine.certificate.member.id, false);
   return standing.removed ? "" : "I23: " + machine.name + " is removed, but its certificate is not revoked";

@@ -9,6 +9,8 @@
 #include "tests/sim/cluster.h"
 #include "tests/sim/fleet/machine.h"
 #include "tests/sim/fleet/observed.h"
+#include "tests/sim/fleet/volumes/ledger.h"
+#include "tests/sim/fleet/volumes/repository.h"
 
 namespace sim::fleet {
 
@@ -51,6 +53,9 @@ struct Fleet {
   Cluster& cluster;
   Observed observed;
   Writes writes;
+  VolumeLedger volumes{*this};
+  Repository repository;
+  bool troubled = false;  // disks and steps of backups fail now and then
   Disks disks;
   Authority authority{*this};
   std::vector<std::unique_ptr<Machine>> machines, clones;

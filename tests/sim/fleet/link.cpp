@@ -98,8 +98,7 @@ struct Link::Stream : std::enable_shared_from_this<Stream> {
         cut = true;
         return;
       }
-    if (auto item = items.next(*view, cs::host_volumes_on(*view, items.node()).stamp))
-      deliver(std::move(*item));
+    if (auto item = items.next(*view, cs::orders_for(*view, items.node()).stamp)) deliver(std::move(*item));
     server.watch({cs::Topic::assignment, items.node().text},
                  items.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain, [weak = weak_from_this()] {
                    if (const auto self = weak.lock()) self->look_soon();
@@ -278,7 +277,7 @@ void Link::on(const cc::Watch&) {
 
 void Link::on_item(cs::Assignment item) {
   cs::complete(item, whole_);
-  host_volumes_ = item.host_volumes;
+  on_stamp(item.host_volumes);
   if (epoch_ && item.epoch > *epoch_) tell_(cc::NodeChanged{});
   epoch_ = std::max(epoch_.value_or(item.epoch), item.epoch);
   cc::Assigned assigned{item.index, std::move(item.allocs), std::move(item.waits)};

@@ -31,8 +31,8 @@ class Link {
   // For the renewal of the certificate.
   void serve(Renewer::Serve serve, Done<const Node*> done);
 
-  // FetchedHostVolumes::stamp, as the servers have last sent it.
-  const std::string& host_volumes() const { return host_volumes_; }
+  // Gets NodeOrders::stamp with each assignment.
+  std::function<void(const std::string&)> on_stamp;
 
  private:
   // What a server says, with its state at that moment.
@@ -62,7 +62,6 @@ class Link {
   std::shared_ptr<Stream> stream_;
   std::map<core::AllocId, core::Index> whole_;
   std::optional<core::Index> epoch_;
-  std::string host_volumes_;
   std::optional<core::Error> duplicate_;  // the refusal of the last registration
 };
 

@@ -9,7 +9,6 @@
 #include "core/model/settings/cluster_level.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
-#include "tests/sim/fleet/moves.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {
@@ -39,6 +38,9 @@ void offer_disk(Machine& machine) {
 Machine::Machine(Fleet& in, std::string called, core::model::Node as)
     : fleet(in), name(std::move(called)), node(std::move(as)), processes(in.world) {
   processes.calm();
+  volumes.free = in.world.rng().chance(300) ? 1 : 100;
+  volumes.fails = [this] { return fleet.troubled && fleet.world.rng().chance(20); };
+  volumes.on_erased = [this](const Store& data) { fleet.volumes.on_erased(*this, data); };
 }
 
 // The first machines are also those of the servers.
@@ -64,6 +66,9 @@ std::unique_ptr<Machine> Machine::clone() const {
   copy->remembered_disk_mb = remembered_disk_mb;
   copy->rebooted = true;
   copy->directories = directories;
+  copy->volumes.directories = volumes.directories;
+  copy->volumes.marked = volumes.marked;
+  copy->volumes.remembered = volumes.remembered;
   copy->mount_records = mount_records;
   for (const auto& [id, order] : launched) copy->lost_runs.emplace(id, order.run);
   copy->origin = {fleet.world.now()};
@@ -119,7 +124,7 @@ void Machine::launch(const core::client::StartTask& order) {
   leases[order.task.alloc] = {};
   processes.start(order);
   if (auto* const store = store_of(*order.alloc)) fleet.writes.add(*order.alloc, *store);
-  if (has_host_volumes(service_of(*order.alloc))) write_to_volumes(*this, *order.alloc);
+  if (has_host_volumes(service_of(*order.alloc))) fleet.volumes.write(*this, *order.alloc);
 }
 
 void Machine::keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input) {
@@ -178,7 +183,7 @@ void Machine::write() {
   for (const auto& alloc : running()) {
     fleet.require(check_storage_stays(*alloc, *this));
     if (auto* const store = store_of(*alloc)) fleet.writes.add(*alloc, *store);
-    if (has_host_volumes(service_of(*alloc))) write_to_volumes(*this, *alloc);
+    if (has_host_volumes(service_of(*alloc))) fleet.volumes.write(*this, *alloc);
   }
 }
 

@@ -8,15 +8,17 @@
 #include <set>
 #include <string>
 
+#include "core/client/backups/io.h"
 #include "core/client/csi/mount_steps.h"
-#include "core/client/disks/volume_marks.h"
 #include "core/client/lease/keeper.h"
 #include "core/client/names/names.h"
+#include "core/client/volumes/reconcile.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/processes.h"
 #include "tests/sim/fleet/certificates.h"
 #include "tests/sim/fleet/services.h"
 #include "tests/sim/fleet/writes.h"
+#include "tests/support/volume_disk.h"
 
 namespace sim::fleet {
 
@@ -46,7 +48,8 @@ struct Machine {
   // The allocations that have a process.
   std::vector<core::model::AllocPtr> running() const;
   bool runs(Service service) const;
-  // Where the allocation's task writes; null if it has no storage here, or has host volumes (moves.h).
+  // Where the allocation's task writes; null if it has no storage here, or has host volumes
+  // (volumes/ledger.h).
   Store* store_of(const core::model::Allocation& alloc);
   // Each running task adds one write to its storage.
   void write();
@@ -60,9 +63,16 @@ struct Machine {
   core::client::Restored disk;
   // The directories of allocations. A directory has no data while its successor has taken that over.
   std::map<core::AllocId, std::optional<Store>> directories;
-  std::vector<Store> set_aside;          // by a restore, for newer data
-  std::map<std::string, Store> volumes;  // host volumes and copies of them, by id
-  std::map<std::string, core::client::VolumeMark> marks;
+  std::vector<Store> set_aside;  // by a restore, for newer data
+  test::MemoryVolumeDisk volumes;
+  bool has_lost_disk = false;                                           // that one
+  std::map<core::AllocId, std::map<std::string, std::string>> mounted;  // the ids of host volumes, by name
+  core::client::volumes::Names closed;                                  // to the clients of their tasks
+  struct Workplace {
+    core::client::backups::Workplace::State state = {};
+    Store data = {};
+  };
+  std::map<std::string, Workplace> workplaces;  // of restores, by run
   std::int64_t remembered_disk_mb = 0;
   std::map<core::AllocId, core::client::csi::MountRecord> mount_records;
   std::set<core::AllocId> mounts;

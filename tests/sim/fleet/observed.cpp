@@ -20,7 +20,6 @@ core::FeatureLevel Observed::level() const {
 void Observed::follow(const core::server::Applied& applied) {
   if (applied.applied <= applied_) return;
   const auto seen = view_ ? view_->index() : core::Index{};
-  const auto restores = restores_;
   for (const auto& entry : applied.entries) {
     if (entry.id.index <= applied_ || entry.type != core::model::SnapshotRestored::kType) continue;
     if (!entry.outcome.ok() || entry.repeats) continue;
@@ -34,23 +33,12 @@ void Observed::follow(const core::server::Applied& applied) {
     if (const auto* node = change.fact.get_if<core::model::NodeChanged>()) note(*node->node);
     if (const auto* alloc = change.fact.get_if<core::model::AllocChanged>()) note(alloc->alloc);
     if (const auto* gone = change.fact.get_if<core::model::NodeRemoved>()) purged_.insert(gone->node);
-    const auto* record = change.fact.get_if<core::model::RecordChanged>();
-    if (const auto* volume =
-            record ? core::model::contents_of<core::model::MadeVolume>(*record->record) : nullptr)
-      homes_[volume->id] = volume->node;
+    if (const auto* record = core::model::record_in(change))
+      on_record(*record, change.fact.get_if<core::model::RecordRemoved>() != nullptr);
   }
-  if (applied.replaced) note_volumes(restores_ != restores);
   if (applied.replaced) view_->each_node([this](const auto& node) { note(*node); });
   for (auto& [node, until] : away_until_)
     if (!view_->node(node)) until = core::Instant::max();
-}
-
-void Observed::note_volumes(bool restored) {
-  const auto before = std::exchange(homes_, {});
-  core::model::each_made_volume(*view_, [this](const core::model::MadeVolume& volume, const auto&) {
-    homes_[volume.id] = volume.node;
-  });
-  volumes_displaced_ = volumes_displaced_ || (restored && homes_ != before);
 }
 
 void Observed::note(const core::model::Node& node) {

@@ -34,15 +34,13 @@ class Observed {
   bool was_away(const core::model::Allocation& alloc) const;
   bool was_lost(const core::AllocId& alloc) const { return lost_.contains(alloc); }
   bool was_purged(const core::NodeId& node) const { return purged_.contains(node); }
-  // A restore has taken back the creation of a host volume, or its change to another node. By the manual, the
-  // operator then has to register its directory again.
-  bool volumes_displaced() const { return volumes_displaced_; }
+
+  // Called for each record that is changed, or removed.
+  std::function<void(const core::model::Record&, bool)> on_record;
 
  private:
   void note(const core::model::Node& node);
   void note(const core::model::AllocPtr& alloc);
-
-  void note_volumes(bool restored);
 
   struct Placed {
     core::model::AllocPtr alloc;
@@ -56,8 +54,6 @@ class Observed {
   std::map<core::AllocId, Placed> placed_;
   std::set<core::AllocId> lost_;
   std::set<core::NodeId> purged_;
-  std::map<std::string, core::NodeId> homes_;  // of host volumes, by id
-  bool volumes_displaced_ = false;
   std::map<core::NodeId, core::Instant> away_until_, down_until_;  // Instant::max(): it still is
 };
 

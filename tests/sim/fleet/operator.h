@@ -19,6 +19,9 @@ class Operator {
   void set_up();
   // Begins a procedure.
   void act(core::Rng& rng);
+  void restore(core::Rng& rng);
+  // Removes the machine, unless too few would be left.
+  void take_away(Machine& machine, core::Rng& rng);
   // Call every second: brings back the machines that no procedure keeps out, for example after a restore.
   void look();
   // A procedure that has not ended; empty if there is none.
@@ -30,13 +33,13 @@ class Operator {
   void rotate_ca();
   // The CA is or was being replaced, and no restore has come between.
   bool follows_rotation() const { return rotation_ == fleet_.observed.restores(); }
-  void restore(core::Rng& rng);
   void send_backup(const std::shared_ptr<const core::Bytes>& database, std::uint64_t attempt,
                    std::size_t sent);
 
   // operator_machines.cpp
   // Null if too few machines would be left for the jobs.
   Machine* take_machine(core::Rng& rng);
+  bool reserve(Machine& machine);
   void join(Machine& machine);
   void admit(Machine& machine, const std::string& secret);
   void maintain(Machine& machine, core::Rng& rng);

@@ -9,7 +9,6 @@
 #include "core/server/cluster/enrollment.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
-#include "tests/sim/fleet/moves.h"
 #include "tests/sim/fleet/operator.h"
 
 namespace sim::fleet {
@@ -25,10 +24,18 @@ void drop_answer(const core::Result<Answer>&) {}
 
 Machine* Operator::take_machine(core::Rng& rng) {
   auto& machine = *fleet_.machines[rng.below(fleet_.machines.size())];
+  return reserve(machine) ? &machine : nullptr;
+}
+
+bool Operator::reserve(Machine& machine) {
   const auto free = std::ranges::count_if(fleet_.machines, [](const auto& one) { return !one->busy; });
-  if (machine.busy || free < 3) return nullptr;
+  if (machine.busy || free < 3) return false;
   machine.busy = true;
-  return &machine;
+  return true;
+}
+
+void Operator::take_away(Machine& machine, core::Rng& rng) {
+  if (reserve(machine)) remove(machine, rng);
 }
 
 // Each attempt has a new ticket and a new key.
@@ -109,7 +116,7 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
         core::model::last_drain(node()->events)->meta.contains(core::model::kLeftBehind))
       return put_to_work(machine);
     fleet_.require(check_handed_over(machine));
-    for (const auto& id : volumes) fleet_.require(check_volume_left(machine, id));
+    for (const auto& id : volumes) fleet_.require(fleet_.volumes.check_left(machine, id));
     machine.retired_in = restores;
     machine.kept_off = true;
     machine.switch_off();
@@ -124,13 +131,26 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
                 });
 }
 
-// With force the operator vouches that the machine is off, and gives up its ephemeral disks.
+// With force the operator vouches that the machine is off, and gives up its ephemeral disks. Its host volumes
+// never return.
 void Operator::remove(Machine& machine, core::Rng& rng) {
-  const bool force = machine.volumes.empty() && rng.chance(300);
+  auto& disk = machine.volumes;
+  const bool force =
+      std::ranges::none_of(
+          disk.marked,
+          [](const auto& one) { return one.second.volume.name == kVolume && !one.second.is_tombstone(); }) &&
+      rng.chance(400);
   fleet_.world.say("the operator removes " + machine.name + (force ? " by force" : ""));
   if (force) {
     machine.kept_off = true;
     machine.switch_off();
+    for (const auto& [id, data] : std::exchange(disk.directories, {})) fleet_.volumes.waive(data);
+    for (const auto& [id, one] : std::exchange(disk.trashed, {})) fleet_.volumes.waive(one.data);
+    for (const auto& [id, mark] : std::exchange(disk.marked, {}))
+      if (mark.was_live() && mark.volume.name != kVolume) fleet_.volumes.give_up_lost(mark.volume.name);
+    disk.remembered.clear();
+    machine.workplaces.clear();
+    machine.has_lost_disk = true;
   }
   // A removed server does not join again, so two stay.
   const bool stays = &machine == fleet_.machines[0].get() || &machine == fleet_.machines[1].get();

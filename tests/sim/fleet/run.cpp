@@ -13,11 +13,10 @@
 #include "tests/sim/fleet/ingress.h"
 #include "tests/sim/fleet/mesh.h"
 #include "tests/sim/fleet/mishaps.h"
-#include "tests/sim/fleet/moves.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
 #include "tests/sim/fleet/root_keys.h"
-#include "tests/sim/fleet/volume_backups.h"
+#include "tests/sim/fleet/volumes/owner.h"
 
 namespace sim::fleet {
 namespace {
@@ -59,6 +58,7 @@ class History {
   Outcome run(const std::vector<Strike>& strikes, core::Duration trouble) {
     set_up();
     if (world_.broken().empty()) {
+      fleet_.troubled = true;
       archive_.begin_trouble();
       archive_.save();
       for (const auto& one : strikes)
@@ -97,8 +97,7 @@ class History {
     names_.look();
     images_.look();
     ingress_.look();
-    moves_.look();
-    volume_backups_.look();
+    volumes_.look();
     operator_.look();
     fleet_.require(fleet_.authority.check_servers_valid());
     fleet_.require(check_one_identity(fleet_));
@@ -109,8 +108,7 @@ class History {
     const auto kind = rng.below(100);
     images_.strike(rng.fork());
     ingress_.strike(core::Rng(rng).fork());
-    moves_.strike(rng.fork());
-    volume_backups_.strike(core::Rng(rng).fork().fork());
+    volumes_.strike(rng.fork());
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
     if (kind < 30) return mishaps_.strike_machine(rng);
     if (kind < 48) return mishaps_.strike_task(rng);
@@ -125,11 +123,10 @@ class History {
     world_.say("all faults end");
     faults_.stop();
     cluster_.heal();
-    moves_.calm();
+    fleet_.troubled = false;
     mishaps_.heal();
     archive_.calm();
     images_.calm();
-    volume_backups_.calm();
     settle(kHealingMost, "after healing: ");
   }
 
@@ -138,8 +135,7 @@ class History {
     if (breach.empty()) breach = check_converged(fleet_);
     if (breach.empty()) breach = mesh_.check_converged();
     if (breach.empty()) breach = names_.check_converged();
-    if (breach.empty()) breach = moves_.check_converged();
-    if (breach.empty()) breach = volume_backups_.check_converged();
+    if (breach.empty()) breach = volumes_.check_converged();
     if (breach.empty()) breach = keys_.check_converged();
     if (breach.empty()) breach = images_.check_converged();
     if (breach.empty()) breach = ingress_.check_converged();
@@ -163,7 +159,6 @@ class History {
   Faults faults_{world_, cluster_, options_.faults};
   Fleet fleet_{world_, cluster_};
   Mishaps mishaps_{fleet_};
-  Moves moves_{fleet_, mishaps_};
   Archive archive_{fleet_};
   Detection detection_{fleet_};
   Operator operator_{fleet_, archive_};
@@ -172,7 +167,7 @@ class History {
   NameChecks names_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
-  VolumeBackupChecks volume_backups_{fleet_};
+  VolumeOwner volumes_{fleet_, mishaps_, operator_, archive_};
   Ingress ingress_{fleet_};
 };
 

@@ -29,7 +29,6 @@ struct Writes {
   std::uint64_t count = 0;
   std::map<core::AllocId, std::uint64_t> of_alloc;  // the last of each
   std::map<std::string, Last> of_name;
-  std::map<std::string, Store> of_volume;  // all, by the name of a host volume
   // Allocations that start without their predecessor's data because its node was down, as the manual
   // says ("Persistent data" in docs/client.md).
   std::set<core::AllocId> not_copied;

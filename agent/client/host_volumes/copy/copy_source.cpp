@@ -17,8 +17,6 @@ void CopySource::serve(const std::string& id, const std::string& token, core::By
   if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "copy-source"});
   const auto submitted = worker_->submit(
       [sender, request = *request, offer = *offer]() -> core::Result<core::Bytes> {
-        if (offer.before && request.kind == Request::Kind::scan && request.at == Position{})
-          TRY(offer.before());
         return sender->answer(request, offer.trees);
       },
       // The tree may have been deleted meanwhile, and a part of it must not pass for the whole.

@@ -18,8 +18,7 @@ namespace agent::client::copy {
 class CopySource {
  public:
   struct Offer {
-    std::vector<Tree> trees;                    // see TreeSender::answer()
-    std::function<core::Status()> before = {};  // called on a worker before a pass begins
+    std::vector<Tree> trees;  // see TreeSender::answer()
   };
   // Errc::busy: not yet, or no longer. `last`: Request::last.
   using Find = std::function<core::Result<Offer>(bool last)>;

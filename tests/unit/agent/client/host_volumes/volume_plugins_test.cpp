@@ -5,8 +5,9 @@
 
 #include <sys/stat.h>
 
-#include "agent/client/host_volumes/volume_records.h"
+#include "agent/client/host_volumes/volume_disk.h"
 #include "agent/client/posix.h"
+#include "core/client/volumes/copies.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/support/temp_dir.h"
 
@@ -19,6 +20,10 @@ struct PluginFolder {
   core::Logger log;
   VolumePlugins plugins{{.volumes = dir / "volumes", .plugins = dir / "plugins", .reserved = {dir / "own"}},
                         std::chrono::milliseconds(300)};
+
+  VolumeDisk disk{
+      {.volumes = dir / "volumes", .plugins = dir / "plugins", .reserved = {}}, dir / "records", log};
+  core::client::volumes::Copies copies{disk, test::kEpoch};
 
   PluginFolder() {
     for (const auto* name : {"plugins", "own"}) REQUIRE(posix::make_directories(dir / name, 0755).ok());
@@ -39,7 +44,8 @@ struct PluginFolder {
 
 }  // namespace
 
-TEST_CASE("mkdir makes a directory with the wanted mode, and deletes it with its data", "[client][volumes]") {
+TEST_CASE("mkdir makes a directory with the wanted mode, which goes to the trash with its data",
+          "[client][volumes]") {
   PluginFolder f;
   auto volume = test::made_volume(1);
   volume.parameters = {{"mode", "0750"}};
@@ -51,9 +57,10 @@ TEST_CASE("mkdir makes a directory with the wanted mode, and deletes it with its
   REQUIRE(posix::replace_file(made->path, "file", "kept", false).ok());
   CHECK(f.plugins.make(volume).value().path == made->path);
   CHECK(posix::read_file(made->path + "/file").value() == "kept");
-  REQUIRE(f.plugins.remove(volume).ok());
+  REQUIRE(f.copies.remove(volume).ok());
   CHECK_FALSE(posix::exists(made->path));
-  CHECK(f.plugins.remove(volume).ok());
+  CHECK(f.copies.remove(volume).ok());
+  CHECK(posix::read_file(f.disk.trash().value().at(0).path + "/file").value() == "kept");
   volume.host_path = made->path;
   CHECK_THAT(f.plugins.make(volume).error().detail, Catch::Contains("is gone"));
   CHECK_FALSE(posix::exists(made->path));
@@ -89,7 +96,7 @@ esac)");
   CHECK(made->path == f.dir / "volumes/data-1000");
   CHECK(made->capacity == 4096);
   volume.host_path = made->path;
-  REQUIRE(f.plugins.remove(volume).ok());
+  REQUIRE(f.copies.remove(volume).ok());
   CHECK_FALSE(posix::exists(made->path));
   volume.capacity_min = 5000;
   CHECK_THAT(f.plugins.make(volume).error().detail, Catch::Contains("less than capacity_min"));
@@ -144,21 +151,45 @@ TEST_CASE("a registered directory has to be there, and is not the agent's", "[cl
   CHECK(refused(f.dir / "volumes/kept").empty());
   CHECK_THAT(refused(f.dir / "volumes"), Catch::Contains("the agent has its own files there"));
   volume.host_path = f.dir / "mine";
-  REQUIRE(f.plugins.remove(volume).ok());
+  REQUIRE(f.copies.remove(volume).ok());
   CHECK(posix::exists(f.dir / "mine"));
 }
 
 TEST_CASE("records of volumes are read again, and others are left out", "[client][volumes]") {
   PluginFolder f;
-  const VolumeRecords records(f.dir / "records");
-  CHECK(records.read(f.log).empty());
-  REQUIRE(records.put(test::made_volume(1)).ok());
-  REQUIRE(records.put(test::made_volume(2)).ok());
+  CHECK(f.disk.known().empty());
+  REQUIRE(f.disk.remember({test::made_volume(1)}).ok());
+  REQUIRE(f.disk.remember({test::made_volume(2)}).ok());
   REQUIRE(posix::replace_file(f.dir / "records", "x.json", "{", false).ok());
-  CHECK(records.read(f.log).size() == 2);
-  REQUIRE(records.remove(test::made_volume(1).id).ok());
-  REQUIRE(records.remove(test::made_volume(1).id).ok());
-  const auto left = records.read(f.log);
+  CHECK(f.disk.known().size() == 2);
+  f.disk.forget(test::made_volume(1));
+  f.disk.forget(test::made_volume(1));
+  const auto left = f.disk.known();
   REQUIRE(left.size() == 1);
   CHECK(left[0].id == test::made_volume(2).id);
+}
+
+TEST_CASE("a change of a volume sets only the parameters that change", "[client][volumes]") {
+  const PluginFolder f;
+  auto volume = test::made_volume(1);
+  volume.parameters = {{"mode", "0750"}};
+  const auto path = f.plugins.make(volume).value().path;
+  REQUIRE(::chmod(path.c_str(), 0711) == 0);
+  volume.before = {core::to_json(volume)};
+  const bool changes = GENERATE(false, true);
+  if (changes) volume.parameters["mode"] = "0755";
+  REQUIRE(f.plugins.make(volume).ok());
+  struct stat info {};
+  REQUIRE(::stat(path.c_str(), &info) == 0);
+  CHECK((info.st_mode & 07777) == (changes ? 0755U : 0711U));
+}
+
+TEST_CASE("a damaged mark allows nothing", "[client][volumes]") {
+  PluginFolder f;
+  const auto volume = test::made_volume(1);
+  const core::model::NodeOrders orders;
+  REQUIRE(f.copies.offer(volume, {&orders}).ok());
+  CHECK(posix::exists(f.dir / "volumes/.nomad/by-name/default/data"));
+  REQUIRE(posix::replace_file(f.dir / "volumes/.nomad/marks", volume.id + ".json", "{", false).ok());
+  CHECK(f.copies.offer(volume, {&orders}).error().code == core::Errc::conflict);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/server/procedures/runner.h"
 #include "core/server/removal/machines.h"
 #include "core/server/removal/removals.h"
 #include "core/server/stored_records.h"
@@ -26,7 +27,7 @@ struct RemovalScene {
   Rng rng{1};
   UuidSeries ids{1};
   Instant now{};
-  Removals duty;
+  ProcedureRunner duty;
 
   RemovalScene() {
     state.put(node);
@@ -75,14 +76,15 @@ struct RemovalScene {
   }
   Setting setting() { return {.view = state, .rng = rng, .eval_ids = ids, .now = {}, .region = "global"}; }
   // What a leader does that has just been elected.
-  Removals::Actions resume() {
+  ProcedureRunner::Actions resume() {
     duty.rebuild(state, now);
     auto context = setting();
     return duty.advance(raft, context, now);
   }
   std::optional<RemovalStage> next_stage() {
     const auto actions = resume();
-    const auto* event = actions.events.empty() ? nullptr : actions.events[0].get_if<RemovalAdvanced>();
+    const auto* event =
+        actions.proposals.empty() ? nullptr : actions.proposals[0].event.get_if<RemovalAdvanced>();
     return event != nullptr ? std::optional(event->stage) : std::nullopt;
   }
   std::vector<StrandedKind> kinds(const JobGroups& unplaced = {}) const {
@@ -117,7 +119,7 @@ TEST_CASE("any leader takes the next step of a removal", "[removal]") {
   RemovalScene s;
   s.state.put(test::NodeBuilder(1).draining().ineligible().share());
   s.store_removal(RemovalStage::draining);
-  CHECK(s.resume().events.empty());
+  CHECK(s.resume().proposals.empty());
   s.state.put(test::NodeBuilder(1).ineligible().share());
   CHECK(s.next_stage() == RemovalStage::detaching);
   CHECK(check_not_removed(s.state, ServerId{"a"}).ok());
@@ -130,17 +132,17 @@ TEST_CASE("any leader takes the next step of a removal", "[removal]") {
   CHECK(s.resume().take_vote == ServerId{"a"});
   s.raft.configuration.erase(ServerId{"a"});
   s.raft.configuration_committed = false;
-  CHECK(s.resume().events.empty());
+  CHECK(s.resume().proposals.empty());
   s.raft.configuration_committed = true;
-  CHECK(s.resume().events.at(0).is<MemberRevoked>());
+  CHECK(s.resume().proposals.at(0).event.is<MemberRevoked>());
   s.store_member("m1", true);
-  CHECK(s.resume().events.empty());  // other servers may still accept the certificate
+  CHECK(s.resume().proposals.empty());  // other servers may still accept the certificate
   auto context = s.setting();
-  CHECK(s.duty.advance(s.raft, context, s.now + 2s).events.at(0).as<RemovalAdvanced>().stage ==
+  CHECK(s.duty.advance(s.raft, context, s.now + 2s).proposals.at(0).event.as<RemovalAdvanced>().stage ==
         RemovalStage::done);
 
   s.store_removal(RemovalStage::done);
-  CHECK(s.resume().events.empty());
+  CHECK(s.resume().proposals.empty());
   CHECK(!s.duty.next_deadline());
   CHECK(!check_not_removed(s.state, ServerId{"a"}).ok());
 }
@@ -151,7 +153,7 @@ TEST_CASE("a server keeps its vote while the others are no majority", "[removal]
   s.raft.peers.back().heard_at.reset();
   const auto actions = s.resume();
   CHECK(!actions.take_vote);
-  CHECK(actions.events.empty());
+  CHECK(actions.proposals.empty());
 }
 
 TEST_CASE("a removal stops when its node is wanted again", "[removal]") {

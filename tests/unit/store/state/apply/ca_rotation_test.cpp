@@ -6,6 +6,7 @@
 
 #include "core/server/cluster/enrollment.h"
 #include "core/server/commands/commands.h"
+#include "tests/support/procedures.h"
 #include "tests/unit/store/state/feed.h"
 
 using namespace core;
@@ -40,8 +41,12 @@ struct RotatingCluster {
   server::CaRotationStatus status() const { return server::ca_rotation_status(fed.view()); }
   CaPhase after(std::initializer_list<const char*> completing, Duration time = 1s) {
     for (const char* member : completing) ask(server::CompleteCaStep{member, status().step});
-    for (const auto end = now + time; now < end; now = now + 250ms)
-      if (auto event = rotator.advance(fed.view(), now)) fed.done(*event);
+    rotator.agenda.look_by(kCaRotationRecord, now);
+    for (const auto end = now + time; now < end; now = now + 250ms) {
+      server::Setting s{.view = fed.view(), .rng = rng, .eval_ids = ids, .now = {}, .region = "global"};
+      test::apply_proposals(rotator.advance({}, s, now).proposals, rotator.agenda, now,
+                            [&](const Event& event) { fed.done(event); });
+    }
     return status().phase;
   }
 
@@ -49,7 +54,7 @@ struct RotatingCluster {
   Rng rng{1};
   UuidSeries ids{0};
   Instant now;
-  server::CaRotator rotator;
+  server::ProcedureRunner rotator;
 };
 
 }  // namespace

@@ -63,7 +63,7 @@ struct Volumes {
   }
   // What the volume's node answers to its first pending change.
   server::ReportHostVolume report(const std::string& error = "") const {
-    const auto work = server::host_volumes_on(fed.view(), node(1)->id).volumes.at(0);
+    const auto work = server::orders_for(fed.view(), node(1)->id).volumes.at(0);
     server::ReportHostVolume out;
     out.node = node(1)->id;
     out.secret_id = node(1)->secret_id;
@@ -115,7 +115,7 @@ TEST_CASE("a volume is made on a node with its plugin, and offered when it is th
   CHECK(s.volume()->node == s.node(1)->id);
   CHECK(s.shown_state() == "pending");
   CHECK(s.node(1)->host_volumes.empty());
-  CHECK(server::host_volumes_on(s.fed.view(), s.node(2)->id).volumes.empty());
+  CHECK(server::orders_for(s.fed.view(), s.node(2)->id).volumes.empty());
 
   const auto computed_class = s.node(1)->computed_class;
   s.done(s.report());

@@ -9,11 +9,15 @@
 #include "core/client/backups/runner.h"
 #include "core/model/log/event_backups.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
+#include "core/procedures/adapters.h"
+#include "core/server/procedures/kinds.h"
+#include "core/server/procedures/stuck.h"
 #include "core/server/volume_backups/problems.h"
 #include "core/server/volume_backups/schedule.h"
-#include "core/server/volume_moves/move_duty.h"
 #include "tests/support/host_volume_scene.h"
+#include "tests/support/procedures.h"
 #include "tests/unit/store/state/feed.h"
 
 using namespace core;
@@ -37,15 +41,15 @@ struct BackupScene : test::Fed {
   Instant now{};
   std::vector<VolumeBackup> repository;
 
-  BackupScene() {
+  explicit BackupScene(FeatureLevel level = kLevel4) {
     for (std::uint64_t n = 1; n <= 2; ++n)
       write(NodeRegistered{test::NodeBuilder(n)
-                               .attribute(kLevelAttribute, "4")
+                               .attribute(kLevelAttribute, to_string(level))
                                .attribute("plugins.host_volume.mkdir.version", "1")
                                .build(),
                            {}});
     write(RecordsChanged{
-        .only_if = {}, .records = {level_record(kLevel4), to_record(backed_volume())}, .removed = {}});
+        .only_if = {}, .records = {level_record(level), to_record(backed_volume())}, .removed = {}});
     pass(1s);
     REQUIRE(stage() == BackupStage::listing);
     report({});
@@ -62,7 +66,10 @@ struct BackupScene : test::Fed {
     now += time;
     for (int round = 0; round < 3; ++round) {
       auto s = setting();
-      for (const auto& event : schedule.advance(s, now)) write(event);
+      test::apply_proposals(schedule.advance(s, now), schedule.agenda, now,
+                            [&](const Event& event) { write(event); });
+      for (const auto& step : test::first_steps(setting()))
+        if (step.event.is<VolumeBackupsChanged>()) write(step.event);
     }
   }
   template <class Command>
@@ -88,11 +95,14 @@ struct BackupScene : test::Fed {
     REQUIRE(reported.ok());
   }
   // The node does the backup that has begun, up to the removal of old ones.
-  void save() {
+  void save(std::uint64_t bytes = 1) {
     REQUIRE(stage() == BackupStage::saving);
     const auto run = *all().run;
-    repository.push_back(
-        {.id = hex(sha256(run.id)), .time = run.started, .volume = volume().id, .run = run.id});
+    repository.push_back({.id = hex(sha256(run.id)),
+                          .time = run.started,
+                          .bytes = bytes,
+                          .volume = volume().id,
+                          .run = run.id});
     report({.snapshots = {repository.back()}});
     repository.back().complete = true;
     report({.snapshots = repository});
@@ -121,7 +131,9 @@ struct BackupNode {
   std::vector<steps::Step> taken;
   steps::Snapshots listed{{.id = "12345678"}};
   std::vector<std::string> forgotten;
-  bool released = false;
+  steps::Repository repository{true};
+  bool released = false, stalls = false;
+  Instant now;
 
   Result<steps::Response> take(steps::Step step) {
     using enum steps::Step;
@@ -129,7 +141,7 @@ struct BackupNode {
     if (step == failing) return Error{Errc::io, "it fails"};
     if (step == pause) user.frozen = true;
     if (step == stop) user.running = false;
-    if (step == probe) return steps::Response(steps::Repository{true});
+    if (step == probe) return steps::Response(repository);
     if (step == find_users) return steps::Response(steps::Users{user});
     if (step == look) return steps::Response(steps::Workplace{});
     if (step == list) return steps::Response(listed);
@@ -138,16 +150,18 @@ struct BackupNode {
     return steps::Response();
   }
   BackupReport work() {
-    std::deque<steps::Input> inputs{steps::Hinted{std::string(kBackupStamp) + "1"}};
-    for (; !inputs.empty(); inputs.pop_front()) {
-      const auto out = runner.step(inputs.front(), {});
+    std::deque<steps::Input> inputs{steps::Listed{{order}}};
+    for (; !inputs.empty() || runner.next_deadline(); inputs.pop_front()) {
+      if (inputs.empty()) now = *runner.next_deadline(), inputs.emplace_back(steps::Wake{});
+      const auto out = runner.step(inputs.front(), {now, {}});
       released = released || !out.released.empty();
       for (const auto& call : out.calls.started) {
         if (const auto* sent = std::get_if<steps::SendReport>(&call.request)) return sent->report;
         const auto* asked = std::get_if<steps::Work>(&call.request);
         if (asked != nullptr && asked->step == steps::Step::forget) forgotten = asked->snapshots;
+        if (asked != nullptr && asked->step == steps::Step::last_pass && stalls) continue;
         inputs.emplace_back(steps::Replied{
-            call.id, asked != nullptr ? take(asked->step) : steps::Response(steps::Orders{order})});
+            call.id, asked != nullptr ? take(asked->step) : steps::Response(steps::Progress{})});
       }
     }
     FAIL("the node does not report");
@@ -230,7 +244,7 @@ TEST_CASE("a restore holds the volume only when the whole backup is there", "[ba
   s.save();
   REQUIRE(s.ask(BackupWish::restore).ok());
   s.pass(1min);
-  CHECK(s.volume().hold.empty());
+  CHECK_FALSE(s.volume().is_held());
   CHECK_FALSE(s.ask(BackupWish::backup).ok());
   SECTION("it cannot be fetched") {
     s.report({.error = "a pack is damaged"});
@@ -241,14 +255,14 @@ TEST_CASE("a restore holds the volume only when the whole backup is there", "[ba
     s.pass(1s);
     REQUIRE(s.stage() == BackupStage::switching);
     s.report({.error = "the disk is full", .touched = true});
-    CHECK_FALSE(s.volume().hold.empty());
+    CHECK(s.volume().is_held());
     CHECK_FALSE(s.ask(BackupWish::cancel).ok());
     CHECK(s.problem() == "volume data: its restore is stuck");
     s.report({.replaced = "/old"});
     CHECK(s.all().outcomes.back().replaced.ends_with(":/old"));
   }
   CHECK_FALSE(s.stage());
-  CHECK(s.volume().hold.empty());
+  CHECK_FALSE(s.volume().is_held());
   CHECK(s.problem().empty());
 }
 
@@ -263,7 +277,7 @@ TEST_CASE("a restore on another node takes the volume there", "[backups]") {
   s.report({.host_path = "/there"});
   CHECK(s.stage() == BackupStage::placing);
   CHECK(s.volume().node.text == test::uuid(2));
-  CHECK_FALSE(s.volume().hold.empty());
+  CHECK(s.volume().is_held());
 }
 
 TEST_CASE("a move never deletes the directory that a restore fills", "[backups][moves]") {
@@ -281,23 +295,20 @@ TEST_CASE("a move never deletes the directory that a restore fills", "[backups][
     s.write(RecordsChanged{.only_if = {}, .records = {to_record(move)}, .removed = {}});
   };
   const auto next_stage = [&] {
-    server::MoveDuty duty;
-    duty.rebuild(s.view(), s.now);
-    auto setting = s.setting();
-    for (const auto& step : duty.advance(setting, s.now)) s.write(step);
+    for (const auto& step : test::first_steps(s.setting())) s.write(step.event);
     return find_volume_move(s.view(), move.ns, move.id).value().stage;
   };
   enter(MoveStage::starting);
   SECTION("the deletion comes first") {
     REQUIRE(next_stage() == MoveStage::cleaning);
     CHECK_THAT(s.ask(BackupWish::restore, move.source.text).error().detail,
-               Catch::Contains("still deleting"));
+               Catch::Contains("is under way (cleaning)"));
   }
   SECTION("both are proposed at once") {
     REQUIRE(s.ask(BackupWish::restore, move.source.text).ok());
     enter(MoveStage::cleaning);
     s.report({});
-    CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("a move is deleting"));
+    CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("is under way (cleaning)"));
     CHECK(s.volume().node == move.target);
   }
   SECTION("the restore comes first") {
@@ -374,4 +385,89 @@ TEST_CASE("restic's answers are read as each release gives them", "[backups]") {
   CHECK_FALSE(steps::restic_has_sparse("restic 0.13.1 compiled with go").ok());
   CHECK_FALSE(steps::restic_has_sparse("restic 0.14.0 compiled with go").value());
   CHECK(steps::restic_has_sparse("restic 0.18.1 compiled with go").value());
+}
+
+TEST_CASE("a restore takes the newest backup that the repository has", "[backups]") {
+  BackupScene s(kLevel5);
+  REQUIRE(s.ask(BackupWish::backup).ok());
+  s.save();
+  s.pass(1min);
+  REQUIRE(s.ask(BackupWish::restore, test::uuid(2)).ok());
+  REQUIRE(s.stage() == BackupStage::listing);
+  auto other = s.repository.back();
+  other.id = hex(sha256("other"));
+  SECTION("the servers did not know it") {
+    other.time = {s.feed.time()};
+    s.report({.snapshots = {s.repository.back(), other}});
+    CHECK(s.all().run->backup.id == other.id);
+  }
+  SECTION("the node's own directory has only an older one") {
+    other.time.at.ns -= 1'000'000'000;
+    s.report({.snapshots = {other}});
+    CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("the newest backup"));
+    CHECK(s.all().backups.at(0).id == s.repository.back().id);
+  }
+}
+
+TEST_CASE("backups without data neither push out nor hide the others", "[backups]") {
+  BackupScene s(kLevel5);
+  for (const unsigned bytes : {5U, 5U, 0U, 0U}) {
+    s.pass(1h);
+    s.save(bytes);
+  }
+  CHECK(s.all().run->expired == std::vector{s.repository[2].id});
+  REQUIRE(s.ask(BackupWish::restore).ok());
+  s.report({.snapshots = s.repository});
+  CHECK(s.all().run->backup.id == s.repository[1].id);
+}
+
+TEST_CASE("a trial cluster makes no backups", "[backups]") {
+  BackupScene s(kLevel5);
+  s.write(RecordsChanged{
+      .only_if = {}, .records = {{kTrialRecord.kind, kTrialRecord.name, {"{}"}, {}, {}}}, .removed = {}});
+  s.pass(48h);
+  CHECK_FALSE(s.stage());
+  CHECK(s.problem().empty());
+  CHECK_FALSE(s.ask(BackupWish::take_over).ok());
+}
+
+TEST_CASE("a procedure locks its volume, gets stuck, and can be canceled", "[backups][procedures]") {
+  BackupScene s(kLevel5);
+  REQUIRE(s.ask(BackupWish::backup).ok());
+  s.save();
+  s.pass(1s);
+  REQUIRE(s.ask(BackupWish::restore).ok());
+  const server::ChangeHostVolume deletion{server::HostVolumeOperation::remove, s.volume()};
+  CHECK_THAT(s.submit(deletion).error().detail,
+             Catch::Contains("nomad procedure cancel " + s.all().run->id.substr(0, 8)));
+  CHECK(server::stuck_procedures(s.view(), s.feed.time() + 1min).empty());
+  CHECK(server::stuck_procedures(s.view(), s.feed.time() + 1h).at(0).problem.summary ==
+        R"(the restore of volume "data" is stuck)");
+  REQUIRE(s.submit(server::cancellation(procedures::all_procedures(s.view()).at(0))
+                       .value()
+                       .as<server::RunVolumeBackup>())
+              .ok());
+  CHECK(procedures::all_procedures(s.view()).at(0).stage == "failed");
+  CHECK(s.submit(deletion).ok());
+}
+
+TEST_CASE("a node writes only to the repository that its cluster owns", "[backups]") {
+  BackupNode node;
+  node.repository.owner = node.order.owner = {"repository", "cluster", Index{5}};
+  node.order.has_backups = true;
+  node.order.run.takes_over = GENERATE(false, true);
+  SECTION("it is another cluster's") { node.repository.owner->cluster = "other"; }
+  SECTION("a restored cluster has taken it") { node.repository.owner->epoch = Index{6}; }
+  SECTION("it was replaced") { node.repository.owner->id = "other"; }
+  SECTION("it has vanished") { node.repository = {}; }
+  CHECK(node.work().error.empty() == node.order.run.takes_over);
+  CHECK(node.took({steps::Step::store_key}) == node.order.run.takes_over);
+}
+
+TEST_CASE("a repository that stalls pauses a task for seconds", "[backups]") {
+  BackupNode node;
+  node.stalls = true;
+  CHECK_THAT(node.work().error, Catch::Contains("has stopped taking data"));
+  CHECK(node.released);
+  CHECK(node.now - Instant{} < 10s);
 }

@@ -6,9 +6,9 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"
-#include "core/server/volume_moves/move_duty.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/support/printers.h"
+#include "tests/support/procedures.h"
 #include "tests/unit/store/state/feed.h"
 
 using namespace core;
@@ -74,7 +74,7 @@ struct MovingShop {
   }
   void make_volumes() {
     for (std::uint64_t n = 1; n <= 3; ++n)
-      for (const auto& [volume, change] : server::host_volumes_on(fed.view(), node(n)).volumes)
+      for (const auto& [volume, change] : server::orders_for(fed.view(), node(n)).volumes)
         REQUIRE(ask(server::ReportHostVolume{node(n), fed.view().node(node(n))->secret_id, volume.ns,
                                              volume.id, change, "", "/volumes/" + volume.id}) == "");
   }
@@ -110,10 +110,7 @@ struct MovingShop {
   }
   // As a leader that has just been elected.
   void lead() {
-    server::MoveDuty duty;
-    duty.rebuild(fed.view(), {});
-    auto s = setting();
-    for (const auto& step : duty.advance(s, {})) fed.done(step);
+    for (const auto& step : test::first_steps(setting())) fed.done(step.event);
   }
   void reach_last_pass() {
     REQUIRE(report(move().target) == "");

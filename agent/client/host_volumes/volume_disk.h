@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+// The files behind core::client::volumes::Disk; docs/formats/volume-marks.md.
+#pragma once
+
+#include <string>
+
+#include "agent/client/host_volumes/volume_plugins.h"
+#include "core/client/volumes/disk.h"
+
+namespace agent::client {
+
+class VolumeDisk : public core::client::volumes::Disk {
+ public:
+  using MadeVolume = core::model::MadeVolume;
+  using Mark = core::model::VolumeMark;
+  using KnownVolume = core::client::volumes::KnownVolume;
+
+  // `state`: a directory of the agent's state.
+  VolumeDisk(const VolumePlaces& places, std::string state, core::Logger logger);
+
+  const VolumePlugins& plugins() const { return plugins_; }
+  bool has_files() const;
+
+  core::Result<std::optional<Mark>> mark(const std::string& id) override;
+  core::Result<std::vector<Mark>> marks() override;
+  core::Status put_mark(const Mark& mark) override;
+  void remove_mark(const std::string& id) override;
+  std::vector<KnownVolume> known() override;
+  core::Status remember(const KnownVolume& volume) override;
+  void forget(const MadeVolume& volume) override;
+  core::Result<core::client::volumes::Directory> look(const MadeVolume& volume) override;
+  core::Result<core::client::volumes::Made> make(const MadeVolume& volume) override;
+
+  // volume_trash.cpp
+  core::Result<std::vector<core::model::TrashEntry>> trash() override;
+  core::Status take_from_trash(const std::string& entry, const MadeVolume& volume) override;
+  unsigned free_percent() override;
+
+ private:
+  core::Status move_to_trash(core::model::TrashEntry entry) override;
+  core::Status erase_entry(const std::string& entry) override;
+  core::Status erase_volume(const MadeVolume& volume) override;
+
+  core::Status make_folder(const std::string& name) const;
+  // The names of its JSON files, without their ending. None if the folder does not exist.
+  core::Result<std::vector<std::string>> records_in(const std::string& name) const;
+  std::string link_of(const MadeVolume& volume) const;
+  static core::Status sync_directory(const std::string& path);
+
+  VolumePlugins plugins_;
+  std::string volumes_, state_, hidden_;
+  core::Logger log_;
+};
+
+}  // namespace agent::client

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/procedures and /v1/procedure/:procedure. Those about volumes need the rights for volumes in their
+// namespace.
+#include "agent/http/routes.h"
+#include "agent/server/enrollment/authority.h"
+#include "core/procedures/adapters.h"
+#include "core/server/procedures/kinds.h"
+
+namespace agent::http {
+
+namespace {
+
+using core::procedures::Procedure;
+
+void with_procedures(const Call& call, std::function<void(std::vector<Procedure>)> then) {
+  call.api().authority->current([call, then = std::move(then)](const auto& view) {
+    if (!view.ok()) return call.fail(view.error());
+    auto all = core::procedures::all_procedures(**view);
+    std::erase_if(all, [&](const Procedure& one) {
+      if (one.ns.empty()) return !may(call.asker(), Right::operator_read, "");
+      return (call.ns() != "*" && call.ns() != one.ns) || !may(call.asker(), Right::host_volume_read, one.ns);
+    });
+    then(std::move(all));
+  });
+}
+
+void with_procedure(const Call& call, std::function<void(const Procedure&)> then) {
+  with_procedures(call, [call, then = std::move(then)](const std::vector<Procedure>& all) {
+    const auto found = std::ranges::find(all, call.id(), &Procedure::id);
+    found == all.end() ? call.fail(404, "procedure not found") : then(*found);
+  });
+}
+
+}  // namespace
+
+void list_procedures(const Call& call) {
+  with_procedures(
+      call, [call](const std::vector<Procedure>& all) { call.ok(all.empty() ? "[]" : core::to_json(all)); });
+}
+
+void read_procedure(const Call& call) {
+  with_procedure(call, [call](const Procedure& one) { call.ok(core::to_json(one)); });
+}
+
+void cancel_procedure(const Call& call) {
+  with_procedure(call, [call](const Procedure& one) {
+    const auto right = one.ns.empty() ? Right::management : Right::host_volume_delete;
+    if (!may(call.asker(), right, one.ns))
+      return call.fail(permission_denied(call.asker(), describe(right, one.ns)));
+    auto command = cs::cancellation(one);
+    if (!command.ok()) return call.fail(command.error());
+    call.submit(std::move(*command), [call](const core::Result<cs::Answer>& done) {
+      done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
+    });
+  });
+}
+
+}  // namespace agent::http

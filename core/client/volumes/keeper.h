@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function through which a node gets all orders about its host volumes.
+//
+//   a new stamp ─> Fetch ─> withdraw what the orders forbid ─> Pass ─> offer what the marks allow ─> report
+//                             └─> Output::orders, for moves and backups
+//
+// One fetch and one pass are under way at a time, so older orders never follow newer ones.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "core/base/backoff.h"
+#include "core/base/calls.h"
+#include "core/client/io.h"
+#include "core/client/volumes/reconcile.h"
+
+namespace core::client::volumes {
+
+class Keeper {
+ public:
+  // Answered by NodeOrders; by its `backups`, if it may lack some. A Pass is answered by Passed, a report by
+  // Unit.
+  struct Fetch {};
+  struct FetchBackups {};
+  using Request = std::variant<Fetch, FetchBackups, Pass, model::OrderReport>;
+  using Replied = Reply<std::variant<model::NodeOrders, std::vector<model::BackupOrder>, Passed, Unit>>;
+  // NodeOrders::stamp, with each assignment.
+  struct Hinted {
+    std::string stamp;
+  };
+  using Input = std::variant<Hinted, Replied, Woke>;
+  using Wake = Woke;
+  // To be carried out in this order.
+  struct Output {
+    std::optional<Offers> offers;
+    Names superseded;  // see Passed
+    Calls<Request> calls;
+    Orders orders;  // null: no news
+  };
+
+  // `has_files`: an earlier agent has left marks or other files, so the orders are fetched even if there are
+  // none.
+  Keeper(NodeId self, Offers offers, bool has_files, Logger logger);
+  Keeper(const Keeper&) = delete;
+  Keeper& operator=(const Keeper&) = delete;
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+  const Offers& offers() const { return offers_; }
+  // The directory from which the target of a move gets a pass. `copy`: "MOVE.VOLUME". Errc::busy: not now.
+  Result<std::string> source_of(const std::string& copy, bool last) const;
+
+ private:
+  enum class Work { fetch, pass, report };
+
+  void on(const Hinted& in);
+  void on(const Replied& in);
+  void on(const Woke&);
+  void fetch();
+  void on_fetched(const Replied& in);
+  void follow(model::NodeOrders orders);
+  void pass();
+  void on_passed(Result<Passed> passed);
+  void offer(Offers offers);
+  void report();
+
+  NodeId self_;
+  Logger log_;
+  Instant now_;
+  Output out_;
+  Outbox<Request> outbox_;
+  Waits<Work, Request> waits_{outbox_};
+  std::optional<std::string> hint_;
+  Orders orders_, passing_;
+  std::optional<model::NodeOrders> without_backups_;
+  bool fetch_again_ = false;
+  Offers offers_;
+  Names superseded_;
+  std::map<std::string, std::string> at_rest_;
+  std::map<std::string, Index> answered_;
+  std::deque<model::OrderReport> reports_;  // the first is under way
+  std::vector<std::string> logged_;
+  Backoff fetch_retry_{250ms, 10s}, pass_retry_{1s, 1min}, report_retry_{250ms, 10s};
+};
+
+}  // namespace core::client::volumes

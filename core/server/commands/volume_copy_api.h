@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MPL-2.0
+// Requests about the copies of host volumes and the trash. core/server/volume_copies decides them.
+#pragma once
+
+#include <string>
+
+#include "core/model/volume/copies.h"
+
+namespace core::server {
+
+struct ReportCopies {
+  static constexpr const char* kName = "HostVolume.ReportCopies";
+  NodeId node;
+  std::string secret_id;
+  model::NodeCopies copies;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ReportCopies::node);
+    visit("SecretID", &ReportCopies::secret_id);
+    visit("Copies", &ReportCopies::copies);
+  }
+};
+
+// Makes the copy on that node the volume. Its other copies go to the trash.
+struct AdoptCopy {
+  static constexpr const char* kName = "HostVolume.Adopt";
+  std::string ns, volume;
+  NodeId node;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &AdoptCopy::ns);
+    visit("VolumeID", &AdoptCopy::volume);
+    visit("NodeID", &AdoptCopy::node);
+  }
+};
+
+// Answered once the volume is pending.
+struct UndeleteVolume {
+  static constexpr const char* kName = "HostVolume.Undelete";
+  std::string ns, entry;
+  bool replace = false;  // also if the volume has other data now, which then goes to the trash
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &UndeleteVolume::ns);
+    visit("TrashID", &UndeleteVolume::entry);
+    visit("Replace", &UndeleteVolume::replace);
+  }
+};
+
+struct EraseTrash {
+  static constexpr const char* kName = "HostVolume.EraseTrash";
+  std::string ns, entry;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &EraseTrash::ns);
+    visit("TrashID", &EraseTrash::entry);
+  }
+};
+
+}  // namespace core::server

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: MPL-2.0
+// The leader's duties that follow the state. A duty is one member of Duties, and one entry of kDuties.
+#include "core/model/node/last_drain.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/procedures/adapters.h"
+#include "core/server/state.h"
+
+namespace core::server {
+
+namespace {
+
+// Related changes are judged together.
+constexpr Duration kChangesGathered = 500ms;
+
+// The details of a drain's event replace those of the events before, so the operator's are repeated.
+void end_drain(State& s, const NodeId& node, const std::string& left_behind) {
+  model::NodeDrainChanged event{.node = node,
+                                .drain = std::nullopt,
+                                .mark_eligible = false,
+                                .event = "Node drain complete",
+                                .evals = {}};
+  if (left_behind.empty()) {
+    LOG(s.log, info, "node drain complete", {"node_id", node});
+    return propose(s, std::move(event));
+  }
+  LOG(s.log, warn, "node drain ended before its hand-over", {"node_id", node}, {"left_behind", left_behind});
+  if (model::cluster_level(*s.view) >= kLevel2) {
+    if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
+    event.meta[model::kLeftBehind] = left_behind;
+  }
+  propose(s, std::move(event));
+}
+
+void advance_drains(State& s, Output&) {
+  auto step = s.duties->drainer.advance(*s.view, s.now, s.wall);
+  auto context = setting(s);
+  if (!step.migrate.empty()) {
+    std::map<model::JobKey, model::JobPtr> jobs;
+    for (const auto& [id, transition] : step.migrate)
+      if (const auto alloc = s.view->alloc(id)) jobs.emplace(alloc->job_key(), alloc->job);
+    model::AllocTransitionsSet event{.allocs = std::move(step.migrate), .evals = {}};
+    for (const auto& [key, job] : jobs)
+      event.evals.push_back(make_eval(*job, model::trigger::kNodeDrain, context));
+    propose(s, std::move(event));
+  }
+  for (const auto& node : step.done) end_drain(s, node, step.left_behind[node]);
+}
+
+model::DeploymentStatusSet failure_of(const leader::Deployments::Failure& failure) {
+  return {.deployment = failure.deployment,
+          .status = model::DeploymentStatus::failed,
+          .description = failure.why,
+          .revert = failure.revert,
+          .evals = {}};
+}
+
+// Each step of a deployment comes with a new evaluation of its job.
+void advance_deployments(State& s, Output&) {
+  auto step = s.duties->deployments.advance(*s.view, s.now, s.wall);
+  auto context = setting(s);
+  const auto evals_of = [&](const DeploymentId& id) {
+    std::vector<model::Evaluation> out;
+    const auto deployment = s.view->deployment(id);
+    const auto job = deployment ? s.view->job(deployment->job_key()) : nullptr;
+    if (!job) return out;
+    out.push_back(make_eval(*job, model::trigger::kDeploymentWatcher, context));
+    out.back().deployment_id = id;
+    return out;
+  };
+  model::EvalsUpdated evaluated;
+  for (const auto& id : step.evaluate)
+    for (auto& eval : evals_of(id)) evaluated.evals.push_back(std::move(eval));
+  if (!evaluated.evals.empty()) propose(s, std::move(evaluated));
+  for (auto& [id, allocs] : step.reschedule)
+    propose(s, model::AllocTransitionsSet{.allocs = std::move(allocs), .evals = evals_of(id)});
+  for (const auto& id : step.promote) {
+    LOG(s.log, info, "promoting a deployment automatically", {"deployment_id", id});
+    propose(s, model::DeploymentPromoted{.deployment = id, .groups = {}, .evals = evals_of(id)});
+  }
+  for (const auto& failure : step.fail) {
+    LOG(s.log, warn, "deployment failed", {"deployment_id", failure.deployment}, {"reason", failure.why});
+    auto event = failure_of(failure);
+    event.evals = evals_of(failure.deployment);
+    propose(s, std::move(event));
+  }
+}
+
+void launch_periodic(State& s, Output&) {
+  auto context = setting(s);
+  for (const auto& due : s.duties->launches.take_due(s.now, s.wall))
+    if (const auto job = s.view->job(due.job)) propose(s, make_launch(*job, due.planned, false, context));
+}
+
+void release_csi_claims(State& s, Output&) {
+  model::CsiVolumesChanged event;
+  event.released = s.duties->csi_claims.take_due(*s.view, s.now, s.wall);
+  if (!event.released.empty()) propose(s, std::move(event));
+}
+
+void address_names(State& s, Output&) {
+  auto& addresses = s.duties->name_addresses;
+  const bool starved = addresses.starved() > 0;
+  auto event = addresses.advance(s.names, s.now);
+  if (!starved && addresses.starved() > 0)
+    LOG(s.log, error, "the cluster network has no free address for the names of new groups and services");
+  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
+}
+
+void advance_ingress(State& s, Output&) {
+  if (!s.duties->ingress.due(s.now)) return;
+  auto context = setting(s);
+  for (auto& event : s.duties->ingress.advance(context, s.log, s.now)) propose(s, std::move(event));
+}
+
+// No driver waits for the ticket 0.
+void advance_procedures(State& s, Output& out) {
+  auto& runner = s.duties->procedures;
+  if (runner.next_deadline().value_or(Instant::max()) > s.now) return;
+  auto context = setting(s);
+  auto actions = runner.advance(s.raft.status(), context, s.now);
+  propose(s, runner.agenda, std::move(actions.proposals));
+  if (actions.take_vote) {
+    LOG(s.log, info, "removing a server from the Raft configuration", {"id", *actions.take_vote});
+    step_raft(s, raft::PeerChangeAsked{raft::RemovePeer{*actions.take_vote}, 0}, out);
+  }
+  if (actions.hand_over) {
+    LOG(s.log, info, "this server is being removed: handing over the leadership");
+    step_raft(s, raft::TransferAsked{std::nullopt, 0}, out);
+  }
+}
+
+void end_variable_locks(State& s, Output&) {
+  for (auto& ended : s.duties->variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
+}
+
+void keep_images(State& s, Output&) {
+  for (auto& event : s.duties->images.advance(*s.view, s.now)) propose(s, std::move(event));
+}
+
+void on_ingress_change(State& s, const model::Change& change) {
+  if (s.duties->ingress.on_change(change, s.now))
+    s.duties->problems.look_at(leader::ProblemTracker::Part::certificates, s.now + kChangesGathered);
+}
+
+void on_problem_change(State& s, const model::Change& change) {
+  s.duties->problems.on_change(change, s.now, s.wall);
+  const auto* record = model::record_in(change);
+  if (record != nullptr && (procedures::may_have_procedures(*record) || concerns_copies(*record)))
+    s.duties->problems.look_at(leader::ProblemTracker::Part::volumes, s.now + kChangesGathered);
+}
+
+// The functions of a duty that has the usual signatures.
+template <auto kMember>
+struct Usual {
+  static void rebuild(State& s) { (*s.duties.*kMember).rebuild(*s.view, s.now); }
+  static void on_change(State& s, const model::Change& change) {
+    (*s.duties.*kMember).on_change(change, s.now);
+  }
+  static std::optional<Instant> next(const State& s) { return (*s.duties.*kMember).next_deadline(); }
+  static void advance(State& s, Output&) {
+    auto& duty = *s.duties.*kMember;
+    if constexpr (requires { duty.agenda; }) {
+      auto context = setting(s);
+      propose(s, duty.agenda, duty.advance(context, s.now));
+    } else if (auto event = duty.advance(*s.view, s.now)) {
+      propose(s, std::move(*event));
+    }
+  }
+  static constexpr Duty with(decltype(Duty::advance) own) { return {rebuild, on_change, own, next}; }
+  static constexpr Duty duty() { return with(advance); }
+};
+
+void ignore_change(State&, const model::Change&) {}
+
+constexpr Duty kDuties[] = {
+    Usual<&Duties::procedures>::with(advance_procedures),
+    Usual<&Duties::adopter>::duty(),
+    Usual<&Duties::volume_backups>::duty(),
+    Usual<&Duties::images>::with(keep_images),
+    Usual<&Duties::variable_locks>::with(end_variable_locks),
+    {[](State& s) { s.duties->drainer.rebuild(*s.view); },
+     [](State& s, const model::Change& change) { s.duties->drainer.on_change(change); }, advance_drains,
+     Usual<&Duties::drainer>::next},
+    {[](State& s) { s.duties->deployments.rebuild(*s.view); },
+     [](State& s, const model::Change& change) { s.duties->deployments.on_change(change); },
+     advance_deployments, Usual<&Duties::deployments>::next},
+    {[](State& s) { s.duties->launches.rebuild(*s.view, s.wall); },
+     [](State& s, const model::Change& change) { s.duties->launches.on_change(change, s.wall); },
+     launch_periodic, [](const State& s) { return s.duties->launches.next_deadline(s.now, s.wall); }},
+    {Usual<&Duties::ingress>::rebuild, on_ingress_change, advance_ingress, Usual<&Duties::ingress>::next},
+    Usual<&Duties::health>::with(advance_health),
+    {[](State& s) { s.duties->problems.rebuild(*s.view, s.now, s.wall); }, on_problem_change,
+     advance_problems, Usual<&Duties::problems>::next},
+    {Usual<&Duties::csi_claims>::rebuild, on_csi_change, release_csi_claims,
+     Usual<&Duties::csi_claims>::next},
+    {[](State& s) { s.duties->name_addresses.rebuild(s.names, *s.view, s.now); }, ignore_change,
+     address_names, Usual<&Duties::name_addresses>::next},
+    {[](State& s) { s.duties->subnets.rebuild(*s.view, s.config.network_range, s.now); },
+     Usual<&Duties::subnets>::on_change, Usual<&Duties::subnets>::advance, Usual<&Duties::subnets>::next},
+    {Usual<&Duties::roll_call>::rebuild, ignore_change, Usual<&Duties::roll_call>::advance,
+     Usual<&Duties::roll_call>::next}};
+
+}  // namespace
+
+std::span<const Duty> all_duties() { return kDuties; }
+
+}  // namespace core::server

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// The request that carries each kind of report. Those of release 0.4 keep their methods, so that its servers
+// understand them. The sender fills in the node and its secret.
+#pragma once
+
+#include "core/server/commands/host_volume_api.h"
+#include "core/server/commands/volume_backup_api.h"
+#include "core/server/commands/volume_copy_api.h"
+#include "core/server/commands/volume_move_api.h"
+
+namespace core::server {
+
+inline ReportHostVolume request_for(const model::VolumeResult& made) {
+  return {{}, {}, made.ns, made.id, made.change, made.error, made.host_path, made.capacity};
+}
+inline ReportVolumeMove request_for(const model::MoveResult& result) { return {{}, {}, result}; }
+inline ReportVolumeBackup request_for(const model::BackupReport& report) { return {{}, {}, report}; }
+inline ReportCopies request_for(const model::NodeCopies& copies) { return {{}, {}, copies}; }
+
+}  // namespace core::server

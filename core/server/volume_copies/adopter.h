@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MPL-2.0
+// The leader's duty after the servers were restored from an older snapshot: it adopts the copy that has all
+// writes to a volume, and holds a volume whose copies differ.
+#pragma once
+
+#include <vector>
+
+#include "core/model/log/change.h"
+#include "core/server/commands/commands.h"
+#include "core/server/duties/agenda.h"
+#include "core/server/volume_copies/survey.h"
+
+namespace core::server {
+
+class Adopter {
+ public:
+  void rebuild(const model::StateView& view, Instant now);
+  void on_change(const model::Change& change, Instant now);
+  std::vector<Proposal> advance(Setting& s, Instant now);
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  Agenda agenda;
+};
+
+}  // namespace core::server

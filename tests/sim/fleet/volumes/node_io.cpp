@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/volumes/node_io.h"
+
+#include "core/client/volumes/users.h"
+#include "core/server/volume_backups/orders.h"
+#include "tests/sim/fleet/agent.h"
+
+namespace sim::fleet {
+
+namespace {
+
+using namespace std::chrono_literals;
+namespace volumes = core::client::volumes;
+
+constexpr core::Duration kPassMost = 3s;
+
+volumes::Offers offer_at_start(Machine& machine) {
+  auto offers = volumes::first_offers(machine.volumes, {});
+  volumes::put_offers(offers, machine.node);
+  machine.closed = volumes::awaiting_dumps(machine.volumes);
+  return offers;
+}
+
+core::Result<core::Bytes> open_seed(const core::model::Variable&) { return core::Bytes("seed"); }
+
+}  // namespace
+
+VolumeIo::VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Tell tell)
+    : machine_(machine),
+      tools_{machine, process, link},
+      tell_(std::move(tell)),
+      keeper_(
+          machine.fleet.world,
+          [this](Keeper::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
+          machine.node.id, offer_at_start(machine), !machine.volumes.marked.empty(), core::Logger{}),
+      mover_(
+          machine.fleet.world,
+          [this](Mover::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
+          machine.node.id, core::Logger{}) {
+  link.on_stamp = [this](const std::string& stamp) { keeper_.tell(Keeper::Hinted{stamp}); };
+}
+
+void VolumeIo::carry_out(const Keeper::Output& out) {
+  if (out.offers && volumes::put_offers(*out.offers, machine_.node)) machine_.agent->change_node();
+  for (const auto& stop : volumes::stops_for(out.superseded, machine_.agent->client().allocs())) tell_(stop);
+  for (const auto& call : out.calls.started) start(call.id, call.request);
+  if (!out.orders) return;
+  machine_.closed = volumes::awaiting_dumps(*out.orders);
+  mover_.tell(Mover::Listed{out.orders->moves});
+  backups_.follow(*out.orders);
+}
+
+void VolumeIo::start(core::CallId call, const Keeper::Request& request) {
+  const auto reply = keeper_.reply_to<Keeper::Replied>(call);
+  if (const auto* report = std::get_if<core::model::OrderReport>(&request))
+    return tools_.report(*report, reply);
+  if (const auto* pass = std::get_if<volumes::Pass>(&request))
+    return tools_.on_worker(
+        [this, reply, pass = *pass, in_use = volumes::names_in_use(machine_.agent->client().allocs())] {
+          const auto passed = reconcile(machine_.volumes, pass, in_use, machine_.fleet.world.wall());
+          for (const auto& error : passed.value().errors)
+            machine_.fleet.world.say(machine_.name + ": " + error);
+          reply(passed);
+        });
+  tools_.link.read_current([this, reply, all = std::holds_alternative<Keeper::Fetch>(request)](
+                               const core::Result<std::shared_ptr<const Link::View>>& view) {
+    if (!view.ok()) return reply(core::Status(view.error()));
+    if (!all) {
+      machine_.fleet.submit(
+          core::server::SetVariable{core::server::kBackupSeed, {}, {"none", "AAAA"}, core::Index{}},
+          [](const core::Result<Answer>&) {});
+      return reply(core::server::backup_orders(**view, machine_.node.id, open_seed));
+    }
+    core::Result<core::model::NodeOrders> orders = core::server::orders_for(**view, machine_.node.id);
+    core::server::add_backup_orders(**view, machine_.node.id, open_seed, *orders);
+    reply(orders);
+  });
+}
+
+void VolumeIo::carry_out(const Mover::Output& out) {
+  for (const auto& call : out.calls.started) {
+    const auto reply = mover_.reply_to<Mover::Replied>(call.id);
+    const auto with_copies = [&](auto how, const auto& asked) {
+      tools_.on_worker([=, this] { reply((tools_.copies().*how)(asked.move, asked.volume)); });
+    };
+    std::visit(
+        core::Overloaded{[&](const Mover::Prepare& asked) { with_copies(&volumes::Copies::prepare, asked); },
+                         [&](const Mover::Seal& asked) { with_copies(&volumes::Copies::seal, asked); },
+                         [&](const Mover::Discard& asked) { with_copies(&volumes::Copies::discard, asked); },
+                         [&](const Mover::Copy& pass) { copy(call.id, pass); },
+                         [&](const Mover::Tell& tell) { tools_.report(tell.result, reply); }},
+        call.request);
+  }
+  for (const auto call : out.calls.cancelled) passes_.erase(call);
+}
+
+// The port of the first machine is behind a NAT.
+core::Result<Store> VolumeIo::read_source(const Mover::Copy& pass) const {
+  auto& source = *machine_.fleet.machine_of(pass.order.move.source);
+  const bool hidden = &source == machine_.fleet.machines.front().get() && !pass.through_servers;
+  if (!source.answers() || machine_.cut_off || hidden)
+    return core::Error{core::Errc::unavailable, "the source does not answer"};
+  TRY(source.agent->volumes().keeper_.machine().source_of(pass.order.move.id + "." + pass.volume.id,
+                                                          pass.last));
+  return source.volumes.directories.at(pass.volume.id);
+}
+
+// A pass gets what the source had at its beginning. One that is interrupted leaves a part.
+void VolumeIo::copy(core::CallId call, const Mover::Copy& pass) {
+  const Done<Mover::Sent> done = mover_.reply_to<Mover::Replied>(call);
+  const auto data = read_source(pass);
+  if (!data.ok()) return done(data.error());
+  passes_.insert(call);
+  auto& process = tools_.process;
+  if (!data->empty()) machine_.volumes.directories.at(pass.volume.id).insert(*data->rbegin());
+  process.in(process.rng().jitter(kPassMost), [=, this, &process] {
+    if (passes_.erase(call) == 0) return;
+    if (const auto still = read_source(pass); !still.ok()) return done(still.error());
+    if (process.rng().chance(20)) return done(core::Error{core::Errc::no_space, "the disk is full"});
+    const auto before = std::exchange(machine_.volumes.directories.at(pass.volume.id), *data);
+    machine_.volumes.on_erased(before);
+    done(Mover::Sent{data->size() - std::min(before.size(), data->size())});
+  });
+}
+
+}  // namespace sim::fleet

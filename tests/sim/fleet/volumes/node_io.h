@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MPL-2.0
+// Carries out the calls of an agent's Keeper and VolumeMover. It decides nothing.
+#pragma once
+
+#include "core/client/volumes/keeper.h"
+#include "core/client/volumes/volume_mover.h"
+#include "tests/sim/fleet/volumes/backup_io.h"
+
+namespace sim::fleet {
+
+class VolumeIo {
+ public:
+  VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Tell tell);
+
+ private:
+  using Keeper = core::client::volumes::Keeper;
+  using Mover = core::client::VolumeMover;
+
+  void carry_out(const Keeper::Output& out);
+  void start(core::CallId call, const Keeper::Request& request);
+  void carry_out(const Mover::Output& out);
+  void copy(core::CallId call, const Mover::Copy& pass);
+  core::Result<Store> read_source(const Mover::Copy& pass) const;
+
+  Machine& machine_;
+  VolumeTools tools_;
+  Link::Tell tell_;
+  std::set<core::CallId> passes_;  // that are not cancelled
+  client::Stepper<core::client::volumes::Keeper> keeper_;
+  client::Stepper<core::client::VolumeMover> mover_;
+  BackupIo backups_{tools_};
+};
+
+}  // namespace sim::fleet

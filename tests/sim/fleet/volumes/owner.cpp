@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/volumes/owner.h"
+
+#include "core/model/stored_record.h"
+#include "core/procedures/adapters.h"
+#include "core/server/procedures/kinds.h"
+#include "core/server/volume_copies/trash.h"
+#include "tests/sim/fleet/volumes/backup_io.h"
+#include "tests/support/host_volume_scene.h"
+
+namespace sim::fleet {
+
+using namespace std::chrono_literals;
+using core::server::BackupWish;
+
+VolumeOwner::VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive)
+    : fleet_(fleet),
+      mishaps_(mishaps),
+      operator_(cluster_operator),
+      archive_(archive),
+      has_backups_(fleet.world.rng().chance(600)),
+      policy_{.every = 15s, .keep = 2, .to = "/backups"} {
+  auto& rng = fleet.world.rng();
+  if (rng.chance(300)) policy_.command = policy_.restore_command = {"sql"};
+  fleet.observed.on_record = std::bind_front(&VolumeOwner::on_record, this);
+}
+
+std::vector<VolumeOwner::Volume> VolumeOwner::all_volumes() const {
+  std::vector<Volume> out;
+  state().each<Volume>([&](const Volume& volume) { out.push_back(volume); });
+  return out;
+}
+
+void VolumeOwner::ask(const std::string& what, Command command) {
+  fleet_.submit(std::move(command), [this, what](const core::Result<Answer>& answer) {
+    fleet_.world.say("the owner has asked to " + what + (answer.ok() ? "" : ": " + answer.error().detail));
+  });
+}
+
+void VolumeOwner::ask(BackupWish wish, const Volume& volume, const core::NodeId& node) {
+  auto& rng = fleet_.world.rng();
+  core::server::RunVolumeBackup command{wish, volume.ns, volume.id, core::make_uuid(rng), "", node.text};
+  if (const auto* all = backups_of(volume); all != nullptr && !all->backups.empty() && rng.chance(400))
+    command.backup = all->backups[rng.below(all->backups.size())].id;
+  ask(std::string(core::to_word(wish)) + " " + volume.name, std::move(command));
+}
+
+// Each edition renames the group, and changes or drops the policy.
+void VolumeOwner::register_job(Service service) {
+  auto job = job_of(service, 0);
+  if (service == Service::backed) {
+    auto& rng = fleet_.world.rng();
+    job.groups[0].name += std::to_string(++edition_ % 2);
+    auto& request = job.groups[0].volumes[kBackedVolume] = test::host_volume_command(kBackedVolume);
+    request.name = kBackedVolume;
+    policy_.quiesce = rng.chance(700) ? core::model::Quiesce::pause : core::model::Quiesce::stop;
+    request.create.emplace().backup = policy_;
+    if (fleet_.troubled && rng.chance(200)) request.create->backup.reset();
+  }
+  ask("run " + job_key(service).id.text, core::server::RegisterJob{std::move(job), false, {}});
+}
+
+void VolumeOwner::on_record(const core::model::Record& record, bool removed) {
+  if (const auto* volume = core::model::contents_of<Volume>(record)) return on_volume(*volume, removed);
+  const auto procedure = removed ? std::nullopt : core::procedures::active_in(record);
+  if (!procedure || std::exchange(stages_[procedure->id], procedure->stage) == procedure->stage) return;
+  std::vector<core::NodeId> nodes;
+  if (const auto* move = core::model::contents_of<core::model::VolumeMove>(record))
+    nodes = {move->source, move->target};
+  if (const auto* all = core::model::contents_of<core::model::VolumeBackups>(record))
+    nodes = {all->run->from, all->run->node};
+  if (nodes.empty() && fleet_.machine_of({procedure->subject_id}) != nullptr)
+    nodes = {{procedure->subject_id}};
+  fleet_.world.say("the " + procedure->title + " is " + procedure->stage +
+                   (nodes.empty() ? "" : " on " + machine_name(nodes.back())) + " " + procedure->error);
+  if (fleet_.troubled && !nodes.empty()) fleet_.world.after(1ms, [=, this] { interfere(*procedure, nodes); });
+}
+
+// What the servers adopt by themselves gives up nothing.
+void VolumeOwner::on_volume(const Volume& volume, bool removed) {
+  auto& disk = fleet_.machine_of(volume.node)->volumes;
+  if (removed || volume.state == core::model::MadeVolumeState::deleting) {
+    fleet_.world.say("volume " + volume.name + " " + volume.id.substr(0, 8) +
+                     (removed ? " is gone" : " is being deleted"));
+    if (volume.state != core::model::MadeVolumeState::failed) fleet_.volumes.give_up(volume);
+    if (volume.purge && disk.directories.contains(volume.id))
+      fleet_.volumes.waive(disk.directories.at(volume.id));
+  }
+  if (!volume.origin || !adopted_.insert(volume.generation.id).second) return;
+  fleet_.world.say("volume " + volume.name + " " + volume.id.substr(0, 8) + " is adopted on " +
+                   machine_name(volume.node) + " " + volume.origin->trash);
+  if (!choosing_.contains(volume.name) || fleet_.world.now() - choosing_.at(volume.name) > 1min) return;
+  const auto& entry = volume.origin->trash;
+  fleet_.volumes.give_up(volume, disk.trashed.contains(entry) ? disk.trashed.at(entry).data
+                                 : entry.empty() && disk.directories.contains(volume.id)
+                                     ? disk.directories.at(volume.id)
+                                     : Store());
+}
+
+// Faults at random moments would rarely meet the short stages.
+void VolumeOwner::interfere(const core::procedures::Procedure& procedure,
+                            const std::vector<core::NodeId>& nodes) {
+  auto& rng = fleet_.world.rng();
+  const auto& node = nodes[rng.below(nodes.size())];
+  if (rng.chance(procedure.kind == core::procedures::Kind::backup ? 200 : 300))
+    for (const auto& volume : all_volumes())
+      if (volume.id == procedure.subject_id || volume.node.text == procedure.subject_id)
+        begin_on(volume, rng.chance(600) ? node : any_node(rng), rng);
+  const auto kind = rng.below(procedure.kind == core::procedures::Kind::backup ? 400 : 100);
+  if (kind < 16) return mishaps_.strike_machine(*fleet_.machine_of(node), rng);
+  if (kind < 22) return archive_.save();
+  if (kind < 25) return operator_.restore(rng);
+  if (kind < 28) return operator_.take_away(*fleet_.machine_of(node), rng);
+  if (auto cancel = core::server::cancellation(procedure); kind < 32 && cancel.ok())
+    return ask("cancel the " + procedure.title, std::move(*cancel));
+  if (auto* const leader = fleet_.cluster.leader(); kind < 36 && leader != nullptr && leader->alive())
+    leader->cut_power(test::kCrashes[0]);
+}
+
+void VolumeOwner::begin_on(const Volume& volume, const core::NodeId& node, core::Rng& rng) {
+  const auto kind = rng.below(volume.backup ? 100 : 40);
+  if (kind < 30 || volume.created_by.empty())
+    return ask("move " + volume.name, core::server::MoveVolume{volume.ns, volume.id, core::make_uuid(rng),
+                                                               node == volume.node ? core::NodeId{} : node});
+  if (kind < 35) return void((deleting_[volume.id] = volume).purge = rng.chance(300));
+  if (kind < 40) return undelete(volume.name, false);
+  if (kind < 50) return register_job(Service::backed);
+  ask(kind < 58 ? BackupWish::backup : BackupWish::restore, volume, node);
+}
+
+void VolumeOwner::undelete(const std::string& name, bool forgotten) {
+  for (const auto& entry : core::server::listed_trash(state())) {
+    if (entry.volume.name != name || forgotten != (entry.reason == core::model::TrashReason::forgotten))
+      continue;
+    choosing_[name] = fleet_.world.now();
+    return ask("undelete " + name, core::server::UndeleteVolume{entry.volume.ns, entry.id, true});
+  }
+}
+
+void VolumeOwner::strike(core::Rng rng) {
+  const auto volumes = all_volumes();
+  if (volumes.empty() || fleet_.observed.level() < core::kLevel5) return;
+  if (rng.chance(150)) begin_on(volumes[rng.below(volumes.size())], any_node(rng), rng);
+  const auto backed = std::ranges::find(volumes, kBackedVolume, &Volume::name);
+  if (backed == volumes.end()) return;
+  const auto kind = rng.below(100);
+  if (kind < 30) return begin_on(*backed, any_node(rng), rng);
+  if (kind < 36) return fleet_.require(fleet_.repository.drill(*backed));
+  if (kind >= 39 || !fleet_.repository.exists) return;
+  fleet_.world.say("the repository is damaged");
+  kind == 36 ? fleet_.repository.vanish() : void(fleet_.repository.rotten = true);
+}
+
+}  // namespace sim::fleet

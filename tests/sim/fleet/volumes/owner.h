@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MPL-2.0
+// The owner of the host volumes. At each stage of each procedure, a second procedure on the same subject or a
+// fault may begin. That tries the leader's ProcedureRunner, BackupSchedule and Adopter.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "core/procedures/procedure.h"
+#include "core/server/volume_copies/survey.h"
+#include "tests/sim/fleet/mishaps.h"
+#include "tests/sim/fleet/operator.h"
+
+namespace sim::fleet {
+
+class VolumeOwner {
+ public:
+  VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive);
+
+  // Call every second.
+  void look();
+  void strike(core::Rng rng);
+  std::string check_converged() const;
+
+ private:
+  using Volume = core::model::MadeVolume;
+
+  const core::model::StateView& state() const { return fleet_.observed.state(); }
+  const core::model::VolumeBackups* backups_of(const Volume& volume) const {
+    return state().get<core::model::VolumeBackups>(volume.ns + "/" + volume.id);
+  }
+  std::vector<Volume> all_volumes() const;
+  core::NodeId any_node(core::Rng& rng) const {
+    return fleet_.machines[rng.below(fleet_.machines.size())]->node.id;
+  }
+  void ask(const std::string& what, Command command);
+  void ask(core::server::BackupWish wish, const Volume& volume, const core::NodeId& node = {});
+  void register_job(Service service);
+  void on_record(const core::model::Record& record, bool removed);
+  void on_volume(const Volume& volume, bool removed);
+  void interfere(const core::procedures::Procedure& procedure, const std::vector<core::NodeId>& nodes);
+  void begin_on(const Volume& volume, const core::NodeId& node, core::Rng& rng);
+  void undelete(const std::string& name, bool forgotten);
+
+  // owner_repairs.cpp
+  void keep_jobs();
+  void go_on_deleting();
+  void repair(const core::server::Survey& survey);
+  void repair_backups(const Volume& volume, const core::model::VolumeBackups& all);
+  std::string check_backups(const Volume& volume) const;
+
+  Fleet& fleet_;
+  Mishaps& mishaps_;
+  Operator& operator_;
+  Archive& archive_;
+  const bool has_backups_;
+  core::model::BackupPolicy policy_;
+  std::uint64_t edition_ = 0;
+  std::map<std::string, std::string> stages_;        // by procedure
+  std::map<std::string, Volume> deleting_;           // by id, until they are gone
+  std::set<std::string> adopted_;                    // generations
+  std::map<std::string, core::Instant> choosing_;    // by name: when the owner has last asked for other data
+  std::map<core::model::RecordKey, int> unsettled_;  // for so many looks
+};
+
+}  // namespace sim::fleet
