@@ -1,0 +1,199 @@
+# SPDX-License-Identifier: MPL-2.0
+"""PostgreSQL comes back from MinIO with the commands of docs/backups.md: after the loss of a machine, of all, and in a drill."""
+import pathlib
+import re
+import shlex
+import subprocess
+
+import fleet
+import host
+import programs
+import tunnels
+from backups import POSTGRES, S3_KEYS, USES, block, rows_on
+from database import cut_power, mount
+from disaster import await_nodes, written
+from machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
+from restoring import on
+from scenario import Results, Scenario
+from volumes import CREATE
+
+NEEDS = ['restic', 'minio', 'postgres']
+STORED = host.WORK / 'minio/backups'
+BUCKET = 's3://backups/shop'
+COUNT = 'SELECT count(*) FROM t'
+NETWORK = """network {
+  mode = "cluster"
+  port "sql" {
+    static = 5432
+    to     = 5432
+  }
+}
+service {
+  name     = "db"
+  provider = "nomad"
+  port     = "sql"
+  check {
+    type     = "tcp"
+    interval = "1s"
+    timeout  = "5s"
+  }
+}
+"""
+
+
+def start_minio() -> subprocess.Popen[bytes]:
+    plug_in_switch()
+    # A bridge otherwise takes the address of a port, and changes it when that machine is lost.
+    host.shell('ip link set switch address 02:00:00:00:00:fe')
+    STORED.mkdir(parents=True)
+    minio = host.start('minio', programs.path('minio'), 'server', '--address', f'{SWITCH}:9000', STORED.parent, env={
+        'HOME': str(host.WORK), 'MINIO_ROOT_USER': 'backup', 'MINIO_ROOT_PASSWORD': 'se/cret+key', 'MINIO_UPDATE': 'off', 'MINIO_BROWSER': 'off'})
+    host.until('MinIO answers', lambda: host.http(f'http://{SWITCH}:9000/minio/health/cluster')[0] == 200)
+    return minio
+
+
+def manual(heading: str) -> list[str]:
+    """The first block of commands below this heading."""
+    section = (programs.ROOT / 'docs/backups.md').read_text().split(f'# {heading}\n')[1]
+    return [line.strip() for line in re.findall(r'(?:^    .*\n)+', section, re.M)[0].splitlines()]
+
+
+def tools() -> pathlib.Path:
+    return pathlib.Path(programs.path('postgres')).resolve().parent
+
+
+def psql(address: str, statement: str) -> str:
+    return f'PGCONNECT_TIMEOUT=2 {tools()}/psql -h {address} -U postgres -Atc {shlex.quote(statement)}'
+
+
+def production(network: str = '', **backup: str) -> tuple[Machine, Machine, str]:
+    """A server, a client with the database, and the recovery key. The servers' backup is older than all rows and their backups."""
+    start_minio()
+    one, two = Machine('one', 1), Machine('two', 2)
+    printed = one.set_up(f'export {S3_KEYS}; nomad cluster init -backup-to s3://backups/cluster')
+    two.set_up(join_command(printed, 'client'))
+    await_nodes(one, 'one ready', 'two ready')
+    if network:
+        tunnels.await_nodes(one, 2)
+    one.write('db.nomad', fleet.job('db', POSTGRES.format(bin=tools()), driver='exec', memory=256, task=mount('data'), group=network + USES.format(
+        name='db', more=CREATE.replace('{', '{\n' + block(to=BUCKET, **backup), 1))))
+    one.ok(f"""nomad var put volume-backups {S3_KEYS}
+        nomad node eligibility -disable one; nomad job run db.nomad; nomad node eligibility -enable one""")
+    rows_on(two, 'CREATE TABLE t (n serial)')
+    one.ok('nomad cluster backup -now')
+    return one, two, recovery_key(printed)
+
+
+def save_rows(admin: Machine, database: Machine) -> list[bytes]:
+    """Adds rows and backs them up. Returns all rows."""
+    rows_on(database, 'INSERT INTO t SELECT FROM generate_series(1, 1000)')
+    admin.ok('nomad volume backup db')
+    return rows_on(database)
+
+
+def check_rows(results: Results, machine: Machine, saved: list[bytes]) -> None:
+    rows = rows_on(machine)
+    results.check(rows == saved, f'{machine.name} has {len(rows)} rows that differ from the {len(saved)} of the last backup')
+
+
+def give_up(results: Results, admin: Machine, name: str) -> None:
+    """Follows the advice of a restore that waits for a machine."""
+    code, said = admin.run(f'nomad cluster remove -force {name}; nomad volume restore -lost')
+    results.check(code == 0, f'the restore after the removal of {name} ends with {code}: {said}')
+    if code:
+        host.until('the volume is restored', lambda: admin.run('nomad volume restore -lost')[0] == 0)
+
+
+def restore_cluster(results: Results, machine: Machine, key: str, flags: str = '') -> None:
+    variables = f'export {S3_KEYS} NOMAD_RECOVERY_KEY={key}'
+    first, second = manual('After the cluster is lost')
+    machine.set_up(f'{variables}; {first} {flags}')
+    code, said = machine.run(f'{variables}; timeout 60 {second}')
+    results.check(code == 0, f'after the loss of the cluster, {second} ends with {code}: {said}')
+    if code:  # so that the rows are checked all the same
+        give_up(results, machine, 'two')
+
+
+def one_then_all(results: Results) -> None:
+    """The restored servers know neither the volume's last node nor any of its backups."""
+    one, two, key = production()
+    saved = save_rows(one, two)
+    cut_power(two)
+    await_nodes(one, 'one ready', 'two down')
+    for command in manual('After a machine is lost'):
+        one.ok(command.replace('NAME', 'two'))
+    check_rows(results, one, saved)
+    saved = save_rows(one, one)
+    cut_power(one)
+
+    fresh = Machine('fresh', 3)
+    restore_cluster(results, fresh, key)
+    check_rows(results, fresh, saved)
+    save_rows(fresh, fresh)
+
+
+def removed_first(results: Results) -> None:
+    one, two, key = production()
+    saved = save_rows(one, two)
+    cut_power(one)
+    cut_power(two)
+    fresh = Machine('fresh', 3)
+    fresh.set_up(f'export {S3_KEYS} NOMAD_RECOVERY_KEY={key}; {manual("After the cluster is lost")[0]}')
+    give_up(results, fresh, 'two')
+    check_rows(results, fresh, saved)
+    save_rows(fresh, fresh)
+
+
+def drill(results: Results) -> None:
+    one, two, key = production()
+    save_rows(one, two)
+    one.ok('nomad cluster backup -now')
+    saved = save_rows(one, two)
+    host.until('the backup has ended', lambda: 'No procedure' in one.ok('nomad procedure list'))
+    trial, before = Machine('drill', 3), written(STORED, '*')
+    restore_cluster(results, trial, key, '-trial')
+    check_rows(results, trial, saved)
+    for flags in ('', '-take-over'):
+        code, said = trial.run(f'NOMAD_RECOVERY_KEY={key} nomad volume backup {flags} db')
+        results.check(code == 1 and 'trial' in said, f'volume backup {flags} in a trial ends with {code}: {said}')
+    results.equal('the changes in the bucket', written(STORED, '*').items() ^ before.items(), set())
+    check_rows(results, two, saved)
+    save_rows(one, two)
+
+
+def closed_until_loaded(results: Results) -> None:
+    """A client that reaches the empty database would take it for the real one."""
+    login = '-h 127.0.0.1 -U postgres'
+    one, two, _ = production(NETWORK, command=f'{tools()}/pg_dump --clean --if-exists {login}', restore_command=(
+        f'touch /data/waits; until test -e /data/go; do sleep 0.1; done; {tools()}/psql --single-transaction -v ON_ERROR_STOP=1 {login}'))
+    saved = save_rows(one, two)
+
+    def asking(address: str, file: object) -> str:
+        return f'while :; do {psql(address, COUNT)} >>{file} 2>&1; sleep 0.3; done'
+    one.write('web.nomad', fleet.job('web', asking('db', '/alloc/answers'), driver='exec', top=on('one'),
+                                     group='network { mode = "cluster" }\nupdate { min_healthy_time = "10ms" }'))
+    one.ok('nomad job run web.nomad')
+    of_group, = host.until('the client runs', lambda: list(one.home.glob('lib/nomad/alloc/*/alloc/answers')))
+    host.until('the client gets the rows', lambda: of_group.read_text().endswith('1000\n'))
+    cut_power(two)
+    await_nodes(one, 'one ready', 'two down')
+    clients = {'another group': of_group, 'another machine': host.write('answers')}
+    of_group.write_text('')
+    host.start('client', 'sh', '-c', asking(one.ip, clients['another machine']))
+
+    restore = host.start('restore', *one.words(manual('After a machine is lost')[0]))
+    waits, = host.until('restore_command runs', lambda: list(one.home.glob('lib/nomad/host_volumes/*/waits')))
+    for name, file in clients.items():
+        lines = file.read_text().count('\n')
+        host.until(f'{name} has tried again', lambda file=file, lines=lines: file.read_text().count('\n') >= lines + 3)
+    waits.with_name('go').touch()
+    results.equal('the exit code of the restore', restore.wait(90), 0)
+    for name, file in clients.items():
+        host.until(f'{name} gets the rows', lambda file=file: file.read_text().endswith('1000\n'))
+        results.equal(f'what the empty database has said to {name}', set(re.findall('(?:ERROR|FATAL):.*', file.read_text())), set())
+    check_rows(results, one, saved)
+
+
+SCENARIOS = [Scenario('lost-machines', NEEDS, one_then_all), Scenario('lost-machines-drill', NEEDS, drill),
+             Scenario('lost-machines-removed', NEEDS, removed_first),
+             Scenario('lost-machines-dump', [*NEEDS, *tunnels.NEEDS], closed_until_loaded)]
