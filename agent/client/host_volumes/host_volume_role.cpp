@@ -38,7 +38,9 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
     return copy::CopySource::Offer{{copy::Tree{place_of_host_volume(path, node_->node())}}};
   };
   node.check_copies = [this](const core::model::Allocation& alloc) {
-    return core::client::volumes::check_copies(*tools_.disk, keeper_->machine().offers(), alloc);
+    auto sound = core::client::volumes::check_copies(*tools_.disk, keeper_->machine().offers(), alloc);
+    if (!sound.ok()) keeper_->tell(Keeper::CopyRefused{});
+    return sound;
   };
   node.follow_allocs([this](const core::AllocId&, const core::client::AllocRunner*) { close_users(); });
   tools_.link.follow_volumes([this](const std::string& stamp) { keeper_->tell(Keeper::Hinted{stamp}); });

@@ -42,6 +42,10 @@ void Keeper::on(const Hinted& in) {
   if (std::exchange(hint_, in.stamp) != in.stamp && (!orders_ || orders_->stamp != in.stamp)) fetch();
 }
 
+void Keeper::on(const CopyRefused&) {
+  if (orders_ && !waits_.in_call(Work::pass)) pass();
+}
+
 void Keeper::on(const Woke&) {
   for (const auto work : waits_.take_due(now_))
     work == Work::fetch ? fetch() : work == Work::pass ? pass() : report();

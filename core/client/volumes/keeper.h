@@ -31,7 +31,8 @@ class Keeper {
   struct Hinted {
     std::string stamp;
   };
-  using Input = std::variant<Hinted, Replied, Woke>;
+  struct CopyRefused {};  // a task has not started on an offered copy
+  using Input = std::variant<Hinted, CopyRefused, Replied, Woke>;
   using Wake = Woke;
   // To be carried out in this order.
   struct Output {
@@ -56,6 +57,7 @@ class Keeper {
  private:
   enum class Work { fetch, pass, report };
 
+  void on(const CopyRefused& in);
   void on(const Hinted& in);
   void on(const Replied& in);
   void on(const Woke&);
