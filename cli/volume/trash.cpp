@@ -121,7 +121,9 @@ core::Result<int> undelete_volume(Call& call) {
   TRY(call.put("Error undeleting the volume", "/v1/volumes/trash/" + path_id(entry.id) + "/undelete", "",
                {{"namespace", entry.volume.ns}, {"replace", call.has("replace") ? "true" : "false"}}));
   TRY(await_volume(call, entry.volume.name, entry.volume.node.text));
-  return call.say("Volume " + core::quoted(entry.volume.name) + " is back on " + entry.node_name), 0;
+  return call.say("Volume " + core::quoted(entry.volume.name) + " is back on " + entry.node_name +
+                  ", with the data of entry " + call.id(entry.id)),
+         0;
 }
 
 core::Result<int> adopt_copy(Call& call) {

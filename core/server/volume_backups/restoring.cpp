@@ -5,6 +5,7 @@
 #include <list>
 
 #include "core/model/settings/cluster_level.h"
+#include "core/model/settings/trial.h"
 #include "core/model/volume/volume_history.h"
 #include "core/procedures/locks.h"
 #include "core/sched/rank/select.h"
@@ -23,7 +24,7 @@ std::string backup_label(const VolumeBackup& backup) {
 }
 
 // A volume that was made in the place of a lost one is soon backed up, with nothing but what its task has set
-// up.
+// up. Those backups stay when it gets the earlier volume's data from the trash.
 Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model::MadeVolume& volume,
                                    WallTime now) {
   auto backups = all.backups;
@@ -32,7 +33,8 @@ Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model:
   const auto& newest = backups.front();
   const auto older = std::ranges::find_if(
       backups, [&](const VolumeBackup& one) { return one.volume != volume.id && one.bytes > 0; });
-  if (newest.volume != volume.id || older == backups.end() || volume.filled ||
+  if (newest.volume != volume.id || older == backups.end() ||
+      (volume.filled && !volume.generation.supersedes(older->volume, {})) ||
       now - volume.create_time > limits::kTrashKept)
     return newest;
   return restore_refused("volume " + quoted(all.name) + " is new: name its own backup " +
@@ -228,7 +230,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   if (has_none || !command.backup.empty() || model::cluster_level(s.view) < kLevel5)
     TRY(begin_fetching(backup_named(step, command.backup, s.now), step, s));
   std::vector<std::string> warnings;
-  if (const auto old = s.view.node(volume.node); old && old->away())
+  if (const auto old = s.view.node(volume.node); old && old->away() && !model::is_trial(s.view))
     warnings.push_back(
         "node " + old->name +
         " does not answer, and may still run. What its tasks have written since the backup, and still write, "

@@ -8,6 +8,7 @@
 #include "core/model/log/event_backups.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
+#include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/locks.h"
 #include "core/procedures/procedure.h"
@@ -214,7 +215,9 @@ void BackupStep::switched(const model::BackupReport& report) {
     run().replaced = where(run().node, report.replaced);
     return end("");
   }
-  if (run().node != run().from) run().replaced = where(run().from, volume_.host_path);
+  // In a trial that directory is in use by the real cluster.
+  if (run().node != run().from && !model::is_trial(s_->view))
+    run().replaced = where(run().from, volume_.host_path);
   if (!report.replaced.empty())
     run().replaced += (run().replaced.empty() ? "" : " and ") + where(run().node, report.replaced);
   enter(BackupStage::placing);

@@ -15,6 +15,8 @@ model::Generation adopted_generation(const Survey& survey, const model::MadeVolu
   auto out = data.generation.successor(make_uuid(s.rng), epoch);
   for (const auto& rival : survey.rivals) out.replace(rival.mark->generation(), epoch);
   if (survey.volume != nullptr) out.replace(survey.volume->generation, epoch);
+  // The backups of this data are those of another volume, whose ID stands for its first generation.
+  if (survey.volume != nullptr && survey.volume->id != data.id) out.replace({data.id}, epoch);
   return out;
 }
 
@@ -49,6 +51,7 @@ Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId&
   volume.node = node_id;
   volume.node_pool = node->node_pool;
   if (std::exchange(volume.plugin_id, data.plugin_id) != data.plugin_id) volume.parameters = data.parameters;
+  if (volume.id != data.id && !volume.backup) volume.backup = data.backup;
   volume.host_path = data.host_path;
   volume.state = model::MadeVolumeState::pending;
   volume.hold = model::VolumeHold::none;
