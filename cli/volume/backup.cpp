@@ -25,7 +25,7 @@ using core::model::BackupOutcome;
 using core::model::BackupStage;
 
 constexpr core::Duration kBackupLookEvery = std::chrono::milliseconds(200);
-constexpr int kFirstListingLooks = 50;
+constexpr int kFirstListingLooks = 50, kUndoingLooks = 30;
 
 struct ShownBackups : core::model::VolumeBackups {
   core::Timestamp next;
@@ -262,6 +262,8 @@ core::Status follow_restore(const Call& call, const BackupsOf& volume, const std
     for (const auto& one : all->backups)
       if (one.id == outcome.backup)
         call.say("It lacks what was written after " + core::format_rfc3339(one.time.at) + ".");
+    if (!all->backups.empty() && all->backups.front().bytes == 0 && all->backups.front().id != outcome.backup)
+      call.say("The newer backup " + call.id(all->backups.front().id) + " is empty.");
     warn_if_foreign(call, *all);
   }
   if (!outcome.replaced.empty())
@@ -283,26 +285,38 @@ struct NodeStatusStub {
   }
 };
 
+// The forced removal of a silent node tries to move its volumes. Such a move is undone once the node is gone.
+bool is_being_moved(const HostVolumeStub& volume, const std::vector<Procedure>& procedures) {
+  return std::ranges::any_of(procedures, [&](const Procedure& one) {
+    return one.kind == core::procedures::Kind::move && one.active() &&
+           std::ranges::count(one.locks, volume.id, &core::procedures::Lock::volume) > 0;
+  });
+}
+
 // After a restore of the servers, a node that has not answered yet may still have its volumes.
 core::Result<std::vector<HostVolumeStub>> lost_volumes(const Call& call) {
   const Api::Parameters scope{{"type", "host"},
                               {"namespace", call.has("namespace") ? call.text("namespace") : "*"}};
   std::vector<HostVolumeStub> lost;
   std::set<std::string> named;
+  int looks = 0;
   TRY(poll_progress(std::chrono::seconds(1), [&]() -> core::Result<bool> {
     TRY(const auto nodes, call.read<std::vector<NodeStatusStub>>("Error querying nodes", "/v1/nodes"));
     TRY(lost, call.read<std::vector<HostVolumeStub>>("Error querying volumes", "/v1/volumes", scope));
-    bool certain = true;
+    TRY(const auto procedures,
+        call.read<std::vector<Procedure>>("Error querying procedures", "/v1/procedures", {scope.back()}));
+    bool certain = true, moving = false;
     std::erase_if(lost, [&](const HostVolumeStub& volume) {
       const auto node = std::ranges::find(nodes, volume.node_id, &NodeStatusStub::id);
+      moving = moving || (node == nodes.end() && is_being_moved(volume, procedures));
       if (node == nodes.end() || node->status == "down" || node->status == "disconnected") return false;
       certain = certain && !volume.node_awaited;
       if (volume.node_awaited && named.insert(node->id).second)
         call.say("==> Waiting until node " + node->name +
-                 " answers or counts as down. If it is lost: nomad cluster remove -force " + node->name);
+                 " answers, for 5 minutes at most. If it is lost: nomad cluster remove -force " + node->name);
       return true;
     });
-    return certain;
+    return certain && (!moving || ++looks >= kUndoingLooks);
   }));
   return lost;
 }

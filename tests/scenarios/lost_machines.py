@@ -43,8 +43,6 @@ service {
 
 def start_minio() -> subprocess.Popen[bytes]:
     plug_in_switch()
-    # A bridge otherwise takes the address of a port, and changes it when that machine is lost.
-    host.shell('ip link set switch address 02:00:00:00:00:fe')
     STORED.mkdir(parents=True)
     minio = host.start('minio', programs.path('minio'), 'server', '--address', f'{SWITCH}:9000', STORED.parent, env={
         'HOME': str(host.WORK), 'MINIO_ROOT_USER': 'backup', 'MINIO_ROOT_PASSWORD': 'se/cret+key', 'MINIO_UPDATE': 'off', 'MINIO_BROWSER': 'off'})
@@ -96,22 +94,12 @@ def check_rows(results: Results, machine: Machine, saved: list[bytes]) -> None:
     results.check(rows == saved, f'{machine.name} has {len(rows)} rows that differ from the {len(saved)} of the last backup')
 
 
-def give_up(results: Results, admin: Machine, name: str) -> None:
-    """Follows the advice of a restore that waits for a machine."""
-    code, said = admin.run(f'nomad cluster remove -force {name}; nomad volume restore -lost')
-    results.check(code == 0, f'the restore after the removal of {name} ends with {code}: {said}')
-    if code:
-        host.until('the volume is restored', lambda: admin.run('nomad volume restore -lost')[0] == 0)
-
-
 def restore_cluster(results: Results, machine: Machine, key: str, flags: str = '') -> None:
     variables = f'export {S3_KEYS} NOMAD_RECOVERY_KEY={key}'
     first, second = manual('After the cluster is lost')
     machine.set_up(f'{variables}; {first} {flags}')
-    code, said = machine.run(f'{variables}; timeout 60 {second}')
-    results.check(code == 0, f'after the loss of the cluster, {second} ends with {code}: {said}')
-    if code:  # so that the rows are checked all the same
-        give_up(results, machine, 'two')
+    restore = host.start('restore', *machine.words(f'{variables}; {second}'))
+    results.equal(f'the exit code of {second}', restore.wait(420), 0)  # it waits five minutes for a lost client
 
 
 def one_then_all(results: Results) -> None:
@@ -139,7 +127,7 @@ def removed_first(results: Results) -> None:
     cut_power(two)
     fresh = Machine('fresh', 3)
     fresh.set_up(f'export {S3_KEYS} NOMAD_RECOVERY_KEY={key}; {manual("After the cluster is lost")[0]}')
-    give_up(results, fresh, 'two')
+    fresh.ok('nomad cluster remove -force two; nomad volume restore -lost')
     check_rows(results, fresh, saved)
     save_rows(fresh, fresh)
 

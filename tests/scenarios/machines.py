@@ -16,7 +16,8 @@ SWITCH = '10.8.0.254'  # the scenario's own address
 
 
 def plug_in_switch() -> None:
-    host.shell(f"""ip link add switch type bridge; ip address add {SWITCH}/24 dev switch; ip link set switch up
+    # A bridge otherwise takes the address of a port, and changes it when that machine is lost.
+    host.shell(f"""ip link add switch address 02:00:00:00:00:fe type bridge; ip address add {SWITCH}/24 dev switch; ip link set switch up
         mkdir {host.WORK}/bin; ln -s {programs.OURS} {host.WORK}/bin/nomad""")
 
 
