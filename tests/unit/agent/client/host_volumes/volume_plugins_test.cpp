@@ -23,7 +23,7 @@ struct PluginFolder {
 
   VolumeDisk disk{
       {.volumes = dir / "volumes", .plugins = dir / "plugins", .reserved = {}}, dir / "records", log};
-  core::client::volumes::Copies copies{disk, test::kEpoch};
+  core::client::volumes::Copies copies{disk, core::WallTime{1'800'000'000'000'000'000}};
 
   PluginFolder() {
     for (const auto* name : {"plugins", "own"}) REQUIRE(posix::make_directories(dir / name, 0755).ok());

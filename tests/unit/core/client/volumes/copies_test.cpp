@@ -20,7 +20,7 @@ struct GuardingNode {
   MadeVolume volume = test::on(self, test::made_volume(1));
   NodeOrders orders{.has_all_backups = true, .has_generations = true};
   VolumeMove move;
-  WallTime now = test::kEpoch;
+  WallTime now{1'800'000'000'000'000'000};
   bool listed = true;
 
   GuardingNode() {

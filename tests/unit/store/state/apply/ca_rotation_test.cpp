@@ -41,11 +41,11 @@ struct RotatingCluster {
   server::CaRotationStatus status() const { return server::ca_rotation_status(fed.view()); }
   CaPhase after(std::initializer_list<const char*> completing, Duration time = 1s) {
     for (const char* member : completing) ask(server::CompleteCaStep{member, status().step});
-    rotator.agenda.look_by(kCaRotationRecord, now);
+    rotator.agenda.look_by(model::kCaRotationRecord, now);
     for (const auto end = now + time; now < end; now = now + 250ms) {
       server::Setting s{.view = fed.view(), .rng = rng, .eval_ids = ids, .now = {}, .region = "global"};
       test::apply_proposals(rotator.advance({}, s, now).proposals, rotator.agenda, now,
-                            [&](const Event& event) { fed.done(event); });
+                            [&](const model::Event& event) { fed.done(event); });
     }
     return status().phase;
   }
