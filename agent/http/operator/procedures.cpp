@@ -13,6 +13,11 @@ namespace {
 using core::procedures::Procedure;
 
 void with_procedures(const Call& call, std::function<void(std::vector<Procedure>)> then) {
+  // An empty list would say that nothing is under way.
+  if (const auto& asker = call.asker();
+      !may(asker, Right::host_volume_read, call.ns()) && !may(asker, Right::operator_read, ""))
+    return call.fail(permission_denied(
+        asker, describe(Right::host_volume_read, call.ns()) + ", or " + describe(Right::operator_read, "")));
   call.api().authority->current([call, then = std::move(then)](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     auto all = core::procedures::all_procedures(**view);
