@@ -18,7 +18,7 @@ core::Result<Procedure> follow_procedure(const Call& call,
                                          const std::function<core::Status(const Procedure&)>& on_change) {
   Procedure last;
   auto seen_at = call.context.now();
-  TRY(poll_progress(kProcedureLooksApart, [&]() -> core::Result<bool> {
+  const auto look = [&]() -> core::Result<bool> {
     const auto now = read();
     if (!now.ok() && now.error().code != core::Errc::not_found &&
         call.context.now() - seen_at < kProcedureUnseenFor)
@@ -28,7 +28,8 @@ core::Result<Procedure> follow_procedure(const Call& call,
     const auto before = std::exchange(last, *now);
     if (before.stage != last.stage || before.error != last.error) TRY(on_change(last));
     return !last.active();
-  }));
+  };
+  TRY(poll_progress(kProcedureLooksApart, look));
   return last;
 }
 
