@@ -38,6 +38,21 @@ bool names_unknown_alloc(const ClaimCsiVolume& command, const model::StateView& 
   return !view.alloc(command.alloc);
 }
 
+// The same for a node's orders. A report about an order that is over is acknowledged, and never sent again.
+bool names_unknown_order(const ReportHostVolume& command, const model::StateView& view) {
+  const auto record = view.record(model::made_volume_key(command.ns, command.id));
+  return !record || record->modify_index < command.change;
+}
+bool names_unknown_order(const ReportVolumeMove& command, const model::StateView& view) {
+  const auto move = model::find_volume_move(view, command.result.ns, command.result.id);
+  return !move || move->stage < command.result.stage;
+}
+bool names_unknown_order(const ReportVolumeBackup& command, const model::StateView& view) {
+  const auto& report = command.report;
+  const auto* all = view.get<model::VolumeBackups>(report.ns + "/" + report.volume);
+  return all == nullptr || !all->run || all->run->id != report.run || all->run->stage != report.stage;
+}
+
 struct Take {
   State& s;
   Request& request;
@@ -86,6 +101,10 @@ struct Take {
       if (s.applied < s.raft.commit() && names_unknown_alloc(command, *s.view))
         return out.replies.push_back(
             {request.ticket, Error{Errc::unavailable, "the leader does not know the allocation yet"}});
+    if constexpr (requires { names_unknown_order(command, *s.view); })
+      if (s.applied < s.raft.commit() && names_unknown_order(command, *s.view))
+        return out.replies.push_back(
+            {request.ticket, Error{Errc::unavailable, "the leader does not know the order yet"}});
     // A repeated request is answered before it is checked again: the checks could fail because of what it did
     // the first time.
     if (const auto settled = request.id.set() ? s.view->request(request.id) : nullptr) {
