@@ -88,11 +88,16 @@ std::optional<std::vector<AllocId>> holders_of_data(const model::Allocation& sou
                                                     const std::vector<LocalAlloc>& here) {
   const auto* own = local_alloc(here, source.id);
   if (own == nullptr) return std::vector{source.id};
+  // If `source` never ran, an older stray may have taken the data that was meant for it.
+  const auto* giver = end_of_last_run(*own).set() ? nullptr : local_alloc(here, *source.previous_allocation);
   std::vector<const LocalAlloc*> holders;
   for (const auto& one : here) {
     const auto& other = *one.alloc;
-    if (other.name != source.name || other.create_index <= source.create_index) continue;
-    if (is_stray_with_data(other) || std::ranges::count(local_ancestors(one, here), own) > 0)
+    if (other.name != source.name || &one == own) continue;
+    const auto ancestors = local_ancestors(one, here);
+    if (other.create_index > source.create_index
+            ? is_stray_with_data(other) || std::ranges::count(ancestors, own) > 0
+            : is_stray_with_data(other) && std::ranges::count(ancestors, giver) > 0)
       holders.push_back(&one);
   }
   std::ranges::sort(holders, std::greater{}, [](const LocalAlloc* one) { return one->alloc->create_index; });

@@ -40,6 +40,12 @@ TEST_CASE("another node copies from the newest allocation that a restore has dro
   CHECK(holders_for(here) == "wait");
 }
 
+TEST_CASE("an older stray has the data of an allocation that never ran", "[client][restore]") {
+  const std::vector here{ended_here("c", 30, "a", Known::yes), ended_here("a", 10, "", Known::yes),
+                         ended_here("b", 20, "a", Known::dropped)};
+  CHECK(holders_for(here) == "bc");
+}
+
 TEST_CASE("a copy does not wait for the allocation that asks for it", "[client]") {
   std::vector here{ended_here("a", 10, "", Known::yes), ended_here("c", 30, "b", Known::yes)};
   here[1].done = false;
