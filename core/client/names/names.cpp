@@ -184,6 +184,9 @@ void Names::look_at(const AllocId& id, Group& group) {
     local.as = Catalogue::Member::of(std::move(member));
     stale_ = true;
   }
+  // After a restore of the servers, an allocation that has drained may run again.
+  if (!group.seen.stopping && std::exchange(group.drain, Drain::not_asked) != Drain::not_asked)
+    drains_.erase(id);
   if (group.seen.stopping && group.drain == Drain::not_asked) {
     group.drain = Drain::waiting;
     group.drain_began = now_.at;
