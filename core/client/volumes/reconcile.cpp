@@ -150,6 +150,14 @@ class Reconciler {
     return ok_status();
   }
 
+  // Within an epoch the servers forget nothing. So a generation that is unknown to them is that of a restore
+  // which was given up, and no task has had it.
+  bool is_outdated(const model::VolumeMark& mark, const model::Generation& current) const {
+    const auto& id = mark.generation().id;
+    return mark.is_superseded_by(current) ||
+           (mark.epoch == orders_.epoch && id != current.id && !current.supersedes(id, {}));
+  }
+
   Status follow_unlisted(const model::VolumeMark& mark) {
     const auto& volume = mark.volume;
     if (mark.is_tombstone()) {
@@ -171,7 +179,7 @@ class Reconciler {
       note(volume, disk_.put_mark(dropped));
     }
     const auto current = orders_.elsewhere.find(volume.id);
-    if (may_touch && current != orders_.elsewhere.end() && mark.is_superseded_by(current->second)) {
+    if (may_touch && current != orders_.elsewhere.end() && is_outdated(mark, current->second)) {
       const auto is_twin = [&](const model::NodeVolume& one) { return one.volume.name == volume.name; };
       if (!is_in_use(volume) || std::ranges::any_of(orders_.volumes, is_twin))
         return Trash(disk_, now_).put(mark, model::TrashReason::replaced);

@@ -2,9 +2,24 @@
 // The steps of a backup or a restore that no node reports.
 #include "core/base/limits/volume_backups.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/copies.h"
 #include "core/server/volume_backups/step.h"
 
 namespace core::server {
+
+namespace {
+
+constexpr Duration kFeedingFaultPatience = 10s;
+
+// No task starts on such a copy, so none can load a dump.
+bool has_faulty_copy(const model::MadeVolume& volume, const model::StateView& view) {
+  const auto* report = view.get<model::NodeCopies>(volume.node.text);
+  return report != nullptr && std::ranges::any_of(report->copies, [&](const model::VolumeMark& copy) {
+           return copy.volume.id == volume.id && !copy.fault.empty();
+         });
+}
+
+}  // namespace
 
 // Once files are being switched in the volume's own directory, only its node can say what is there.
 NextStep next_in_run(Turn& turn) {
@@ -29,6 +44,9 @@ NextStep next_in_run(Turn& turn) {
     if (step->stop_users()) return {std::move(*step).take()};  // its plan was checked before the hold
     if (!gone && !step->users().empty()) return {.awaits_allocs = true};
     step->begin_switch();
+  } else if (run.stage == BackupStage::feeding && has_faulty_copy(volume, s.view) &&
+             turn.lasts("missing") >= kFeedingFaultPatience) {
+    step->end("its node cannot offer the volume; see `nomad why`");
   } else if (run.stage != BackupStage::placing) {
     return {};
   } else if (volume.state == model::MadeVolumeState::pending) {
