@@ -90,6 +90,10 @@ void BackupIo::begin(core::CallId call, const Work& work) {
   auto& rng = tools_.process.rng();
   if (work.step == backups::Step::exchange)
     return tools_.on_worker([=, this] { reply(exchange(*work.order)); });
+  if (work.step == backups::Step::look)  // behind any sweep, as in the agent
+    return tools_.on_worker([=, this] {
+      if (!cancelled_.contains(call)) reply(finish(work, false));
+    });
   if (work.step == backups::Step::hold) holds_.insert(run.id);
   if (work.step == backups::Step::feed &&
       std::exchange(machine_.workplaces[run.id].state, WorkplaceState::used) != WorkplaceState::fetched)

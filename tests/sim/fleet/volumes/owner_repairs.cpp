@@ -73,7 +73,8 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
   auto& rng = fleet_.world.rng();
   if (survey.volume == nullptr) {
     const auto& name = survey.rivals.front().mark->volume.name;
-    const auto stand_ins = core::model::volumes_named(state(), "default", name);
+    auto stand_ins = all_volumes();
+    std::erase_if(stand_ins, [&](const Volume& one) { return one.name != name; });
     return stand_ins.empty() ? undelete(name, true) : void(deleting_[stand_ins[0].id] = stand_ins[0]);
   }
   if (const auto* other = survey.namesake)
