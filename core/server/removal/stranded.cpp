@@ -10,6 +10,7 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/orders.h"
+#include "core/server/volume_copies/survey.h"
 #include "core/server/volume_moves/planning.h"
 
 namespace core::server {
@@ -82,6 +83,16 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
   });
   for (const auto& [name, volume] : node.host_volumes)
     if (volume.id.empty() && !volume.read_only && !writers[name].empty()) add("", name, volume.path);
+}
+
+// What restored servers have not adopted yet, and the sides of a fork.
+void add_rival_copies(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
+  for (const auto& [key, survey] : survey_copies(view))
+    for (const auto& rival : survey.rivals)
+      if (const auto& volume = rival.mark->volume; rival.report->node == node)
+        out.push_back({StrandedKind::host_volume, volume.ns, volume.name,
+                       "the newest data of host volume " + quoted(volume.name) +
+                           " may be on this machine, in " + volume.host_path + "; see `nomad why`"});
 }
 
 // These need no force: the volumes themselves are elsewhere, or are named on their own.
@@ -158,6 +169,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
                      "group " + quoted(group->name) + " of " + job_label(*alloc) + " fits on no other node"});
   }
   add_host_volumes(view, *node, std::move(writers), moving, out);
+  add_rival_copies(view, id, out);
   add_earlier_data(view, id, out);
   std::ranges::stable_sort(out, {}, &Stranded::kind);
   return out;
