@@ -124,7 +124,10 @@ RestoredAlloc AllocRunner::next_life(Now now) const {
   RestoredAlloc next{.alloc = alloc_, .tasks = {}};
   for (const auto& [name, member] : tasks_) {
     auto& record = next.tasks[name];
-    record.run = member.runner.record().run;
+    const auto& before = member.runner.record();
+    record.run = before.run;
+    if (before.state.started_at.at.set() || before.state.last_restart.at.set())
+      record.state.last_restart = {now.wall};
     events::append(record.state, events::received(now.wall));
   }
   return next;

@@ -17,6 +17,13 @@ bool node_responds(const Allocation& alloc, const StateView& view) {
   return node && !node->away();
 }
 
+// An allocation that begins again after a restore is pending, and has its data.
+bool has_ever_run(const Allocation& alloc) {
+  return alloc.task_states.started() || std::ranges::any_of(alloc.task_states.unpack(), [](const auto& task) {
+           return task.second.last_restart.at.set();
+         });
+}
+
 bool ended_to_be_replaced(const Allocation& alloc, const TaskGroup& group) {
   if (had_to_go(alloc)) return true;
   if (alloc.server_terminal()) return false;
@@ -71,7 +78,7 @@ AllocPtr data_holder(const Allocation& alloc, const StateView& view) {
   NodeId node_of_successor;
   for (auto at = view.alloc(*alloc.previous_allocation); at; at = view.alloc(*at->previous_allocation)) {
     if (at->node_id != node_of_successor && node_responds(*at, view)) holder = at;
-    if (at->task_states.started() || !disk_migrates(*at)) break;
+    if (has_ever_run(*at) || !disk_migrates(*at)) break;
     node_of_successor = at->node_id;
   }
   return holder;
