@@ -7,7 +7,8 @@
 namespace core::health {
 
 Alert alert_of(const Problem& problem) {
-  return {.kind = from_word<AlertKind>(to_word(problem.kind)).value_or(problem.ns.empty() ? AlertKind::server : AlertKind::backup),
+  return {.kind = from_word<AlertKind>(to_word(problem.kind))
+                      .value_or(problem.ns.empty() ? AlertKind::server : AlertKind::backup),
           .ns = problem.ns,
           .name = problem.name,
           .summary = problem.summary,

@@ -66,6 +66,11 @@ Status Trash::tidy(const model::NodeOrders& orders) {
     if (wanted || !entry.error.empty() ||
         !(expired || evicted || std::ranges::count(orders.erasing, entry.id) > 0))
       continue;
+    // Restored servers still look for the volume here, so this may be its last copy.
+    if (orders.volume(entry.volume.id) != nullptr && entry.reason == model::TrashReason::moved &&
+        std::ranges::count(orders.erasing, entry.id) == 0)
+      if (const auto mark = disk_.mark(entry.volume.id); !mark.ok() || (*mark && (*mark)->is_tombstone()))
+        continue;
     if (auto erased = disk_.erase_entry(entry.id); !erased.ok()) status = std::move(erased);
   }
   return status;

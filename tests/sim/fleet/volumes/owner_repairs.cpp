@@ -3,6 +3,7 @@
 #include "core/model/volume/own_volumes.h"
 #include "core/procedures/adapters.h"
 #include "core/server/volume_copies/problems.h"
+#include "core/server/volume_copies/trash.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
 #include "tests/sim/fleet/volumes/owner.h"
 
@@ -68,7 +69,8 @@ void VolumeOwner::go_on_deleting() {
   }
 }
 
-// After one restore the servers must find a volume that was only moved by themselves.
+// After one restore the servers must find a volume that was only moved by themselves, unless its target had
+// not heard of the switch.
 void VolumeOwner::repair(const core::server::Survey& survey) {
   auto& rng = fleet_.world.rng();
   if (survey.volume == nullptr) {
@@ -84,7 +86,14 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
   const bool any_purged = std::ranges::any_of(fleet_.machines, [&](const auto& one) {
     return fleet_.observed.was_purged(one->node.id) || one->has_lost_disk;
   });
-  if (!fleet_.volumes.was_commanded(volume.name) && fleet_.observed.restores() < 2 && !any_purged) return;
+  auto trash = core::server::listed_trash(state());
+  std::erase_if(trash, [&](const auto& entry) { return entry.volume.id != volume.id; });
+  const bool only_in_trash =
+      survey.rivals.empty() &&
+      std::ranges::count(trash, core::model::TrashReason::abandoned, &core::model::TrashEntry::reason) > 0;
+  if (!fleet_.volumes.was_commanded(volume.name) && fleet_.observed.restores() < 2 && !any_purged &&
+      !only_in_trash)
+    return;
   std::vector<core::NodeId> nodes;
   if (survey.own == nullptr || survey.own->has_writes()) nodes.push_back(volume.node);
   for (const auto& rival : survey.rivals) nodes.push_back(rival.report->node);
@@ -96,7 +105,10 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
   const auto kind = rng.below(4);
   if (kind < 2 && volume.backup) return ask(BackupWish::restore, volume);
   if (kind == 3 && !volume.created_by.empty()) return void(deleting_[volume.id] = volume);
-  undelete(volume.name, false);
+  if (trash.empty()) return undelete(volume.name, false);
+  choosing_[volume.name] = fleet_.world.now();
+  ask("undelete " + volume.name,
+      core::server::UndeleteVolume{volume.ns, trash[rng.below(trash.size())].id, true});
 }
 
 void VolumeOwner::repair_backups(const Volume& volume, const core::model::VolumeBackups& all) {
