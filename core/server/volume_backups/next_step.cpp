@@ -13,6 +13,7 @@ constexpr Duration kFeedingFaultPatience = 10s;
 
 // No task starts on such a copy, so none can load a dump.
 bool has_faulty_copy(const model::MadeVolume& volume, const model::StateView& view) {
+  if (volume.hold == model::VolumeHold::fork) return true;
   const auto* report = view.get<model::NodeCopies>(volume.node.text);
   return report != nullptr && std::ranges::any_of(report->copies, [&](const model::VolumeMark& copy) {
            return copy.volume.id == volume.id && !copy.fault.empty();
@@ -46,7 +47,7 @@ NextStep next_in_run(Turn& turn) {
     step->begin_switch();
   } else if (run.stage == BackupStage::feeding && has_faulty_copy(volume, s.view) &&
              turn.lasts("missing") >= kFeedingFaultPatience) {
-    step->end("its node cannot offer the volume; see `nomad why`");
+    step->end("no task can get the volume; see `nomad why`");
   } else if (run.stage != BackupStage::placing) {
     return {};
   } else if (volume.state == model::MadeVolumeState::pending) {
