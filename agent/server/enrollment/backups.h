@@ -34,7 +34,7 @@ class Backups {
 
   // The status of backups, as far as this server has applied the log.
   core::server::BackupStatus status() const { return deps_.driver.backup_status(); }
-  // Errc::busy while a backup is in progress; unsupported without a schedule.
+  // Follows a backup that is in progress. Errc::unsupported without a schedule.
   void save(net::uv::Done<core::server::BackupStatus> done);
   // Later backups have the keys, sealed for the holder of this key. `public_key`: in base64.
   void seal_for(const std::string& public_key, net::uv::Done<core::Unit> done);

@@ -63,7 +63,7 @@ void BackupDuty::advance(const Moment& at, backup::Output& out) {
       at.wall - last.saved.at >= schedule_.every)
     return on(backup::Asked{}, at, out);
   run_ = std::exchange(lacks_images_, std::nullopt);
-  run_->ticket = 0;
+  run_->tickets = {0};
   list_blobs(out);
 }
 
@@ -80,9 +80,13 @@ void BackupDuty::on(const backup::Asked& in, const Moment& at, backup::Output& o
     return out.ended.push_back({in.ticket, Error{Errc::unsupported, "a trial cluster makes no backups"}});
   if (schedule_.every <= Duration::zero())
     return out.ended.push_back({in.ticket, Error{Errc::unsupported, "this server has no snapshot_schedule"}});
-  if (run_) return out.ended.push_back({in.ticket, Error{Errc::busy, "another backup is in progress"}});
+  queued_.push_back(in.ticket);
+  if (!run_) begin(out);
+}
+
+void BackupDuty::begin(backup::Output& out) {
   lacks_images_.reset();
-  run_ = Run{.ticket = in.ticket};
+  run_ = Run{.tickets = std::exchange(queued_, {})};
   enter(Stage::gathering, backup::GatherKeys{}, out);
 }
 
@@ -140,8 +144,8 @@ void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& ou
       end_copy(in.status);
       return copy_next(at, out);
     case Stage::noting:
-      out.ended.push_back({run.ticket, status(at.view).after(run.attempt)});
-      return run_.reset();
+      for (const auto ticket : run.tickets) out.ended.push_back({ticket, status(at.view).after(run.attempt)});
+      return queued_.empty() ? run_.reset() : begin(out);
   }
   UNREACHABLE();
 }

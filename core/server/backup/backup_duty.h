@@ -58,7 +58,7 @@ class BackupDuty {
     backup::SaveBlob work;  // without a node if none has the image
   };
   struct Run {
-    Ticket ticket = 0;
+    std::vector<Ticket> tickets;
     Stage stage = Stage::gathering;
     int rounds = 1;
     std::string public_key = {};
@@ -75,6 +75,7 @@ class BackupDuty {
 
   void on(const backup::Asked& in, const Moment& at, backup::Output& out);
   void on(const backup::Done& in, const Moment& at, backup::Output& out);
+  void begin(backup::Output& out);
   void enter(Stage stage, backup::Work work, backup::Output& out);
   void seal(const Moment& at, backup::Output& out);
   void begin_again(const Moment& at, backup::Output& out);
@@ -88,6 +89,7 @@ class BackupDuty {
   backup::Schedule schedule_;
   std::optional<Leading> leading_;
   std::optional<Run> run_;
+  std::vector<Ticket> queued_;       // they share the next run, since this one may lack their last writes
   std::optional<Run> lacks_images_;  // the last run, if it has stored the state but not all images
   std::optional<model::BackupStatus> unnoted_;
 };

@@ -136,8 +136,22 @@ TEST_CASE("a new leader makes the backup that the last one did not note", "[serv
   CHECK_FALSE(b.duty.next_deadline());
   b.pass(0s);
   CHECK(b.asks<backup::GatherKeys>());
-  b.tell({backup::Asked{1}});
-  CHECK(b.out.ended.at(0).status.error().code == Errc::busy);
+}
+
+TEST_CASE("requests during a backup share the next one", "[server][backup]") {
+  BackingUp b;
+  for (const Ticket ticket : {1, 2, 3}) b.tell({backup::Asked{ticket}});
+  CHECK(b.out.ended.empty());
+  const auto end_run = [&] {
+    b.done({Error{Errc::io, "no keys"}});
+    b.done();
+  };
+  end_run();
+  CHECK(b.out.ended.size() == 1);
+  CHECK(b.asks<backup::GatherKeys>());
+  end_run();
+  CHECK(b.out.ended.size() == 2);
+  CHECK(b.out.work.empty());
 }
 
 TEST_CASE("a backup saves the blobs that lack a piece, from any node that has them", "[server][backup]") {
