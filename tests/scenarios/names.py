@@ -226,6 +226,7 @@ def names(results: Results) -> None:
     a.ok(f'nomad node drain -enable -yes {node}')
     lost(results, 'a drain', load)
     host.until('b has no devices of groups', lambda: 'nomad-c' not in b.ok('ip -br link'))
+    results.check('nomad-held' in b.ok('nft flush ruleset; nft list tables'), 'a flush leaves a node without groups unguarded')
 
 
 def private(results: Results) -> None:

@@ -199,7 +199,8 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
   if (const auto closed = closed_rules(endpoints); !closed.empty())
     chain("closed", "filter hook forward priority -5", closed);
   // The copy lacks the last chain, because only one chain can take the mark of NOMAD-ADMIN.
-  if (cluster && cluster->has_groups)
+  // A node without groups needs it too: its proxy's connections would lose their tracking entries.
+  if (cluster && (cluster->has_groups || !cluster->site.device.empty()))
     out.held_script = fmt::format(
         "add table inet {0} {{ flags owner; }}\ndelete table inet {0}\ntable inet {0} {{\n  flags "
         "owner\n{1}}}\n",
