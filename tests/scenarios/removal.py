@@ -127,6 +127,9 @@ def expired(results: Results) -> None:
         server.set_up(join_command(printed, 'server'))
     host.until('all servers vote', lambda: len(voters(one)) == 3)
     two.crash()
+    # A server may have renewed its certificate by its own settings, for much longer.
+    two.ok("""cd /etc/nomad.d/tls; openssl x509 -in agent.pem -CA ca.pem -CAkey ca-key.pem -days 0 -out expired.pem
+        cat expired.pem >agent.pem; rm expired.pem""")
     before = sorted(node['ID'] for node in one.get('/v1/nodes'))
     for machine in (two, three):
         host.until('the certificate has expired',
