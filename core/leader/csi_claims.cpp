@@ -6,12 +6,6 @@
 #include "core/model/volume/csi_rules.h"
 
 namespace core::leader {
-namespace {
-
-// A release that does not show in the state after this time is requested again.
-constexpr Duration kReleaseAgain = 10s;
-
-}  // namespace
 
 void CsiClaims::forget(const std::string& record) {
   for (const auto& alloc : claims_[record]) {
@@ -22,7 +16,7 @@ void CsiClaims::forget(const std::string& record) {
   claims_.erase(record);
   for (auto& [node, volumes] : by_node_) volumes.erase(record);
   std::erase_if(by_node_, [](const auto& node) { return node.second.empty(); });
-  look_at_.erase(record);
+  agenda.erase(record);
 }
 
 void CsiClaims::note(const model::CsiVolume& volume, const std::string& record, Instant now) {
@@ -36,7 +30,7 @@ void CsiClaims::note(const model::CsiVolume& volume, const std::string& record, 
     claims_[record].insert(alloc);
     by_node_[claim.node].insert(record);
   }
-  if (claims_.contains(record)) look_at_.set(record, now);
+  if (claims_.contains(record)) agenda.set(record, now);
 }
 
 void CsiClaims::rebuild(const model::StateView& view, Instant now) {
@@ -50,7 +44,7 @@ bool CsiClaims::on_change(const model::Change& change, Instant now) {
   bool freer = false;
   const auto look = [&](const auto& index, const auto& key) {
     if (const auto found = index.find(key); found != index.end())
-      for (const auto& record : found->second) look_at_.set(record, now);
+      for (const auto& record : found->second) agenda.set(record, now);
   };
   if (const auto* record = change.fact.get_if<model::RecordChanged>()) {
     if (record->record->kind != model::RecordKind::csi_volume) return false;
@@ -94,19 +88,21 @@ std::optional<Duration> CsiClaims::left(const model::StateView& view, const Allo
 std::vector<model::CsiVolumesChanged::Key> CsiClaims::take_due(const model::StateView& view, Instant now,
                                                                WallTime wall) {
   std::vector<model::CsiVolumesChanged::Key> out;
-  for (const auto& name : look_at_.take_due(now)) {
+  for (const auto& name : agenda.take_due(now)) {
     const auto record = view.record({model::RecordKind::csi_volume, name});
     if (!record) continue;
     const auto volume = model::csi_volume(*record);
-    std::optional<Instant> again;
     for (const auto& [alloc, claim] : volume.claims) {
       const auto wait =
           claim.state == model::CsiClaimState::node_detached ? std::nullopt : left(view, alloc, claim, wall);
       if (!wait) continue;
-      if (*wait <= Duration::zero()) out.push_back({volume.ns, volume.id, alloc});
-      again = earlier(again, now + (*wait <= Duration::zero() ? Duration(kReleaseAgain) : *wait));
+      if (*wait > Duration::zero()) {
+        agenda.look_by(name, now + *wait);
+        continue;
+      }
+      out.push_back({volume.ns, volume.id, alloc});
+      agenda.await_outcome(name);
     }
-    if (again) look_at_.set(name, *again);
   }
   return out;
 }

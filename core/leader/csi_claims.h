@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
@@ -28,7 +28,9 @@ class CsiClaims {
   // The claims to release now.
   std::vector<model::CsiVolumesChanged::Key> take_due(const model::StateView& view, Instant now,
                                                       WallTime wall);
-  std::optional<Instant> next_deadline() const { return look_at_.next(); }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  Agenda<std::string> agenda;  // volumes, by record
 
  private:
   void note(const model::CsiVolume& volume, const std::string& record, Instant now);
@@ -42,7 +44,6 @@ class CsiClaims {
   std::map<std::string, std::set<AllocId>> claims_;    // by_alloc_ the other way round
   std::map<NodeId, std::set<std::string>> by_node_;
   std::map<std::string, std::set<AllocId>> holders_;  // as claims_, with those that wait for a controller
-  Deadlines<std::string> look_at_;                    // volumes, by record
   std::map<AllocId, WallTime> ended_;  // a node that reports an end again does not prolong the claim
 };
 

@@ -15,7 +15,7 @@ using model::AllocPtr;
 using model::DeployedGroup;
 
 // The least time between two steps of one deployment. Allocations that become healthy within it share an
-// evaluation, and a step whose proposal was lost is repeated after it.
+// evaluation.
 constexpr Duration kApart = 1s;
 
 // Whether enough allocations have become healthy, including those that were lost or drained afterwards.
@@ -159,13 +159,13 @@ void Deployments::on_change(const model::Change& change) {
 }
 
 Deployments::Step Deployments::advance(const model::StateView& view, Instant now, WallTime wall) {
-  for (auto& id : deadlines_.take_due(now)) dirty_.insert(std::move(id));
+  for (auto& id : agenda.take_due(now)) dirty_.insert(std::move(id));
   for (const auto& job : std::exchange(prefetching_, {}))
     for (const auto& deployment : view.deployments_of(job)) dirty_.insert(deployment->id);
   Step step;
   const Look at{view, now, wall};
   for (const auto& id : std::exchange(dirty_, {})) {
-    deadlines_.erase(id);
+    agenda.erase(id);
     const auto deployment = view.deployment(id);
     if (deployment && deployment->active())
       look_at(*deployment, at, step);
@@ -180,11 +180,11 @@ Deployments::Step Deployments::advance(const model::StateView& view, Instant now
 bool Deployments::ask(const DeploymentId& id, Instant now) {
   const auto [last, first] = asked_.try_emplace(id, now);
   if (!first && now - last->second < kApart) {
-    deadlines_.set(id, last->second + kApart);
+    agenda.set(id, last->second + kApart);
     return false;
   }
   last->second = now;
-  deadlines_.set(id, now + kApart);
+  agenda.await_outcome(id);
   return true;
 }
 
@@ -229,8 +229,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   // A deadline is further away only if the wall clock was set back. It may be corrected at any time, which no
   // timer would notice.
   const auto due = at.now + std::min(*deadline - at.wall, std::max(longest, kApart));
-  const auto sooner = deadlines_.find(id);
-  if (!sooner || due < *sooner) deadlines_.set(id, due);
+  agenda.look_by(id, due);
 }
 
 }  // namespace core::leader

@@ -10,7 +10,7 @@
 #include <set>
 #include <vector>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
 
@@ -33,10 +33,11 @@ class Deployments {
   // The next advance() checks all active deployments of the view.
   void rebuild(const model::StateView& view);
   void on_change(const model::Change& change);
-  // The steps that are due, after changes and passed deadlines. A step is repeated only if it does not show
-  // in the state after a while.
+  // The steps that are due, after changes and passed deadlines.
   Step advance(const model::StateView& view, Instant now, WallTime wall);
-  std::optional<Instant> next_deadline() const { return deadlines_.next(); }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  Agenda<DeploymentId> agenda;
 
  private:
   struct Look;
@@ -45,7 +46,6 @@ class Deployments {
 
   std::set<DeploymentId> dirty_;
   std::set<model::JobKey> prefetching_;    // jobs of which a node may have answered
-  Deadlines<DeploymentId> deadlines_;      // to look again
   std::map<DeploymentId, Instant> asked_;  // when a step was last requested
 };
 

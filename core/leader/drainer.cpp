@@ -12,9 +12,6 @@ namespace {
 using model::AllocPtr;
 using model::StateView;
 
-// A proposal may get lost on a busy leader; asking twice does no harm.
-constexpr Duration kAskAgainAfter = 30s;
-
 // Allocations that are stopped at the deadline can hand over only after it.
 constexpr Duration kOvertime = 15s;
 
@@ -46,7 +43,7 @@ void Drainer::forget(const NodeId& node) {
   draining_.erase(it);
   dirty_nodes_.erase(node);
   deadlines_.erase(node);
-  ask_again_.erase(node);
+  agenda.erase(node);
 }
 
 void Drainer::on_change(const model::Change& change) {
@@ -101,7 +98,7 @@ void Drainer::on_change(const model::Change& change) {
 Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall) {
   Step step;
   for (auto& node : deadlines_.take_due(now)) dirty_nodes_.insert(std::move(node));
-  for (auto& node : ask_again_.take_due(now)) {
+  for (auto& node : agenda.take_due(now)) {
     auto& draining = draining_.at(node);
     draining.asked.clear();
     draining.forced.clear();
@@ -145,13 +142,13 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
     if (alloc->terminal() || (!forced && rest.with_volumes.contains(alloc->id))) continue;
     draining.movable.insert(alloc->id);
     if (forced)
-      force(*alloc, now, step);
+      force(*alloc, step);
     else if (is_type(*alloc, "service"))
       jobs.insert(alloc->job_key());
   }
   if (forced || rest.work.empty())
     for (const auto& alloc : rest.system)
-      if (!alloc->terminal() && (forced || !rest.with_volumes.contains(alloc->id))) mark(*alloc, now, step);
+      if (!alloc->terminal() && (forced || !rest.with_volumes.contains(alloc->id))) mark(*alloc, step);
   dirty_jobs_.insert(jobs.begin(), jobs.end());
   draining.handing_over.clear();
   for (const auto* list : {&rest.copying, &rest.unplaced})
@@ -162,7 +159,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   // It may run allocations that the restored state does not know.
   if (!node->away() && model::is_awaited_after_restore(view, id)) return;
   draining.done_asked = true;
-  ask_again_.set(id, now + kAskAgainAfter);
+  agenda.await_outcome(id);
   step.done.push_back(id);
   if (auto left = rest.left_behind(); !left.empty()) step.left_behind.emplace(id, std::move(left));
 }
@@ -219,7 +216,7 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
     const auto node = draining_.find(alloc->node_id);
     if (node == draining_.end() || marked(*alloc) || !node->second.movable.contains(alloc->id)) continue;
     if (is_running(*alloc) && spare-- <= 0) continue;
-    mark(*alloc, now, step);
+    mark(*alloc, step);
     if (group.migrate && group.migrate->surge && is_running(*alloc) && !alloc->is_canary())
       step.migrate[alloc->id] = {.migrate = {}, .reschedule = {}, .force_reschedule = {}, .surge = true};
   }
@@ -245,17 +242,17 @@ bool Drainer::marked(const model::Allocation& alloc) const {
   return it != draining_.end() && it->second.asked.contains(alloc.id);
 }
 
-void Drainer::force(const model::Allocation& alloc, Instant now, Step& step) {
-  if (!is_marked(alloc, false)) return mark(alloc, now, step);
+void Drainer::force(const model::Allocation& alloc, Step& step) {
+  if (!is_marked(alloc, false)) return mark(alloc, step);
   if (is_marked(alloc, true) || !draining_.at(alloc.node_id).forced.insert(alloc.id).second) return;
-  ask_again_.set(alloc.node_id, now + kAskAgainAfter);
+  agenda.await_outcome(alloc.node_id);
   step.migrate[alloc.id].migrate = true;
 }
 
-void Drainer::mark(const model::Allocation& alloc, Instant now, Step& step) {
+void Drainer::mark(const model::Allocation& alloc, Step& step) {
   if (marked(alloc)) return;
   draining_.at(alloc.node_id).asked.insert(alloc.id);
-  ask_again_.set(alloc.node_id, now + kAskAgainAfter);
+  agenda.await_outcome(alloc.node_id);
   step.migrate[alloc.id].migrate = true;
 }
 

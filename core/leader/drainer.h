@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/leader/drain_rest.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
@@ -37,13 +38,14 @@ class Drainer {
   void rebuild(const model::StateView& view);
   // Notes the nodes and jobs that advance() has to check after the change. Cheap if it concerns no drain.
   void on_change(const model::Change& change);
-  // What to do now, after changes and passed deadlines. A request is repeated only if it does not show in the
-  // state after a while.
+  // What to do now, after changes and passed deadlines.
   Step advance(const model::StateView& view, Instant now, WallTime wall);
   bool pending() const { return !dirty_nodes_.empty() || !dirty_jobs_.empty(); }
   std::optional<Instant> next_deadline() const {
-    return earlier(earlier(deadlines_.next(), ask_again_.next()), verdicts_due_.next());
+    return earlier(earlier(deadlines_.next(), agenda.next()), verdicts_due_.next());
   }
+
+  Agenda<NodeId> agenda;  // those with requests that the state may not show yet
 
  private:
   struct Draining {
@@ -66,8 +68,8 @@ class Drainer {
   void next_batch(const model::TaskGroup& group, const std::vector<model::AllocPtr>& allocs, Instant now,
                   WallTime wall, Step& step);
   bool waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall);
-  void force(const model::Allocation& alloc, Instant now, Step& step);
-  void mark(const model::Allocation& alloc, Instant now, Step& step);
+  void force(const model::Allocation& alloc, Step& step);
+  void mark(const model::Allocation& alloc, Step& step);
   bool marked(const model::Allocation& alloc) const;
 
   std::map<NodeId, Draining> draining_;
@@ -75,7 +77,6 @@ class Drainer {
   std::set<NodeId> dirty_nodes_;
   std::set<model::JobKey> dirty_jobs_;
   Deadlines<NodeId> deadlines_;
-  Deadlines<NodeId> ask_again_;
   Deadlines<std::pair<model::JobKey, AllocId>> verdicts_due_;
 };
 

@@ -8,7 +8,7 @@
 namespace core::leader {
 namespace {
 
-constexpr Duration kHealthInterval = 1s, kHealthRetry = 5s;
+constexpr Duration kHealthInterval = 1s, kLevelAwaited = 5s;
 // A slice reads about this many objects, and holds up the server's loop for a few milliseconds.
 constexpr std::size_t kSliceWork = 2000;
 constexpr Duration kSlicePause = 10ms;
@@ -68,7 +68,7 @@ void HealthTracker::on_change(const model::Change& change, Instant now) {
   }
   const auto* health = health_in(fact);
   if (health == nullptr) return;
-  unconfirmed_.erase({health->ns, health->job_id});
+  agenda.erase({health->ns, health->job_id});
   // A job reads the stored verdicts of its earlier runs.
   if (!health->parent_id.empty()) touch(health->ns, {health->parent_id}, now);
 }
@@ -78,12 +78,12 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
   model::RecordsChanged out;
   for (const auto& node : std::exchange(dirty_nodes_, {}))
     for (const auto& alloc : view.allocs_on(node)) touch(alloc->ns, alloc->job_id, now);
-  for (auto* deadlines : {&timed_, &unconfirmed_})
-    for (const auto& job : deadlines->take_due(now)) touch(job.ns, job.id, now);
+  for (const auto& due : {timed_.take_due(now), agenda.take_due(now)})
+    for (const auto& job : due) touch(job.ns, job.id, now);
   if (!due_) problems.note_all_seen(ProblemTracker::Part::jobs);
   if (!due_ || now < *due_) return out;
   if (model::cluster_level(view) < kLevel3) {
-    due_ = now + kHealthRetry;
+    due_ = now + kLevelAwaited;
     return out;
   }
   if (round_.empty()) {
@@ -112,7 +112,7 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
 std::size_t HealthTracker::update(const model::JobKey& key, const model::StateView& view, Instant now,
                                   WallTime wall, ProblemTracker& problems, model::RecordsChanged& out) {
   // The stored verdict is about to change, so there is nothing to compare with.
-  if (unconfirmed_.find(key)) {
+  if (agenda.contains(key)) {
     touch(key.ns, key.id, now);
     return 1;
   }
@@ -123,7 +123,7 @@ std::size_t HealthTracker::update(const model::JobKey& key, const model::StateVi
     problems.report(key, std::nullopt, now, wall);
     if (stored == nullptr) return 1;
     out.removed.push_back(model::health_key(key));
-    unconfirmed_.set(key, now + kHealthRetry);
+    agenda.await_outcome(key);
     return 1;
   }
   const auto verdict = health::judge(view, *job, wall);
@@ -132,7 +132,7 @@ std::size_t HealthTracker::update(const model::JobKey& key, const model::StateVi
   const model::JobHealth& health = verdict;
   if (stored != nullptr ? *stored != health : !job->ends() || needs_attention(health.health)) {
     out.records.push_back(model::health_record(health));
-    unconfirmed_.set(key, now + kHealthRetry);
+    agenda.await_outcome(key);
   }
   return verdict.work;
 }

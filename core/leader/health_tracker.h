@@ -9,6 +9,7 @@
 #include <set>
 
 #include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/leader/problems/tracker.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
@@ -24,8 +25,10 @@ class HealthTracker {
   model::RecordsChanged advance(const model::StateView& view, Instant now, WallTime wall,
                                 ProblemTracker& problems);
   std::optional<Instant> next_deadline() const {
-    return earlier(due_, earlier(timed_.next(), unconfirmed_.next()));
+    return earlier(due_, earlier(timed_.next(), agenda.next()));
   }
+
+  Agenda<model::JobKey> agenda;  // the verdicts that the state does not show yet
 
  private:
   void touch(const std::string& ns, const JobId& job, Instant now);
@@ -40,7 +43,6 @@ class HealthTracker {
   std::optional<Instant> due_;
   std::size_t work_ = 0;  // of this round
   Deadlines<model::JobKey> timed_;
-  Deadlines<model::JobKey> unconfirmed_;  // proposed and not applied; judged again if the proposal is lost
 };
 
 }  // namespace core::leader

@@ -8,7 +8,6 @@
 namespace core::leader {
 namespace {
 
-constexpr Duration kTakeAgain = 10s;
 // The wall clock is checked this often while a launch is planned.
 constexpr Duration kLookAgain = 10s;
 
@@ -42,7 +41,7 @@ void Launches::forget(const model::JobKey& job) {
   const auto planned = planned_.extract(job);
   if (planned.empty()) return;
   by_time_.erase({planned.mapped(), job});
-  taken_.erase(job);
+  agenda.erase(job);
 }
 
 void Launches::plan(const model::Job& job, WallTime wall) {
@@ -71,20 +70,20 @@ void Launches::on_change(const model::Change& change, WallTime wall) {
 }
 
 std::vector<Launches::Due> Launches::take_due(Instant now, WallTime wall) {
-  for (const auto& job : taken_.take_due(now)) by_time_.emplace(planned_.at(job), job);
+  for (const auto& job : agenda.take_due(now)) by_time_.emplace(planned_.at(job), job);
   std::vector<Due> due;
   while (!by_time_.empty() && by_time_.begin()->first <= wall) {
     auto [planned, job] = by_time_.extract(by_time_.begin()).value();
-    taken_.set(job, now + kTakeAgain);
+    agenda.await_outcome(job);
     due.push_back({std::move(job), planned});
   }
   return due;
 }
 
 std::optional<Instant> Launches::next_deadline(Instant now, WallTime wall) const {
-  if (by_time_.empty()) return taken_.next();
+  if (by_time_.empty()) return agenda.next();
   const auto left = std::clamp(by_time_.begin()->first - wall, Duration(0), Duration(kLookAgain));
-  return earlier(now + left, taken_.next());
+  return earlier(now + left, agenda.next());
 }
 
 }  // namespace core::leader

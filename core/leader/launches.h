@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
 
@@ -26,19 +26,19 @@ class Launches {
 
   void rebuild(const model::StateView& view, WallTime wall);
   void on_change(const model::Change& change, WallTime wall);
-  // At most one launch for each job: the next is planned when the state shows this one. A launch that does
-  // not show in the state after a while is due again.
+  // At most one launch for each job: the next is planned when the state shows this one.
   std::vector<Due> take_due(Instant now, WallTime wall);
   // Never far ahead, because the wall clock may be set.
   std::optional<Instant> next_deadline(Instant now, WallTime wall) const;
+
+  Agenda<model::JobKey> agenda;  // the launches that the state does not show yet
 
  private:
   void plan(const model::Job& job, WallTime wall);
   void forget(const model::JobKey& job);
 
   std::map<model::JobKey, WallTime> planned_;
-  std::set<std::pair<WallTime, model::JobKey>> by_time_;  // without those in taken_
-  Deadlines<model::JobKey> taken_;
+  std::set<std::pair<WallTime, model::JobKey>> by_time_;  // without those in agenda
 };
 
 }  // namespace core::leader

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/base/containers/deadlines.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 
@@ -12,7 +11,6 @@ namespace {
 
 // Each write stores the whole list of nodes.
 constexpr Duration kRollWritesApart = std::chrono::milliseconds(250);
-constexpr Duration kRollWriteAgain = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -22,7 +20,7 @@ void RollCall::rebuild(const model::StateView& view, Instant now) {
   if (!record) return;
   epoch_ = record->create_index;
   gathered_at_ = now + kGathering;
-  look_at_ = now;
+  agenda.look_by(Whole::all, now);
 }
 
 void RollCall::on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
@@ -35,7 +33,7 @@ void RollCall::on_heartbeat(const model::StateView& view, const NodeId& node, st
   const auto at = settled ? now : now + kUnreported;
   auto& released = released_at_.try_emplace(node, at).first->second;
   released = std::min(released, at);
-  look_at_ = earlier(look_at_, released);
+  agenda.look_by(Whole::all, released);
 }
 
 std::optional<model::RestoreRollCalled> RollCall::advance(const model::StateView& view, Instant now) {
@@ -50,21 +48,23 @@ std::optional<model::RestoreRollCalled> RollCall::advance(const model::StateView
   std::erase_if(released_at_, [&](const auto& one) { return !roll->awaited.contains(one.first); });
   model::RestoreRollCalled event{
       .epoch = epoch_, .released = {}, .gathered = gathered_at_ && *gathered_at_ <= now};
-  look_at_ = event.gathered ? std::nullopt : gathered_at_;
+  agenda.erase(Whole::all);
+  if (gathered_at_ && !event.gathered) agenda.look_by(Whole::all, *gathered_at_);
   for (const auto& [node, at] : released_at_) {
     if (at <= now)
       event.released.push_back(node);
     else
-      look_at_ = earlier(look_at_, at);
+      agenda.look_by(Whole::all, at);
   }
   if (event.released.empty() && !event.gathered && !roll->over()) return std::nullopt;
   not_before_ = now + kRollWritesApart;
-  look_at_ = earlier(look_at_, now + kRollWriteAgain);
+  agenda.await_outcome(Whole::all);
   return event;
 }
 
 std::optional<Instant> RollCall::next_deadline() const {
-  return look_at_ ? std::optional(std::max(*look_at_, not_before_)) : std::nullopt;
+  const auto due = agenda.next();
+  return due ? std::optional(std::max(*due, not_before_)) : std::nullopt;
 }
 
 }  // namespace core::leader

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "core/leader/agenda.h"
 #include "core/model/log/event_backups.h"
 #include "core/model/view.h"
 
@@ -24,15 +25,16 @@ class RollCall {
   // `settled`: the epoch of the node's report; no value if its release sends none.
   void on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
                     Instant now);
-  // What is to be written now. It is returned again later, unless the state has it by then.
+  // What is to be written now.
   std::optional<model::RestoreRollCalled> advance(const model::StateView& view, Instant now);
   std::optional<Instant> next_deadline() const;
+
+  Agenda<Whole> agenda;
 
  private:
   Index epoch_;  // 0: no roll call is open
   std::optional<Instant> gathered_at_;
   std::map<NodeId, Instant> released_at_;
-  std::optional<Instant> look_at_;
   Instant not_before_ = Instant::min();
 };
 

@@ -4,15 +4,10 @@
 #include <variant>
 
 namespace core::leader {
-namespace {
-
-constexpr Duration kUnlockAgain = 5s;
-
-}  // namespace
 
 void VariableLocks::rebuild(const model::StateView& view, Instant now) {
   locks_.clear();
-  ends_.clear();
+  agenda = {};
   view.each_variable([&](const model::VariablePtr& variable) { note(*variable, now); });
 }
 
@@ -32,30 +27,30 @@ void VariableLocks::note(const model::Variable& variable, Instant now) {
   // Anybody may write to the variable during the delay. That does not prolong it.
   if (lock.lapsed && known.phase == Phase::delayed) return;
   known = {.phase = lock.lapsed ? Phase::delayed : Phase::held, .ttl = lock.ttl};
-  ends_.set(variable.key, now + (lock.lapsed ? lock.delay : lock.ttl));
+  agenda.set(variable.key, now + (lock.lapsed ? lock.delay : lock.ttl));
 }
 
 void VariableLocks::forget(const model::VariableKey& variable) {
   locks_.erase(variable);
-  ends_.erase(variable);
+  agenda.erase(variable);
 }
 
 Status VariableLocks::renew(const model::VariableKey& variable, Instant now) {
   const auto known = locks_.find(variable);
   if (known == locks_.end() || known->second.phase != Phase::held)
     return Error{Errc::conflict, "variable doesn't hold a lock"};
-  ends_.set(variable, now + known->second.ttl);
+  agenda.set(variable, now + known->second.ttl);
   return Unit{};
 }
 
 std::vector<model::VariableUnlocked> VariableLocks::take_due(const model::StateView& view, Instant now) {
   std::vector<model::VariableUnlocked> out;
-  for (const auto& key : ends_.take_due(now)) {
+  for (const auto& key : agenda.take_due(now)) {
     const auto variable = view.variable(key);
     if (!variable) continue;
     auto& phase = locks_[key].phase;
     if (phase == Phase::held) phase = Phase::ending;
-    ends_.set(key, now + kUnlockAgain);
+    agenda.await_outcome(key);
     out.push_back({.variable = key, .lock_id = {}, .modify_index = variable->modify_index});
   }
   return out;

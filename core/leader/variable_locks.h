@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
@@ -22,10 +22,11 @@ class VariableLocks {
   void on_change(const model::Change& change, Instant now);
   // REQUIRES: the caller holds the lock. Errc::conflict: too late, the end of the lock is being written.
   Status renew(const model::VariableKey& variable, Instant now);
-  // The locks that lapse now, and those whose delay is over. They are returned again after a while, in case
-  // the event could not be written.
+  // The locks that lapse now, and those whose delay is over.
   std::vector<model::VariableUnlocked> take_due(const model::StateView& view, Instant now);
-  std::optional<Instant> next_deadline() const { return ends_.next(); }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  Agenda<model::VariableKey> agenda;
 
  private:
   enum class Phase { held, ending, delayed };
@@ -37,7 +38,6 @@ class VariableLocks {
     Duration ttl{};
   };
   std::map<model::VariableKey, Known> locks_;
-  Deadlines<model::VariableKey> ends_;
 };
 
 }  // namespace core::leader

@@ -77,22 +77,14 @@ void look_at_volumes(State& s) {
                             s.wall);
 }
 
-void propose_records(State& s, model::RecordsChanged event) {
-  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
-}
-
 }  // namespace
 
-void advance_health(State& s, Output&) {
-  propose_records(s, s.duties->health.advance(*s.view, s.now, s.wall, s.duties->problems));
-}
-
-void advance_problems(State& s, Output&) {
+model::RecordsChanged find_problems(State& s) {
   auto& duties = *s.duties;
   if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
   if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
   if (duties.problems.is_due(ProblemPart::volumes, s.now)) look_at_volumes(s);
-  propose_records(s, duties.problems.advance(*s.view, s.now, s.wall));
+  return duties.problems.advance(*s.view, s.now, s.wall);
 }
 
 void on_dismissed(State& s, const ServerDismissed& input) {

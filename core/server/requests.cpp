@@ -240,11 +240,20 @@ void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> le
   for (auto& part : in_parts(std::move(event))) propose_whole(s, std::move(part), std::nullopt);
 }
 
-// The agenda outlives the proposals: see drop_duties() and renew_duties().
-void propose(State& s, Agenda& agenda, std::vector<Proposal> proposals) {
-  for (auto& one : proposals)
-    propose_whole(s, std::move(one.event), std::nullopt, [&s, &agenda, subject = one.subject](bool applied) {
-      agenda.on_outcome(subject, applied, s.now);
+// The duties outlive their proposals: see drop_duties() and renew_duties().
+void propose_batch(State& s, std::vector<model::Event> events, leader::OnOutcome on_outcome) {
+  std::vector<model::Event> parts;
+  for (auto& event : events) std::ranges::move(in_parts(std::move(event)), std::back_inserter(parts));
+  struct Batch {
+    leader::OnOutcome on_outcome;
+    std::size_t open = 0;
+    bool applied = true;
+  };
+  const auto batch = std::make_shared<Batch>(Batch{std::move(on_outcome), parts.size()});
+  for (auto& part : parts)
+    propose_whole(s, std::move(part), std::nullopt, [&s, batch](bool applied) {
+      batch->applied &= applied;
+      if (--batch->open == 0) batch->on_outcome(batch->applied, s.now);
     });
 }
 

@@ -137,8 +137,8 @@ void on_disk_full(State& s, const DiskFull& input, Output& out);
 // for another write to share its disk sync: else a lone client that makes one write after the other would pay
 // two syncs for each.
 void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease = {});
-// The same for a duty that awaits the outcome.
-void propose(State& s, Agenda& agenda, std::vector<Proposal> proposals);
+// The same for a duty, which is told whether all were applied.
+void propose_batch(State& s, std::vector<model::Event> events, leader::OnOutcome on_outcome);
 // Sets `job_id` in the answer to a repeated request. The stored outcome has only the evaluation, and that
 // names the job that was dispatched.
 void name_child(Result<Answer>& answer, const model::StateView& view);
@@ -165,9 +165,8 @@ void hand_out_evals(State& s, Output& out);
 std::optional<Instant> next_hand_out(const State& s);
 
 // finding_problems.cpp
-// Judges the jobs, nodes and servers that are due, and stores what has changed.
-void advance_health(State& s, Output&);
-void advance_problems(State& s, Output&);
+// Judges the nodes and servers that are due, and returns what has changed.
+model::RecordsChanged find_problems(State& s);
 void on_dismissed(State& s, const ServerDismissed& input);
 void on_certificate(State& s, CertificateRead input);
 

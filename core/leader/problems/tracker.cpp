@@ -16,7 +16,7 @@ using health::Problem;
 
 // Changes that come together are looked at together.
 constexpr Duration kProblemsGathered = 500ms;
-constexpr Duration kProblemsRetry = 5s, kProblemsPause = 10ms;
+constexpr Duration kReceiversAwaited = 5s, kProblemsPause = 10ms;
 // One step reads about this many objects for nodes, and writes this many records.
 constexpr std::size_t kNodeSliceWork = 2000, kProblemsPerEvent = 200;
 
@@ -64,7 +64,7 @@ void ProblemTracker::rebuild(const model::StateView& view, Instant now, WallTime
   view.each_record(model::RecordKind::volume_backups, [&](const auto&) { parts_due_[Part::volumes] = now; });
   if (suspected_.contains({Part::volumes, ""})) parts_due_[Part::volumes] = now;
   // The alerts get a moment to say whether a receiver still refuses.
-  if (suspected_.contains({Part::webhooks, ""})) parts_due_[Part::webhooks] = now + kProblemsRetry;
+  if (suspected_.contains({Part::webhooks, ""})) parts_due_[Part::webhooks] = now + kReceiversAwaited;
 }
 
 void ProblemTracker::set_refusals(std::map<std::string, std::string> errors) {
@@ -102,7 +102,7 @@ void ProblemTracker::on_change(const model::Change& change, Instant now, WallTim
   if (key(*record) == model::kLevelRecord)
     for (const auto& [id, problem] : current_) unstored_.insert(id);
   if (record->kind != model::RecordKind::problem) return;
-  unconfirmed_.erase(record->name);
+  agenda.erase(record->name);
   unstored_.insert(record->name);
 }
 
@@ -198,13 +198,13 @@ model::RecordsChanged ProblemTracker::advance(const model::StateView& view, Inst
   model::RecordsChanged out;
   if (std::exchange(refusals_changed_, false) || is_due(Part::webhooks, now)) look_at_webhooks(now, wall);
   for (auto& name : nodes_due_.take_due(now)) node_round_.insert(std::move(name));
-  for (auto& id : unconfirmed_.take_due(now)) unstored_.insert(std::move(id));
+  for (auto& id : agenda.take_due(now)) unstored_.insert(std::move(id));
   if (go_on_at_ && now < *go_on_at_) return out;
   look_at_nodes(view, now, wall);
   if (!unstored_.empty() && model::cluster_level(view) < kLevel4) unstored_.clear();
   while (!unstored_.empty() && out.records.size() + out.removed.size() < kProblemsPerEvent) {
     const auto id = std::move(unstored_.extract(unstored_.begin()).value());
-    if (unconfirmed_.find(id)) continue;  // it is compared again when that write is applied or lost
+    if (agenda.contains(id)) continue;  // it is compared again when that write is applied or lost
     const auto record = view.record({model::RecordKind::problem, id});
     const auto listed = current_.find(id);
     if (listed != current_.end()) {
@@ -216,7 +216,7 @@ model::RecordsChanged ProblemTracker::advance(const model::StateView& view, Inst
     } else {
       continue;
     }
-    unconfirmed_.set(id, now + kProblemsRetry);
+    agenda.await_outcome(id);
   }
   go_on_at_.reset();
   if (!node_round_.empty() || !unstored_.empty()) go_on_at_ = now + kProblemsPause;
@@ -224,7 +224,7 @@ model::RecordsChanged ProblemTracker::advance(const model::StateView& view, Inst
 }
 
 std::optional<Instant> ProblemTracker::next_deadline() const {
-  auto next = earlier(go_on_at_, earlier(nodes_due_.next(), unconfirmed_.next()));
+  auto next = earlier(go_on_at_, earlier(nodes_due_.next(), agenda.next()));
   for (const auto& [part, due] : parts_due_) next = earlier(next, std::optional(due));
   return next;
 }

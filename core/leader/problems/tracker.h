@@ -10,6 +10,7 @@
 
 #include "core/base/containers/deadlines.h"
 #include "core/health/machines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 
@@ -42,6 +43,8 @@ class ProblemTracker {
   model::RecordsChanged advance(const model::StateView& view, Instant now, WallTime wall);
   std::optional<Instant> next_deadline() const;
 
+  Agenda<std::string> agenda;  // the ids whose records are being written
+
  private:
   using Subject = std::pair<Part, std::string>;  // what is looked at as a whole
   struct Machine {
@@ -70,9 +73,8 @@ class ProblemTracker {
   std::set<std::string> node_round_;  // due, and looked at in slices
   std::map<std::string, std::string> refusals_;
   bool refusals_changed_ = false;
-  std::set<std::string> unstored_;      // ids whose records may differ from current_
-  Deadlines<std::string> unconfirmed_;  // proposed and not applied; written again if the proposal is lost
-  std::optional<Instant> go_on_at_;     // with node_round_ and unstored_
+  std::set<std::string> unstored_;   // ids whose records may differ from current_
+  std::optional<Instant> go_on_at_;  // with node_round_ and unstored_
 };
 
 }  // namespace core::leader

@@ -12,8 +12,31 @@ namespace {
 // Related changes are judged together.
 constexpr Duration kChangesGathered = 500ms;
 
+using Events = std::vector<model::Event>;
+
+template <class Event>
+Events as_events(std::vector<Event> events) {
+  return {std::make_move_iterator(events.begin()), std::make_move_iterator(events.end())};
+}
+template <class Event>
+Events as_events(std::optional<Event> event) {
+  Events out;
+  if (event) out.emplace_back(std::move(*event));
+  return out;
+}
+Events as_events(model::RecordsChanged event) {
+  return event.records.empty() && event.removed.empty() ? Events()
+                                                        : as_events(std::optional(std::move(event)));
+}
+
+template <class SomeDuty, class Proposed>
+void propose_for(State& s, SomeDuty& duty, Proposed proposed) {
+  if (auto events = as_events(std::move(proposed)); !events.empty())
+    propose_batch(s, std::move(events), duty.agenda.close_batch());
+}
+
 // The details of a drain's event replace those of the events before, so the operator's are repeated.
-void end_drain(State& s, const NodeId& node, const std::string& left_behind) {
+model::Event end_drain(State& s, const NodeId& node, const std::string& left_behind) {
   model::NodeDrainChanged event{.node = node,
                                 .drain = std::nullopt,
                                 .mark_eligible = false,
@@ -21,19 +44,20 @@ void end_drain(State& s, const NodeId& node, const std::string& left_behind) {
                                 .evals = {}};
   if (left_behind.empty()) {
     LOG(s.log, info, "node drain complete", {"node_id", node});
-    return propose(s, std::move(event));
+    return event;
   }
   LOG(s.log, warn, "node drain ended before its hand-over", {"node_id", node}, {"left_behind", left_behind});
   if (model::cluster_level(*s.view) >= kLevel2) {
     if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
     event.meta[model::kLeftBehind] = left_behind;
   }
-  propose(s, std::move(event));
+  return event;
 }
 
 void advance_drains(State& s, Output&) {
   auto step = s.duties->drainer.advance(*s.view, s.now, s.wall);
   auto context = setting(s);
+  Events events;
   if (!step.migrate.empty()) {
     std::map<model::JobKey, model::JobPtr> jobs;
     for (const auto& [id, transition] : step.migrate)
@@ -41,9 +65,10 @@ void advance_drains(State& s, Output&) {
     model::AllocTransitionsSet event{.allocs = std::move(step.migrate), .evals = {}};
     for (const auto& [key, job] : jobs)
       event.evals.push_back(make_eval(*job, model::trigger::kNodeDrain, context));
-    propose(s, std::move(event));
+    events.emplace_back(std::move(event));
   }
-  for (const auto& node : step.done) end_drain(s, node, step.left_behind[node]);
+  for (const auto& node : step.done) events.push_back(end_drain(s, node, step.left_behind[node]));
+  propose_for(s, s.duties->drainer, std::move(events));
 }
 
 model::DeploymentStatusSet failure_of(const leader::Deployments::Failure& failure) {
@@ -67,34 +92,39 @@ void advance_deployments(State& s, Output&) {
     out.back().deployment_id = id;
     return out;
   };
+  Events events;
   model::EvalsUpdated evaluated;
   for (const auto& id : step.evaluate)
     for (auto& eval : evals_of(id)) evaluated.evals.push_back(std::move(eval));
-  if (!evaluated.evals.empty()) propose(s, std::move(evaluated));
+  if (!evaluated.evals.empty()) events.emplace_back(std::move(evaluated));
   for (auto& [id, allocs] : step.reschedule)
-    propose(s, model::AllocTransitionsSet{.allocs = std::move(allocs), .evals = evals_of(id)});
+    events.emplace_back(model::AllocTransitionsSet{.allocs = std::move(allocs), .evals = evals_of(id)});
   for (const auto& id : step.promote) {
     LOG(s.log, info, "promoting a deployment automatically", {"deployment_id", id});
-    propose(s, model::DeploymentPromoted{.deployment = id, .groups = {}, .evals = evals_of(id)});
+    events.emplace_back(model::DeploymentPromoted{.deployment = id, .groups = {}, .evals = evals_of(id)});
   }
   for (const auto& failure : step.fail) {
     LOG(s.log, warn, "deployment failed", {"deployment_id", failure.deployment}, {"reason", failure.why});
     auto event = failure_of(failure);
     event.evals = evals_of(failure.deployment);
-    propose(s, std::move(event));
+    events.emplace_back(std::move(event));
   }
+  propose_for(s, s.duties->deployments, std::move(events));
 }
 
 void launch_periodic(State& s, Output&) {
   auto context = setting(s);
+  Events events;
   for (const auto& due : s.duties->launches.take_due(s.now, s.wall))
-    if (const auto job = s.view->job(due.job)) propose(s, make_launch(*job, due.planned, false, context));
+    if (const auto job = s.view->job(due.job))
+      events.emplace_back(make_launch(*job, due.planned, false, context));
+  propose_for(s, s.duties->launches, std::move(events));
 }
 
 void release_csi_claims(State& s, Output&) {
   model::CsiVolumesChanged event;
   event.released = s.duties->csi_claims.take_due(*s.view, s.now, s.wall);
-  if (!event.released.empty()) propose(s, std::move(event));
+  if (!event.released.empty()) propose_for(s, s.duties->csi_claims, std::optional(std::move(event)));
 }
 
 void address_names(State& s, Output&) {
@@ -103,13 +133,12 @@ void address_names(State& s, Output&) {
   auto event = addresses.advance(s.names, s.now);
   if (!starved && addresses.starved() > 0)
     LOG(s.log, error, "the cluster network has no free address for the names of new groups and services");
-  if (!event.records.empty() || !event.removed.empty()) propose(s, std::move(event));
+  propose_for(s, addresses, std::move(event));
 }
 
 void advance_ingress(State& s, Output&) {
-  if (!s.duties->ingress.due(s.now)) return;
   auto context = setting(s);
-  for (auto& event : s.duties->ingress.advance(context, s.log, s.now)) propose(s, std::move(event));
+  propose_for(s, s.duties->ingress, s.duties->ingress.advance(context, s.log, s.now));
 }
 
 // No driver waits for the ticket 0.
@@ -118,7 +147,7 @@ void advance_procedures(State& s, Output& out) {
   if (runner.next_deadline().value_or(Instant::max()) > s.now) return;
   auto context = setting(s);
   auto actions = runner.advance(s.raft.status(), context, s.now);
-  propose(s, runner.agenda, std::move(actions.proposals));
+  propose_for(s, runner, std::move(actions.proposals));
   if (actions.take_vote) {
     LOG(s.log, info, "removing a server from the Raft configuration", {"id", *actions.take_vote});
     step_raft(s, raft::PeerChangeAsked{raft::RemovePeer{*actions.take_vote}, 0}, out);
@@ -130,12 +159,14 @@ void advance_procedures(State& s, Output& out) {
 }
 
 void end_variable_locks(State& s, Output&) {
-  for (auto& ended : s.duties->variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
+  propose_for(s, s.duties->variable_locks, s.duties->variable_locks.take_due(*s.view, s.now));
 }
 
-void keep_images(State& s, Output&) {
-  for (auto& event : s.duties->images.advance(*s.view, s.now)) propose(s, std::move(event));
+void advance_health(State& s, Output&) {
+  propose_for(s, s.duties->health, s.duties->health.advance(*s.view, s.now, s.wall, s.duties->problems));
 }
+
+void advance_problems(State& s, Output&) { propose_for(s, s.duties->problems, find_problems(s)); }
 
 void on_ingress_change(State& s, const model::Change& change) {
   if (s.duties->ingress.on_change(change, s.now))
@@ -159,11 +190,11 @@ struct Usual {
   static std::optional<Instant> next(const State& s) { return (*s.duties.*kMember).next_deadline(); }
   static void advance(State& s, Output&) {
     auto& duty = *s.duties.*kMember;
-    if constexpr (requires { duty.agenda; }) {
+    if constexpr (requires(Setting & context) { duty.advance(context, s.now); }) {
       auto context = setting(s);
-      propose(s, duty.agenda, duty.advance(context, s.now));
-    } else if (auto event = duty.advance(*s.view, s.now)) {
-      propose(s, std::move(*event));
+      propose_for(s, duty, duty.advance(context, s.now));
+    } else {
+      propose_for(s, duty, duty.advance(*s.view, s.now));
     }
   }
   static constexpr Duty with(decltype(Duty::advance) own) { return {rebuild, on_change, own, next}; }
@@ -176,7 +207,7 @@ constexpr Duty kDuties[] = {
     Usual<&Duties::procedures>::with(advance_procedures),
     Usual<&Duties::adopter>::duty(),
     Usual<&Duties::volume_backups>::duty(),
-    Usual<&Duties::images>::with(keep_images),
+    Usual<&Duties::images>::duty(),
     Usual<&Duties::variable_locks>::with(end_variable_locks),
     {[](State& s) { s.duties->drainer.rebuild(*s.view); },
      [](State& s, const model::Change& change) { s.duties->drainer.on_change(change); }, advance_drains,

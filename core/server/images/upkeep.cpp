@@ -10,7 +10,7 @@ namespace {
 
 // Changes of nodes come in bursts.
 constexpr Duration kImageAfterNode = 1s;
-constexpr Duration kImageRetry = 10s, kImageAllocsEnd = 30s;
+constexpr Duration kImageAllocsEnd = 30s;
 constexpr std::size_t kSweptAtOnce = 64;
 
 template <class Key>
@@ -42,7 +42,7 @@ void ImageUpkeep::on_change(const model::Change& change, Instant now) {
 }
 
 void ImageUpkeep::look_by(const model::ImageKey& key, Instant at) {
-  if (images_.contains(key)) due_.set(key, std::min(at, due_.find(key).value_or(at)));
+  if (images_.contains(key)) agenda.look_by(key, at);
 }
 
 void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instant now) {
@@ -59,7 +59,7 @@ void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instan
     for (const auto& job : before.mapped().jobs) unlist_image(by_job_, model::JobKey{key.ns, job}, key);
   }
   if (removed) {
-    due_.erase(key);
+    agenda.erase(key);
     short_.erase(key);
     swept_.erase(key);
     return;
@@ -114,14 +114,14 @@ bool ImageUpkeep::may_sweep(const model::StateView& view, const model::PushedIma
         return false;
       }
   swept_[key] = std::move(versions);
-  if (certain) look_by(key, now + kImageRetry);
+  if (certain) agenda.await_outcome(key);
   return true;
 }
 
 std::vector<model::Event> ImageUpkeep::advance(const model::StateView& view, Instant now) {
   std::vector<model::Event> out;
   model::ImagesSwept sweep;
-  for (const auto& key : due_.take_due(now)) {
+  for (const auto& key : agenda.take_due(now)) {
     if (sweep.images.size() + out.size() >= kSweptAtOnce) {
       look_by(key, now + kImageAfterNode);
       continue;
@@ -132,7 +132,7 @@ std::vector<model::Event> ImageUpkeep::advance(const model::StateView& view, Ins
     if (!has_all_copies(view, *image)) short_.insert(key);
     if (auto repair = repair_copies(view, *image)) {
       out.emplace_back(std::move(*repair));
-      look_by(key, now + kImageRetry);  // a proposal may be dropped
+      agenda.await_outcome(key);
     }
   }
   if (!sweep.images.empty()) out.emplace_back(std::move(sweep));

@@ -10,7 +10,7 @@
 #include <map>
 #include <set>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
@@ -23,7 +23,9 @@ class ImageUpkeep {
   void on_change(const model::Change& change, Instant now);
   // The events to propose.
   [[nodiscard]] std::vector<model::Event> advance(const model::StateView& view, Instant now);
-  std::optional<Instant> next_deadline() const { return due_.next(); }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  leader::Agenda<model::ImageKey> agenda;
 
  private:
   using Keys = std::set<model::ImageKey>;
@@ -38,7 +40,6 @@ class ImageUpkeep {
   void look_by(const model::ImageKey& key, Instant at);
   bool may_sweep(const model::StateView& view, const model::PushedImage& image, Instant now);
 
-  Deadlines<model::ImageKey> due_;
   std::map<model::ImageKey, Watched> images_;
   std::map<NodeId, Keys> by_node_;
   std::map<model::JobKey, Keys> by_job_;  // from PushedImage::jobs

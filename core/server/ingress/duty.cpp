@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/base/containers/deadlines.h"
 #include "core/base/limits/ingress.h"
 #include "core/base/text/integer.h"
 #include "core/ingress/jobs.h"
@@ -16,7 +15,9 @@ namespace {
 
 using ingress::Certificate;
 
-constexpr Duration kIngressRetry = 2s, kIngressGathered = 200ms;
+constexpr Duration kIngressGathered = 200ms;
+// An operator may have told the servers to reject all jobs.
+constexpr Duration kRefusedJobPause = 5s;
 // Times of the wall clock are looked at again this often, since that clock may be set.
 constexpr Duration kIngressLooksApart = 10min;
 // The proxies learn of a route well within the first time. One that starts is awaited for the second.
@@ -75,6 +76,7 @@ struct IngressDuty::Round {
   ingress::Proxies proxies;
   model::IngressChanged write = {};
   std::vector<model::Event> events = {};
+  bool failed = false;
 
   Instant instant_of(WallTime time) const {
     return now + std::clamp(time - s.now, Duration::zero(), kIngressLooksApart);
@@ -90,6 +92,7 @@ struct IngressDuty::Round {
   void take(const JobId& job, Result<Prepared> prepared) {
     if (!prepared.ok()) {
       LOG(log, warn, "cannot change a job of the ingress", {"job_id", job}, {"error", prepared.error()});
+      failed = true;
     } else if (auto* made = std::get_if<Write>(&*prepared)) {
       events.push_back(std::move(made->event));
     }
@@ -113,7 +116,7 @@ void IngressDuty::rebuild(const model::StateView& view, Instant now) {
   if (!changed_.empty() || view.record(ingress::kSettingsRecord)) wake_at(now);
 }
 
-void IngressDuty::wake_at(Instant at) { look_at_ = earlier(look_at_, at); }
+void IngressDuty::wake_at(Instant at) { agenda.look_by(leader::Whole::all, at); }
 
 void IngressDuty::on_job(const model::JobKey& job, bool asks, bool exists, Instant now) {
   if (job.ns == model::kIngressNamespace) {
@@ -148,8 +151,7 @@ bool IngressDuty::on_change(const model::Change& change, Instant now) {
                        : gone != nullptr  ? gone->record.get()
                                           : nullptr;
   if (record == nullptr || !ingress::is_ingress_record(*record)) return false;
-  if (key(*record) == ingress::kSettingsRecord) changed_ = asking_, asked_.clear();
-  if (key(*record) == ingress::kRevisionRecord) writing_until_.reset();
+  if (key(*record) == ingress::kSettingsRecord) changed_ = asking_;
   wake_at(now);
   return true;
 }
@@ -249,12 +251,6 @@ void IngressDuty::begin_orders(Round& round) {
   round.store(ingress::with_order(*chosen, {.job = job, .began = {now}}));
 }
 
-bool IngressDuty::may_ask(const JobId& job, Instant now) {
-  const auto [asked, first] = asked_.try_emplace(job, now + kIngressRetry);
-  wake_at(asked->second);
-  return first;
-}
-
 void IngressDuty::keep_jobs(Round& round) {
   const auto& view = round.s.view;
   const auto& settings = round.book.settings;
@@ -264,8 +260,7 @@ void IngressDuty::keep_jobs(Round& round) {
   const auto keep_proxy = [&](model::Job job) {
     if (!kept.insert(job.id).second) return;
     const auto stored = view.job(model::key(job));
-    if ((!stored || is_outdated(*stored, job, configured)) && may_ask(job.id, round.now))
-      round.submit(std::move(job));
+    if (!stored || is_outdated(*stored, job, configured)) round.submit(std::move(job));
   };
   if (settings.enabled) {
     keep_proxy(ingress::proxy_job(settings));
@@ -276,25 +271,20 @@ void IngressDuty::keep_jobs(Round& round) {
     if (!one.order) continue;
     const auto& id = one.order->job;
     kept.insert(id);
-    if (!one.order->released && !view.job(ingress::job_key(id.text)) && may_ask(id, round.now))
+    if (!one.order->released && !view.job(ingress::job_key(id.text)))
       round.submit(ingress::order_job(settings, host, id));
   }
   std::erase_if(placed_, [&](const auto& one) { return !kept.contains(one.first); });
   for (const auto& id : own_jobs_) {
     const bool ours =
         id.text == ingress::kProxyJob || is_tcp_job(id) || id.text.starts_with(ingress::kOrderJobs);
-    if (ours && !kept.contains(id) && may_ask(id, round.now))
+    if (ours && !kept.contains(id))
       round.take(id, prepare(DeregisterJob{.job = ingress::job_key(id.text), .purge = true}, round.s));
   }
 }
 
 std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, Instant now) {
-  look_at_.reset();
-  std::erase_if(asked_, [&](const auto& one) { return one.second <= now; });
-  if (writing_until_ && now < *writing_until_) {
-    wake_at(*writing_until_);
-    return {};
-  }
+  if (agenda.take_due(now).empty()) return {};
   Round round{s, log, now, ingress::Book::of(s.view), {}, ingress::proxies_of(s.view)};
   round.wanted = round.book.wanted();
   settle_claims(round);
@@ -317,13 +307,13 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
   // A trial would use up production's rate limits, and write to its DNS zones.
   if (!model::is_trial(s.view)) begin_orders(round);
   keep_jobs(round);
-  writing_until_.reset();
-  if (records.records.empty() && records.removed.empty()) return std::move(round.events);
-  round.guard(ingress::kRevisionRecord);
-  records.records.push_back(ingress::next_revision(s.view));
-  round.events.emplace_back(std::move(round.write));
-  writing_until_ = now + kIngressRetry;
-  wake_at(*writing_until_);
+  if (!records.records.empty() || !records.removed.empty()) {
+    round.guard(ingress::kRevisionRecord);
+    records.records.push_back(ingress::next_revision(s.view));
+    round.events.emplace_back(std::move(round.write));
+  }
+  if (round.failed) wake_at(now + kRefusedJobPause);
+  if (!round.events.empty()) agenda.await_outcome(leader::Whole::all);
   return std::move(round.events);
 }
 

@@ -14,6 +14,7 @@
 
 #include "core/base/log.h"
 #include "core/ingress/backends.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/server/commands/commands.h"
 
@@ -24,10 +25,11 @@ class IngressDuty {
   void rebuild(const model::StateView& view, Instant now);
   // True if the change may begin or end a problem.
   bool on_change(const model::Change& change, Instant now);
-  bool due(Instant now) const { return look_at_ && *look_at_ <= now; }
   // The events to propose. What has no effect is proposed again.
   std::vector<model::Event> advance(Setting& s, const Logger& log, Instant now);
-  std::optional<Instant> next_deadline() const { return look_at_; }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  leader::Agenda<leader::Whole> agenda;
 
  private:
   struct Round;
@@ -38,15 +40,11 @@ class IngressDuty {
   void follow_order(Round& round, const ingress::Certificate& certificate);
   void begin_orders(Round& round);
   void keep_jobs(Round& round);
-  bool may_ask(const JobId& job, Instant now);
 
-  std::set<model::JobKey> asking_;        // jobs that ask for ingress, or have a claim
-  std::set<model::JobKey> changed_;       // those whose claim may be outdated
-  std::set<JobId> own_jobs_;              // in the ingress's namespace
-  std::map<JobId, Instant> asked_;        // registrations and purges under way, with the time to repeat them
-  std::map<JobId, Instant> placed_;       // when the lego of an order was first seen on a node
-  std::optional<Instant> writing_until_;  // one write of records is under way at a time
-  std::optional<Instant> look_at_;
+  std::set<model::JobKey> asking_;   // jobs that ask for ingress, or have a claim
+  std::set<model::JobKey> changed_;  // those whose claim may be outdated
+  std::set<JobId> own_jobs_;         // in the ingress's namespace
+  std::map<JobId, Instant> placed_;  // when the lego of an order was first seen on a node
 };
 
 }  // namespace core::server

@@ -12,7 +12,6 @@ namespace {
 
 const model::RecordKey kPeersRoundRecord{model::RecordKind::cluster, "network/round"};
 constexpr std::size_t kPeersPerWrite = 256;
-constexpr Duration kPeersRetry = 2s;
 
 model::RecordsChanged::Condition unchanged_record(const model::StateView& view, const model::RecordKey& key) {
   const auto stored = view.record(key);
@@ -31,25 +30,22 @@ void Subnets::rebuild(const model::StateView& view, std::string first_range, Ins
   *this = Subnets();
   first_range_ = std::move(first_range);
   view.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) { note(*record, false); });
-  if (all_doubtful_ || !doubtful_.empty() || !first_range_.empty()) look_at_ = now;
+  if (all_doubtful_ || !doubtful_.empty() || !first_range_.empty()) agenda.look_by(leader::Whole::all, now);
 }
 
 void Subnets::on_change(const model::Change& change, Instant now) {
   const auto& fact = change.fact;
   if (const auto* changed = fact.get_if<model::RecordChanged>()) {
     note(*changed->record, false);
-    // The write that was awaited, or the level that the first one needs.
-    if (const auto name = key(*changed->record);
-        look_at_ &&
-        (name == kPeersRoundRecord || name == model::kNetworkRecord || name == model::kLevelRecord))
-      look_at_ = now;
+    if (!first_range_.empty() && key(*changed->record) == model::kLevelRecord)
+      agenda.look_by(leader::Whole::all, now);
   }
   if (const auto* removed = fact.get_if<model::RecordRemoved>()) note(*removed->record, true);
   if (const auto* node = fact.get_if<model::NodeChanged>(); node != nullptr && range_)
     doubtful_.insert(node->node->id);
   if (const auto* gone = fact.get_if<model::NodeRemoved>(); gone != nullptr && range_)
     doubtful_.insert(gone->node);
-  if (!look_at_ && (all_doubtful_ || !doubtful_.empty())) look_at_ = now;
+  if (all_doubtful_ || !doubtful_.empty()) agenda.look_by(leader::Whole::all, now);
 }
 
 void Subnets::note(const model::Record& record, bool removed) {
@@ -135,13 +131,13 @@ std::optional<model::NetworkPeer> Subnets::wanted(const model::StateView& view, 
 }
 
 std::optional<model::RecordsChanged> Subnets::advance(const model::StateView& view, Instant now) {
-  if (!look_at_ || now < *look_at_) return std::nullopt;
-  look_at_ = now + kPeersRetry;
+  if (agenda.take_due(now).empty()) return std::nullopt;
   model::RecordsChanged change{
       .only_if = {unchanged_record(view, model::kNetworkRecord)}, .records = {}, .removed = {}};
   if (!first_range_.empty()) {
     if (model::cluster_level(view) < kLevel4) return std::nullopt;
     change.records.push_back(model::ClusterNetwork{true, first_range_}.record());
+    agenda.await_outcome(leader::Whole::all);
     return change;
   }
   if (std::exchange(all_doubtful_, false)) {
@@ -163,10 +159,8 @@ std::optional<model::RecordsChanged> Subnets::advance(const model::StateView& vi
       change.removed.push_back(model::peer_key(*at));
     ++at;
   }
-  if (doubtful_.empty()) {
-    look_at_.reset();
-    return std::nullopt;
-  }
+  if (doubtful_.empty()) return std::nullopt;
+  agenda.await_outcome(leader::Whole::all);
   change.only_if.push_back(unchanged_record(view, kPeersRoundRecord));
   change.records.push_back({.kind = kPeersRoundRecord.kind,
                             .name = kPeersRoundRecord.name,

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
 #include "core/model/network/peer.h"
@@ -24,9 +25,11 @@ class Subnets {
   // `first_range`: switches the network on with this range if it was never switched; may be empty.
   void rebuild(const model::StateView& view, std::string first_range, Instant now);
   void on_change(const model::Change& change, Instant now);
-  // What is to be written now. It is decided again later, unless the state has it by then.
+  // What is to be written now.
   std::optional<model::RecordsChanged> advance(const model::StateView& view, Instant now);
-  std::optional<Instant> next_deadline() const { return look_at_; }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
+
+  leader::Agenda<leader::Whole> agenda;
 
  private:
   // The subnets and keys that are taken.
@@ -55,7 +58,6 @@ class Subnets {
   std::set<NodeId> doubtful_;  // their peers may have to change
   std::set<NodeId> refused_;   // they wait for a subnet or a key to become free
   bool all_doubtful_ = false;
-  std::optional<Instant> look_at_;
 };
 
 }  // namespace core::server

@@ -7,7 +7,6 @@ namespace core::server {
 namespace {
 
 constexpr Duration kUnusedAddressStays = 1h;
-constexpr Duration kAddressProposedAgain = 5s;
 constexpr std::size_t kAddressesPerEvent = 512;
 
 }  // namespace
@@ -36,14 +35,14 @@ void NameAddresses::look_at(const std::string& key, const NameDirectory& directo
   }
   const bool scarce = range_ && taken_.size() > range_->size() / 2;
   if (!range_ || (valid && directory.is_used(key)))
-    due_.erase(key);
+    agenda.erase(key);
   else
-    due_.set(key, valid && !scarce ? now + kUnusedAddressStays : now);
+    agenda.set(key, valid && !scarce ? now + kUnusedAddressStays : now);
 }
 
 void NameAddresses::release(const std::string& key, Instant now) {
   taken_.erase(held_.extract(key).mapped().address);
-  for (const auto& waiting : std::exchange(starved_, {})) due_.set(waiting, now);
+  for (const auto& waiting : std::exchange(starved_, {})) agenda.set(waiting, now);
 }
 
 // The first and the last address of the range are left out.
@@ -57,10 +56,10 @@ std::optional<model::Ipv4> NameAddresses::choose(const std::string& key) const {
 
 model::RecordsChanged NameAddresses::advance(const NameDirectory& directory, Instant now) {
   model::RecordsChanged out;
-  for (const auto& key : due_.take_due(now)) {
+  for (const auto& key : agenda.take_due(now)) {
     if (!range_) continue;
     if (out.records.size() + out.removed.size() >= kAddressesPerEvent) {
-      due_.set(key, now + 1ms);
+      agenda.set(key, now + 1ms);
       continue;
     }
     starved_.erase(key);
@@ -84,7 +83,7 @@ model::RecordsChanged NameAddresses::advance(const NameDirectory& directory, Ins
       starved_.insert(key);
       continue;
     }
-    due_.set(key, now + kAddressProposedAgain);
+    agenda.await_outcome(key);
   }
   return out;
 }

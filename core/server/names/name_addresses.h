@@ -10,7 +10,7 @@
 #include <set>
 #include <string>
 
-#include "core/base/containers/deadlines.h"
+#include "core/leader/agenda.h"
 #include "core/model/log/event.h"
 #include "core/server/names/directory.h"
 
@@ -23,9 +23,11 @@ class NameAddresses {
   void follow(const NameDirectory& directory, const model::StateView& view, Instant now);
   // The records to write and to remove; mostly none.
   model::RecordsChanged advance(const NameDirectory& directory, Instant now);
-  std::optional<Instant> next_deadline() const { return due_.next(); }
+  std::optional<Instant> next_deadline() const { return agenda.next(); }
   // How many names have found no free address.
   std::size_t starved() const { return starved_.size(); }
+
+  leader::Agenda<std::string> agenda;
 
  private:
   struct Held {
@@ -40,7 +42,6 @@ class NameAddresses {
   std::map<std::string, Held> held_;
   std::set<model::Ipv4> taken_;
   std::set<std::string> starved_;
-  Deadlines<std::string> due_;
 };
 
 }  // namespace core::server

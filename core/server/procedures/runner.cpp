@@ -44,10 +44,8 @@ ProcedureRunner::Actions ProcedureRunner::advance(const raft::StatusReport& raft
     Turn turn{*record, s, raft, now, now - watched.since, watched.conditions};
     auto next = next_step(procedure->kind, turn);
     watched.conditions = std::move(turn.seen);
-    if (next.event)
-      out.proposals.push_back(agenda.propose(subject, std::move(*next.event)));
-    else
-      agenda.look_by(subject, now + next.look_again);
+    if (next.event) out.proposals.push_back(std::move(*next.event));
+    next.event ? agenda.await_outcome(subject) : agenda.look_by(subject, now + next.look_again);
     if (next.awaits_allocs) awaiting_allocs_.insert(subject);
     if (next.take_vote) out.take_vote = next.take_vote;
     out.hand_over |= next.hand_over;

@@ -6,9 +6,9 @@
 #include <set>
 #include <vector>
 
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/procedures/procedure.h"
-#include "core/server/duties/agenda.h"
 #include "core/server/duties/turn.h"
 
 namespace core::server {
@@ -17,7 +17,7 @@ class ProcedureRunner {
  public:
   // To be carried out at once.
   struct Actions {
-    std::vector<Proposal> proposals;
+    std::vector<model::Event> proposals;
     std::optional<ServerId> take_vote;
     bool hand_over = false;
   };
@@ -27,7 +27,7 @@ class ProcedureRunner {
   Actions advance(const raft::StatusReport& raft, Setting& s, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 
-  Agenda agenda;
+  leader::Agenda<model::RecordKey> agenda;
 
  private:
   struct Watched {

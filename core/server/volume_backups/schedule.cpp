@@ -84,12 +84,15 @@ void BackupSchedule::on_change(const model::Change& change, Instant now) {
     for (const auto& name : volumes->second) look_by(name, now);
 }
 
-std::vector<Proposal> BackupSchedule::advance(Setting& s, Instant now) {
-  std::vector<Proposal> out;
+std::vector<model::Event> BackupSchedule::advance(Setting& s, Instant now) {
+  std::vector<model::Event> out;
   std::size_t looked = 0;
   for (const auto& volume : agenda.take_due(now)) {
     auto next = ++looked > kVolumesPerStep ? Next{.wait = kNextSlice} : look_at(volume.name, s);
-    if (next.event) out.push_back(agenda.propose(volume, std::move(*next.event)));
+    if (next.event) {
+      out.emplace_back(std::move(*next.event));
+      agenda.await_outcome(volume);
+    }
     if (next.wait) agenda.look_by(volume, now + *next.wait);
   }
   return out;

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/server/commands/commands.h"
-#include "core/server/duties/agenda.h"
 
 namespace core::server {
 
@@ -21,10 +21,10 @@ class BackupSchedule {
  public:
   void rebuild(const model::StateView& view, Instant now);
   void on_change(const model::Change& change, Instant now);
-  std::vector<Proposal> advance(Setting& s, Instant now);
+  std::vector<model::Event> advance(Setting& s, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 
-  Agenda agenda;
+  leader::Agenda<model::RecordKey> agenda;
 
  private:
   // An event, or when to look again; neither: when something changes.

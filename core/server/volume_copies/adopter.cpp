@@ -52,23 +52,26 @@ void Adopter::on_change(const model::Change& change, Instant now) {
     agenda.look_by(kAllReports, now + kReportsGathered);
 }
 
-std::vector<Proposal> Adopter::advance(Setting& s, Instant now) {
-  std::vector<Proposal> out;
+std::vector<model::Event> Adopter::advance(Setting& s, Instant now) {
+  std::vector<model::Event> out;
   const auto due = agenda.take_due(now);
   if (due.empty()) return out;
+  const auto propose = [&](const model::RecordKey& subject, model::Event event) {
+    agenda.await_outcome(subject);
+    out.push_back(std::move(event));
+  };
   for (const auto& [key, survey] : survey_copies(s.view)) {
     if (!survey.rivals.empty()) agenda.look_by(kAllReports, now + kForkLooksApart);
     if (!needs_decision(survey) || agenda.in_flight(key)) continue;
     if (auto event = decision_about(survey, s))
-      out.push_back(agenda.propose(key, std::move(*event)));
+      propose(key, std::move(*event));
     else
       agenda.look_by(kAllReports, now + kLockAwaited);
   }
   s.view.each<model::NodeCopies>([&](const model::NodeCopies& report) {
     const auto key = model::NodeCopies::kPlace.key(report.node.text);
     if (!s.view.node(report.node) && !agenda.in_flight(key))
-      out.push_back(
-          agenda.propose(key, model::RecordsChanged{.only_if = {}, .records = {}, .removed = {key}}));
+      propose(key, model::RecordsChanged{.only_if = {}, .records = {}, .removed = {key}});
   });
   return out;
 }

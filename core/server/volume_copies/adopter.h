@@ -5,9 +5,9 @@
 
 #include <vector>
 
+#include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/server/commands/commands.h"
-#include "core/server/duties/agenda.h"
 #include "core/server/volume_copies/survey.h"
 
 namespace core::server {
@@ -16,10 +16,10 @@ class Adopter {
  public:
   void rebuild(const model::StateView& view, Instant now);
   void on_change(const model::Change& change, Instant now);
-  std::vector<Proposal> advance(Setting& s, Instant now);
+  std::vector<model::Event> advance(Setting& s, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 
-  Agenda agenda;
+  leader::Agenda<model::RecordKey> agenda;
 };
 
 }  // namespace core::server

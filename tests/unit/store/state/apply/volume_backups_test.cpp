@@ -69,7 +69,7 @@ struct BackupScene : test::Fed {
       test::apply_proposals(schedule.advance(s, now), schedule.agenda, now,
                             [&](const Event& event) { write(event); });
       for (const auto& step : test::first_steps(setting()))
-        if (step.event.is<VolumeBackupsChanged>()) write(step.event);
+        if (step.is<VolumeBackupsChanged>()) write(step);
     }
   }
   template <class Command>
@@ -295,7 +295,7 @@ TEST_CASE("a move never deletes the directory that a restore fills", "[backups][
     s.write(RecordsChanged{.only_if = {}, .records = {to_record(move)}, .removed = {}});
   };
   const auto next_stage = [&] {
-    for (const auto& step : test::first_steps(s.setting())) s.write(step.event);
+    for (const auto& step : test::first_steps(s.setting())) s.write(step);
     return find_volume_move(s.view(), move.ns, move.id).value().stage;
   };
   enter(MoveStage::starting);

@@ -110,7 +110,7 @@ struct MovingShop {
   }
   // As a leader that has just been elected.
   void lead() {
-    for (const auto& step : test::first_steps(setting())) fed.done(step.event);
+    for (const auto& step : test::first_steps(setting())) fed.done(step);
   }
   void reach_last_pass() {
     REQUIRE(report(move().target) == "");
