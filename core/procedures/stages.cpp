@@ -50,8 +50,8 @@ constexpr Stage kRotationStages[] = {
     {"seal", "Sealing the recovery kit", "done", 30min},
     {"cancelled", "Cancelled"},
     kDone};
-constexpr Stage kOrderStages[] = {{"placing", "Placing the job of lego", "ordering failed", 1h},
-                                  {"ordering", "Asking the CA", "done failed", 1h},
+constexpr Stage kOrderStages[] = {{"placing", "Placing the job of lego", "ordering failed", 1h, kCancelable},
+                                  {"ordering", "Asking the CA", "done failed", 1h, kCancelable},
                                   kDone,
                                   kFailed};
 

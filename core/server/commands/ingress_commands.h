@@ -42,8 +42,10 @@ struct CertificateFiles {
   }
 };
 
-enum class CertificateVerb { add, remove, retry };
-constexpr std::array<std::string_view, 3> words(CertificateVerb) { return {"add", "remove", "retry"}; }
+enum class CertificateVerb { add, remove, retry, cancel };
+constexpr std::array<std::string_view, 4> words(CertificateVerb) {
+  return {"add", "remove", "retry", "cancel"};
+}
 struct ChangeCertificate {
   static constexpr const char* kName = "Ingress.ChangeCertificate";
   CertificateVerb verb = CertificateVerb::add;

@@ -124,6 +124,16 @@ Result<Prepared> retry_order(const std::string& host, Setting& s) {
   return Prepared(Write{std::move(event), Answer{}});
 }
 
+// The CA may have counted the order, so it counts as a failure.
+Result<Prepared> cancel_order(const std::string& host, Setting& s) {
+  const auto certificate = ingress::find_certificate(s.view, host, false);
+  if (!certificate || !certificate->order)
+    return Error{Errc::rejected, "no certificate for " + host + " is being ordered"};
+  model::IngressChanged event;
+  add_certificate(s.view, ingress::with_failure(*certificate, {"the order was canceled"}, s.now), event);
+  return Prepared(Write{std::move(event), Answer{}});
+}
+
 }  // namespace
 
 Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
@@ -176,6 +186,8 @@ Result<Prepared> prepare(ChangeCertificate&& command, Setting& s) {
     case CertificateVerb::retry:
       if (model::is_trial(s.view)) return invalid("a trial cluster orders no certificates");
       return retry_order(command.name, s);
+    case CertificateVerb::cancel:
+      return cancel_order(command.name, s);
   }
   UNREACHABLE();
 }

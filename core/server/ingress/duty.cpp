@@ -9,6 +9,7 @@
 #include "core/ingress/orders.h"
 #include "core/ingress/owners.h"
 #include "core/model/settings/trial.h"
+#include "core/server/ingress/order_steps.h"
 
 namespace core::server {
 namespace {
@@ -20,10 +21,6 @@ constexpr Duration kIngressGathered = 200ms;
 constexpr Duration kRefusedJobPause = 5s;
 // Times of the wall clock are looked at again this often, since that clock may be set.
 constexpr Duration kIngressLooksApart = 10min;
-// The proxies learn of a route well within the first time. One that starts is awaited for the second.
-constexpr Duration kChallengeSpreads = 5s, kProxyAwaited = 1min;
-// After lego has ended. A node that has not reported by then has lost the files, or is gone.
-constexpr Duration kReportAwaited = 3min;
 constexpr std::size_t kClaimsPerEvent = 200;
 
 Index modify_index_of(const model::StateView& view, const model::RecordKey& key) {
@@ -41,28 +38,6 @@ bool is_outdated(const model::Job& stored, const model::Job& wanted, Index confi
   const auto digest = stored.meta.find(ingress::kDigestMeta);
   return stored.job_modify_index < configured && (stored.stop || digest == stored.meta.end() ||
                                                   digest->second != wanted.meta.at(ingress::kDigestMeta));
-}
-
-WallTime last_time_of(const model::StateView& view, const ingress::Order& order) {
-  auto out = order.began.at + limits::kOrderTimeMax;
-  for (const auto& alloc : view.allocs_of(ingress::job_key(order.job.text)))
-    if (alloc->client_terminal()) out = std::min(out, alloc->modify_time + kReportAwaited);
-  return out;
-}
-
-// Why an order will never be reported; empty while it may be.
-std::string why_abandoned(const model::StateView& view, const ingress::Order& order, WallTime now) {
-  const auto key = ingress::job_key(order.job.text);
-  const auto job = view.job(key);
-  const auto allocs = view.allocs_of(key);
-  if (job ? job->stop : order.released) return "the job of lego was stopped";
-  if (std::any_of(allocs.begin(), allocs.end(), [](const auto& alloc) { return alloc->server_terminal(); }))
-    return "lego was stopped, or its node was lost";
-  if (now < last_time_of(view, order)) return {};
-  if (!allocs.empty() && allocs.front()->client_terminal())
-    return "the node of lego has not reported its outcome";
-  return allocs.empty() ? "no node has taken the job of lego: it lacks room, or the driver"
-                        : "lego has not ended within " + format_duration(limits::kOrderTimeMax);
 }
 
 }  // namespace
@@ -99,10 +74,7 @@ struct IngressDuty::Round {
   }
   void submit(model::Job job) {
     const auto id = job.id;
-    RegisterJob command;
-    command.job = std::move(job);
-    command.by_management = true;
-    take(id, prepare(std::move(command), s));
+    take(id, prepare_own_job(std::move(job), s));
   }
 };
 
@@ -189,25 +161,6 @@ void IngressDuty::settle_claims(Round& round) {
   }
 }
 
-void IngressDuty::follow_order(Round& round, const Certificate& certificate) {
-  const auto& order = *certificate.order;
-  auto next = certificate;
-  if (!round.wanted.contains(certificate.name) || model::is_trial(round.s.view)) {
-    next.order.reset();
-    return round.store(next);
-  }
-  if (const auto why = why_abandoned(round.s.view, order, round.s.now); !why.empty())
-    return round.store(ingress::with_failure(certificate, {why}, round.s.now));
-  wake_at(round.instant_of(last_time_of(round.s.view, order)));
-  if (order.released || round.s.view.allocs_of(ingress::job_key(order.job.text)).empty()) return;
-  const auto placed = placed_.try_emplace(order.job, round.now).first->second;
-  const bool all_ready = round.proxies.starting == 0 && !round.proxies.ready.empty();
-  const auto at = placed + (all_ready ? kChallengeSpreads : kProxyAwaited);
-  if (round.book.settings.dns_provider.empty() && round.now < at) return wake_at(at);
-  next.order->released = true;
-  round.store(next);
-}
-
 void IngressDuty::begin_orders(Round& round) {
   const auto& book = round.book;
   const auto now = round.s.now;
@@ -267,14 +220,8 @@ void IngressDuty::keep_jobs(Round& round) {
     for (const auto& [job, claim] : round.book.claims)
       for (const auto port : claim.tcp_ports) keep_proxy(ingress::tcp_job(settings, port));
   }
-  for (const auto& [host, one] : round.book.ordered) {
-    if (!one.order) continue;
-    const auto& id = one.order->job;
-    kept.insert(id);
-    if (!one.order->released && !view.job(ingress::job_key(id.text)))
-      round.submit(ingress::order_job(settings, host, id));
-  }
-  std::erase_if(placed_, [&](const auto& one) { return !kept.contains(one.first); });
+  for (const auto& [host, one] : round.book.ordered)
+    if (one.order) kept.insert(one.order->job);
   for (const auto& id : own_jobs_) {
     const bool ours =
         id.text == ingress::kProxyJob || is_tcp_job(id) || id.text.starts_with(ingress::kOrderJobs);
@@ -292,9 +239,7 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
   // After `enable`, the claims of tags come first: until then their hosts only seem unwanted.
   const bool settled = records.records.empty() && records.removed.empty();
   for (const auto& [host, one] : round.book.ordered) {
-    if (one.order) {
-      follow_order(round, one);
-    } else if (settled && !round.wanted.contains(host)) {
+    if (!one.order && settled && !round.wanted.contains(host)) {
       if (const auto at = ingress::forget_time(one); s.now < at) {
         wake_at(round.instant_of(at));
         continue;

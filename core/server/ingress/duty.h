@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The leader's duty for the ingress. It gives jobs their hosts and ports, keeps the proxies' jobs registered,
-// and orders certificates:
-//
-//   wanted or due ─> order stored ─> job of lego placed ─> released ─> the node reports ─> job purged
+// and begins the orders of certificates (order_steps.h).
 //
 // Each step follows from the state, so a new leader goes on wherever the last one has stopped.
 #pragma once
@@ -37,14 +35,12 @@ class IngressDuty {
   void on_job(const model::JobKey& job, bool asks, bool exists, Instant now);
   void wake_at(Instant at);
   void settle_claims(Round& round);
-  void follow_order(Round& round, const ingress::Certificate& certificate);
   void begin_orders(Round& round);
   void keep_jobs(Round& round);
 
   std::set<model::JobKey> asking_;   // jobs that ask for ingress, or have a claim
   std::set<model::JobKey> changed_;  // those whose claim may be outdated
   std::set<JobId> own_jobs_;         // in the ingress's namespace
-  std::map<JobId, Instant> placed_;  // when the lego of an order was first seen on a node
 };
 
 }  // namespace core::server

@@ -2,6 +2,7 @@
 #include "core/server/procedures/kinds.h"
 
 #include "core/server/cluster/ca_rotation.h"
+#include "core/server/ingress/order_steps.h"
 #include "core/server/removal/removals.h"
 #include "core/server/volume_backups/step.h"
 #include "core/server/volume_moves/advancing.h"
@@ -19,8 +20,8 @@ NextStep next_step(procedures::Kind kind, Turn& turn) {
       return next_in_removal(turn);
     case procedures::Kind::ca_rotation:
       return {next_in_rotation(turn.s.view, turn.in_stage), 250ms};
-    case procedures::Kind::certificate:  // IngressDuty writes all records of the ingress in one event
-      return {.look_again = 1h};
+    case procedures::Kind::certificate:
+      return next_in_order(turn);
   }
   UNREACHABLE();
 }
@@ -38,7 +39,7 @@ Result<Command> cancellation(const procedures::Procedure& procedure) {
       case procedures::Kind::ca_rotation:
         return Command(CancelCaRotation{});
       case procedures::Kind::certificate:
-        break;
+        return Command(ChangeCertificate{CertificateVerb::cancel, procedure.subject});
     }
   return Error{Errc::rejected,
                "the " + procedure.title + " cannot be canceled in the stage " + quoted(procedure.stage)};

@@ -12,8 +12,11 @@
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/trial.h"
 #include "core/model/validation/warnings.h"
+#include "core/procedures/adapters.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/ingress/duty.h"
+#include "core/server/procedures/kinds.h"
+#include "core/server/procedures/runner.h"
 #include "core/server/queries/view_answers.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
@@ -114,7 +117,10 @@ struct IngressScene {
       duty.rebuild(state, now);
       auto context = setting();
       auto events = duty.advance(context, {}, now);
-      if (events.empty()) events = duty.advance(context, {}, now + 6s);
+      server::ProcedureRunner runner;
+      runner.rebuild(state, now);
+      for (const auto at : {now, now + 6s})
+        if (events.empty()) events = runner.advance({}, context, at).proposals;
       if (events.empty()) return;
       for (const auto& event : events) apply(event);
     }
@@ -395,4 +401,22 @@ TEST_CASE("only the jobs of the ingress read its routes and keys", "[ingress]") 
   CHECK_FALSE(Workload{own, order, "", ""}.owns_variable(key));
   CHECK(Workload{own, order, "", ""}.owns_variable(ingress::account_variable().path));
   CHECK_FALSE(Workload{own, ingress::kProxyJob, "", ""}.owns_variable(ingress::account_variable().path));
+}
+
+TEST_CASE("a canceled order ends its job, and is repeated after a pause", "[ingress]") {
+  IngressScene s;
+  s.settings.dns_provider = "exec";
+  s.store(ingress::record_of(s.settings));
+  s.add(site_job("default", {{.host = "shop.example.com"}}));
+  s.settle();
+  const auto job = ingress::job_key(s.certificate().order.value().job.text);
+  REQUIRE(s.state.job(job));
+  const auto cancel = server::cancellation(procedures::all_procedures(s.state).at(0)).value();
+  REQUIRE(s.submit(*cancel.get_if<server::ChangeCertificate>()).ok());
+  s.settle();
+  CHECK_FALSE(s.state.job(job));
+  CHECK_FALSE(s.certificate().order);
+  s.wall = s.wall + 1min;
+  s.settle();
+  CHECK(s.certificate().order);
 }
