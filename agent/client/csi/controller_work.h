@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Requests of the servers to the controller plugins of this node. They are fetched while the node has such a
-// plugin. Each is carried out once at a time, and its result is sent until a server has received it.
+// Carries out core::client::csi::ControllerOrders.
 #pragma once
 
 #include <functional>
@@ -11,11 +10,8 @@
 
 #include "agent/client/csi/calls.h"
 #include "agent/client/csi/servers.h"
-#include "core/base/backoff.h"
-#include "core/base/log.h"
-#include "net/uv/lifetime.h"
-#include "net/uv/loop.h"
-#include "net/uv/timer.h"
+#include "core/client/csi/controller.h"
+#include "net/uv/step_driver.h"
 
 namespace agent::client::csi {
 
@@ -25,31 +21,21 @@ class ControllerWork {
   using Socket = std::function<std::optional<std::string>(const std::string& plugin)>;
   // `servers` must outlive the object.
   ControllerWork(net::uv::Loop& loop, Servers& servers, Socket socket, core::Logger logger);
-  ~ControllerWork();
 
   // Call when plugins have changed. `any`: this node has a healthy controller plugin.
-  void plugins_changed(bool any);
+  void plugins_changed(bool any) { orders_.tell(Orders::PluginsChanged{any}); }
 
  private:
-  struct Job;
-  void fetch();
-  void fetched(const core::Result<core::server::FetchedCsiWork>& answer);
-  void begin(const core::server::CsiWork& work);
-  void try_now(Job& job);
-  void did(const std::string& id, core::server::ReportCsiWork report);
-  void report(Job& job);
-  void reported(const std::string& id, const core::Status& heard);
+  using Orders = core::client::csi::ControllerOrders;
+
+  void start(core::CallId call, const Orders::Request& request);
+  void call_plugin(core::CallId call, const core::server::CsiWork& work);
 
   net::uv::Loop& loop_;
   Servers& servers_;
   Socket socket_;
-  core::Logger log_;
-  bool wanted_ = false, asking_ = false;
-  core::Index seen_;
-  core::Backoff retry_{std::chrono::seconds(2), std::chrono::seconds(30)};
-  std::map<std::string, std::unique_ptr<Job>> jobs_;
-  net::uv::Timer again_;
-  net::uv::Lifetime lifetime_;
+  std::map<core::CallId, std::shared_ptr<Calls>> calls_;
+  net::uv::StepDriver<Orders> orders_;
 };
 
 // Makes the plugin call for one request. `done` gets the report, without its id.

@@ -29,11 +29,8 @@ std::string fetch_progress(const model::ImageContent& content, const Missing& mi
 Output Depot::step(const Input& input, Now now) {
   now_ = now;
   std::visit([this](const auto& in) { on(in); }, input);
-  if (list_at_ && *list_at_ <= now_.at) {
-    list_at_.reset();
-    must_list_ = true;
-  }
-  if (listing_ == 0 && std::exchange(must_list_, false)) listing_ = outbox_.call(List{});
+  if (list_at_ && *list_at_ <= now_.at) channel_.fetch_by(*std::exchange(list_at_, std::nullopt));
+  if (channel_.is_fetch_due(now_.at)) channel_.fetch(List{});
   if (stocked_ && !list_at_) list_at_ = now_.at + kListEvery;
   for (auto& key : checks_.take_due(now_.at)) queued_.insert(std::move(key));
   // Work that has begun may have checked the blobs before the reason for this check came.
@@ -43,22 +40,23 @@ Output Depot::step(const Input& input, Now now) {
     at = waits ? std::next(at) : queued_.erase(at);
   }
   sweep();
+  channel_.advance(now_.at);
   out_.calls = outbox_.take();
   return std::exchange(out_, {});
 }
 
-std::optional<Instant> Depot::next_deadline() const { return earlier(list_at_, checks_.next()); }
+std::optional<Instant> Depot::next_deadline() const {
+  return earlier(earlier(list_at_, channel_.next_deadline()), checks_.next());
+}
 
 // ---- the servers' list ---------------------------------------------------------------------------
 
-void Depot::on(const Announced& in) { must_list_ |= std::exchange(stamp_, in.stamp) != in.stamp; }
-
-void Depot::list_later() { list_at_ = earlier(list_at_, now_.at + list_retry_.next()); }
+void Depot::on(const Announced& in) {
+  if (std::exchange(stamp_, in.stamp) != in.stamp) channel_.fetch_by(now_.at);
+}
 
 void Depot::on_listed(const Result<model::ListedNodeImages>& answer) {
-  listing_ = 0;
-  if (!answer.ok()) return list_later();
-  list_retry_.reset();
+  if (!answer.ok()) return;
   auto before = std::exchange(listed_, {});
   for (const auto& image : answer->images) {
     auto known = before.extract(image.key);
@@ -90,7 +88,7 @@ void Depot::note_result(const Key& key, Listed& listed, const Status& outcome) {
   if (outcome.ok() && listed.copy == CopyState::pending)
     for (const auto& blob : listed.content->blobs()) reserved_.erase({key.ns, blob.digest});
   if (listed.copy != (outcome.ok() ? CopyState::complete : CopyState::failed))
-    reports_.insert(outbox_.call(Report{key, outcome.ok() ? "" : outcome.error().detail}));
+    channel_.report(key.digest, Report{key, outcome.ok() ? "" : outcome.error().detail});
 }
 
 // ---- users ---------------------------------------------------------------------------------------
@@ -143,14 +141,14 @@ Depot::Work& Depot::begin(const Key& key) {
 }
 
 void Depot::on(const Replied& in) {
-  if (in.call == listing_) return on_listed(in.as<model::ListedNodeImages>());
-  if (reports_.erase(in.call) > 0 && !in.result.ok()) return list_later();
+  if (channel_.take_fetched(in, now_.at)) return on_listed(in.as<model::ListedNodeImages>());
+  if (channel_.take_reported(in, now_.at)) return;
   if (in.call == sweeping_) {
     sweeping_ = 0;
     const auto swept = in.as<Swept>();
     if (swept.ok() && swept->empty && empty() && reserved_.empty()) {
       stocked_ = false;
-      if (list_retry_.failures() == 0) list_at_.reset();
+      list_at_.reset();
     }
   }
   for (auto& [key, work] : work_)

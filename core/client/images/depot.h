@@ -16,6 +16,7 @@
 
 #include "core/base/backoff.h"
 #include "core/client/images/depot_io.h"
+#include "core/client/orders/channel.h"
 
 namespace core::client::depot {
 
@@ -26,7 +27,9 @@ class Depot {
   using Wake = Woke;
 
   // `stocked`: an earlier agent has left blobs.
-  explicit Depot(bool stocked) : stocked_(stocked), must_list_(stocked) {}
+  explicit Depot(bool stocked) : stocked_(stocked) {
+    if (stocked) channel_.fetch_by(Instant{});
+  }
   Depot(const Depot&) = delete;
   Depot& operator=(const Depot&) = delete;
 
@@ -71,19 +74,17 @@ class Depot {
   void finish(const Key& key, const Status& outcome);
   void note_result(const Key& key, Listed& listed, const Status& outcome);
   void reserve(const std::string& ns, const Blobs& blobs, Duration time);
-  void list_later();
   void sweep();
 
   Now now_ = {};
   Output out_;
   Outbox<Request> outbox_;
+  OrderChannel<Request> channel_{outbox_, {{1s, 1min}}};
   bool stocked_;  // there may be blobs on the disk
   std::string stamp_;
-  bool must_list_, must_sweep_ = false;
-  CallId listing_ = 0, sweeping_ = 0;
-  std::optional<Instant> list_at_;
-  Backoff list_retry_{1s, 1min};
-  std::set<CallId> reports_;
+  std::optional<Instant> list_at_;  // although the stamp is the same
+  bool must_sweep_ = false;
+  CallId sweeping_ = 0;
   std::map<Key, Listed> listed_;
   Deadlines<Key> checks_;  // of listed images
   std::set<Key> queued_;   // their check is due

@@ -7,16 +7,13 @@ OrderReports::Output OrderReports::step(const Input& input, Now now) {
   if (const auto* seen = std::get_if<Seen>(&input)) {
     if (seen->stage == Stage::unwanted) {
       ended_.erase(seen->alloc);
-      waits_.clear(seen->alloc);
-    } else if (seen->stage == Stage::ended && ended_.try_emplace(seen->alloc, 1s, 30s).second) {
-      waits_.call(seen->alloc, Send{seen->alloc});
+      channel_.withdraw(seen->alloc.text);
+    } else if (seen->stage == Stage::ended && ended_.insert(seen->alloc).second) {
+      channel_.report(seen->alloc.text, Send{seen->alloc});
     }
   }
-  if (const auto* reply = std::get_if<Replied>(&input)) {
-    const auto alloc = waits_.take_caller(reply->call);
-    if (alloc && !reply->result.ok()) waits_.until(*alloc, now.at + ended_.at(*alloc).next());
-  }
-  for (const auto& alloc : waits_.take_due(now.at)) waits_.call(alloc, Send{alloc});
+  if (const auto* reply = std::get_if<Replied>(&input)) channel_.take_reported(*reply, now.at);
+  channel_.advance(now.at);
   return outbox_.take();
 }
 

@@ -4,12 +4,11 @@
 // have given the order up. After a restart of the agent it is sent again, which does no harm.
 #pragma once
 
-#include <map>
+#include <set>
 #include <variant>
 
-#include "core/base/backoff.h"
-#include "core/base/calls.h"
 #include "core/base/id.h"
+#include "core/client/orders/channel.h"
 
 namespace core::client {
 
@@ -35,18 +34,18 @@ class OrderReports {
     WallTime wall;
   };
 
-  OrderReports() : waits_(outbox_) {}
+  OrderReports() = default;
   OrderReports(const OrderReports&) = delete;
   OrderReports& operator=(const OrderReports&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
-  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+  std::optional<Instant> next_deadline() const { return channel_.next_deadline(); }
   bool knows(const AllocId& alloc) const { return ended_.contains(alloc); }
 
  private:
   Outbox<Request> outbox_;
-  Waits<AllocId, Request> waits_;
-  std::map<AllocId, Backoff> ended_;  // also those that were sent
+  OrderChannel<Request> channel_{outbox_, {{1s, 30s}, [](Errc) { return true; }}};
+  std::set<AllocId> ended_;  // also those that were sent
 };
 
 }  // namespace core::client

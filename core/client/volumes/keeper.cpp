@@ -23,6 +23,8 @@ Keeper::Keeper(NodeId self, Offers offers, bool has_files, Logger logger)
 Keeper::Output Keeper::step(const Input& input, Now now) {
   now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
+  if (channel_.is_fetch_due(now_)) channel_.fetch(Fetch{});
+  channel_.advance(now_);
   out_.calls = outbox_.take();
   return std::exchange(out_, {});
 }
@@ -39,7 +41,8 @@ Result<std::string> Keeper::source_of(const std::string& copy, bool last) const 
 }
 
 void Keeper::on(const Hinted& in) {
-  if (std::exchange(hint_, in.stamp) != in.stamp && (!orders_ || orders_->stamp != in.stamp)) fetch();
+  if (std::exchange(hint_, in.stamp) != in.stamp && (!orders_ || orders_->stamp != in.stamp))
+    channel_.fetch_by(now_);
 }
 
 void Keeper::on(const CopyRefused&) {
@@ -47,27 +50,15 @@ void Keeper::on(const CopyRefused&) {
 }
 
 void Keeper::on(const Woke&) {
-  for (const auto work : waits_.take_due(now_))
-    work == Work::fetch ? fetch() : work == Work::pass ? pass() : report();
+  if (!waits_.take_due(now_).empty()) pass();
 }
 
 void Keeper::on(const Replied& in) {
-  const auto work = waits_.take_caller(in.call);
-  if (work == Work::fetch) return on_fetched(in);
-  if (work == Work::pass) return on_passed(in.as<Passed>());
-  if (!work) return;
-  auto sent = std::move(reports_.front());
-  reports_.pop_front();
-  if (in.result.ok()) return report_retry_.reset(), report();
+  if (channel_.take_fetched(in, now_)) return on_fetched(in);
+  if (waits_.take_caller(in.call)) return on_passed(in.as<Passed>());
   // The next pass makes the report again, if it is still due.
-  if (const auto* result = std::get_if<model::VolumeResult>(&sent)) answered_.erase(result->id);
-  if (!waits_.in_call(Work::fetch)) waits_.until(Work::fetch, now_ + report_retry_.next());
-  report();
-}
-
-void Keeper::fetch() {
-  fetch_again_ = waits_.in_call(Work::fetch);
-  if (!fetch_again_) waits_.call(Work::fetch, Fetch{});
+  if (const auto sent = channel_.take_reported(in, now_); sent && !in.result.ok())
+    answered_.erase(sent->order);
 }
 
 // The volumes do not wait for backups whose secrets cannot be had.
@@ -83,13 +74,11 @@ void Keeper::on_fetched(const Replied& in) {
     fetched->has_all_backups |= fetched->stamp.find(model::kBackupStamp) == std::string::npos;
     if (!fetched->has_all_backups) {
       without_backups_ = std::move(*fetched);
-      return waits_.call(Work::fetch, FetchBackups{});
+      return channel_.fetch_rest(FetchBackups{});
     }
     follow(std::move(*fetched));
   }
-  if (!in.result.ok()) return waits_.until(Work::fetch, now_ + fetch_retry_.next());
-  fetch_retry_.reset();
-  if (orders_->stamp != hint_) waits_.until(Work::fetch, fetch_again_ ? now_ : now_ + kStampAwaited);
+  if (in.result.ok() && orders_->stamp != hint_) channel_.fetch_by(now_ + kStampAwaited);
 }
 
 void Keeper::follow(model::NodeOrders orders) {
@@ -135,24 +124,19 @@ void Keeper::on_passed(Result<Passed> passed) {
     out_.superseded = superseded_;
   const auto& copies = passed->copies;
   const bool has_strays = std::ranges::any_of(copies.copies, &model::VolumeMark::has_writes);
-  if (!waits_.pending(Work::fetch) && (has_strays || !copies.trash.empty()))
-    waits_.until(Work::fetch, now_ + (has_strays ? kStrayFetchesApart : kTrashFetchesApart));
+  if (has_strays || !copies.trash.empty())
+    channel_.fetch_by(now_ + (has_strays ? kStrayFetchesApart : kTrashFetchesApart));
   // The copies come first, so that a volume is in the trash when its deletion has ended.
   const bool matters = !orders_->reported.empty() || !copies.copies.empty() || !copies.trash.empty() ||
                        (passed->has_marks && orders_->epoch != Index{});
-  const auto* queued = reports_.empty() ? nullptr : std::get_if<model::NodeCopies>(&reports_.back());
+  const auto& queued = channel_.reports();
   if (orders_->has_generations && matters &&
-      copies.digest != (queued != nullptr ? queued->digest : orders_->reported))
-    reports_.emplace_back(copies);
-  for (auto& result : passed->results) {
+      copies.digest != (queued.empty() ? orders_->reported : queued.back().order))
+    channel_.report(copies.digest, model::OrderReport(copies));
+  for (const auto& result : passed->results) {
     answered_[result.id] = result.change;
-    reports_.emplace_back(std::move(result));
+    channel_.report(result.id, model::OrderReport(result));
   }
-  report();
-}
-
-void Keeper::report() {
-  if (!reports_.empty() && !waits_.in_call(Work::report)) waits_.call(Work::report, reports_.front());
 }
 
 }  // namespace core::client::volumes

@@ -4,10 +4,9 @@
 //   a new stamp ─> Fetch ─> withdraw what the orders forbid ─> Pass ─> offer what the marks allow ─> report
 //                             └─> Output::orders, for moves and backups
 //
-// One fetch and one pass are under way at a time, so older orders never follow newer ones.
+// One pass is under way at a time.
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <string>
 #include <variant>
@@ -15,6 +14,7 @@
 #include "core/base/backoff.h"
 #include "core/base/calls.h"
 #include "core/client/io.h"
+#include "core/client/orders/channel.h"
 #include "core/client/volumes/reconcile.h"
 
 namespace core::client::volumes {
@@ -49,25 +49,25 @@ class Keeper {
   Keeper& operator=(const Keeper&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
-  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+  std::optional<Instant> next_deadline() const {
+    return earlier(waits_.next_deadline(), channel_.next_deadline());
+  }
   const Offers& offers() const { return offers_; }
   // The directory from which the target of a move gets a pass. `copy`: "MOVE.VOLUME". Errc::busy: not now.
   Result<std::string> source_of(const std::string& copy, bool last) const;
 
  private:
-  enum class Work { fetch, pass, report };
+  enum class Work { pass };
 
   void on(const CopyRefused& in);
   void on(const Hinted& in);
   void on(const Replied& in);
   void on(const Woke&);
-  void fetch();
   void on_fetched(const Replied& in);
   void follow(model::NodeOrders orders);
   void pass();
   void on_passed(Result<Passed> passed);
   void offer(Offers offers);
-  void report();
 
   NodeId self_;
   Logger log_;
@@ -75,17 +75,16 @@ class Keeper {
   Output out_;
   Outbox<Request> outbox_;
   Waits<Work, Request> waits_{outbox_};
+  OrderChannel<Request> channel_{outbox_, {{250ms, 10s}}};
   std::optional<std::string> hint_;
   Orders orders_, passing_;
   std::optional<model::NodeOrders> without_backups_;
-  bool fetch_again_ = false;
   Offers offers_;
   Names superseded_;
   std::map<std::string, std::string> at_rest_;
   std::map<std::string, Index> answered_;
-  std::deque<model::OrderReport> reports_;  // the first is under way
   std::vector<std::string> logged_;
-  Backoff fetch_retry_{250ms, 10s}, pass_retry_{1s, 1min}, report_retry_{250ms, 10s};
+  Backoff pass_retry_{1s, 1min};
 };
 
 }  // namespace core::client::volumes

@@ -7,6 +7,7 @@
 
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
+#include "core/client/csi/controller.h"
 #include "core/client/csi/mounts.h"
 #include "core/client/disks/disk_copy.h"
 #include "tests/sim/fleet/groups.h"
@@ -35,6 +36,7 @@ class Agent {
  private:
   using AllocSetup = core::client::AllocSetup;
   using Mounts = core::client::csi::Mounts;
+  using ControllerOrders = core::client::csi::ControllerOrders;
   using MountResponse = decltype(Mounts::Replied::result)::Value;
 
   void feed(const core::client::Input& input);
@@ -76,7 +78,8 @@ class Agent {
   void call_plugin(const core::client::csi::CallPlugin& call, const Done<MountResponse>& done);
   std::vector<core::client::csi::MountSteps> restored_mounts() const;
   void look_at_plugin();
-  void work_for_controller();
+  void work_for_controller(const core::Call<ControllerOrders::Request>& call);
+  void fetch_csi_work(const Done<core::server::FetchedCsiWork>& done);
 
   Machine& machine_;
   World& world_;
@@ -90,6 +93,12 @@ class Agent {
   core::Instant last_save_{};
   client::Stepper<Mounts> mounts_;
   client::Stepper<AllocSetup> setup_;
+  client::Stepper<ControllerOrders> controller_{
+      world_,
+      [this](ControllerOrders::Output& calls) {
+        for (const auto& call : calls.started) process_.soon([this, call] { work_for_controller(call); });
+      },
+      core::Logger{}};
   std::map<core::AllocId, Done<core::Unit>> mounting_;
   std::set<core::AllocId> has_volume_;                                // as Mounts has answered
   std::set<core::AllocId> mounted_;                                   // as the client was told

@@ -78,32 +78,43 @@ void Agent::call_plugin(const csi::CallPlugin& call, const Done<MountResponse>& 
 void Agent::look_at_plugin() {
   process_.in(kPluginLook, [this] { look_at_plugin(); });
   const bool runs = machine_.runs(Service::plugin), has_controller = machine_.fleet.disks.has_controller;
-  if (runs && has_controller) work_for_controller();
   if (std::exchange(plugin_healthy_, runs) == runs) return;
   machine_.node.csi_nodes = machine_.node.csi_controllers = core::model::CsiPlugins{};
   if (runs) test::with_disks(has_controller)(machine_.node);
   feed(core::client::NodeChanged{});
   mounts_.tell(Mounts::PluginsChanged{});
+  controller_.tell(ControllerOrders::PluginsChanged{runs && has_controller});
 }
 
 // The look at the newest state stands for the blocking request.
-void Agent::work_for_controller() {
-  const auto& fleet = machine_.fleet;
-  if (core::server::csi_work(fleet.observed.state(), machine_.node.id).empty()) return;
-  link_.read([this, &fleet](const core::Result<std::shared_ptr<const Link::View>>& view) {
-    if (!view.ok()) return;
-    for (const auto& work : core::server::csi_work(**view, machine_.node.id)) {
-      core::server::ReportCsiWork report;
-      report.node = machine_.node.id;
-      report.secret_id = machine_.node.secret_id;
-      report.id = work.id;
-      const auto secrets = fleet.disks.secrets.find(work.volume.id);
-      if (work.verb == core::server::CsiVerb::validate && secrets != fleet.disks.secrets.end() &&
-          secrets->second.at("password").starts_with(kWrongPassword))
-        report.error = "wrong password";
-      link_.command(std::move(report), [](const core::Result<Answer>&) {});
-    }
+void Agent::fetch_csi_work(const Done<core::server::FetchedCsiWork>& done) {
+  if (core::server::csi_work(machine_.fleet.observed.state(), machine_.node.id).empty())
+    return process_.in(kPluginLook, [this, done] { fetch_csi_work(done); });
+  link_.read([this, done](const core::Result<std::shared_ptr<const Link::View>>& view) {
+    if (!view.ok()) return done(view.error());
+    done(core::server::FetchedCsiWork{(*view)->records_index(),
+                                      core::server::csi_work(**view, machine_.node.id)});
   });
+}
+
+void Agent::work_for_controller(const core::Call<ControllerOrders::Request>& call) {
+  const auto reply = controller_.reply_to<ControllerOrders::Replied>(call.id);
+  if (const auto* report = std::get_if<core::server::ReportCsiWork>(&call.request))
+    return link_.command(*report, [reply](const core::Result<Answer>& heard) {
+      reply(heard.ok() ? core::ok_status() : core::Status(heard.error()));
+    });
+  const auto* work = std::get_if<core::server::CsiWork>(&call.request);
+  if (work == nullptr) return fetch_csi_work(reply);
+  if (!plugin_healthy_)
+    return reply(core::Status(core::Error{core::Errc::unavailable, "the plugin has ended"}));
+  core::Result<core::server::ReportCsiWork> report = core::server::ReportCsiWork{};
+  report->node = machine_.node.id;
+  report->secret_id = machine_.node.secret_id;
+  const auto& secrets = machine_.fleet.disks.secrets;
+  if (work->verb == core::server::CsiVerb::validate && secrets.contains(work->volume.id) &&
+      secrets.at(work->volume.id).at("password").starts_with(kWrongPassword))
+    report->error = "wrong password";
+  reply(report);
 }
 
 }  // namespace sim::fleet
