@@ -76,6 +76,8 @@ class Client {
   void on(const DiskMeasured& in, Now now, Output& out);
   void on(const DiskChanged& in, Now now, Output& out);
   void on(const MountsChanged& in, Now now, Output& out);
+  void on(const CopiesReported& in, Now now, Output& out);
+  bool awaits_copies(Now now);
   void on(const Woke& in, Now now, Output& out);
   void on(const RestartAsked& in, Now now, Output& out);
   void on(const SignalAsked& in, Now now, Output& out);
@@ -163,6 +165,8 @@ class Client {
   std::set<AllocId> ending_plugins_;       // storage plugins that are to stop when nothing needs them
   std::map<AllocId, Instant> idle_since_;  // of allocations that linger without a process
   std::optional<Instant> restore_at_;
+  std::optional<Index> copies_reported_;
+  std::optional<Instant> copies_awaited_until_;
   std::map<AllocId, std::vector<AllocId>> taking_over_;  // PrepareAlloc::survivors, until it is answered
 };
 

@@ -92,10 +92,18 @@ bool Client::lingers(AllocRunner& runner, Now now, Output& out) {
   return !runner.done();
 }
 
+// A disk that cannot be read does not hold up the other nodes for ever.
+bool Client::awaits_copies(Now now) {
+  if (copies_reported_.value_or(epoch_) == epoch_) return false;
+  if (!copies_awaited_until_) copies_awaited_until_ = now.at + kStrayPatience;
+  if (now.at < *copies_awaited_until_) restore_at_ = copies_awaited_until_;
+  return now.at < *copies_awaited_until_;
+}
+
 void Client::follow_restore(Now now, Output& out) {
   restore_at_.reset();
   if (contact_.settled() == epoch_) return;
-  bool busy = false, mounts = false;
+  bool busy = awaits_copies(now), mounts = false;
   std::vector<AllocRunner*> plugins;  // they are stopped last
   for (auto& [id, runner] : allocs_) {
     const auto alloc = runner.alloc();
@@ -116,6 +124,7 @@ void Client::follow_restore(Now now, Output& out) {
     for (auto* runner : plugins) stop_stray(*runner, now, out);
   if (busy) return;
   idle_since_.clear();
+  copies_awaited_until_.reset();
   contact_.on_settled(epoch_, now);
 }
 
@@ -202,5 +211,6 @@ void Client::took_over(const AllocPrepared& in, Now now, Output& out) {
 }
 
 void Client::on(const MountsChanged& in, Now, Output&) { mounted_ = in.allocs; }
+void Client::on(const CopiesReported& in, Now, Output&) { copies_reported_ = in.epoch; }
 
 }  // namespace core::client

@@ -210,6 +210,10 @@ struct DiskChanged {
 struct MountsChanged {
   std::set<AllocId> allocs;
 };
+// The servers of this epoch know the node's copies of host volumes. Unset: there is nothing to tell any.
+struct CopiesReported {
+  std::optional<Index> epoch;
+};
 // The time that next_deadline() gave has come. Also the first input of all.
 struct Woke {};
 
@@ -241,7 +245,7 @@ using Input =
                  TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
                  TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, NetworkReported, TemplateChanged,
                  PrefetchEnded, DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked,
-                 LeaveAsked, MountsChanged, MachineRemoved, ConditionChanged>;
+                 LeaveAsked, MountsChanged, CopiesReported, MachineRemoved, ConditionChanged>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 

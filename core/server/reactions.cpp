@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/model/settings/epochs.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/dispatch_queue.h"
@@ -49,6 +50,11 @@ void claim_freed_volume(State& s, const model::Record& record) {
   });
 }
 
+bool decides_on_volumes(const model::Record& record) {
+  return concerns_copies(record) ||
+         (record.kind == model::kRestoreRollRecord.kind && record.name == model::kRestoreRollRecord.name);
+}
+
 struct React {
   State& s;
   Index index;
@@ -60,6 +66,7 @@ struct React {
   void operator()(const model::NodeChanged& c) const {
     if (c.node->status == model::NodeStatus::down) s.duties->heartbeats.forget(c.node->id);
     if (c.node->takes_work()) unblock(c.node->computed_class);
+    if (c.node->away() && model::is_awaited_after_restore(*s.view, c.node->id)) unblock_escaped();
   }
   void operator()(const model::NodeRemoved& c) const { s.duties->heartbeats.forget(c.node); }
 
@@ -96,12 +103,11 @@ struct React {
   void operator()(const model::ServiceRemoved&) const {}
   // A host volume may be ready, or may be had in other ways; a claim on one may be gone.
   void operator()(const model::RecordChanged& c) const {
-    if (c.record->kind == model::RecordKind::host_volume) unblock_escaped();
+    if (decides_on_volumes(*c.record)) unblock_escaped();
     if (changes_suspects(*c.record)) update_suspects(s);
   }
   void operator()(const model::RecordRemoved& c) const {
-    const auto kind = c.record->kind;
-    if (kind == model::RecordKind::host_volume_claim || kind == model::RecordKind::host_volume)
+    if (c.record->kind == model::RecordKind::host_volume_claim || decides_on_volumes(*c.record))
       unblock_escaped();
   }
   void operator()(const model::VariableChanged&) const {}

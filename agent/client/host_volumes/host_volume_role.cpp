@@ -43,6 +43,7 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
     return sound;
   };
   node.follow_allocs([this](const core::AllocId&, const core::client::AllocRunner*) { close_users(); });
+  keeper_->tell(Keeper::Wake{});
   tools_.link.follow_volumes([this](const std::string& stamp) { keeper_->tell(Keeper::Hinted{stamp}); });
   close_users();
 }
@@ -58,6 +59,7 @@ void HostVolumeRole::carry_out(Keeper::Output& out) {
         [&](core::model::Node& node) { return core::client::volumes::put_offers(*out.offers, node); }, true);
   for (auto& stop : core::client::volumes::stops_for(out.superseded, node_->runners()))
     node_->tell_soon(std::move(stop));
+  if (out.reported) node_->tell_soon(*out.reported);
   for (const auto& call : out.calls.started) start(call.id, call.request);
   if (!out.orders) return;
   awaiting_dumps_ = core::client::volumes::awaiting_dumps(*out.orders);

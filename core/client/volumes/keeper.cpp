@@ -17,7 +17,10 @@ constexpr Duration kStrayFetchesApart = 20s, kTrashFetchesApart = 1h;
 
 Keeper::Keeper(NodeId self, Offers offers, bool has_files, Logger logger)
     : self_(std::move(self)), log_(std::move(logger)), offers_(std::move(offers)) {
-  if (!has_files && offers_.empty()) hint_ = "";
+  if (!has_files && offers_.empty())
+    hint_ = "";
+  else
+    out_.reported = {Index{}};
 }
 
 Keeper::Output Keeper::step(const Input& input, Now now) {
@@ -129,6 +132,10 @@ void Keeper::on_passed(Result<Passed> passed) {
   // The copies come first, so that a volume is in the trash when its deletion has ended.
   const bool matters = !orders_->reported.empty() || !copies.copies.empty() || !copies.trash.empty() ||
                        (passed->has_marks && orders_->epoch != Index{});
+  if (!orders_->has_generations)
+    out_.reported = CopiesReported{};
+  else if (!matters || copies.digest == orders_->reported)
+    out_.reported = {orders_->epoch};
   const auto& queued = channel_.reports();
   if (orders_->has_generations && matters &&
       copies.digest != (queued.empty() ? orders_->reported : queued.back().order))

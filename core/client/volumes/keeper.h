@@ -39,11 +39,13 @@ class Keeper {
     std::optional<Offers> offers;
     Names superseded;  // see Passed
     Calls<Request> calls;
-    Orders orders;  // null: no news
+    Orders orders;                           // null: no news
+    std::optional<CopiesReported> reported;  // for the Client
   };
 
   // `has_files`: an earlier agent has left marks or other files, so the orders are fetched even if there are
   // none.
+  // Step it once before the Client hears of the servers.
   Keeper(NodeId self, Offers offers, bool has_files, Logger logger);
   Keeper(const Keeper&) = delete;
   Keeper& operator=(const Keeper&) = delete;

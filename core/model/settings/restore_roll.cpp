@@ -6,8 +6,11 @@
 #include <vector>
 
 #include "core/model/cluster/stopping.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
+#include "core/model/volume/copies.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 
@@ -16,6 +19,8 @@ namespace {
 
 // More are not named, or each report would change what all nodes are sent.
 constexpr std::size_t kAwaitedNamed = 3;
+constexpr const char* kAwaitsUnknownNodes =
+    "Waiting for nodes that joined after the restored snapshot was saved";
 
 const RestoreRoll* roll_in(const RecordPtr& record) {
   return record ? contents_of<RestoreRoll>(*record) : nullptr;
@@ -27,6 +32,56 @@ std::string awaiting_text(const std::vector<std::string>& names) {
   for (const auto& name : names) who += (&name == &names.front() ? "" : ", ") + name;
   return "Waiting for " + (names.size() > kAwaitedNamed ? "the other nodes" : who) +
          " to report after the restore of a snapshot";
+}
+
+std::string silent_text(const NodeId& node, const std::string& name, const char* danger) {
+  return awaiting_text({name}) + "; it does not respond, and " + danger +
+         ". If it is switched off, run: nomad operator api -X PUT /v1/node/" + node.text + "/purge";
+}
+
+// Servers of both releases must store the same bytes.
+struct RollOfLevel4 : RestoreRoll {
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    fields_of_level4(visit);
+  }
+};
+
+// visit(mark, the state's volume or null)
+template <class Visit>
+void each_rival_copy(const StateView& view, Visit visit) {
+  const auto epochs = view.record(kEpochsRecord);
+  if (!epochs) return;
+  view.each<NodeCopies>([&](const NodeCopies& report) {
+    for (const auto& mark : report.copies)
+      if (const auto* volume = view.get<MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
+          mark.rivals(volume, report.node, epochs->create_index) && view.node(report.node))
+        visit(mark, volume);
+  });
+}
+
+void add_later_facts(const StateView& replaced, const StateView& restored, RestoreRoll& roll) {
+  std::set<NodeId> down;
+  if (const auto* open = roll_in(replaced.record(kRestoreRollRecord))) {
+    down.insert(open->down_before.begin(), open->down_before.end());
+    for (const auto& one : open->later_volumes)
+      if (open->awaited.contains(one.first)) roll.later_volumes.insert(one);
+  }
+  const auto note = [&](const MadeVolume& volume) {
+    const auto* saved = restored.get<MadeVolume>(volume.ns + "/" + volume.id);
+    if (replaced.node(volume.node) && (saved == nullptr || saved->generation.id != volume.generation.id))
+      roll.later_volumes[volume.node].push_back(volume.ns + "/" + volume.name);
+  };
+  replaced.each<MadeVolume>(note);
+  each_rival_copy(replaced, [&](const VolumeMark& mark, const MadeVolume*) { note(mark.volume); });
+  replaced.each_node([&](const NodePtr& node) {
+    const auto saved = restored.node(node->id);
+    if (node->status != NodeStatus::down) down.erase(node->id);
+    if (((saved && !saved->away()) || roll.later_volumes.contains(node->id)) &&
+        roll.awaited.emplace(node->id, node->name).second)
+      down.insert(node->id);
+  });
+  roll.down_before.assign(down.begin(), down.end());
 }
 
 }  // namespace
@@ -57,49 +112,101 @@ RestoreRoll RestoreRoll::between(const StateView& replaced, const StateView& res
     out.awaited.insert(open->awaited.begin(), open->awaited.end());
     out.incomplete |= open->incomplete && open->gathering;
   }
+  if (cluster_level(replaced) >= kLevel5) add_later_facts(replaced, restored, out);
   for (const auto& [id, name] : out.awaited)
     if (const auto node = restored.node(id); node && node->away()) out.down_in_snapshot.push_back(id);
   return out;
 }
 
 Record RestoreRoll::record() const {
-  return {.kind = kRestoreRollRecord.kind,
-          .name = kRestoreRollRecord.name,
-          .doc = {to_json(*this)},
-          .create_index = {},
-          .modify_index = {}};
+  return {
+      .kind = kRestoreRollRecord.kind,
+      .name = kRestoreRollRecord.name,
+      .doc = {down_before.empty() && later_volumes.empty() ? to_json(RollOfLevel4{*this}) : to_json(*this)},
+      .create_index = {},
+      .modify_index = {}};
 }
 
-RestoreHold::RestoreHold(const StateView& view, const NodeId& node) {
+RestoreHold::RestoreHold(const StateView& view, const NodeId& node) : view_(view), node_(node) {
+  read_reports();
   const auto record = view.record(kRestoreRollRecord);
-  const auto* roll = roll_in(record);
+  const auto* roll = roll_ = roll_in(record);
   if (roll == nullptr) return;
   epoch_ = record->create_index;
   std::vector<std::string> expected;
   std::string silent;
   for (const auto& [id, name] : roll->awaited) {
-    if (id == node) continue;
+    if (id == node || std::ranges::binary_search(roll->down_before, id)) continue;
     const auto other = view.node(id);
     const bool seen_down =
         other && other->modify_index > epoch_ && !std::ranges::binary_search(roll->down_in_snapshot, id);
     const bool down = (!other || other->away()) && (!roll->gathering || seen_down);
     if (!down) expected.push_back(name);
-    if (down && silent.empty())
-      silent = awaiting_text({name}) +
-               "; it does not respond, and may write to the volume. If it is switched off, run: nomad "
-               "operator api -X PUT /v1/node/" +
-               id.text + "/purge";
+    if (down && silent.empty()) silent = silent_text(id, name, "may write to the volume");
     if (expected.size() > kAwaitedNamed) break;
   }
   for_all_ = awaiting_text(expected);
   silent_ = for_all_.empty() && !silent.empty();
   for_writers_ = for_all_.empty() ? silent : for_all_;
-  if (for_writers_.empty() && roll->gathering && roll->incomplete)
-    for_writers_ = "Waiting for nodes that joined after the restored snapshot was saved";
+  if (for_writers_.empty() && roll->gathering && roll->incomplete) for_writers_ = kAwaitsUnknownNodes;
+}
+
+void RestoreHold::read_reports() {
+  each_rival_copy(view_, [&](const VolumeMark& mark, const MadeVolume* volume) {
+    if (volume == nullptr)
+      forgotten_.emplace(mark.volume.ns + "/" + mark.volume.name, mark.volume.node);
+    else if (volume->node == node_)
+      forked_.insert(volume->ns + "/" + volume->name);
+  });
+}
+
+// New servers cannot know which node has a later copy, so they wait for all that are not down.
+std::optional<Predecessor> RestoreHold::unreported(const std::string& volume, bool only_own_node) const {
+  if (roll_ == nullptr) return std::nullopt;
+  for (const auto& [id, volumes] : roll_->later_volumes) {
+    const auto awaited = roll_->awaited.find(id);
+    if (awaited == roll_->awaited.end() || (only_own_node && id != node_) ||
+        std::ranges::count(volumes, volume) == 0)
+      continue;
+    const auto node = view_.node(id);
+    if (roll_->gathering || (node && !node->away())) return Predecessor{{}, awaiting_text({awaited->second})};
+    return Predecessor{{}, silent_text(id, awaited->second, "has newer data of the volume"), true};
+  }
+  if (!roll_->incomplete) return std::nullopt;
+  if (const auto own = roll_->awaited.find(node_); own != roll_->awaited.end())
+    return Predecessor{{}, awaiting_text({own->second})};
+  if (only_own_node || (for_all_.empty() && !roll_->gathering)) return std::nullopt;
+  return Predecessor{{}, for_all_.empty() ? kAwaitsUnknownNodes : for_all_};
+}
+
+std::string RestoreHold::of_creation(const std::string& ns, const std::string& name,
+                                     bool on_each_node) const {
+  const auto volume = ns + "/" + name;
+  for (auto [at, end] = forgotten_.equal_range(volume); at != end; ++at)
+    if (!on_each_node || at->second == node_)
+      return "host volume " + name +
+             " has data that the restored servers do not know: " + volume_command("undelete", ns, name);
+  const auto wait = unreported(volume, on_each_node);
+  return wait ? "host volume " + name + " may exist already. " + wait->text : "";
+}
+
+std::optional<Predecessor> RestoreHold::of_host_volumes(const Allocation& alloc) const {
+  const auto node = view_.node(node_);
+  if (!node) return std::nullopt;
+  for (const auto& [name, offered] : node->host_volumes) {
+    if (offered.id.empty() || host_volume_request(alloc, name) == nullptr) continue;
+    const auto volume = alloc.ns + "/" + name;
+    if (forked_.contains(volume))
+      return Predecessor{{}, "Waiting for host volume " + name + ": another copy of it may be newer", true};
+    if (auto wait = unreported(volume, alloc.job->everywhere(alloc.task_group))) return wait;
+  }
+  return std::nullopt;
 }
 
 std::optional<Predecessor> RestoreHold::of(const Allocation& alloc) const {
-  if (for_writers_.empty() || alloc.terminal() || !alloc.job) return std::nullopt;
+  if (!may_hold() || alloc.terminal() || !alloc.job) return std::nullopt;
+  if (auto wait = of_host_volumes(alloc)) return wait;
+  if (for_writers_.empty()) return std::nullopt;
   if (!exclusive_csi_volume(alloc).empty()) return Predecessor{{}, for_writers_, silent_};
   // The allocations of a system job do not move, and storage plugins are needed to unmount.
   if (for_all_.empty() || alloc.job->everywhere(alloc.task_group) || alloc.job->create_index > epoch_)

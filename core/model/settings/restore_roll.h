@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "core/model/cluster/predecessors.h"
 #include "core/model/record.h"
 
@@ -26,12 +27,23 @@ struct RestoreRoll {
   // The replaced state did not know the cluster's nodes, so some may have joined that nobody knows of.
   bool incomplete = false;
   std::vector<NodeId> down_in_snapshot;  // of the awaited ones; sorted
+  // These two are from kLevel5 on. Only drains wait for the nodes that were down in the replaced state;
+  // sorted.
+  std::vector<NodeId> down_before = {};
+  // The volumes, as "NAMESPACE/NAME", of which a node has a copy that the snapshot does not know.
+  std::map<NodeId, std::vector<std::string>> later_volumes = {};
   template <class Visit>
-  static void fields(Visit&& visit) {
+  static void fields_of_level4(Visit&& visit) {
     visit("Awaited", &RestoreRoll::awaited);
     visit("Gathering", &RestoreRoll::gathering);
     visit("Incomplete", &RestoreRoll::incomplete);
     visit("DownInSnapshot", &RestoreRoll::down_in_snapshot);
+  }
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    fields_of_level4(visit);
+    visit("DownBefore", &RestoreRoll::down_before);
+    visit("LaterVolumes", &RestoreRoll::later_volumes);
   }
 
   // The roll call that begins when `restored` takes the place of `replaced`.
@@ -45,15 +57,29 @@ struct RestoreRoll {
 //
 // An allocation of a job from before the restore waits until each other node has reported or is down. One
 // that writes to a single-writer CSI volume waits for nodes that are down too, whatever its job.
+// One with a host volume waits while another copy of it may be newer.
 class RestoreHold {
  public:
   RestoreHold(const StateView& view, const NodeId& node);
 
   // Also for an allocation that the state calls running: only its node knows whether it does.
   std::optional<Predecessor> of(const Allocation& alloc) const;
+  // Why no job may create this host volume on the node; empty if one may. `on_each_node`: see OwnVolumes.
+  std::string of_creation(const std::string& ns, const std::string& name, bool on_each_node) const;
+  // False if of() has no value for any allocation.
+  bool may_hold() const { return epoch_ != Index{} || !forked_.empty(); }
 
  private:
-  bool silent_ = false;  // writers wait only for a node that is down
+  void read_reports();
+  std::optional<Predecessor> of_host_volumes(const Allocation& alloc) const;
+  std::optional<Predecessor> unreported(const std::string& volume, bool only_own_node) const;
+
+  const StateView& view_;
+  NodeId node_;
+  const RestoreRoll* roll_ = nullptr;
+  std::set<std::string> forked_;                  // of the node, as in RestoreRoll::later_volumes
+  std::multimap<std::string, NodeId> forgotten_;  // the volumes that only nodes know
+  bool silent_ = false;                           // writers wait only for a node that is down
   Index epoch_;
   std::string for_all_, for_writers_;  // what is waited for; empty: nothing
 };

@@ -63,6 +63,9 @@ struct VolumeMark {
   bool was_live() const { return state >= MarkState::live; }
   bool has_writes() const { return was_live() && !is_tombstone(); }
   bool is_superseded_by(const Generation& other) const { return other.supersedes(generation().id, epoch); }
+  // Whether the copy, which the node `on` has reported, may have writes that `current` lacks and that nobody
+  // gave up. `current` is null if the state of the epoch `now` has no such volume.
+  bool rivals(const MadeVolume* current, const NodeId& on, Index now) const;
 };
 
 enum class TrashReason {

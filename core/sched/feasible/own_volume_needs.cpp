@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/settings/restore_roll.h"
 #include "core/model/volume/volume_history.h"
 
 namespace core::sched {
@@ -77,6 +78,9 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
     if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
       return "missing host volume plugin " + plugin;
     if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
+    if (auto why = model::RestoreHold(view_, node.id).of_creation(job_.ns, name, own_.on_each_node);
+        !why.empty())
+      return why;
   }
   return has_room(node) ? "" : "no room for all allocations that share a new host volume";
 }

@@ -36,18 +36,17 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
     return !sent_ || alloc.create_index > sent_->index;
   };
   std::uint64_t of_old = 0, of_new = 0;
-  const bool restored = view.record(model::kRestoreRollRecord) != nullptr;
+  const model::RestoreHold hold(view, node_);
   // Only those that may wait or keep data.
   const auto allocs = view.pick_on(node_, [&](const model::AllocBrief& alloc) {
     (is_new(alloc) ? of_new : of_old) += digest_of(alloc);
     const bool may_wait = alloc.may_wait && alloc.client_status == model::ClientStatus::pending;
-    return alloc.may_keep_data || (!alloc.terminal() && (restored || may_wait));
+    return alloc.may_keep_data || (!alloc.terminal() && (hold.may_hold() || may_wait));
   });
   const auto epochs = view.record(model::kEpochsRecord);
   const auto epoch = epochs ? epochs->create_index : Index{};
   const bool only_added = sent_ && sent_->digest == of_old && epoch <= sent_->index;
   std::map<AllocId, model::Predecessor> waits;
-  const model::RestoreHold hold(view, node_);
   for (const auto& alloc : allocs)
     if (auto predecessor = wait_of(*alloc, hold, view)) waits.emplace(alloc->id, std::move(*predecessor));
   std::vector<AllocId> kept;

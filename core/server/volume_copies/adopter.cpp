@@ -26,7 +26,8 @@ std::optional<model::VolumeBackupsChanged> decision_about(const Survey& survey, 
     auto data = survey.heir->mark->volume;
     data.backup.reset();
     // No operator has given up what other copies have got since this one has replaced them.
-    auto event = adoption({survey.volume}, survey.heir->report->node, data, {data.generation.id}, s);
+    auto event = adoption({survey.volume}, survey.heir->report->node, data,
+                          {data.generation.id, survey.heir_entry}, s);
     if (!event.ok()) return std::nullopt;
     event->volume->filled = data.filled;
     auto& generation = event->volume->generation;

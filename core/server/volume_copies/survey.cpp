@@ -35,6 +35,8 @@ class Surveyor {
         own->mark->epoch != epoch_ && own->mark->generation().id == survey.volume->generation.id &&
         is_newest(*own, survey))
       survey.heir = own;
+    if (own && survey.rivals.empty() && own->mark->is_tombstone())
+      for (const auto& copy : survey.copies) consider_abandoned(copy, survey);
     if (!survey.heir || survey.volume == nullptr) return;
     view_.each<model::MadeVolume>([&](const model::MadeVolume& other) {
       if (other.node == survey.heir->report->node && other.name == survey.volume->name &&
@@ -49,16 +51,31 @@ class Surveyor {
     return report != nullptr && report->epoch == epoch_;
   }
 
-  // The mark of another node is in a directory that both share, or on a disk that has changed its machine.
-  // Only a restore of the servers makes them forget a generation on another node.
   bool is_rival(const FoundCopy& copy, const model::MadeVolume* volume) const {
-    const auto& mark = *copy.mark;
-    if (!mark.has_writes() || mark.volume.node != copy.report->node) return false;
-    if (volume == nullptr) return mark.epoch < epoch_ && !mark.dropped;
-    const auto& current = volume->generation;
-    if (mark.generation().id == current.id || mark.is_superseded_by(current)) return false;
-    return mark.epoch < epoch_ || volume->node == copy.report->node ||
-           (mark.epoch == epoch_ && current.supersedes(mark.generation().id, {}));
+    return copy.mark->rivals(volume, copy.report->node, epoch_);
+  }
+
+  // A move had switched to this copy, and its node had not heard of that before the servers were restored. So
+  // both ends are in the trash.
+  void consider_abandoned(const FoundCopy& copy, Survey& survey) const {
+    const auto& generation = copy.mark->generation();
+    if (copy.mark->state != MarkState::abandoned || copy.report->epoch != epoch_ || !descends(copy, survey))
+      return;
+    const auto is_source = [&](const FoundCopy& other) {
+      return other.mark->state == MarkState::gone && other.mark->target == copy.report->node &&
+             other.mark->generation().id == generation.ancestors.back().id;
+    };
+    const auto is_older = [&](const FoundCopy& other) {
+      return !other.mark->was_live() || other.mark->is_superseded_by(generation);
+    };
+    if (std::ranges::none_of(survey.copies, is_source) || !std::ranges::all_of(survey.copies, is_older))
+      return;
+    for (const auto& entry : copy.report->trash)
+      if (entry.volume.id == survey.volume->id && entry.volume.generation.id == generation.id &&
+          entry.error.empty()) {
+        survey.heir = copy;
+        survey.heir_entry = entry.id;
+      }
   }
 
   // Whether it is complete, has replaced all other rivals, and no node knows of a later generation.

@@ -23,6 +23,7 @@ struct Survey {
   const model::VolumeMark* own = nullptr;  // what its node has in its place, if that is not the volume
   std::vector<FoundCopy> rivals = {};  // they may have writes that the volume lacks, and that nobody gave up
   std::optional<FoundCopy> heir = {};  // it has all writes, so the servers adopt it by themselves
+  std::string heir_entry = {};         // of the trash, if its data is there
   const model::MadeVolume* namesake = nullptr;  // it has taken the name on the node of the heir, which waits
 };
 

@@ -150,10 +150,8 @@ std::string check_nothing_deleted(const Store& data, const core::AllocId& alloc,
 std::string check_handed_over(const Machine& machine) {
   const auto& fleet = machine.fleet;
   const auto ended = "I23: " + machine.name + " is reported as drained, but ";
-  // Restored servers do not wait for a node that was down before the restore.
-  for (const auto& alloc : machine.running())
-    if (!fleet.observed.was_lost(alloc->id) || fleet.observed.state().alloc(alloc->id))
-      return ended + label(*alloc) + " runs there";
+  if (const auto running = machine.running(); !running.empty())
+    return ended + label(*running[0]) + " runs there";
   if (!machine.mounts.empty()) return ended + "a volume is mounted there";
   for (const auto& alloc : fleet.observed.state().allocs_of(job_key(Service::migrating))) {
     const bool current =

@@ -19,6 +19,8 @@ bool VolumeLedger::is_given_up(const core::model::VolumeMark& copy) const {
 
 void VolumeLedger::write(Machine& machine, const core::model::Allocation& alloc) {
   const auto which = "I27: " + label(alloc) + " runs on " + machine.name;
+  const bool first = !fleet_.writes.of_alloc.contains(alloc.id) &&
+                     alloc.alloc_modify_index >= core::model::Epochs::of(fleet_.observed.state()).current();
   for (const auto& [name, id] : machine.mounted.at(alloc.id)) {
     if (!machine.volumes.directories.contains(id))
       return fleet_.world.fail(which + " without its volume " + name);
@@ -30,11 +32,11 @@ void VolumeLedger::write(Machine& machine, const core::model::Allocation& alloc)
       return fleet_.world.fail(which + " on a copy of " + name + " that is " +
                                std::string(core::to_word(mark->state)));
     if (mark && is_given_up(*mark)) continue;
-    // Restored servers cannot know of a later volume, or of a restore, before its node has reported. That is
-    // a fork, which check_converged() judges.
-    const bool forgotten = fleet_.observed.restores() > 0;
+    // A task that its node had before a restore of the servers may go on in a fork, which check_converged()
+    // judges.
+    const bool may_fork = fleet_.observed.restores() > 0 && !first;
     for (const auto& [earlier, volume] : expected_[name])
-      if (!store.contains(earlier) && !(forgotten && (volume != id || was_commanded(name))))
+      if (!store.contains(earlier) && !(may_fork && (volume != id || was_commanded(name))))
         return fleet_.world.fail(which + " without write " + std::to_string(earlier) + " to " + name);
     expected_[name][fleet_.writes.count] = id;
   }

@@ -37,6 +37,7 @@ VolumeIo::VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Te
           machine.fleet.world,
           [this](Mover::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
           machine.node.id, core::Logger{}) {
+  process.in({}, [this] { keeper_.tell(Keeper::Wake{}); });
   link.on_stamp = [this](const std::string& stamp) { keeper_.tell(Keeper::Hinted{stamp}); };
 }
 
@@ -44,6 +45,7 @@ void VolumeIo::carry_out(const Keeper::Output& out) {
   if (out.offers && volumes::put_offers(*out.offers, machine_.node)) machine_.agent->change_node();
   for (const auto& stop : volumes::stops_for(out.superseded, machine_.agent->client().allocs())) tell_(stop);
   for (const auto& call : out.calls.started) start(call.id, call.request);
+  if (out.reported) tell_(*out.reported);
   if (!out.orders) return;
   machine_.closed = volumes::awaiting_dumps(*out.orders);
   mover_.tell(Mover::Listed{out.orders->moves});

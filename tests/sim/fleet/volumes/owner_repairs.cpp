@@ -69,8 +69,7 @@ void VolumeOwner::go_on_deleting() {
   }
 }
 
-// After one restore the servers must find a volume that was only moved by themselves, unless its target had
-// not heard of the switch.
+// After one restore the servers must find a volume that was only moved by themselves.
 void VolumeOwner::repair(const core::server::Survey& survey) {
   auto& rng = fleet_.world.rng();
   if (survey.volume == nullptr) {
@@ -88,12 +87,7 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
   });
   auto trash = core::server::listed_trash(state());
   std::erase_if(trash, [&](const auto& entry) { return entry.volume.id != volume.id; });
-  const bool only_in_trash =
-      survey.rivals.empty() &&
-      std::ranges::count(trash, core::model::TrashReason::abandoned, &core::model::TrashEntry::reason) > 0;
-  if (!fleet_.volumes.was_commanded(volume.name) && fleet_.observed.restores() < 2 && !any_purged &&
-      !only_in_trash)
-    return;
+  if (!fleet_.volumes.was_commanded(volume.name) && fleet_.observed.restores() < 2 && !any_purged) return;
   std::vector<core::NodeId> nodes;
   if (survey.own == nullptr || survey.own->has_writes()) nodes.push_back(volume.node);
   for (const auto& rival : survey.rivals) nodes.push_back(rival.report->node);

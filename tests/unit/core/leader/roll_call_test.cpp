@@ -5,12 +5,14 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/cluster/cluster.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/server/cluster/restore_plan.h"
 #include "core/server/commands/command.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 #include "tests/support/csi_scene.h"
+#include "tests/support/host_volume_scene.h"
 
 using namespace core;
 using namespace core::model;
@@ -139,4 +141,24 @@ TEST_CASE("the plan of a restore lists what differs", "[leader][restore]") {
   const auto alone = server::plan_restore(nullptr, *with(1));
   CHECK(alone.start.size() == 2);
   CHECK(alone.unknown == std::vector{node->name});
+}
+
+TEST_CASE("a volume that the snapshot lacks is not created again before its node has reported",
+          "[leader][restore]") {
+  RollScene restored, replaced;
+  const auto volume = test::on(replaced.two->id, test::made_volume(1));
+  replaced.put(RecordRemoved{replaced.cluster.snapshot()->record(kRestoreRollRecord)});
+  replaced.put(RecordChanged{server::stored_record(level_record(kLevel5))});
+  replaced.put(RecordChanged{server::stored_record(to_record(volume))});
+  replaced.mark_down(Index{5});
+  restored.roll = RestoreRoll::between(*replaced.cluster.snapshot(), *restored.cluster.snapshot());
+  const auto refusal = [&](const std::string& name) {
+    restored.store();
+    return RestoreHold(*restored.cluster.snapshot(), restored.one->id).of_creation(volume.ns, name, false);
+  };
+  CHECK_THAT(refusal(volume.name), Catch::Contains(restored.two->name));
+  CHECK(refusal("other") == "");
+  CHECK_FALSE(restored.holds(true));
+  restored.roll.awaited.erase(restored.two->id);
+  CHECK(refusal(volume.name) == "");
 }

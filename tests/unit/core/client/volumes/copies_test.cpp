@@ -148,3 +148,12 @@ TEST_CASE("an undelete that replaces a volume survives a crash at each point", "
   CHECK(node.disk.directories.at(node.volume.id) == test::MemoryVolumeDisk::Data{1});
   CHECK(node.disk.has(2));
 }
+
+TEST_CASE("the source of a move stays in the trash while restored servers miss the volume",
+          "[client][volumes]") {
+  GuardingNode node;
+  node.put_into_trash(TrashReason::moved);
+  node.listed = GENERATE(true, false);
+  node.now = node.now + 2 * limits::kTrashKept;
+  CHECK(node.pass().copies.trash.size() == (node.listed ? 1 : 0));
+}
