@@ -296,6 +296,7 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::proxy] = services::set_up_proxies(loop_, std::move(proxies));
   options.steps[StartStep::csi_plugin] = csi_->step();
   backups_ = std::make_shared<BackupRole>(made_volumes_->tools(), backup_options(config), logger);
+  options.steps[StartStep::closed_ports] = made_volumes_->step();
   options.steps[StartStep::backups] = backups_->step();
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
@@ -342,8 +343,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
     driver_->tell(core::client::NodeChanged{.urgent = true});
   });
   if (consul_tokens_) follow_consul_tokens();
-  made_volumes_->serve(*driver_, {std::bind_front(&BackupRole::follow, backups_.get()),
-                                  std::bind_front(&Firewall::set_closed, &*firewall_)});
+  made_volumes_->serve(*driver_, {std::bind_front(&BackupRole::follow, backups_.get()), &*firewall_});
   backups_->serve(*driver_);
 }
 

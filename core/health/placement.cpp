@@ -19,8 +19,7 @@ std::string cluster_network_fault(const model::StateView& view) {
   if (!network.enabled) return "; the cluster network is off; to switch it on: nomad network enable";
   std::string out;
   view.each_node([&](const model::NodePtr& node) {
-    const bool bridges =
-        node->attributes.find("network.modes").value_or("").find("bridge") != std::string::npos;
+    const bool bridges = model::has_firewall(*node);
     if (!out.empty() || node->away() || (bridges && model::in_cluster_network(*node))) return;
     out =
         "; node " + node->name + " is not in the cluster network: " +

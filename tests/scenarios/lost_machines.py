@@ -149,16 +149,16 @@ def drill(results: Results) -> None:
     save_rows(one, two)
 
 
-def closed_until_loaded(results: Results) -> None:
+def closed_until_loaded(results: Results, network: str = NETWORK) -> None:
     """A client that reaches the empty database would take it for the real one."""
     login = '-h 127.0.0.1 -U postgres'
-    one, two, _ = production(NETWORK, command=f'{tools()}/pg_dump --clean --if-exists {login}', restore_command=(
+    one, two, _ = production(network, command=f'{tools()}/pg_dump --clean --if-exists {login}', restore_command=(
         f'touch /data/waits; until test -e /data/go; do sleep 0.1; done; {tools()}/psql --single-transaction -v ON_ERROR_STOP=1 {login}'))
     saved = save_rows(one, two)
 
     def asking(address: str, file: object) -> str:
         return f'while :; do {psql(address, COUNT)} >>{file} 2>&1; sleep 0.3; done'
-    one.write('web.nomad', fleet.job('web', asking('db', '/alloc/answers'), driver='exec', top=on('one'),
+    one.write('web.nomad', fleet.job('web', asking('db' if network == NETWORK else f'{one.ip},{two.ip}', '/alloc/answers'), driver='exec', top=on('one'),
                                      group='network { mode = "cluster" }\nupdate { min_healthy_time = "10ms" }'))
     one.ok('nomad job run web.nomad')
     of_group, = host.until('the client runs', lambda: list(one.home.glob('lib/nomad/alloc/*/alloc/answers')))
@@ -184,4 +184,6 @@ def closed_until_loaded(results: Results) -> None:
 
 SCENARIOS = [Scenario('lost-machines', NEEDS, one_then_all), Scenario('lost-machines-drill', NEEDS, drill),
              Scenario('lost-machines-removed', NEEDS, removed_first),
-             Scenario('lost-machines-dump', [*NEEDS, *tunnels.NEEDS], closed_until_loaded)]
+             Scenario('lost-machines-dump', [*NEEDS, *tunnels.NEEDS], closed_until_loaded),
+             Scenario('lost-machines-dump-host', [*NEEDS, *tunnels.NEEDS],
+                      lambda results: closed_until_loaded(results, NETWORK.replace('cluster', 'host')))]

@@ -3,6 +3,7 @@
 
 #include "agent/client/alloc_dir/volumes.h"
 #include "core/client/volumes/users.h"
+#include "core/model/network/cluster_network.h"
 
 namespace agent::client {
 
@@ -50,7 +51,34 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
 
 void HostVolumeRole::close_users() {
   auto users = core::client::volumes::users_of(awaiting_dumps_, node_->runners());
-  if (std::exchange(closed_, users) != users) outlets_.close(std::move(users));
+  const auto before = std::exchange(closed_, users);
+  if (before == users) return;
+  for (const auto& id : before)
+    if (!users.contains(id)) outlets_.firewall->detach(core::client::volumes::closed_ports_id(id));
+  for (const auto& id : users)
+    outlets_.firewall->attach(ports_to_close(*node_->alloc({id})), [](const core::Status&) {});
+  outlets_.firewall->set_closed(std::move(users));
+}
+
+std::optional<fw::Endpoint> HostVolumeRole::ports_to_close(const core::model::Allocation& alloc) const {
+  if (!closed_.contains(alloc.id.text) || !core::model::has_firewall(node_->node())) return std::nullopt;
+  return core::client::volumes::closed_ports(alloc);
+}
+
+MakeStep HostVolumeRole::step() {
+  struct Closing final : SetupStep {
+    net::uv::Lifetime lifetime;
+  };
+  return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
+    const auto ports = ports_to_close(*spec.alloc);
+    if (!ports) return nullptr;
+    auto closing = std::make_unique<Closing>();
+    outlets_.firewall->attach(ports,
+                              closing->lifetime.guard([done = outlets.done](const core::Status& closed) {
+                                closed.ok() ? done(std::nullopt) : done(SetupFailure{closed.error()});
+                              }));
+    return closing;
+  };
 }
 
 void HostVolumeRole::carry_out(Keeper::Output& out) {

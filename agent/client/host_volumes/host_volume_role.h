@@ -8,6 +8,8 @@
 #include <string>
 
 #include "agent/client/host_volumes/move_role.h"
+#include "agent/client/networks/firewall.h"
+#include "agent/client/task_start.h"
 #include "core/client/volumes/keeper.h"
 
 namespace agent::client {
@@ -16,7 +18,7 @@ class HostVolumeRole {
  public:
   struct Outlets {
     std::function<void(const core::model::NodeOrders&)> backups;
-    std::function<void(std::set<std::string>)> close;  // the allocations that get no traffic
+    Firewall* firewall = nullptr;
   };
 
   // `link` must outlive the object.
@@ -28,6 +30,8 @@ class HostVolumeRole {
   void prepare(core::model::Node& node);
   // `node` must outlive the object.
   void serve(NodeDriver& node, Outlets outlets);
+  // StartStep::closed_ports.
+  MakeStep step();
   VolumeTools& tools() { return tools_; }
 
  private:
@@ -38,6 +42,7 @@ class HostVolumeRole {
   template <class Answer, class Request>
   void fetch(core::CallId call);
   void close_users();
+  std::optional<fw::Endpoint> ports_to_close(const core::model::Allocation& alloc) const;
 
   core::Logger log_;
   VolumeTools tools_;

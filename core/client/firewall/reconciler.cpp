@@ -107,11 +107,13 @@ void Reconciler::on(const Found& found, Instant, Output&) {
 
 void Reconciler::on(const Attach& attach, Instant, Output& out) {
   // A group that ran before this agent started must go on, whatever becomes of the rules.
-  if (std::ranges::find(endpoints_, attach.endpoint) != endpoints_.end())
+  const bool has_address = attach.endpoint.origin != Endpoint::Origin::closed_host;
+  if (has_address && std::ranges::find(endpoints_, attach.endpoint) != endpoints_.end())
     return out.answers.push_back({attach.ticket, ok_status()});
   used_ = true;
   std::erase_if(endpoints_, [&](const Endpoint& one) {
-    return one.id == attach.endpoint.id || (one.needs_table() && one.address == attach.endpoint.address);
+    return one.id == attach.endpoint.id ||
+           (has_address && one.needs_table() && one.address == attach.endpoint.address);
   });
   endpoints_.insert(endpoints_.begin(), attach.endpoint);
   waiters_.push_back({attach.ticket, attach.endpoint.id});

@@ -5,6 +5,7 @@
 
 #include <string_view>
 
+#include <algorithm>
 #include "core/client/firewall/cluster_rules.h"
 
 namespace core::client::firewall {
@@ -99,6 +100,22 @@ RuleTexts closed_rules(const std::vector<Endpoint>& endpoints) {
         for (const char* verdict : {"meta l4proto tcp reject with tcp reset", "drop"})
           out.push_back(fmt::format("{0} daddr {1} {0} saddr != {1} ct direction original {2}",
                                     header_of(family), address, verdict));
+  return out;
+}
+
+// Before any translation, also that of an engine. Senders repeat what is dropped.
+RuleTexts closed_host_rules(const Settings& settings, const std::vector<Endpoint>& endpoints) {
+  // A job could name these without listening.
+  const auto is_vital = [&](const PortMapping& port) {
+    return overlap(port, {22, 22, "tcp", ""}) ||
+           std::ranges::any_of(settings.own_ports, [&](const auto& own) { return overlap(own, port); });
+  };
+  RuleTexts out;
+  for (const auto& endpoint : endpoints)
+    for (const auto& port : endpoint.ports)
+      for (const auto family : kFamilies)
+        if (endpoint.origin == Endpoint::Origin::closed_host && applies_to(port, family) && !is_vital(port))
+          out.push_back(R"(iifname != "lo" ct direction original )" + port_match(port, family) + " drop");
   return out;
 }
 
@@ -198,6 +215,8 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
   chain("postrouting", "nat hook postrouting priority 99", masquerade_rules(settings));
   if (const auto closed = closed_rules(endpoints); !closed.empty())
     chain("closed", "filter hook forward priority -5", closed);
+  if (const auto closed = closed_host_rules(settings, endpoints); !closed.empty())
+    chain("closed_host", "filter hook prerouting priority -150", closed);
   // The copy lacks the last chain, because only one chain can take the mark of NOMAD-ADMIN.
   // A node without groups needs it too: its proxy's connections would lose their tracking entries.
   if (cluster && (cluster->has_groups || !cluster->site.device.empty()))

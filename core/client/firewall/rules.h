@@ -52,9 +52,10 @@ bool overlap(const PortMapping& a, const PortMapping& b);
 struct Endpoint {
   enum class Origin : std::uint8_t {
     bridge,
-    inherited,  // on the bridge, with rules that the CNI plugins of release 0.3 made
-    plugins,    // in a network of the operator, whose plugins publish its ports
-    cluster     // cluster_rules.h
+    inherited,   // on the bridge, with rules that the CNI plugins of release 0.3 made
+    plugins,     // in a network of the operator, whose plugins publish its ports
+    cluster,     // cluster_rules.h
+    closed_host  // no namespace: ports of the node that only the node itself reaches
   };
   std::string id;
   Origin origin = Origin::bridge;

@@ -9,17 +9,18 @@
 namespace core::client {
 
 enum class StartStep {
-  secrets_dir,  // is closed to other users before a secret is written
-  task_api,     // its socket
-  tokens,       // identities, Vault and Consul
-  secrets,      // `secret` blocks, which need the tokens
-  artifacts,    // may name tokens and secrets
-  proxy,        // Envoy's configuration
-  templates,    // their sources may be artifacts
-  csi_plugin,   // the directories of a task that is a plugin
-  backups,      // waits for the last pass over a volume
-  permission,   // Client::may_launch(): after all that may take long
-  driver        // gets the image, which may name any variable, and launches the task
+  secrets_dir,   // is closed to other users before a secret is written
+  task_api,      // its socket
+  tokens,        // identities, Vault and Consul
+  secrets,       // `secret` blocks, which need the tokens
+  artifacts,     // may name tokens and secrets
+  proxy,         // Envoy's configuration
+  templates,     // their sources may be artifacts
+  csi_plugin,    // the directories of a task that is a plugin
+  closed_ports,  // while a dump is not loaded
+  backups,       // waits for the last pass over a volume
+  permission,    // Client::may_launch(): after all that may take long
+  driver         // gets the image, which may name any variable, and launches the task
 };
 inline constexpr StartStep kFirstStartStep = StartStep::secrets_dir;
 

@@ -2,6 +2,7 @@
 #include "core/client/volumes/users.h"
 
 #include "core/client/volumes/copies.h"
+#include "core/model/cluster/stopping.h"
 
 namespace core::client::volumes {
 
@@ -43,6 +44,15 @@ std::set<std::string> users_of(const Names& names, const Runners& runners) {
           model::host_volume_request(*runner.alloc(), name) != nullptr)
         out.insert(id.text);
   return out;
+}
+
+std::optional<firewall::Endpoint> closed_ports(const model::Allocation& alloc) {
+  if (!std::ranges::all_of(alloc.shared->networks, &model::NetworkResource::is_host)) return std::nullopt;
+  firewall::Endpoint out{closed_ports_id(alloc.id.text), firewall::Endpoint::Origin::closed_host};
+  model::each_held_port(alloc, [&](const std::string&, const model::Port& port) {
+    out.ports.push_back({port.value, port.value, "tcp", "", port.size()});
+  });
+  return out.ports.empty() ? std::nullopt : std::optional(out);
 }
 
 std::vector<RestartAsked> stops_for(const Names& superseded, const Runners& runners) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/client/alloc_runner.h"
+#include "core/client/firewall/rules.h"
 #include "core/client/volumes/reconcile.h"
 
 namespace core::client::volumes {
@@ -24,5 +25,8 @@ std::vector<RestartAsked> stops_for(const Names& superseded, const Runners& runn
 Names awaiting_dumps(const model::NodeOrders& orders);
 Names awaiting_dumps(Disk& disk);
 std::set<std::string> users_of(const Names& names, const Runners& runners);
+// What closes such an allocation if it is in the network of its node. Unset if it has no port there.
+std::optional<firewall::Endpoint> closed_ports(const model::Allocation& alloc);
+inline std::string closed_ports_id(const std::string& alloc) { return "ports-" + alloc; }
 
 }  // namespace core::client::volumes

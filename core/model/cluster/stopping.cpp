@@ -17,19 +17,6 @@ const std::map<std::string, Volume>& volume_requests(const Allocation& alloc) {
   return group == nullptr ? kNone : group->volumes;
 }
 
-// visit(address, port)
-template <class Visit>
-void each_held_port(const Allocation& alloc, Visit visit) {
-  const auto of = [&](const Resources& resources) {
-    for (const auto& network : resources.networks)
-      for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
-        for (const auto& port : *ports)
-          if (port.value > 0) visit(network.ip, port);
-  };
-  of(*alloc.shared);
-  for (const auto& [task, resources] : *alloc.task_resources) of(resources);
-}
-
 std::string contested_port(const Allocation& one, const Allocation& other) {
   std::string out;
   each_held_port(one, [&](const std::string& ip, const Port& port) {

@@ -42,6 +42,19 @@ Amount occupied(const std::vector<Occupant>& occupants);
 // The same for the allocations of a node; those that have ended are left out.
 Amount occupied(const std::vector<AllocPtr>& allocs);
 
+// visit(address, port)
+template <class Visit>
+void each_held_port(const Allocation& alloc, Visit visit) {
+  const auto of = [&](const Resources& resources) {
+    for (const auto& network : resources.networks)
+      for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+        for (const auto& port : *ports)
+          if (port.value > 0) visit(network.ip, port);
+  };
+  of(*alloc.shared);
+  for (const auto& [task, resources] : *alloc.task_resources) of(resources);
+}
+
 // Names a resource that both allocations hold on their node and that only one can use at a time, such as
 // "port 5432". Empty if there is no such port, core, device or volume.
 std::string contested(const Allocation& one, const Allocation& other);

@@ -85,4 +85,8 @@ std::string why_outside_network(const Node& node, const ClusterNetwork& network)
   return "it has no subnet yet";
 }
 
+bool has_firewall(const Node& node) {
+  return node.attributes.find("network.modes").value_or("").find("bridge") != std::string::npos;
+}
+
 }  // namespace core::model

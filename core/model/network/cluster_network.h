@@ -52,4 +52,7 @@ bool in_cluster_network(const Node& node);
 // Why the node is not, as a clause such as "WireGuard is missing: install the package wireguard-go".
 std::string why_outside_network(const Node& node, const ClusterNetwork& network);
 
+// Whether its agent is root and has nft.
+bool has_firewall(const Node& node);
+
 }  // namespace core::model

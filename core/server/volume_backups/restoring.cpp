@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <list>
 
+#include "core/model/network/cluster_network.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/volume/volume_history.h"
@@ -236,8 +237,10 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
         " does not answer, and may still run. What its tasks have written since the backup, and still write, "
         "is not in the restored volume. When it returns, it stops them and keeps that data");
   if (!all.policy.command.empty() && homes.in_host_network())
-    warnings.emplace_back(
-        "the task has no network of its group's own, so its clients can connect before the dump is loaded");
+    warnings.emplace_back(model::has_firewall(*s.view.node(node))
+                              ? "the task is in its node's network, so only the TCP ports that its job "
+                                "declares are closed until the dump is loaded"
+                              : "the node has no firewall, so clients can connect before the dump is loaded");
   return warnings;
 }
 
