@@ -25,7 +25,7 @@ using core::model::BackupOutcome;
 using core::model::BackupStage;
 
 constexpr core::Duration kBackupLookEvery = std::chrono::milliseconds(200);
-constexpr int kFirstListingLooks = 50, kUndoingLooks = 30;
+constexpr int kFirstListingLooks = 50;
 
 struct ShownBackups : core::model::VolumeBackups {
   core::Timestamp next;
@@ -274,50 +274,18 @@ core::Status follow_restore(const Call& call, const BackupsOf& volume, const std
   return core::ok_status();
 }
 
-struct NodeStatusStub {
-  std::string id, status;
-  std::string name;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &NodeStatusStub::id);
-    visit("Status", &NodeStatusStub::status);
-    visit("Name", &NodeStatusStub::name);
-  }
-};
-
-// The forced removal of a silent node tries to move its volumes. Such a move is undone once the node is gone.
-bool is_being_moved(const HostVolumeStub& volume, const std::vector<Procedure>& procedures) {
-  return std::ranges::any_of(procedures, [&](const Procedure& one) {
-    return one.kind == core::procedures::Kind::move && one.active() &&
-           std::ranges::count(one.locks, volume.id, &core::procedures::Lock::volume) > 0;
-  });
-}
-
-// After a restore of the servers, a node that has not answered yet may still have its volumes.
 core::Result<std::vector<HostVolumeStub>> lost_volumes(const Call& call) {
   const Api::Parameters scope{{"type", "host"},
                               {"namespace", call.has("namespace") ? call.text("namespace") : "*"}};
   std::vector<HostVolumeStub> lost;
-  std::set<std::string> named;
-  int looks = 0;
+  std::set<std::string> said{""};
   TRY(poll_progress(std::chrono::seconds(1), [&]() -> core::Result<bool> {
-    TRY(const auto nodes, call.read<std::vector<NodeStatusStub>>("Error querying nodes", "/v1/nodes"));
     TRY(lost, call.read<std::vector<HostVolumeStub>>("Error querying volumes", "/v1/volumes", scope));
-    TRY(const auto procedures,
-        call.read<std::vector<Procedure>>("Error querying procedures", "/v1/procedures", {scope.back()}));
-    bool certain = true, moving = false;
-    std::erase_if(lost, [&](const HostVolumeStub& volume) {
-      const auto node = std::ranges::find(nodes, volume.node_id, &NodeStatusStub::id);
-      moving = moving || (node == nodes.end() && is_being_moved(volume, procedures));
-      if (node == nodes.end() || node->status == "down" || node->status == "disconnected") return false;
-      certain = certain && !volume.node_awaited;
-      if (volume.node_awaited && named.insert(node->id).second)
-        call.say("==> Waiting until node " + node->name +
-                 " answers, for 5 minutes at most. If it is lost: nomad cluster remove -force " + node->name);
-      return true;
-    });
-    return certain && (!moving || ++looks >= kUndoingLooks);
+    for (const auto& volume : lost)
+      if (said.insert(volume.awaits).second) call.say("==> Waiting until " + volume.awaits);
+    return std::ranges::all_of(lost, [](const HostVolumeStub& volume) { return volume.awaits.empty(); });
   }));
+  std::erase_if(lost, std::not_fn(&HostVolumeStub::lost));
   return lost;
 }
 

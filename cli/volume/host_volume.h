@@ -19,7 +19,8 @@ struct HostVolumeStub {
   std::string id, name, ns, plugin_id, node_id, node_pool, state;
   std::string move = {};  // its id, while the volume is being copied to another node
   bool has_backups = false;
-  bool node_awaited = false;  // it has not answered since the servers were restored
+  bool lost = false;
+  std::string awaits = {};  // what must happen before that is known
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &HostVolumeStub::id);
@@ -31,7 +32,8 @@ struct HostVolumeStub {
     visit("State", &HostVolumeStub::state);
     visit("MoveID", &HostVolumeStub::move);
     visit("HasBackups", &HostVolumeStub::has_backups);
-    visit("NodeAwaited", &HostVolumeStub::node_awaited);
+    visit("Lost", &HostVolumeStub::lost);
+    visit("Awaits", &HostVolumeStub::awaits);
   }
 };
 

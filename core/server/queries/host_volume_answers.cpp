@@ -10,6 +10,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/volume_move.h"
 
 namespace core::server {
 namespace {
@@ -24,6 +25,28 @@ std::string_view shown_state(const MadeVolume& volume, const model::StateView& v
   const auto node = view.node(volume.node);
   const bool there = node && !node->away() && node->host_volumes.contains(volume.name);
   return there && volume.state == MadeVolumeState::ready ? "ready" : "unavailable";
+}
+
+// After a restore of the servers, a node that has not answered yet may still have its volumes. The forced
+// removal of a silent node tries to move them, which is undone once the node is gone.
+void add_loss(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
+  const auto node = view.node(volume.node);
+  bool moving = false;
+  if (!node)
+    model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
+      const auto target = view.node(move.target);
+      moving |=
+          move.has_volume(volume.id) &&
+          (move.before_switch() || (move.stage == model::MoveStage::undoing && target && !target->away()));
+    });
+  if (moving)
+    out.add("Awaits", "the move of volume " + quoted(volume.name) + " is undone");
+  else if (!node || node->away())
+    out.add("Lost", true);
+  else if (model::is_awaited_after_restore(view, node->id))
+    out.add("Awaits", "node " + node->name +
+                          " answers, for 5 minutes at most. If it is lost: nomad cluster remove -force " +
+                          node->name);
 }
 
 void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& record,
@@ -42,7 +65,7 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
       .add("ModifyTime", volume.modify_time);
   if (!volume.created_by.empty()) out.add("CreatedByJob", volume.created_by);
   if (volume.backup) out.add("HasBackups", true);
-  if (model::is_awaited_after_restore(view, volume.node)) out.add("NodeAwaited", true);
+  add_loss(out, volume, view);
   if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 
