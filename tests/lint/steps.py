@@ -98,7 +98,7 @@ def held_by(files: Iterable[str]) -> set[Machine]:
 
 def instance_in(machine: Machine, path: str) -> bool:
     code = design.read(path).code
-    use = r'(?<![.>]step)\(' if machine.name == 'step' else r'(?:>| \w+ ?[;,({=]|, *\w+>)'
+    use = r'(?<![.>]step)\(' if machine.name == 'step' else r'(?:>|(?:<\w+>)? \w+ ?[;,({=]|, *\w+>)'
     return machine.name in code and re.search(rf'(?<!class )(?<!struct )\b{machine.name}{use}', code) is not None
 
 

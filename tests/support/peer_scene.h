@@ -62,6 +62,7 @@ struct PeerScene {
   }
   void settle() {
     while (const auto change = duty.advance(*view(), now)) {
+      duty.agenda.close_batch()(true, now);
       const bool written = write(*change);
       ASSERT(written);
     }

@@ -75,7 +75,7 @@ MakeStep HostVolumeRole::step() {
     auto closing = std::make_unique<Closing>();
     outlets_.firewall->attach(ports,
                               closing->lifetime.guard([done = outlets.done](const core::Status& closed) {
-                                closed.ok() ? done(std::nullopt) : done(SetupFailure{closed.error()});
+                                closed.ok() ? done(std::nullopt) : done(SetupFailure{closed.error(), true});
                               }));
     return closing;
   };

@@ -68,7 +68,8 @@ TEST_CASE("a node that lives is given time to unmount", "[leader][csi]") {
   w.pass(5min);
   CHECK(w.due() == 1);
   CHECK(w.due() == 0);
-  w.pass(10s);  // the release was lost
+  w.claims.agenda.close_batch()(false, w.now);
+  w.pass(1s);
   CHECK(w.due() == 1);
 }
 

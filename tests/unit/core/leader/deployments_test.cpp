@@ -58,7 +58,11 @@ struct Watched {
     eval.snapshot_index = {index};
     state.put(std::make_shared<const Evaluation>(eval));
   }
-  Deployments::Step after(Duration time) { return machine.advance(state, Instant(time), kStart + time); }
+  Deployments::Step after(Duration time) {
+    auto step = machine.advance(state, Instant(time), kStart + time);
+    machine.agenda.close_batch()(true, Instant(time));
+    return step;
+  }
 
   JobPtr job = JobBuilder("web").group("web", 2).task("server").index(10, 10).share();
   NodePtr node = NodeBuilder(1).share();

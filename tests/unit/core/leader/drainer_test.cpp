@@ -306,6 +306,7 @@ TEST_CASE("what was asked for in vain is asked for again", "[leader][drain]") {
   w.put(node);
   CHECK(w.drainer.advance(w.state, kStart, kWall).migrate.size() == 1);  // lost on its way
   CHECK(w.drainer.advance(w.state, kStart + 1s, kWall + 1s).migrate.empty());
+  w.drainer.agenda.close_batch()(false, kStart + 29s);
   REQUIRE(w.drainer.next_deadline() == kStart + 30s);
   CHECK(w.drainer.advance(w.state, kStart + 30s, kWall + 30s).migrate.size() == 1);
 }

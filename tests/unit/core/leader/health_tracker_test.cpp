@@ -50,6 +50,7 @@ struct Tracked {
       now = std::max(now, *next);
       const auto out =
           tracker.advance(state, now, WallTime{1'700'000'000'000'000'000} + now.time_since_epoch(), problems);
+      tracker.agenda.close_batch()(!lose_them, now);
       entries += !out.records.empty();
       if (!lose_them)
         for (const auto& record : out.records) store(record);

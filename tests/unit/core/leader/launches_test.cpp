@@ -68,6 +68,7 @@ TEST_CASE("a launch that the state does not show is asked for again", "[leader][
   CHECK(c.launches.take_due(c.now, c.wall).size() == 1);
   c.show();  // something else changed
   CHECK(c.launches.take_due(c.now, c.wall).empty());
+  c.launches.agenda.close_batch()(false, c.now);
   c.pass(10s);
   CHECK(c.run() == Times{"12:10:00"});
 }

@@ -110,7 +110,9 @@ TEST_CASE("only a report of this epoch releases a node", "[leader][restore]") {
   CHECK_FALSE(call.advance(*view, begun));
   CHECK(call.next_deadline() == begun + RollCall::kGathering);
   CHECK(call.advance(*view, begun + RollCall::kGathering).value().released.empty());
+  call.agenda.close_batch()(false, begun + RollCall::kGathering);
   CHECK(call.advance(*view, begun + RollCall::kUnreported).value().released == std::vector{s.two->id});
+  call.agenda.close_batch()(false, begun + RollCall::kUnreported);
   call.on_heartbeat(*view, s.one->id, RollScene::kEpoch, begun + 1min);
   CHECK(call.advance(*view, begun + 1min).value().released.size() == 2);
 }

@@ -61,9 +61,10 @@ TEST_CASE("it is too late to renew a lock whose end is being written", "[leader]
   CHECK(door.due() == 1);
   CHECK(door.locks.renew(door.key, door.now).error().code == Errc::conflict);
   CHECK(door.due() == 0);
-  door.now += 5s;
-  CHECK(door.due() == 1);  // in case the first event was refused
-  door.is(kHeld);          // it was, as the holder had written before
+  door.locks.agenda.close_batch()(false, door.now);
+  door.now += 1s;
+  CHECK(door.due() == 1);  // the first event was refused
+  door.is(kHeld);          // as the holder had written before
   CHECK(door.locks.renew(door.key, door.now).ok());
 }
 

@@ -133,6 +133,7 @@ TEST_CASE("of two writes of peers that were decided on the same state, only one 
   PeerScene s;
   s.put(offering(2, 2, "10.224.9.0/24"));
   const auto slow = s.duty.advance(*s.view(), s.now);
+  s.duty.agenda.close_batch()(false, s.now);
   s.put(offering(1, 1, "10.224.9.0/24"));
   const auto repeated = s.duty.advance(*s.view(), s.now + 1min);
   CHECK(s.write(slow.value()));

@@ -75,6 +75,7 @@ struct NamesScene {
   void put(cm::Record record) { apply(cm::RecordChanged{core::server::stored_record(std::move(record))}); }
   void lead() {
     const auto event = addresses.advance(directory, now);
+    addresses.agenda.close_batch()(true, now);
     for (const auto& record : event.records) put(record);
     for (const auto& key : event.removed) apply(cm::RecordRemoved{cluster.snapshot()->record(key)});
   }

@@ -33,6 +33,7 @@ struct Listed {
     int entries = 0;
     for (const auto end = now + time; now < end; now += 250ms) {
       const auto out = tracker.advance(state, now, wall());
+      if (!lose_them) tracker.agenda.close_batch()(false, now);
       entries += !out.records.empty() || !out.removed.empty() ? 1 : 0;
       if (lose_them) continue;
       for (const auto& record : out.records) apply(RecordChanged{server::stored_record(record)});

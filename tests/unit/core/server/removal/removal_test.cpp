@@ -83,8 +83,7 @@ struct RemovalScene {
   }
   std::optional<RemovalStage> next_stage() {
     const auto actions = resume();
-    const auto* event =
-        actions.proposals.empty() ? nullptr : actions.proposals[0].event.get_if<RemovalAdvanced>();
+    const auto* event = actions.proposals.empty() ? nullptr : actions.proposals[0].get_if<RemovalAdvanced>();
     return event != nullptr ? std::optional(event->stage) : std::nullopt;
   }
   std::vector<StrandedKind> kinds(const JobGroups& unplaced = {}) const {
@@ -134,11 +133,11 @@ TEST_CASE("any leader takes the next step of a removal", "[removal]") {
   s.raft.configuration_committed = false;
   CHECK(s.resume().proposals.empty());
   s.raft.configuration_committed = true;
-  CHECK(s.resume().proposals.at(0).event.is<MemberRevoked>());
+  CHECK(s.resume().proposals.at(0).is<MemberRevoked>());
   s.store_member("m1", true);
   CHECK(s.resume().proposals.empty());  // other servers may still accept the certificate
   auto context = s.setting();
-  CHECK(s.duty.advance(s.raft, context, s.now + 2s).proposals.at(0).event.as<RemovalAdvanced>().stage ==
+  CHECK(s.duty.advance(s.raft, context, s.now + 2s).proposals.at(0).as<RemovalAdvanced>().stage ==
         RemovalStage::done);
 
   s.store_removal(RemovalStage::done);

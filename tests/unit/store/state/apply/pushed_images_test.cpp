@@ -51,6 +51,7 @@ struct ImageScene : test::Fed {
     for (int round = 0; round < 5; ++round) {
       now += std::chrono::minutes(1);
       for (const auto& event : upkeep.advance(view(), now)) write(event);
+      upkeep.agenda.close_batch()(true, now);
       for (const auto& image : images_of(view(), "*"))
         for (const auto& copy : image.copies)
           REQUIRE(submit(ReportImage{image.key, "", copy.node, view().node(copy.node)->secret_id}).ok());
