@@ -19,8 +19,9 @@ Fleet::Fleet(World& in, Cluster& servers)
 }
 
 Machine* Fleet::machine_of(const core::NodeId& node) const {
-  for (const auto& machine : machines)
-    if (machine->node.id == node) return machine.get();
+  for (const auto* all : {&machines, &lost})
+    for (const auto& machine : *all)
+      if (machine->node.id == node) return machine.get();
   return nullptr;
 }
 

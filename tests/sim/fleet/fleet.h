@@ -59,6 +59,7 @@ struct Fleet {
   Disks disks;
   Authority authority{*this};
   std::vector<std::unique_ptr<Machine>> machines, clones;
+  std::vector<std::unique_ptr<Machine>> lost;  // they never return
 };
 
 }  // namespace sim::fleet

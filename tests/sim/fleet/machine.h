@@ -104,6 +104,7 @@ struct Machine {
   std::set<std::string> cut_from;  // names of servers
   bool busy = false;               // the operator works on it
   bool kept_off = false;           // only the operator starts its agent
+  bool is_lost = false;            // see Fleet::lost
   // The number of restores when a procedure reported that the machine is not needed. A restore takes that
   // back.
   std::optional<std::uint64_t> retired_in;

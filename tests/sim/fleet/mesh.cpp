@@ -307,6 +307,7 @@ std::string Mesh::check_converged() const {
   if (!used_ || fleet_.observed.level() < core::kLevel4) return "";
   const auto& state = fleet_.observed.state();
   for (const auto& a : sites_) {
+    if (a->machine.is_lost) continue;
     const auto node = state.node(a->machine.node.id);
     const auto peer = core::model::find_peer(state, a->machine.node.id);
     if (!node || !peer || peer->away || !core::model::in_cluster_network(*node))
@@ -314,7 +315,7 @@ std::string Mesh::check_converged() const {
     if (core::model::find_condition(node->conditions, core::model::ConditionKind::unreachable) != nullptr)
       return "network: " + a->machine.name + " says that it cannot reach a node";
     for (const auto& b : sites_) {
-      if (a == b) continue;
+      if (a == b || b->machine.is_lost) continue;
       if (!hosts_.carries(a->host, b->host))
         return "network: " + a->machine.name + " does not reach " + b->machine.name;
       const auto route = a->host.route_mtus.find(b->subnet);

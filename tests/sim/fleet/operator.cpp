@@ -74,6 +74,7 @@ void Operator::act(core::Rng& rng) {
 void Operator::look() {
   if (follows_rotation()) fleet_.require(fleet_.authority.check_trust());
   retire_removed_servers();
+  remove_lost_machines();
   revoke_unused_members();
   for (const auto& machine : fleet_.machines) {
     if (machine->busy) continue;

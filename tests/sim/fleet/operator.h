@@ -51,6 +51,7 @@ class Operator {
   void put_to_work(Machine& machine);
   bool is_locked_out(const Machine& machine) const;
   void retire_removed_servers();
+  void remove_lost_machines();
   void revoke_unused_members();
 
   Fleet& fleet_;

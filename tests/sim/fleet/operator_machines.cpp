@@ -6,6 +6,7 @@
 #include "core/model/node/instance.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/node/removal.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/server/cluster/enrollment.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
@@ -151,6 +152,9 @@ void Operator::remove(Machine& machine, core::Rng& rng) {
     disk.remembered.clear();
     machine.workplaces.clear();
     machine.has_lost_disk = true;
+    // The first three may have servers.
+    machine.is_lost = fleet_.machines.size() > 3 && &machine == fleet_.machines.back().get();
+    if (machine.is_lost) return;
   }
   // A removed server does not join again, so two stay.
   const bool stays = &machine == fleet_.machines[0].get() || &machine == fleet_.machines[1].get();
@@ -231,6 +235,20 @@ void Operator::retire_removed_servers() {
     for (const auto& server : fleet_.cluster.nodes())
       if (removal.stage == core::model::RemovalStage::done && removal.machine.server == server->id())
         fleet_.cluster.retire(*server);
+}
+
+// Again after each restore of a snapshot that has them.
+void Operator::remove_lost_machines() {
+  if (fleet_.machines.back()->is_lost) {
+    fleet_.lost.push_back(std::move(fleet_.machines.back()));
+    fleet_.machines.pop_back();
+  }
+  const auto& state = fleet_.observed.state();
+  for (const auto& machine : fleet_.lost)
+    if (const auto& node = machine->node;
+        (state.node(node.id) || core::model::is_awaited_after_restore(state, node.id)) &&
+        fleet_.world.rng().chance(100))
+      fleet_.submit(core::server::PurgeNode{node.id}, drop_answer);
 }
 
 // They are left by failed joins and by restores, and would hold up a rotation of the CA.

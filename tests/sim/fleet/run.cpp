@@ -51,12 +51,15 @@ Options draw_servers(core::Rng& rng, std::size_t servers) {
 class History {
  public:
   History(std::uint64_t seed, const Setup& setup)
-      : world_(seed), options_(draw_servers(world_.rng(), setup.servers)) {
+      : world_(seed),
+        options_(draw_servers(world_.rng(), setup.servers)),
+        pair_(seed % 2 == 0 ? std::optional(pair_of(seed / 2)) : std::nullopt) {
     world_.set_talking(setup.talk);
   }
 
   Outcome run(const std::vector<Strike>& strikes, core::Duration trouble) {
     set_up();
+    if (pair_ && world_.broken().empty()) seek_pair();
     if (world_.broken().empty()) {
       fleet_.troubled = true;
       archive_.begin_trouble();
@@ -72,7 +75,7 @@ class History {
 
  private:
   void set_up() {
-    if (options_.servers > 1 && world_.rng().chance(400))
+    if (options_.servers > 1 && !pair_ && world_.rng().chance(700))
       for (const auto& server : cluster_.nodes()) server->set_level(core::kLevel3);
     cluster_.start();
     for (auto left = 3 + world_.rng().below(2); left > 0; --left)
@@ -83,6 +86,16 @@ class History {
     archive_.set_up();
     tick();
     settle(kSetUpMost, "the cluster is not set up: ");
+  }
+
+  void seek_pair() {
+    archive_.save();
+    const auto end = world_.now() + kHealingMost;
+    for (auto sought = volumes_.seek_pair(); !sought.empty() && world_.broken().empty();
+         sought = volumes_.seek_pair()) {
+      if (world_.now() >= end) world_.fail("the history does not come to its pair: " + sought);
+      world_.run_until(world_.now() + kTick);
+    }
   }
 
   void tick() {
@@ -154,6 +167,7 @@ class History {
 
   World world_;
   Options options_;
+  std::optional<Pair> pair_;
   Ledger ledger_{world_};
   Cluster cluster_{world_, ledger_, options_};
   Faults faults_{world_, cluster_, options_.faults};
@@ -167,7 +181,7 @@ class History {
   NameChecks names_{fleet_};
   Registrar registrar_{fleet_};
   Images images_{fleet_};
-  VolumeOwner volumes_{fleet_, mishaps_, operator_, archive_};
+  VolumeOwner volumes_{fleet_, mishaps_, operator_, archive_, pair_};
   Ingress ingress_{fleet_};
 };
 

@@ -3,7 +3,6 @@
 
 #include "core/model/stored_record.h"
 #include "core/procedures/adapters.h"
-#include "core/server/procedures/kinds.h"
 #include "core/server/volume_copies/trash.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
 #include "tests/support/host_volume_scene.h"
@@ -13,15 +12,20 @@ namespace sim::fleet {
 using namespace std::chrono_literals;
 using core::server::BackupWish;
 
-VolumeOwner::VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive)
+VolumeOwner::VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive,
+                         std::optional<Pair> pair)
     : fleet_(fleet),
       mishaps_(mishaps),
       operator_(cluster_operator),
       archive_(archive),
-      has_backups_(fleet.world.rng().chance(600)),
+      pair_(pair),
+      has_backups_(pair || fleet.world.rng().chance(300)),
       policy_{.every = 15s, .keep = 2, .to = "/backups"} {
   auto& rng = fleet.world.rng();
-  if (rng.chance(300)) policy_.command = policy_.restore_command = {"sql"};
+  // Only files are switched in place, and only a dump is fed.
+  const bool restores = pair && pair->kind == core::procedures::Kind::restore;
+  if (restores ? pair->stage == "feeding" : rng.chance(300))
+    policy_.command = policy_.restore_command = {"sql"};
   fleet.observed.on_record = std::bind_front(&VolumeOwner::on_record, this);
 }
 
@@ -73,6 +77,7 @@ void VolumeOwner::on_record(const core::model::Record& record, bool removed) {
     nodes = {{procedure->subject_id}};
   fleet_.world.say("the " + procedure->title + " is " + procedure->stage +
                    (nodes.empty() ? "" : " on " + machine_name(nodes.back())) + " " + procedure->error);
+  if (!nodes.empty()) fleet_.world.after(1ms, [=, this] { meet_pair(*procedure, nodes); });
   if (fleet_.troubled && !nodes.empty()) fleet_.world.after(1ms, [=, this] { interfere(*procedure, nodes); });
 }
 
@@ -111,21 +116,20 @@ void VolumeOwner::interfere(const core::procedures::Procedure& procedure,
   if (kind < 22) return archive_.save();
   if (kind < 25) return operator_.restore(rng);
   if (kind < 28) return operator_.take_away(*fleet_.machine_of(node), rng);
-  if (auto cancel = core::server::cancellation(procedure); kind < 32 && cancel.ok())
-    return ask("cancel the " + procedure.title, std::move(*cancel));
-  if (auto* const leader = fleet_.cluster.leader(); kind < 36 && leader != nullptr && leader->alive())
-    leader->cut_power(test::kCrashes[0]);
+  if (kind < 32) return cancel(procedure);
+  if (kind < 36) act(Action::leader_fault, {}, node);
 }
 
 void VolumeOwner::begin_on(const Volume& volume, const core::NodeId& node, core::Rng& rng) {
-  const auto kind = rng.below(volume.backup ? 100 : 40);
-  if (kind < 30 || volume.created_by.empty())
-    return ask("move " + volume.name, core::server::MoveVolume{volume.ns, volume.id, core::make_uuid(rng),
-                                                               node == volume.node ? core::NodeId{} : node});
-  if (kind < 35) return void((deleting_[volume.id] = volume).purge = rng.chance(300));
-  if (kind < 40) return undelete(volume.name, false);
-  if (kind < 50) return register_job(Service::backed);
-  ask(kind < 58 ? BackupWish::backup : BackupWish::restore, volume, node);
+  using enum Action;
+  const auto kind = volume.created_by.empty() ? 0 : rng.below(volume.backup ? 100 : 40);
+  act(kind < 30   ? move
+      : kind < 35 ? deletion
+      : kind < 40 ? undeletion
+      : kind < 50 ? new_policy
+      : kind < 58 ? backup
+                  : restore,
+      volume, node);
 }
 
 void VolumeOwner::undelete(const std::string& name, bool forgotten) {

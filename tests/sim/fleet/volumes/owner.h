@@ -10,16 +10,20 @@
 #include "core/server/volume_copies/survey.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
+#include "tests/sim/fleet/volumes/pairs.h"
 
 namespace sim::fleet {
 
 class VolumeOwner {
  public:
-  VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive);
+  VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive,
+              std::optional<Pair> pair);
 
   // Call every second.
   void look();
   void strike(core::Rng rng);
+  // Call every second: works towards the stage of the pair. Empty once its second action has begun.
+  std::string seek_pair();
   std::string check_converged() const;
 
  private:
@@ -42,9 +46,15 @@ class VolumeOwner {
   void begin_on(const Volume& volume, const core::NodeId& node, core::Rng& rng);
   void undelete(const std::string& name, bool forgotten);
 
+  // pairs.cpp
+  void meet_pair(const core::procedures::Procedure& procedure, const std::vector<core::NodeId>& nodes);
+  void act(Action action, const Volume& volume, const core::NodeId& node);
+  void cancel(const core::procedures::Procedure& procedure);
+
   // owner_repairs.cpp
   void keep_jobs();
   void go_on_deleting();
+  void replace_lost(const Volume& volume);
   void repair(const core::server::Survey& survey);
   void repair_backups(const Volume& volume, const core::model::VolumeBackups& all);
   std::string check_backups(const Volume& volume) const;
@@ -53,6 +63,8 @@ class VolumeOwner {
   Mishaps& mishaps_;
   Operator& operator_;
   Archive& archive_;
+  std::optional<Pair> pair_;      // until it is met
+  std::optional<Volume> paired_;  // its subject
   const bool has_backups_;
   core::model::BackupPolicy policy_;
   std::uint64_t edition_ = 0;

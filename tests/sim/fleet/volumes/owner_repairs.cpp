@@ -28,8 +28,16 @@ void VolumeOwner::look() {
       repair(survey);
   go_on_deleting();
   keep_jobs();
-  for (const auto& volume : all_volumes())
+  for (const auto& volume : all_volumes()) {
     if (const auto* all = backups_of(volume)) repair_backups(volume, *all);
+    if (fleet_.machine_of(volume.node)->is_lost && !state().node(volume.node)) replace_lost(volume);
+  }
+}
+
+void VolumeOwner::replace_lost(const Volume& volume) {
+  const auto kind = fleet_.world.rng().below(100);
+  if (kind < 20 && volume.backup) ask(BackupWish::restore, volume, {core::server::kAnyNode});
+  if (kind >= 97 && !volume.is_held()) deleting_[volume.id] = volume;
 }
 
 void VolumeOwner::keep_jobs() {
@@ -65,7 +73,9 @@ void VolumeOwner::go_on_deleting() {
       ask(BackupWish::cancel, volume);
     else if (fleet_.world.rng().chance(400))
       ask("delete " + volume.name,
-          core::server::ChangeHostVolume{core::server::HostVolumeOperation::remove, volume});
+          core::server::ChangeHostVolume{
+              core::server::HostVolumeOperation::remove, volume,
+              !state().node(core::model::find_made_volume(state(), volume.ns, id)->node)});
   }
 }
 
@@ -82,7 +92,7 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
     return ask("move the other " + other->name,
                core::server::MoveVolume{other->ns, other->id, core::make_uuid(rng), {}});
   const auto& volume = *survey.volume;
-  const bool any_purged = std::ranges::any_of(fleet_.machines, [&](const auto& one) {
+  const bool any_purged = !fleet_.lost.empty() || std::ranges::any_of(fleet_.machines, [&](const auto& one) {
     return fleet_.observed.was_purged(one->node.id) || one->has_lost_disk;
   });
   auto trash = core::server::listed_trash(state());
