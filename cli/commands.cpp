@@ -39,6 +39,7 @@ Commands registry_commands();
 Commands why_commands();
 Commands ingress_certificate_commands();
 Commands ingress_enable_commands();
+Commands ingress_logs_commands();
 Commands ingress_status_commands();
 Commands job_action_commands();
 Commands job_bisect_commands();
@@ -125,6 +126,7 @@ const Commands& commands() {
                              why_commands,
                              ingress_certificate_commands,
                              ingress_enable_commands,
+                             ingress_logs_commands,
                              ingress_status_commands,
                              job_action_commands,
                              job_bisect_commands,

@@ -19,6 +19,7 @@
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/images/depot_role.h"
 #include "agent/client/ingress/order_reporter.h"
+#include "agent/client/ingress/traffic_reporter.h"
 #include "agent/client/logs/forwarding.h"
 #include "agent/client/names/names_role.h"
 #include "agent/client/networks/network_options.h"
@@ -245,6 +246,8 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->make_gauges(config, lent.metrics);
   if (role->task_counters_) role->count_tasks();  // counting starts here
   role->begin(config, logger);
+  role->traffic_reporter_ =
+      std::make_shared<TrafficReporter>(loop, *role->driver_, *role->gateway_, *role->watch_, lent.metrics);
   role->follow_network(config);
   role->forward_logs(config, kept_logs, lent.metrics);
   return role;

@@ -43,6 +43,7 @@ class NamesRole;
 class BackupRole;
 class LogForwarding;
 class OrderReporter;
+class TrafficReporter;
 
 class ClientRole {
  public:
@@ -182,6 +183,7 @@ class ClientRole {
   std::unique_ptr<services::MeshSockets> mesh_;
   std::shared_ptr<NamesRole> names_;
   std::shared_ptr<OrderReporter> order_reporter_;
+  std::shared_ptr<TrafficReporter> traffic_reporter_;
   std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 

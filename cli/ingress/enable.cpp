@@ -27,6 +27,38 @@ core::Status read_program(const Call& call, const char* image, const char* path,
   return core::ok_status();
 }
 
+void read_ranges(const Call& call, const char* flag, std::vector<std::string>& out) {
+  if (call.has(flag)) out.clear();
+  for (const auto& list : call.all(flag))
+    for (const auto range : core::ascii::fields(list, ", \n")) out.emplace_back(range);
+}
+
+// `out` is unset if the servers do not know these settings.
+core::Status read_proxy_settings(const Call& call, std::optional<core::ingress::ProxySettings>& out) {
+  auto proxy = out.value_or(core::ingress::ProxySettings{});
+  proxy.memory_mb = call.number("memory", proxy.memory_mb);
+  proxy.memory_max_mb = call.number("memory-max", std::max(proxy.memory_max_mb, proxy.memory_mb));
+  read_ranges(call, "trusted-proxies", proxy.trusted);
+  read_ranges(call, "proxy-protocol", proxy.proxy_protocol);
+  if (call.given("keep-on-drain")) proxy.outlasts_drain = call.has("keep-on-drain");
+  if (call.has("read-timeout")) {
+    const auto time = core::parse_duration(call.text("read-timeout"));
+    if (!time.ok()) return call.misused("-read-timeout needs a duration such as 5m");
+    proxy.read_timeout = *time;
+  }
+  if (call.has("access-log")) {
+    const auto log = core::from_word<core::ingress::AccessLog>(call.text("access-log"));
+    if (!log) return call.misused("-access-log is paths, queries or off");
+    proxy.access_log = *log;
+  }
+  if (out)
+    out = proxy;
+  else if (proxy != core::ingress::ProxySettings{} || call.has("keep-on-drain"))
+    return core::invalid(
+        "The settings of the proxies need a management token, and release 0.5 on all servers");
+  return core::ok_status();
+}
+
 core::Status read_settings(const Call& call, Settings& out) {
   if (call.has("email") && call.has("no-acme")) return call.misused("Give only one of -email and -no-acme");
   if (call.has("email") || call.has("no-acme")) out.email = call.text("email");
@@ -50,6 +82,7 @@ core::Status read_settings(const Call& call, Settings& out) {
   if (call.has("dns-provider")) out.dns_provider = call.text("dns-provider");
   if (call.has("lego-arg")) out.lego_arguments = call.all("lego-arg");
   std::erase(out.lego_arguments, "");
+  TRY(read_proxy_settings(call, out.proxy));
   return core::ingress::check_settings(out);
 }
 
@@ -76,11 +109,16 @@ core::Result<int> follow_proxies(const Call& call) {
     TRY(report, read_ingress(call));
     const auto waited = call.context.now() - began;
     if (waited < kProxiesSettle) return false;
+    if (report.trying || !report.reverted.empty()) return !report.trying;
     if (report.proxies_ready > 0 && report.proxies_starting == 0) return true;
     const auto health = health_of(call.api, job);
     troubled = health && needs_attention(health->health) && waited > 10 * kProxiesSettle;
     return troubled || waited > kProxiesAwaited;
   }));
+  if (!report.reverted.empty())
+    return core::Error{
+        core::Errc::rejected,
+        "The new settings have failed on the first node, and are taken back: " + report.reverted};
   if (report.proxies_ready > 0)
     call.out("The proxy runs on " + std::to_string(report.proxies_ready) +
              (report.proxies_ready == 1 ? " node." : " nodes."));
@@ -95,6 +133,7 @@ core::Result<int> enable_ingress(Call& call) {
   core::ingress::Report stored;
   TRY(core::decode(reply.body.root(), stored));
   auto settings = call.has("reset") ? Settings{} : stored.settings.value_or(Settings{});
+  if (call.has("reset") && stored.settings && stored.settings->proxy) settings.proxy.emplace();
   TRY(read_settings(call, settings));
   TRY(const auto environment, lego_environment(call));
   TRY(ingress_reply(
@@ -143,6 +182,17 @@ Commands ingress_enable_commands() {
          option("lego-path", "path", "Run this program of the nodes instead of an image of lego."),
          option("driver", "name",
                 "The driver of local programs: raw_exec by default if all nodes have it, otherwise exec."),
+         number("memory", "The MB that each proxy reserves; by default 256."),
+         number("memory-max", "The MB that it may use; by default 2048."),
+         option("trusted-proxies", "ranges",
+                "The addresses of a CDN or load balancer, with commas. Their X-Forwarded headers count."),
+         option("proxy-protocol", "ranges",
+                "The addresses of a load balancer that sends the PROXY protocol."),
+         option("read-timeout", "duration", "The time for a visitor to send a request; by default 1h."),
+         option("access-log", "mode", "What is logged of a URL: paths (the default), queries, or off."),
+         flag("keep-on-drain",
+              "A drain leaves the node's proxy running. The default, unless release 0.4 has enabled the "
+              "ingress."),
          flag("reset", "Begin with the default settings instead of the stored ones."),
          flag("detach", "Do not wait for the proxies.")},
         "Runs Traefik on every node, as the job \"proxy\" in the namespace \"nomad-ingress\". It passes "
@@ -150,7 +200,8 @@ Commands ingress_enable_commands() {
         "to the services that have an ingress block or Traefik's tags. The cluster gets a certificate for "
         "each of "
         "their hosts with lego, and renews it. With -email you accept the CA's terms of service.\n\nRun the "
-        "command again to change settings; those that you do not name stay. Exit code 2: not all proxies are "
+        "command again to change settings; those that you do not name stay. A change is tried on one node, "
+        "and taken back if it fails. Exit code 2: not all proxies are "
         "ready."},
        enable_ingress},
       {{"ingress disable",

@@ -7,6 +7,7 @@
 
 #include "cli/call.h"
 #include "cli/commands.h"
+#include "cli/common/traffic.h"
 #include "cli/moment.h"
 #include "core/base/text/integer.h"
 #include "core/usage/summary.h"
@@ -113,6 +114,18 @@ int tell_of_silent_nodes(const Call& call, const core::usage::Report& report) {
   return report.silent.empty() ? 0 : 2;
 }
 
+void show_route_usage(const Call& call, const core::usage::RouteUsage& route) {
+  std::vector<Row> rows{with_traffic_heads({"Time"})};
+  const auto per_row = route.points.size() / kUsageRowsShown + 1;
+  for (std::size_t first = 0; first < route.points.size(); first += per_row) {
+    core::usage::Traffic sum;
+    for (auto i = first; i < std::min(first + per_row, route.points.size()); ++i)
+      sum.add(route.points[i].traffic);
+    rows.push_back(with_traffic({local_time(route.points[first].time.at)}, sum));
+  }
+  call.out("\n" + route.route.url + "\n" + call.table(std::move(rows), {}, "-"));
+}
+
 core::Result<int> job_usage(Call& call) {
   TRY(auto parameters, usage_parameters(call));
   if (call.has("all-nodes")) parameters.emplace_back("all_nodes", "true");
@@ -133,6 +146,7 @@ core::Result<int> job_usage(Call& call) {
     call.out("");
     show_task_usage(call, task, report.step);
   }
+  for (const auto& route : report.routes) show_route_usage(call, route);
   return tell_of_silent_nodes(call, report);
 }
 

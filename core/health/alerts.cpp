@@ -8,7 +8,9 @@ namespace core::health {
 
 Alert alert_of(const Problem& problem) {
   return {.kind = from_word<AlertKind>(to_word(problem.kind))
-                      .value_or(problem.ns.empty() ? AlertKind::server : AlertKind::backup),
+                      .value_or(problem.kind == ObjectKind::route ? AlertKind::job
+                                : problem.ns.empty()              ? AlertKind::server
+                                                                  : AlertKind::backup),
           .ns = problem.ns,
           .name = problem.name,
           .summary = problem.summary,

@@ -9,9 +9,19 @@
 namespace core::health {
 
 // What a problem is about. The words are also the kinds of alerts and silences.
-enum class ObjectKind : std::uint8_t { job, node, server, backup, certificate, webhook, volume, procedure };
-constexpr std::array<std::string_view, 8> words(ObjectKind) {
-  return {"job", "node", "server", "backup", "certificate", "webhook", "volume", "procedure"};
+enum class ObjectKind : std::uint8_t {
+  job,
+  node,
+  server,
+  backup,
+  certificate,
+  webhook,
+  volume,
+  procedure,
+  route
+};
+constexpr std::array<std::string_view, 9> words(ObjectKind) {
+  return {"job", "node", "server", "backup", "certificate", "webhook", "volume", "procedure", "route"};
 }
 
 // warning: the work is still done. critical: it is not, or data is in danger.
@@ -72,9 +82,17 @@ enum class CauseKind : std::uint8_t {
   volume_missing,
   volume_forked,
   volume_unknown,
-  stuck
+  stuck,
+  // of the ingress and the cluster network
+  ports_blocked,
+  resolver_down,
+  requests_failing,
+  requests_hanging,
+  replica_failing,
+  route_closed,
+  route_unserved
 };
-constexpr std::array<std::string_view, 51> words(CauseKind) {
+constexpr std::array<std::string_view, 58> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -126,9 +144,16 @@ constexpr std::array<std::string_view, 51> words(CauseKind) {
           "volume_missing",
           "volume_forked",
           "volume_unknown",
-          "stuck"};
+          "stuck",
+          "ports_blocked",
+          "resolver_down",
+          "requests_failing",
+          "requests_hanging",
+          "replica_failing",
+          "route_closed",
+          "route_unserved"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::stuck) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::route_unserved) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {
@@ -136,7 +161,7 @@ struct Problem {
   // change. Other objects have one for each cause: "node/NAME/disk_full".
   std::string id = {};
   ObjectKind kind = ObjectKind::job;
-  std::string ns = {}, name = {};  // only jobs, and all about volumes, have a namespace
+  std::string ns = {}, name = {};  // only jobs, routes, and all about volumes, have a namespace
   std::string object_id = {};      // of a node or a server
   Severity severity = Severity::warning;
   CauseKind cause = CauseKind::none;

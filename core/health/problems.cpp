@@ -86,6 +86,10 @@ bool is_critical(const model::JobHealth& job) {
 
 }  // namespace
 
+std::string job_argument(const model::JobKey& job) {
+  return (job.ns == "default" ? "" : "-namespace " + job.ns + " ") + as_shell_word(job.id.text);
+}
+
 Problem job_problem(const model::JobHealth& health, const Cause& cause) {
   const auto& name = health.job_id.text;
   const bool usual = health.ns == "default";
@@ -93,16 +97,15 @@ Problem job_problem(const model::JobHealth& health, const Cause& cause) {
                      : cause.kind == CauseKind::update_paused  ? "its update is paused"
                      : cause.kind == CauseKind::scaled_to_zero ? "scaled to 0"
                                                                : health_text(health);
-  return identified(
-      {.kind = ObjectKind::job,
-       .ns = health.ns,
-       .name = name,
-       .severity = is_critical(health) ? Severity::critical : Severity::warning,
-       .cause = cause.kind,
-       .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
-       .detail = health.reason,
-       .remedy = job_remedy(cause.kind, (usual ? "" : "-namespace " + health.ns + " ") + as_shell_word(name)),
-       .since = health.since});
+  return identified({.kind = ObjectKind::job,
+                     .ns = health.ns,
+                     .name = name,
+                     .severity = is_critical(health) ? Severity::critical : Severity::warning,
+                     .cause = cause.kind,
+                     .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
+                     .detail = health.reason,
+                     .remedy = job_remedy(cause.kind, job_argument({health.ns, health.job_id})),
+                     .since = health.since});
 }
 
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now) {

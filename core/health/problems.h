@@ -16,4 +16,11 @@ model::Record problem_record(const Problem& problem);
 // of jobs and nodes, found anew.
 std::vector<Problem> listed_problems(const model::StateView& view, WallTime now);
 
+// The job as commands take it, with its namespace.
+std::string job_argument(const model::JobKey& job);
+// What the ids of the problems of its routes begin with.
+inline std::string route_problems_of(const model::JobKey& job) {
+  return "route/" + job.ns + "/" + job.id.text + "/";
+}
+
 }  // namespace core::health

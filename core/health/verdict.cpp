@@ -20,6 +20,7 @@
 #include "core/model/job/after.h"
 #include "core/model/job/depends_on.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/model/stored_record.h"
 
 namespace core::health {
 namespace {
@@ -150,6 +151,7 @@ class Judge {
     for (const auto& group : job_.groups) judge_group(group, tallies[group.name]);
     if (!job_.ends()) {
       take(judge_emptiness(view_, job_, allocs, now_));
+      judge_routes();
       return judge_deployment();
     }
     // A batch job is not deployed, and is not meant to have all its instances at any time.
@@ -158,6 +160,18 @@ class Judge {
     if (job_.status == model::JobStatus::dead) out_.health = Health::complete;
     if (std::ranges::none_of(findings_, [](const Finding& one) { return needs_attention(one.health); }))
       out_.ready = out_.wanted = 0;
+  }
+
+  // These are problems of their own, so their causes have no kind.
+  void judge_routes() {
+    if (std::ranges::none_of(job_.groups, [](const auto& group) { return model::asks_for_ingress(group); }))
+      return;
+    view_.each_record_in({model::RecordKind::problem, route_problems_of(key(job_))},
+                         [&](const model::RecordPtr& record) {
+                           if (const auto* problem = model::contents_of<Problem>(*record);
+                               problem != nullptr && problem->name == job_.id.text)
+                             find(Health::degraded, {.text = problem->object_id + ": " + problem->detail});
+                         });
   }
 
   // The allocations that stand for an instance: running ones, and those that ended badly and have no

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
+#include "core/ingress/traefik_files.h"
 
 namespace core::ingress {
 namespace {
@@ -50,45 +51,33 @@ model::Job job_of(std::string id, model::JobType type, const Settings& settings,
   out.ns = model::kIngressNamespace;
   out.type = type;
   out.node_pool = settings.node_pool;
+  if (type == model::JobType::system && settings.proxy_in_force().outlasts_drain)
+    out.meta[model::kOutlastsDrainMeta] = "true";
   group.ephemeral_disk = model::EphemeralDisk{.size_mb = 30};
   out.groups.push_back(std::move(group));
   return out;
 }
-
-constexpr const char* kTraefikSettings = R"(global:
-  checkNewVersion: false
-  sendAnonymousUsage: false
-log:
-  noColor: true
-providers:
-  providersThrottleDuration: 100ms
-  file:
-    directory: '{{ env "NOMAD_SECRETS_DIR" }}/dynamic'
-entryPoints:
-)";
 
 // `ports`: by the names of Traefik's entry points.
 model::TaskGroup traefik_group(const Settings& settings, const std::map<std::string, std::int64_t>& ports,
                                const std::string& routes, std::int64_t memory_mb) {
   model::TaskGroup group;
   group.name = "proxy";
-  std::string text = kTraefikSettings;
+  const auto proxy = settings.proxy_in_force();
   auto& network = group.networks.emplace_back();
-  for (const auto& [name, port] : ports) {
-    network.reserved_ports.push_back({.label = name, .value = port});
-    text += "  " + name + ":\n    address: ':" + std::to_string(port) + "'\n";
-    // By default Traefik ends each upload after a minute.
-    text += "    transport: { respondingTimeouts: { readTimeout: 1h } }\n";
-  }
-  auto task = task_of("traefik", settings.traefik, kTraefikImage,
+  for (const auto& [name, port] : ports) network.reserved_ports.push_back({.label = name, .value = port});
+  auto task = task_of(kProxyTask, settings.traefik, kTraefikImage,
                       {"--configFile=${NOMAD_TASK_DIR}/traefik.yml"}, memory_mb);
   task.resources->cpu = 200;
+  task.resources->memory_max_mb = std::max(proxy.memory_max_mb, memory_mb);
+  task.env["GOMEMLIMIT"] = std::to_string(task.resources->memory_max_mb / 10 * 9) + "MiB";
   task.env["NO_PROXY"] = "*";  // a local program inherits the agent's HTTP_PROXY
   task.kill_timeout = 15s;     // Traefik gives open requests ten seconds
-  task.templates = {task_file("local/traefik.yml", text),
-                    task_file("secrets/dynamic/routes.yml", "{{ " + routes + " }}\n")};
+  task.templates = {task_file("local/traefik.yml", static_config(proxy, ports)),
+                    task_file(kRoutesFile, "{{ " + routes + " }}\n")};
   group.tasks.push_back(std::move(task));
   group.restart_policy = model::RestartPolicy{10, 1min, 2s, model::RestartMode::delay};
+  group.update.emplace().max_parallel = 1;
   return group;
 }
 
@@ -144,11 +133,29 @@ Status check_program(const std::string& name, const Program& program) {
   return Unit{};
 }
 
+Status check_proxy(const ProxySettings& proxy) {
+  constexpr std::int64_t kLeastMb = 64, kMostMb = 1 << 20;
+  if (proxy.memory_mb < kLeastMb || proxy.memory_max_mb < proxy.memory_mb || proxy.memory_max_mb > kMostMb)
+    return invalid("a proxy needs at least 64 MB of memory, and a limit between that and 1 TB");
+  if (proxy.read_timeout < 1s) return invalid("the read timeout must be at least 1s");
+  for (const auto* ranges : {&proxy.trusted, &proxy.proxy_protocol})
+    for (const auto& range : *ranges)
+      if (!model::is_address_range(range))
+        return invalid(quoted(range) + " is not an address or a range like 192.0.2.0/24");
+  return Unit{};
+}
+
 }  // namespace
 
 model::Job proxy_job(const Settings& settings) {
   auto group = traefik_group(settings, {{"web", settings.http_port}, {"websecure", settings.https_port}},
-                             part_call(kRoutesPart), 256);
+                             part_call(kRoutesPart), settings.proxy_in_force().memory_mb);
+  if (settings.proxy) {
+    group.networks[0].dynamic_ports.push_back({.label = kMetricsPort});
+    group.tasks[0].templates[0].data += observing_config(*settings.proxy);
+    group.tasks[0].templates.push_back(task_file("secrets/dynamic/own.yml", own_routes()));
+    group.tasks[0].log_config = model::LogConfig{5, 5};
+  }
   group.tasks[0].templates.push_back(task_file("secrets/dynamic/certificates.yml", certificates_template()));
   auto& service = group.services.emplace_back();
   service.name = kProxyService;
@@ -227,6 +234,7 @@ Status check_settings(const Settings& settings) {
   for (const auto port : {settings.http_port, settings.https_port})
     if (port < 1 || port > model::kPortMax) return invalid(std::to_string(port) + " is not a port number");
   if (settings.http_port == settings.https_port) return invalid("HTTP and HTTPS need different ports");
+  TRY(check_proxy(settings.proxy_in_force()));
   TRY(check_program("Traefik", settings.traefik));
   TRY(check_program("lego", settings.lego));
   const auto email = ascii::split(settings.email, '@');

@@ -15,8 +15,9 @@
 
 namespace core::ingress {
 
-inline constexpr const char *kTraefikImage = "traefik:v3.7.13", *kLegoImage = "goacme/lego:v4.25.2";
+inline constexpr const char *kTraefikImage = "traefik:v3.7.13", *kLegoImage = "goacme/lego:v4.35.2";
 inline constexpr const char *kProxyJob = "proxy", *kProxyService = "proxy", *kLegoTask = "lego";
+inline constexpr const char *kProxyTask = "traefik", *kRoutesFile = "secrets/dynamic/routes.yml";
 inline constexpr std::string_view kTcpJobs = "tcp-", kOrderJobs = "certificate-";
 // Keys of a job's metadata: a digest of the job as the leader has made it, and the host of an order.
 inline constexpr const char *kDigestMeta = "ingress_digest", *kHostMeta = "ingress_host";

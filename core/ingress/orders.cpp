@@ -48,8 +48,9 @@ std::string last_error(const std::string& output) {
 // The address that the CA has tried, as Let's Encrypt ("192.0.2.1: Fetching") or Go ("dial tcp 192.0.2.1:80")
 // names it.
 std::string tried_address(std::string_view detail) {
-  for (const auto word : {detail.substr(0, detail.find(':')), text_after(detail, "dial tcp ", ":")})
-    if (model::ipv4_from_text(word)) return std::string(word);
+  for (const auto word : {detail.substr(0, detail.find(": ")), text_after(detail, "dial tcp ", ":"),
+                          text_after(detail, "dial tcp [", "]")})
+    if (model::is_address_range(std::string(word))) return std::string(word);
   return {};
 }
 
@@ -67,17 +68,27 @@ bool is_address_of(const model::Node& node, const std::string& ip) {
   return false;
 }
 
+// `connected`: the CA has got an answer. Behind NAT a node does not know its public address, and may not
+// reach it.
 std::string where_it_points(const model::StateView& view, const Settings& settings, const std::string& host,
-                            const std::vector<std::string>& addresses) {
+                            const std::vector<std::string>& addresses,
+                            const std::vector<std::string>& reaching_proxy, bool connected) {
   if (addresses.empty()) return host + " does not resolve to any address";
   for (const auto& ip : addresses) {
-    bool known = false;
+    bool known = std::ranges::count(reaching_proxy, ip) > 0;
     view.each_node([&](const model::NodePtr& node) { known = known || is_address_of(*node, ip); });
-    if (!known) return host + " resolves to " + ip + ", which is no node of this cluster";
+    if (!known)
+      return host + " resolves to " + ip + ", which is no node of this cluster" +
+             (ip.find(':') != ip.npos ? ". The CA prefers this AAAA record: correct or remove it" : "") +
+             (connected ? "" : ". If it does lead to a node, open ports 80 and 443 there");
   }
-  return host + " resolves to this cluster, but the challenge was not answered on port 80" +
-         (settings.http_port == 80 ? ""
-                                   : ": the proxies listen on port " + std::to_string(settings.http_port));
+  const auto start = host + " resolves to this cluster, but ";
+  if (settings.http_port != 80)
+    return start + "the challenge was not answered on port 80: the proxies listen on port " +
+           std::to_string(settings.http_port);
+  return start + (connected ? "something else answers on port 80"
+                            : "port 80 of " + addresses.front() +
+                                  " is closed: open it in the firewalls of the machine and of its provider");
 }
 
 // "retry after 2025-01-31 12:00:00 UTC", or with a time of RFC 3339.
@@ -158,7 +169,8 @@ Certificate with_failure(Certificate certificate, const Failure& failure, WallTi
 }
 
 Failure failure_of(const model::StateView& view, const Settings& settings, const std::string& host,
-                   const std::string& output, std::vector<std::string> resolved) {
+                   const std::string& output, std::vector<std::string> resolved,
+                   const std::vector<std::string>& reaching_proxy) {
   const auto line = last_error(output);
   constexpr std::string_view kProblem = "urn:ietf:params:acme:error:";
   const auto type = text_after(line, kProblem, " ,");
@@ -175,7 +187,8 @@ Failure failure_of(const model::StateView& view, const Settings& settings, const
     resolved = {std::move(tried)};
   else if (type == "dns" || (resolved.empty() && type != "connection"))
     return {says};
-  return {where_it_points(view, settings, host, resolved) + "; " + says};
+  return {where_it_points(view, settings, host, resolved, reaching_proxy, type != "connection") + "; " +
+          says};
 }
 
 }  // namespace core::ingress

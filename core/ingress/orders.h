@@ -32,7 +32,9 @@ struct Failure {
 Certificate with_failure(Certificate certificate, const Failure& failure, WallTime now);
 
 // `output`: the end of what lego has printed. `resolved`: the host's addresses, as lego's node sees them.
+// `reaching_proxy`: those of them that lead to a proxy, perhaps through NAT.
 Failure failure_of(const model::StateView& view, const Settings& settings, const std::string& host,
-                   const std::string& output, std::vector<std::string> resolved);
+                   const std::string& output, std::vector<std::string> resolved,
+                   const std::vector<std::string>& reaching_proxy = {});
 
 }  // namespace core::ingress

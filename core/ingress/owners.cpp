@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits/ingress.h"
+#include "core/model/network/cluster_network.h"
 
 namespace core::ingress {
 namespace {
@@ -14,6 +15,28 @@ WithTags tags_while(bool enabled) { return enabled ? WithTags::yes : WithTags::n
 
 std::string over_limit(std::size_t limit, const char* what) {
   return "is over the limit of " + std::to_string(limit) + " " + what;
+}
+
+void add_sharing_warnings(const Claim& claim, const Book& book, std::vector<std::string>& out) {
+  for (const auto& [job, other] : book.claims)
+    for (const auto& entry : claim.entries)
+      if (job.ns == claim.job.ns && job != claim.job &&
+          std::ranges::any_of(other.entries, [&](const Entry& one) {
+            return std::tie(one.host, one.path, one.tcp_port) ==
+                   std::tie(entry.host, entry.path, entry.tcp_port);
+          }))
+        out.push_back("Job " + quoted(job.id.text) + " also serves " + url_of(entry, book.settings.ports()) +
+                      ": the two will share its visitors");
+}
+
+void add_clear_text_warnings(const model::Job& job, const model::StateView& view,
+                             std::vector<std::string>& out) {
+  if (view.node_count() < 2 && !model::ClusterNetwork::of(view).enabled) return;
+  for (const auto& group : job.groups)
+    if (model::asks_for_ingress(group) && (group.networks.empty() || !group.networks.front().in_cluster()))
+      out.push_back("Group " + quoted(group.name) +
+                    " is outside the cluster network: proxies on other nodes send it requests in clear text, "
+                    "and its port is open without the ingress's guards. Use network mode \"cluster\"");
 }
 
 }  // namespace
@@ -124,6 +147,8 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
                  "ingress: " + claim.withheld.begin()->first + " " + claim.withheld.begin()->second};
   for (const auto& fault : claim.faults)
     warnings.push_back("The ingress leaves out what has this tag: " + fault);
+  add_sharing_warnings(claim, book, warnings);
+  add_clear_text_warnings(job, view, warnings);
   if (!book.settings.enabled && !wishes.entries.empty())
     warnings.emplace_back(
         "The job has an ingress block, but the ingress is off. Start it with: nomad ingress enable -email "

@@ -5,124 +5,29 @@
 
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
-#include "core/ingress/backends.h"
-#include "core/ingress/config_tree.h"
-#include "core/ingress/tags.h"
+#include "core/base/text/base64.h"
+#include "core/ingress/route_objects.h"
+#include "core/ingress/router_table.h"
 
 namespace core::ingress {
 namespace {
 
-// Priorities: wildcards of blocks, then all other routers, then challenges.
-constexpr std::int64_t kAboveWildcards = 1000, kHighestOfTags = 1'000'000, kOfChallenges = 3'000'000;
+// Blocks with a wildcard come after all routers whose priority is not negative.
+constexpr std::int64_t kOfWildcards = -999;
 
 // A namespace has no "_", so no two of these names are equal.
 std::string scoped(const char* kind, const std::string& ns, const std::string& name) {
   return kind + ("_" + ns) + "_" + name;
 }
 
-struct Pool {
-  Balancer balancer = {};
-  std::set<std::string> addresses = {};
-  void add(const Instance& instance) {
-    if (const auto address = instance.ready ? address_of(instance, balancer.port) : std::nullopt)
-      addresses.insert(*address);
-  }
-};
-
-// The objects of one job and protocol. Jobs with the same URLs count as one, and share the requests. Of two
-// definitions, the later one counts.
-struct Objects {
-  std::string scope;
-  std::map<std::string, Router> routers;
-  std::map<std::string, Options> middlewares;
-  std::map<std::string, Pool> services, router_pools, registered;
-};
-
-struct BlockRoute {
-  model::Ingress block;
-  Pool pool;
-};
-
-struct NamespaceRoutes {
-  std::map<std::pair<std::string, std::string>, BlockRoute> blocks;  // by host and path
-  std::map<std::string, Objects> http, tcp;                          // by scope
-};
-
-template <class Visit>
-void each_job_service(const model::Job& job, Visit visit) {
-  for (const auto& group : job.groups) {
-    for (const auto& service : group.services) visit(group, service);
-    for (const auto& task : group.tasks)
-      for (const auto& service : task.services) visit(group, service);
-  }
+bool logs_paths(const Settings& settings) {
+  return settings.proxy && settings.proxy->access_log == AccessLog::paths;
 }
 
-template <class Visit>
-void each_block(const model::Job& job, Visit visit) {
-  each_job_service(job, [&](const model::TaskGroup& group, const model::Service& service) {
-    for (const auto& block : service.ingress) visit(group, service, block);
-  });
-}
-
-bool has_its_hosts(const Router& router, const Claim& claim) {
-  return std::ranges::all_of(router.rule.hosts, [&](const auto& host) { return claim.hosts.contains(host); });
-}
-
-// A router comes with the instances that have its tags. If it guards another service, as that of a login may,
-// it must outlast them.
-void close_absent_guards(const model::Service& service, const Claim& claim, Objects& out) {
-  auto tagged = read_tags(service.name, service.tags).http;
-  for (auto& [name, router] : tagged.routers) {
-    router.closed = true;
-    if (!router.middlewares.empty() && !router.service.empty() && !tagged.services.contains(router.service) &&
-        has_its_hosts(router, claim))
-      out.routers.try_emplace(name, router);
-  }
-}
-
-void add_tagged(const TaggedObjects& tagged, const Instance& instance, const Claim& claim, Objects& out) {
-  for (const auto& [name, options] : tagged.middlewares) out.middlewares[name] = options;
-  for (const auto& [name, balancer] : tagged.services) {
-    out.services[name].balancer = balancer;
-    out.services[name].add(instance);
-  }
-  out.registered[ascii::lower(instance.service->service_name)].add(instance);
-  for (const auto& [name, router] : tagged.routers) {
-    if (!has_its_hosts(router, claim)) continue;
-    out.routers[name] = router;
-    if (router.service.empty()) out.router_pools[name].add(instance);
-  }
-}
-
-void collect(const model::StateView& view, const Claim& claim, NamespaceRoutes& out) {
-  const auto job = view.job(claim.job);
-  if (!job) return;
-  const auto instances = instances_of(view, claim.job);
-  each_block(*job, [&](const auto& group, const auto& service, const model::Ingress& block) {
-    if (!claim.hosts.contains(block.host)) return;
-    auto& route = out.blocks.try_emplace({block.host, block.path}, BlockRoute{block, {}}).first->second;
-    for (const auto& instance : instances)
-      if (is_instance_of(instance, group, service)) route.pool.add(instance);
-  });
-  const auto scope = to_hex(digest({to_json(claim.entries)}));
-  const auto objects_in = [&](std::map<std::string, Objects>& all) -> Objects& {
-    all[scope].scope = scope;
-    return all[scope];
-  };
-  const model::ServiceRegistration* last = nullptr;
-  Tagged tagged;
-  for (const auto& instance : instances) {
-    const auto& service = *instance.service;
-    if (!model::enables_traefik(service.tags)) continue;
-    if (last == nullptr || last->tags != service.tags || last->service_name != service.service_name)
-      tagged = read_tags(service.service_name, service.tags);
-    last = &service;
-    add_tagged(tagged.http, instance, claim, objects_in(out.http));
-    add_tagged(tagged.tcp, instance, claim, objects_in(out.tcp));
-  }
-  each_job_service(*job, [&](const model::TaskGroup&, const model::Service& service) {
-    close_absent_guards(service, claim, objects_in(out.http));
-  });
+// Visitors of a load balancer do not see the proxies' ports.
+ProxyPorts public_ports(const Settings& settings) {
+  const auto proxy = settings.proxy_in_force();
+  return proxy.trusted.empty() && proxy.proxy_protocol.empty() ? settings.ports() : ProxyPorts{};
 }
 
 void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, const Pool& pool,
@@ -130,7 +35,7 @@ void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, co
   const bool http = protocol == Protocol::http;
   const auto key = (http ? "http.services." : "tcp.services.") + name + ".loadbalancer.";
   std::vector<std::string> servers;
-  for (const auto& address : pool.addresses)
+  for (const auto& [address, alloc] : pool.addresses)
     servers.push_back((http ? pool.balancer.scheme + "://" : "") + address);
   tree.set_each(key + "servers", http ? "url" : "address", servers);
   tree.set(key + "serverstransport", transport);
@@ -138,69 +43,141 @@ void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, co
 
 class NamespaceWriter {
  public:
-  NamespaceWriter(ConfigTree& tree, const Book& book, const std::string& ns, const NamespaceRoutes& routes)
-      : tree_(tree), book_(book), ns_(ns), routes_(routes) {}
+  NamespaceWriter(ConfigTree& tree, const Book& book, const std::string& ns, const NamespaceRoutes& routes,
+                  Routing& out)
+      : tree_(tree),
+        book_(book),
+        settings_(book.settings.proxy_in_force()),
+        ns_(ns),
+        routes_(routes),
+        out_(out) {}
 
-  void write(const BlockRoute& route) {
-    const auto& block = route.block;
-    const auto name = scoped("block", ns_, to_hex(digest({block.host, "\n", block.path})));
-    auto rule = host_matcher(block.host);
-    if (!block.path.empty()) rule += " && (Path(`" + block.path + "`) || PathPrefix(`" + block.path + "/`))";
-    // As if the rule were written with PathPrefix alone, so that tags for longer paths come first.
-    const auto length = static_cast<std::int64_t>(block.path.size());
-    const auto priority = block.host.starts_with('*')
-                              ? std::min(length + 1, kAboveWildcards)
-                              : priority_of(static_cast<std::int64_t>(host_matcher(block.host).size()) +
-                                            (length > 0 ? length + 18 : 0));
-    std::vector<std::string> middlewares;
-    if (block.strip_path) {
-      tree_.set("http.middlewares." + name + ".stripprefix.prefixes", std::vector{block.path});
-      middlewares.push_back(name);
-    }
-    middlewares.emplace_back("_retry");
-    write_pool(tree_, Protocol::http, name, route.pool);
-    const Written router{rule, priority, name};
-    write_router("http.routers.plain" + name, router, false,
-                 block.https ? std::vector<std::string>{"_https"} : middlewares);
-    if (block.https) write_router("http.routers.secure" + name, router, true, middlewares);
-  }
-
-  void write(Protocol protocol, const Objects& objects) {
-    for (const auto& [name, router] : objects.routers) {
-      std::vector<std::string> middlewares;
-      std::size_t budget = limits::kIngressMiddlewaresMax;
-      std::string service;
-      if (!router.closed && add_middlewares(protocol, objects, router.middlewares, budget, middlewares))
-        service = router.service.empty() ? write_service(protocol, name_in(objects, "router", name),
-                                                         objects.router_pools.at(name))
-                                         : named_service(protocol, objects, router.service);
-      Written written{router.rule.bounded ? router.rule.text : "(" + router.rule.text + ")" + not_foreign(),
-                      priority_of(router.priority), service};
-      if (protocol == Protocol::http) middlewares.emplace_back("_retry");
-      if (!service.empty()) write_tagged(protocol, name_in(objects, "", name), router, written, middlewares);
-      // Without the router its requests would reach one with a shorter rule, which lacks its guards. Traefik
-      // too drops a router, if it rejects a value of a middleware. A service without instances answers 503.
-      if (!service.empty() && router.middlewares.empty()) continue;
-      written.service = write_service(protocol, "_closed", {});
-      written.fallback = !service.empty();
-      write_tagged(protocol, name_in(objects, "closed", name), router, written, {});
+  void write() && {
+    for (const auto& [key, route] : routes_.blocks) add(route);
+    for (const auto& [port, route] : routes_.ports)
+      route_of(route.job, {.tcp_port = port}).instances = route.pool.addresses;
+    for (const auto protocol : {Protocol::http, Protocol::tcp})
+      for (const auto& [scope, objects] : protocol == Protocol::http ? routes_.http : routes_.tcp)
+        for (const auto& [name, router] : objects.routers) add(protocol, objects, name, router);
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      if (rows_[i].service.empty() || rows_[i].has_fallback)
+        write_pool(tree_, rows_[i].protocol, kClosedService, {});
+      std::ranges::move(write_routers(tree_, rows_[i], rows_, settings_),
+                        std::back_inserter(of_rows_[i]->routers));
     }
   }
 
  private:
-  struct Written {
-    std::string rule;
-    std::int64_t priority = 0;
-    std::string service;
-    bool fallback = false;  // comes right after the routers of its priority
+  // The middlewares of a router, with the members of its chains.
+  struct Chain {
+    std::vector<std::string> names = {};
+    std::size_t budget = limits::kIngressMiddlewaresMax;
+    bool guards = false, replaces_path = false;
+    std::string fault = {};
   };
 
-  void write_tagged(Protocol protocol, const std::string& name, const Router& router, const Written& written,
-                    const std::vector<std::string>& middlewares) {
-    const std::string section = protocol == Protocol::http ? "http.routers." : "tcp.routers.";
-    if (router.plain) write_router(section + "plain" + name, written, false, middlewares);
-    if (router.secure) write_router(section + "secure" + name, written, true, middlewares);
-    if (router.passthrough) tree_.set(section + "secure" + name + ".tls.passthrough", "true");
+  Route& route_of(const JobId& job, const Entry& entry) {
+    const auto url = url_of(entry, book_.settings.ports());
+    auto& route = out_.routes[{ns_, job.text, url}];
+    route.urls.insert(url);
+    return route;
+  }
+
+  void add_row(TableRow row, bool secure, Route& route, bool replaces_path = false) {
+    row.secure = secure;
+    if (row.protocol == Protocol::http) row.middlewares.emplace_back("_retry");
+    if (row.protocol == Protocol::http && logs_paths(book_.settings) && !replaces_path)
+      row.middlewares.emplace(row.middlewares.begin(), "_path");
+    rows_.push_back(std::move(row));
+    of_rows_.push_back(&route);
+  }
+
+  void write_middlewares(const model::Ingress& block, TableRow& row) {
+    const auto add = [&](const char* kind) {
+      return "http.middlewares." + row.middlewares.emplace_back(kind + row.name);
+    };
+    if (!block.allow.empty()) {
+      const auto key = add("allow");
+      row.allow_list = row.middlewares.back();
+      for (const char* ending : {"", kFrontedEnding})
+        tree_.set(key + ending + ".ipallowlist.sourcerange", block.allow);
+      tree_.set(key + kFrontedEnding + ".ipallowlist.ipstrategy.excludedips", settings_.trusted);
+    }
+    if (!block.basic_auth.empty()) {
+      const auto key = add("password");
+      tree_.set(key + ".basicauth.users", block.basic_auth);
+      tree_.set(key + ".basicauth.removeheader", "true");
+    }
+    if (!block.redirect.empty()) {
+      const auto key = add("redirect") + ".redirectregex.";
+      tree_.set(key + "regex", "^[a-z]+://[^/]*");
+      tree_.set(key + "replacement",
+                url_of({.host = block.redirect, .https = block.https}, public_ports(book_.settings)));
+      tree_.set(key + "permanent", "true");
+    }
+    if (block.strip_path) tree_.set(add("") + ".stripprefix.prefixes", std::vector{block.path});
+  }
+
+  void add(const BlockRoute& asked) {
+    const auto& block = asked.block;
+    const auto name = scoped("block", ns_, to_hex(digest({block.host, "\n", block.path})));
+    TableRow row{.name = name,
+                 .rule = {host_matcher(block.host), {block.host}, true, block.path},
+                 .of_block = true,
+                 .guarded = block.is_guarded(),
+                 .service = name,
+                 .has_fallback = block.is_guarded()};
+    // As if the rule were written with PathPrefix alone, so that tags for longer paths come first.
+    const auto length = std::ssize(block.path);
+    row.priority = block.host.starts_with('*') ? std::min<std::int64_t>(kOfWildcards + length, 0)
+                                               : std::ssize(row.rule.text) + (length > 0 ? length + 18 : 0);
+    if (length > 0) row.rule.text += " && (Path(`" + block.path + "`) || PathPrefix(`" + block.path + "/`))";
+    write_middlewares(block, row);
+    write_pool(tree_, Protocol::http, name, {{.scheme = block.grpc ? "h2c" : "http"}, asked.pool.addresses});
+    auto& route = route_of(asked.job, {block.host, block.path, block.https});
+    route.instances = asked.pool.addresses;
+    route.redirects = !block.redirect.empty();
+    if (block.https) add_row(row, true, route);
+    if (block.https) row.middlewares.emplace(row.middlewares.begin(), "_https");
+    add_row(std::move(row), false, route);
+  }
+
+  void add(Protocol protocol, const Objects& objects, const std::string& name, const Router& router) {
+    const auto& hosts = router.rule.hosts;
+    auto& route =
+        route_of(objects.job, {hosts.empty() ? "*" : *hosts.begin(), router.rule.path, router.secure});
+    for (const auto& host : hosts)
+      route.urls.insert(url_of({host, router.rule.path, router.secure}, book_.settings.ports()));
+    Chain chain;
+    const bool absent = objects.absent.contains(name);
+    if (router.closed)
+      chain.fault = "one of its tags is not accepted";
+    else
+      add_middlewares(protocol, objects, router.middlewares, chain);
+    TableRow row{.name = name_in(objects, "", name),
+                 .protocol = protocol,
+                 .rule = router.rule,
+                 .priority = router.priority,
+                 .passthrough = router.passthrough,
+                 .guarded = chain.guards || !chain.fault.empty(),
+                 .middlewares = chain.names,
+                 .has_fallback = !chain.names.empty()};
+    if (!row.rule.bounded) row.rule.text = "(" + row.rule.text + ")" + not_foreign();
+    const auto* pool = absent                   ? nullptr
+                       : router.service.empty() ? &objects.router_pools.at(name)
+                                                : find_service(protocol, objects, router.service).second;
+    if (absent) chain.fault = "the service that defines it has no instance";
+    if (chain.fault.empty() && pool == nullptr)
+      chain.fault = "no running job defines its service " + quoted(router.service);
+    if (chain.fault.empty()) {
+      row.service = router.service.empty() ? write_service(protocol, name_in(objects, "router", name), *pool)
+                                           : named_service(protocol, objects, router.service);
+      route.instances.insert(pool->addresses.begin(), pool->addresses.end());
+    } else {
+      route.closed = "router " + quoted(name) + ": " + chain.fault;
+    }
+    if (router.plain) add_row(row, false, route, chain.replaces_path);
+    if (router.secure) add_row(row, true, route, chain.replaces_path);
   }
 
   std::string name_in(const Objects& objects, const char* kind, const std::string& name) const {
@@ -226,20 +203,6 @@ class NamespaceWriter {
     if (in == nullptr) return {};
     const auto& pool = (in->services.contains(name) ? in->services : in->registered).at(name);
     return {in, pool.balancer.port < 0 ? nullptr : &pool};
-  }
-
-  static std::int64_t priority_of(std::int64_t asked) {
-    return kAboveWildcards + std::clamp<std::int64_t>(asked, 1 - kAboveWildcards, kHighestOfTags);
-  }
-
-  void write_router(const std::string& key, const Written& router, bool secure,
-                    const std::vector<std::string>& middlewares) {
-    tree_.set(key + ".rule", router.rule);
-    tree_.set(key + ".priority", std::to_string(2 * router.priority - (router.fallback ? 1 : 0)));
-    tree_.set(key + ".service", router.service);
-    tree_.set(key + ".entrypoints", std::vector<std::string>{secure ? "websecure" : "web"});
-    tree_.set(key + ".middlewares", middlewares);
-    if (secure) tree_.switch_on(key + ".tls");
   }
 
   const std::string& not_foreign() {
@@ -282,7 +245,7 @@ class NamespaceWriter {
     if (name.ends_with(kDomain)) name.resize(name.size() - kDomain.size());
     const auto* pool = find_service(Protocol::http, objects, name).second;
     if (pool == nullptr || pool->addresses.empty()) return {};
-    return std::string(kPlain) + *pool->addresses.begin() + url.substr(path);
+    return std::string(kPlain) + pool->addresses.begin()->first + url.substr(path);
   }
 
   bool write_middleware(Protocol protocol, const Objects& objects, const std::string& name, Options options) {
@@ -300,31 +263,38 @@ class NamespaceWriter {
     return true;
   }
 
-  // Chains are replaced by their members, since they may nest without bound. False if one is missing.
-  bool add_middlewares(Protocol protocol, const Objects& objects, const std::vector<std::string>& names,
-                       std::size_t& budget, std::vector<std::string>& out) {
+  // Chains are replaced by their members, since they may nest without bound.
+  void add_middlewares(Protocol protocol, const Objects& objects, const std::vector<std::string>& names,
+                       Chain& out) {
     for (const auto& name : names) {
+      const auto fail = [&](const char* why) { out.fault = "its middleware " + quoted(name) + why; };
+      if (!out.fault.empty()) return;
       const auto* in =
           definer(protocol, objects, [&](const Objects& one) { return one.middlewares.contains(name); });
-      if (in == nullptr || budget == 0) return false;
-      --budget;
+      if (in == nullptr) return fail(" is defined by no running job");
+      if (out.budget-- == 0) return fail(" is over the limit of middlewares");
       const auto& options = in->middlewares.at(name);
-      if (options.empty()) return false;  // one of its tags is not accepted
+      if (options.empty()) return fail(" has a tag that is not accepted");
       if (const auto chain = options.find("chain.middlewares");
           chain != options.end() && options.size() == 1) {
-        if (!add_middlewares(protocol, *in, chain->second.values, budget, out)) return false;
+        add_middlewares(protocol, *in, chain->second.values, out);
         continue;
       }
-      out.push_back(name_in(*in, "tag", name));
-      if (!write_middleware(protocol, *in, out.back(), options)) return false;
+      out.guards |= may_guard(options);
+      out.replaces_path |= options.begin()->first.starts_with("replacepath");
+      if (!write_middleware(protocol, *in, out.names.emplace_back(name_in(*in, "tag", name)), options))
+        return fail(" names a service that has no ready instance");
     }
-    return true;
   }
 
   ConfigTree& tree_;
   const Book& book_;
+  ProxySettings settings_;
   const std::string& ns_;
   const NamespaceRoutes& routes_;
+  Routing& out_;
+  std::vector<TableRow> rows_;
+  std::vector<Route*> of_rows_;
   std::optional<std::string> not_foreign_;
 };
 
@@ -336,60 +306,76 @@ void write_shared(ConfigTree& tree, const Settings& settings) {
   tree.set("http.serverstransports._usual.maxidleconnsperhost", "200");
   tree.set("tcp.serverstransports._usual.dialtimeout", "5s");
   tree.set("http.middlewares._https.redirectscheme.scheme", "https");
-  tree.set("http.middlewares._https.redirectscheme.port", std::to_string(settings.https_port));
+  tree.set("http.middlewares._https.redirectscheme.port", std::to_string(public_ports(settings).https));
   tree.set("http.middlewares._https.redirectscheme.permanent", "true");
+  // Traefik logs a path only with its query. This changes nothing, and puts the path alone into
+  // X-Replaced-Path.
+  if (!logs_paths(settings)) return;
+  tree.set("http.middlewares._path.replacepathregex.regex", "^/");
+  tree.set("http.middlewares._path.replacepathregex.replacement", "/");
 }
 
-// Whichever proxy gets the CA's request passes it to the one lego.
+// Whichever proxy gets the CA's request passes it to the one lego. A CDN may have redirected it to HTTPS.
 void write_challenges(ConfigTree& tree, const model::StateView& view, const Book& book) {
   if (!book.settings.dns_provider.empty()) return;
   for (const auto& [host, certificate] : book.ordered) {
     if (!certificate.order) continue;
-    const auto addresses = challenge_addresses(view, certificate.order->job);
-    if (addresses.empty()) continue;
-    const auto name = "_challenge_" + to_hex(digest({host})), key = "http.routers." + name;
-    write_pool(tree, Protocol::http, name, {.addresses = {addresses.begin(), addresses.end()}});
-    tree.set(key + ".rule", host_matcher(host) + " && PathPrefix(`/.well-known/acme-challenge/`)");
-    tree.set(key + ".priority", std::to_string(kOfChallenges));
-    tree.set(key + ".service", name);
-    tree.set(key + ".entrypoints", std::vector<std::string>{"web"});
-    tree.set(key + ".middlewares", std::vector<std::string>{"_retry"});
+    Pool pool;
+    for (const auto& address : challenge_addresses(view, certificate.order->job)) pool.addresses[address];
+    if (pool.addresses.empty()) continue;
+    const auto name = "_challenge_" + to_hex(digest({host}));
+    write_pool(tree, Protocol::http, name, pool);
+    for (const std::string entry : {"web", "websecure"}) {
+      const auto key = "http.routers." + name + entry;
+      tree.set(key + ".rule", host_matcher(host) + " && PathPrefix(`/.well-known/acme-challenge/`)");
+      tree.set(key + ".priority", std::to_string(kOwnPriority));
+      tree.set(key + ".service", name);
+      tree.set(key + ".entrypoints", std::vector{entry});
+      tree.set(key + ".middlewares", std::vector<std::string>{"_retry"});
+      if (entry != "web") tree.switch_on(key + ".tls");
+    }
   }
 }
 
 }  // namespace
 
-std::string http_proxy_config(const model::StateView& view, const Book& book) {
+Routing routing_of(const model::StateView& view, const Book& book) {
   std::map<std::string, NamespaceRoutes> all;
-  for (const auto& [job, claim] : book.claims) collect(view, claim, all[job.ns]);
+  for (const auto& [job, claim] : book.claims) all[job.ns].add(view, claim);
   ConfigTree tree;
   write_shared(tree, book.settings);
   write_challenges(tree, view, book);
-  for (const auto& [ns, routes] : all) {
-    NamespaceWriter writer(tree, book, ns, routes);
-    for (const auto& [key, route] : routes.blocks) writer.write(route);
-    for (const auto& [scope, objects] : routes.http) writer.write(Protocol::http, objects);
-    for (const auto& [scope, objects] : routes.tcp) writer.write(Protocol::tcp, objects);
-  }
-  return tree.text();
+  Routing out;
+  for (const auto& [ns, routes] : all) NamespaceWriter(tree, book, ns, routes, out).write();
+  out.config = tree.text();
+  return out;
+}
+
+// In base64, because Traefik executes the file as a template.
+std::string routes_file(const Routing& routing) {
+  RouterIndex index;
+  for (const auto& [key, route] : routing.routes)
+    for (const auto& router : route.routers) index[router] = key;
+  return "#" + to_base64(to_json(index)) + "\n" + routing.config;
+}
+
+Result<RouterIndex> read_router_index(std::string_view file) {
+  const auto text = file.starts_with('#') ? from_base64(file.substr(1, file.find('\n') - 1)) : std::nullopt;
+  if (!text) return invalid("the routes have no index");
+  return *text == "null" ? RouterIndex{} : from_json<RouterIndex>(*text, {.bytes = text->size()});
 }
 
 std::string tcp_proxy_config(const model::StateView& view, const Book& book, std::int64_t port) {
-  Pool pool;
-  for (const auto& [key, claim] : book.claims) {
-    const auto job =
-        std::count(claim.tcp_ports.begin(), claim.tcp_ports.end(), port) > 0 ? view.job(key) : nullptr;
-    if (!job) continue;
-    const auto instances = instances_of(view, key);
-    each_block(*job, [&](const auto& group, const auto& service, const model::Ingress& block) {
-      for (const auto& instance : instances)
-        if (block.tcp_port == port && is_instance_of(instance, group, service)) pool.add(instance);
-    });
-  }
+  NamespaceRoutes routes;
+  for (const auto& [key, claim] : book.claims)
+    if (std::ranges::count(claim.tcp_ports, port) > 0) routes.add(view, claim);
+  const auto& [job, block, pool] = routes.ports[port];
   ConfigTree tree;
   tree.set("tcp.serverstransports._usual.dialtimeout", "5s");
   tree.set("tcp.routers.port.rule", "HostSNI(`*`)");
   tree.set("tcp.routers.port.service", "port");
+  tree.set("tcp.middlewares.allow.ipallowlist.sourcerange", block.allow);
+  if (block.is_guarded()) tree.set("tcp.routers.port.middlewares", std::vector<std::string>{"allow"});
   write_pool(tree, Protocol::tcp, "port", pool);
   return tree.text();
 }

@@ -8,11 +8,30 @@
 #include <string>
 
 #include "core/ingress/records.h"
+#include "core/usage/traffic.h"
 
 namespace core::ingress {
 
-// Both are JSON that Traefik's file provider reads as YAML.
-std::string http_proxy_config(const model::StateView& view, const Book& book);
+// What the proxies do with the requests for a URL.
+struct Route {
+  std::set<std::string> urls = {};  // a router may have several hosts
+  std::vector<std::string> routers = {};
+  std::map<std::string, model::AllocPtr> instances = {};  // the ready ones, by address
+  std::string closed = {};                                // why it answers 503
+  bool redirects = false;                                 // so it needs no instance
+};
+struct Routing {
+  std::string config;  // for HTTP and HTTPS
+  std::map<usage::RouteKey, Route> routes;
+};
+Routing routing_of(const model::StateView& view, const Book& book);
+
+// The first line of a proxy's file of routes is a comment for its agent, with the route of each router.
+using RouterIndex = std::map<std::string, usage::RouteKey>;
+std::string routes_file(const Routing& routing);
+Result<RouterIndex> read_router_index(std::string_view file);
+
+// This and Routing::config are JSON that Traefik's file provider reads as YAML.
 std::string tcp_proxy_config(const model::StateView& view, const Book& book, std::int64_t port);
 
 // The paths of the variables with the certificates that the proxies serve, separated by spaces.

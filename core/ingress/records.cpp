@@ -55,6 +55,9 @@ model::RecordKey certificate_key(const std::string& name, bool own) {
 }
 
 model::Record record_of(const Settings& settings) { return as_record(kSettingsRecord, settings); }
+model::Record record_of(const SettingsTrial& trial) {
+  return as_record(SettingsTrial::kPlace.key(""), trial);
+}
 model::Record record_of(const Claim& claim) { return as_record(claim_key(claim.job), claim); }
 model::Record record_of(const Certificate& certificate) {
   return as_record(certificate_key(certificate.name, certificate.own), certificate);
@@ -70,6 +73,7 @@ bool is_ingress_record(const model::Record& record) {
 
 std::any contents_of_record(const model::Record& record) {
   if (record.name == kSettingsRecord.name) return as_contents<Settings>(record);
+  if (record.name == SettingsTrial::kPlace.prefix) return as_contents<SettingsTrial>(record);
   if (record.name.starts_with(kClaimRecords)) return as_contents<Claim>(record);
   return is_certificate_record(record) ? as_contents<Certificate>(record) : std::any();
 }
@@ -83,6 +87,11 @@ model::VariableKey environment_variable() { return variable_at("acme/environment
 
 Settings settings_of(const model::StateView& view) {
   return readable<Settings>(view.record(kSettingsRecord).get()).value_or(Settings{});
+}
+ProxySettings next_proxy_settings(const model::StateView& view) {
+  const auto settings = settings_of(view);
+  const bool was_enabled = settings.proxy || view.variable(account_variable());
+  return was_enabled ? settings.proxy_in_force() : ProxySettings{};
 }
 std::optional<Claim> find_claim(const model::StateView& view, const model::JobKey& job) {
   return readable<Claim>(view.record(claim_key(job)).get());

@@ -35,6 +35,29 @@ struct Program {
   friend bool operator==(const Program&, const Program&) = default;
 };
 
+enum class AccessLog { paths, queries, off };
+constexpr std::array<std::string_view, 3> words(AccessLog) { return {"paths", "queries", "off"}; }
+
+struct ProxySettings {
+  std::int64_t memory_mb = 256, memory_max_mb = 2048;  // reserved, and the limit
+  Duration read_timeout = 1h;                          // for a request with its body
+  std::vector<std::string> trusted = {};               // ranges whose X-Forwarded headers count
+  std::vector<std::string> proxy_protocol = {};        // ranges whose PROXY headers count
+  AccessLog access_log = AccessLog::paths;
+  bool outlasts_drain = true;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("MemoryMB", &ProxySettings::memory_mb);
+    visit("MemoryMaxMB", &ProxySettings::memory_max_mb);
+    visit("ReadTimeout", &ProxySettings::read_timeout);
+    visit("TrustedProxies", &ProxySettings::trusted);
+    visit("ProxyProtocol", &ProxySettings::proxy_protocol);
+    visit("AccessLog", &ProxySettings::access_log);
+    visit("OutlastsDrain", &ProxySettings::outlasts_drain);
+  }
+  friend bool operator==(const ProxySettings&, const ProxySettings&) = default;
+};
+
 struct Settings {
   bool enabled = false;
   std::int64_t http_port = 80, https_port = 443;
@@ -45,6 +68,8 @@ struct Settings {
   std::string authority = {};     // PEM: who signs the certificate of the directory; empty: the usual CAs
   std::string dns_provider = {};  // empty: HTTP challenges
   std::vector<std::string> lego_arguments = {};
+  // Unset in the state: the ingress was last enabled below kLevel5. Unset in a request: it stays.
+  std::optional<ProxySettings> proxy = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Settings::enabled);
@@ -58,9 +83,27 @@ struct Settings {
     visit("ACMECA", &Settings::authority);
     visit("DNSProvider", &Settings::dns_provider);
     visit("LegoArguments", &Settings::lego_arguments);
+    visit("Proxy", &Settings::proxy, kLevel5, kOmittedIfUnused);
   }
   friend bool operator==(const Settings&, const Settings&) = default;
   ProxyPorts ports() const { return {http_port, https_port}; }
+  ProxySettings proxy_in_force() const { return proxy.value_or(ProxySettings{.outlasts_drain = false}); }
+};
+
+// A change of the settings that is being tried on one proxy, or was taken back.
+struct SettingsTrial {
+  static constexpr model::RecordPlace kPlace{.prefix = "ingress/trial"};
+  Settings before = {};
+  model::Job proxy = {};  // as it was
+  Timestamp began = {};
+  std::string failure = {};  // empty: the trial is under way
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Before", &SettingsTrial::before);
+    visit("Proxy", &SettingsTrial::proxy);
+    visit("Began", &SettingsTrial::began);
+    visit("Failure", &SettingsTrial::failure);
+  }
 };
 
 // The hosts and ports that one job has got. Each belongs to one namespace (owners.h).
@@ -144,6 +187,7 @@ model::RecordKey claim_key(const model::JobKey& job);
 model::RecordKey certificate_key(const std::string& name, bool own);
 model::Record record_of(const Settings& settings);
 model::Record record_of(const Claim& claim);
+model::Record record_of(const SettingsTrial& trial);
 model::Record record_of(const Certificate& certificate);
 model::Record next_revision(const model::StateView& view);
 bool is_ingress_record(const model::Record& record);
@@ -159,6 +203,8 @@ inline constexpr const char *kChainItem = "chain", *kKeyItem = "key";
 
 // Records that cannot be read count as missing.
 Settings settings_of(const model::StateView& view);
+// What an `ingress enable` without options for the proxies would set.
+ProxySettings next_proxy_settings(const model::StateView& view);
 std::optional<Claim> find_claim(const model::StateView& view, const model::JobKey& job);
 std::optional<Certificate> find_certificate(const model::StateView& view, const std::string& name, bool own);
 

@@ -3,8 +3,12 @@
 
 #include "core/base/limits/ingress.h"
 #include "core/ingress/backends.h"
+#include "core/ingress/jobs.h"
 #include "core/ingress/orders.h"
 #include "core/ingress/owners.h"
+#include "core/ingress/traffic/problems.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/stored_record.h"
 
 namespace core::ingress {
 namespace {
@@ -56,10 +60,28 @@ std::string trouble_of(const Book& book, const Claim& claim, const Entry& entry,
                                      : "no certificate: " + certificate.failure;
 }
 
-JobReport job_report(const Book& book, const Claim& claim, WallTime now) {
+bool has_proxy(const model::StateView& view, const Entry& entry) {
+  bool runs = false;
+  view.each_brief_of(
+      job_key(entry.tcp_port == 0 ? kProxyJob : std::string(kTcpJobs) + std::to_string(entry.tcp_port)),
+      [&](const model::AllocBrief& alloc) { runs |= alloc.client_status == model::ClientStatus::running; });
+  return runs;
+}
+
+// `routing`: null leaves out what is usual for a job that is starting.
+JobReport job_report(const model::StateView& view, const Book& book, const Routing* routing,
+                     const Claim& claim, WallTime now) {
   JobReport out{.ns = claim.job.ns, .job = claim.job.id.text, .faults = claim.faults};
-  for (const auto& entry : claim.entries)
-    out.urls.push_back({url_of(entry, book.settings.ports()), trouble_of(book, claim, entry, now)});
+  for (const auto& entry : claim.entries) {
+    auto& [url, trouble] = out.urls.emplace_back(
+        UrlReport{url_of(entry, book.settings.ports()), trouble_of(book, claim, entry, now)});
+    if (routing == nullptr || !book.settings.enabled ||
+        claim.withheld.contains(entry.tcp_port != 0 ? port_name(entry.tcp_port) : entry.host))
+      continue;
+    const auto more =
+        has_proxy(view, entry) ? route_trouble(view, *routing, {out.ns, out.job, url}) : "no proxy runs";
+    trouble = more + (more.empty() || trouble.empty() ? "" : "; ") + trouble;
+  }
   return out;
 }
 
@@ -111,7 +133,13 @@ Report report_of(const model::StateView& view, WallTime now) {
   const auto book = Book::of(view);
   const auto proxies = proxies_of(view);
   Report out{book.settings.enabled, book.settings, proxies.ready.size(), proxies.starting};
-  for (const auto& [job, claim] : book.claims) out.jobs.push_back(job_report(book, claim, now));
+  if (const auto* trial = view.get<SettingsTrial>(""))
+    out.trying = trial->failure.empty(), out.reverted = trial->failure;
+  out.measured = book.settings.proxy.has_value();
+  if (model::cluster_level(view) >= kLevel5) out.settings->proxy = next_proxy_settings(view);
+  const auto routing = routing_of(view, book);
+  for (const auto& [job, claim] : book.claims)
+    out.jobs.push_back(job_report(view, book, &routing, claim, now));
   auto hosts = book.wanted();
   for (const auto& [host, one] : book.ordered)
     if (one.issued) hosts.emplace(host, "");
@@ -129,7 +157,11 @@ JobReport report_of(const model::StateView& view, const model::JobKey& job, Wall
   const auto wishes = present_wishes(view, job, settings_of(view).enabled);
   if (!wishes) return {.ns = job.ns, .job = job.id.text};
   const auto book = Book::of(view);
-  return job_report(book, Owners(book).grant(job, *wishes), now);
+  const auto* judged = model::stored_health(view, job);
+  const bool settled = judged != nullptr && judged->health != model::Health::deploying &&
+                       judged->job_modify_index == view.job(job)->job_modify_index;
+  const auto routing = settled ? routing_of(view, book) : Routing{};
+  return job_report(view, book, settled ? &routing : nullptr, Owners(book).grant(job, *wishes), now);
 }
 
 std::vector<health::Suspicion> problems_of(const model::StateView& view, WallTime now) {

@@ -65,6 +65,9 @@ struct Report {
   std::uint64_t proxies_ready = 0, proxies_starting = 0;
   std::vector<JobReport> jobs = {};
   std::vector<CertificateReport> certificates = {};
+  bool trying = false;        // a change of the settings, on one node
+  std::string reverted = {};  // why the last one was taken back
+  bool measured = false;      // the proxies count and log their requests
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Report::enabled);
@@ -73,6 +76,9 @@ struct Report {
     visit("ProxiesStarting", &Report::proxies_starting);
     visit("Jobs", &Report::jobs);
     visit("Certificates", &Report::certificates);
+    visit("Trying", &Report::trying);
+    visit("Reverted", &Report::reverted);
+    visit("Measured", &Report::measured);
   }
 };
 

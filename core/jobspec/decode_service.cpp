@@ -233,6 +233,13 @@ void read_service(BodyReader& in, std::vector<model::Service>& out) {
     block.attribute("strip_path", ingress.strip_path);
     block.attribute("https", ingress.https);
     block.attribute("tcp_port", ingress.tcp_port);
+    block.attribute("allow", ingress.allow);
+    block.attribute("basic_auth", ingress.basic_auth);
+    block.attribute("redirect", ingress.redirect);
+    block.attribute("grpc", ingress.grpc);
+    for (const auto& [name, list] : {std::pair{"allow", &ingress.allow}, {"basic_auth", &ingress.basic_auth}})
+      if (block.has(name) && list->empty())
+        block.error(name, std::string(name) + " must not be empty: it would admit everybody");
   });
   in.block("identity", [&](BodyReader& block) { service.identity = read_identity(block); });
   read_later(in, "Service");

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/model/alloc/hand_over.h"
+#include "core/model/node/removal.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/volume_move.h"
 
@@ -19,6 +20,15 @@ const model::TaskGroup* placed_group(const model::Allocation& alloc) {
 
 bool is_of_system_job(const model::Allocation& alloc) {
   return alloc.job && !alloc.job->ends() && alloc.job->everywhere(alloc.task_group);
+}
+
+// DNS still points at a node that is only drained.
+bool outlasts_drain(const model::Allocation& alloc, const model::StateView& view) {
+  const auto job = alloc.ns == model::kIngressNamespace ? view.job(alloc.job_key()) : nullptr;
+  return job && job->meta.contains(model::kOutlastsDrainMeta) &&
+         std::ranges::none_of(model::removals_of(view), [&](const model::Removal& one) {
+           return one.active() && one.machine.node == alloc.node_id;
+         });
 }
 
 std::set<std::string> plugins_in(const model::Allocation& alloc) {
@@ -94,7 +104,7 @@ DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool
       const auto data = model::hand_over_of(*alloc, view);
       if (data == model::HandOver::copying) rest.copying.push_back(alloc);
       if (data == model::HandOver::unplaced) rest.unplaced.push_back(alloc);
-    } else if (node.drain->ignore_system_jobs && is_of_system_job(*alloc)) {
+    } else if (is_of_system_job(*alloc) && (node.drain->ignore_system_jobs || outlasts_drain(*alloc, view))) {
       staying.insert(alloc->id);
       add_needs(*alloc, view, needs.for_good);
     } else {

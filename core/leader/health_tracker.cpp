@@ -66,6 +66,10 @@ void HealthTracker::on_change(const model::Change& change, Instant now) {
     if (health::lacks_firewall(*one->node) ? unwalled_.insert(id).second : unwalled_.erase(id) > 0)
       dirty_nodes_.insert(id);
   }
+  if (const auto* record = model::record_in(change))
+    if (const auto* problem = model::contents_of<health::Problem>(*record);
+        problem != nullptr && problem->kind == health::ObjectKind::route)
+      touch(problem->ns, {problem->name}, now);
   const auto* health = health_in(fact);
   if (health == nullptr) return;
   agenda.erase({health->ns, health->job_id});

@@ -2,7 +2,9 @@
 // Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
 #include <algorithm>
 
+#include "core/ingress/jobs.h"
 #include "core/ingress/report.h"
+#include "core/ingress/traffic/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/procedures/stuck.h"
@@ -15,7 +17,7 @@ namespace {
 
 using ProblemPart = leader::ProblemTracker::Part;
 
-constexpr Duration kServerLooksApart = 1s, kQuietLooksApart = 1min;
+constexpr Duration kServerLooksApart = 1s, kRouteLooksApart = 3s, kQuietLooksApart = 1min;
 // A dismissed server may stay in the configuration for a moment, if another change is under way.
 constexpr Duration kDismissalLasts = 30s;
 
@@ -77,6 +79,14 @@ void look_at_volumes(State& s) {
                             s.wall);
 }
 
+void look_at_routes(State& s) {
+  const bool watchful = model::cluster_level(*s.view) >= kLevel5 && ingress::settings_of(*s.view).enabled;
+  s.duties->problems.report(ProblemPart::routes,
+                            watchful ? ingress::route_problems(*s.view, s.duties->traffic, s.now, s.wall)
+                                     : std::vector<health::Suspicion>(),
+                            watchful ? kRouteLooksApart : kQuietLooksApart, s.now, s.wall);
+}
+
 }  // namespace
 
 model::RecordsChanged find_problems(State& s) {
@@ -84,7 +94,17 @@ model::RecordsChanged find_problems(State& s) {
   if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
   if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
   if (duties.problems.is_due(ProblemPart::volumes, s.now)) look_at_volumes(s);
+  if (duties.problems.is_due(ProblemPart::routes, s.now)) look_at_routes(s);
   return duties.problems.advance(*s.view, s.now, s.wall);
+}
+
+Status on_traffic(State& s, const ReportTraffic& report) {
+  TRY(authenticated(report.node, report.secret_id, setting(s)));
+  const auto allocs = s.view->pick_on(report.node, model::is_live);
+  if (std::ranges::count(allocs, ingress::job_key(ingress::kProxyJob), &model::Allocation::job_key) == 0)
+    return Error{Errc::denied, "this node runs no proxy"};
+  for (const auto& sample : report.routes) s.duties->traffic.note(sample, s.now);
+  return ok_status();
 }
 
 void on_dismissed(State& s, const ServerDismissed& input) {

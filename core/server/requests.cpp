@@ -79,6 +79,11 @@ struct Take {
     on_barrier(s, {request.ticket}, out);
   }
 
+  void operator()(ReportTraffic& command) const {
+    const auto taken = on_traffic(s, command);
+    out.replies.push_back({request.ticket, taken.ok() ? Result<Answer>(Answer{}) : taken.error()});
+  }
+
   void operator()(TakeTurn& command) const {
     const auto fail = [this](Error error) { out.replies.push_back({request.ticket, std::move(error)}); };
     const auto context = setting(s);

@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "core/ingress/traffic/judge.h"
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
 #include "core/leader/deployments.h"
@@ -74,6 +75,7 @@ struct Duties {
   ProcedureRunner procedures = {};
   BackupSchedule volume_backups = {};
   IngressDuty ingress = {};
+  ingress::TrafficJudge traffic = {};
   Subnets subnets = {};
   Adopter adopter = {};
   std::optional<Instant> rebalance_at = {};
@@ -167,6 +169,7 @@ std::optional<Instant> next_hand_out(const State& s);
 // finding_problems.cpp
 // Judges the nodes and servers that are due, and returns what has changed.
 model::RecordsChanged find_problems(State& s);
+Status on_traffic(State& s, const ReportTraffic& report);
 void on_dismissed(State& s, const ServerDismissed& input);
 void on_certificate(State& s, CertificateRead input);
 

@@ -126,6 +126,8 @@ bool is_plausible(const Report& report, const Report& range) {
            is_figure(static_cast<double>(fit.reserved.cpu)) &&
            is_figure(static_cast<double>(fit.reserved.memory_mb));
   }
+  for (const auto& route : report.routes)
+    for (const auto& point : route.points) good = good && range.from <= point.time && point.time <= range.to;
   for (const auto& node : report.nodes) good = good && lie_in(node.points, range);
   return good;
 }

@@ -10,6 +10,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/time.h"
+#include "core/usage/traffic.h"
 
 namespace core::usage {
 
@@ -159,7 +160,8 @@ struct Report {
   std::vector<TaskUsage> tasks;  // ordered by namespace, job, group and task
   std::vector<NodeUsage> nodes;
   std::vector<SilentNode> silent;
-  std::uint64_t not_asked = 0;  // nodes of a large cluster that are not known to have run the job
+  std::uint64_t not_asked = 0;          // nodes of a large cluster that are not known to have run the job
+  std::vector<RouteUsage> routes = {};  // of the ingress
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("From", &Report::from);
@@ -169,6 +171,7 @@ struct Report {
     visit("Nodes", &Report::nodes);
     visit("NoAnswer", &Report::silent);
     visit("NotAsked", &Report::not_asked);
+    visit("Routes", &Report::routes);
   }
 };
 

@@ -29,6 +29,7 @@ struct Question {
   std::string ns = "*", job = {}, alloc = {};
   bool machine_points = true;
   std::set<SeriesKey> running = {};
+  bool only_routes = false;
 };
 
 class Summary {

@@ -2,6 +2,7 @@
 #include "store/usage/usage_db.h"
 
 #include <utility>
+#include "store/usage/traffic_table.h"
 
 namespace store::usage {
 namespace {
@@ -67,6 +68,7 @@ core::Status thin(Connection& db, WallTime now, int percent) {
     TRY(db.run("DELETE FROM samples WHERE tier = ?1 AND time < ?2", tier, oldest));
     TRY(db.run("DELETE FROM samples WHERE tier = ?1 AND time > ?2", tier,
                seconds_of(now + core::limits::kUsageKept)));
+    TRY(thin_traffic(db, tier, oldest, seconds_of(now + core::limits::kUsageKept)));
   }
   TRY(db.run("DELETE FROM series WHERE last_time < ?1", oldest));
   return core::ok_status();
@@ -133,6 +135,7 @@ core::Status UsageDb::open() {
   } else if (version != kUsageVersion) {
     return core::Error{core::Errc::corrupt, path_ + ": unknown schema version " + std::to_string(version)};
   }
+  TRY(create_traffic_table(db));
   db_.emplace(std::move(db));
   return core::ok_status();
 }
@@ -178,7 +181,16 @@ core::Status UsageDb::write(const std::vector<core::usage::Sample>& samples, Wal
 }
 
 core::Result<core::usage::Report> UsageDb::read(const core::usage::Question& question) {
-  return with_file([&] { return read_report(*db_, question); });
+  return with_file([&]() -> core::Result<core::usage::Report> {
+    TRY(auto report,
+        question.only_routes ? core::usage::empty_report(question.range) : read_report(*db_, question));
+    TRY(report.routes, read_traffic(*db_, question));
+    return report;
+  });
+}
+
+core::Status UsageDb::write_traffic(const std::vector<core::usage::RouteUsage>& routes) {
+  return with_file([&] { return add_traffic(*db_, routes); });
 }
 
 }  // namespace store::usage

@@ -23,6 +23,8 @@ class UsageDb {
   // Adds the samples to their rows of all tiers. Removes the rows that are too old at `now`, and the oldest
   // of the others if the file would grow too large.
   core::Status write(const std::vector<core::usage::Sample>& samples, core::WallTime now);
+  // The same for the points of routes.
+  core::Status write_traffic(const std::vector<core::usage::RouteUsage>& routes);
   core::Result<core::usage::Report> read(const core::usage::Question& question);
   // Why the file was replaced since the last call; empty if it was not.
   std::optional<core::Error> take_loss() { return std::exchange(loss_, std::nullopt); }

@@ -1,34 +1,21 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/ingress/order_reporter.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
+#include "agent/client/ingress/file_end.h"
 #include "agent/client/paths/beneath.h"
-#include "core/base/text/utf8.h"
 #include "core/ingress/jobs.h"
+#include "core/ingress/traefik_files.h"
 
 namespace agent::client {
 namespace {
 
 using core::server::ReportOrder;
 
-// The end of a file, which the task may have replaced by anything. Empty if it cannot be read.
-std::string end_of_file(int root, const std::string& path, std::size_t bytes) {
-  const auto file = paths::open_file(root, path, O_RDONLY);
-  const auto size = file.ok() ? ::lseek(file->number(), 0, SEEK_END) : -1;
-  if (size <= 0) return {};
-  std::string out(std::min(bytes, static_cast<std::size_t>(size)), '\0');
-  const auto got = ::pread(file->number(), out.data(), out.size(), size - static_cast<off_t>(out.size()));
-  out.resize(got < 0 ? 0 : static_cast<std::size_t>(got));
-  return core::utf8::repaired(out);
-}
-
 // Blocks. `report.output` stays if lego has printed nothing.
 core::Result<ReportOrder> with_files(ReportOrder report, const std::string& directory) {
   TRY(const auto root, paths::open_root(directory));
   const auto read = [&](const std::string& path, std::size_t bytes) {
-    return end_of_file(root.number(), path, bytes);
+    return end_of_file(root.number(), path, bytes).text;
   };
   report.files.chain = read(core::ingress::lego_file(report.host, ".crt"), core::limits::kVariableBytesMax);
   report.files.key = read(core::ingress::lego_file(report.host, ".key"), core::limits::kVariableBytesMax);
@@ -99,8 +86,24 @@ void OrderReporter::resolve(core::CallId call, ReportOrder report) {
                          auto whole = report;
                          if (found.ok())
                            for (const auto& address : *found) whole.resolved.push_back(address.ip);
-                         send(call, std::move(whole));
+                         probe(call, std::move(whole), 0);
                        });
+}
+
+void OrderReporter::probe(core::CallId call, ReportOrder report, std::size_t next) {
+  constexpr std::size_t kProbed = 8;
+  const auto tls = net::tls::Context::of_client({.skip_verify = true});
+  if (!tls.ok() || next >= std::min(report.resolved.size(), kProbed)) return send(call, std::move(report));
+  client_.send({report.resolved[next], 443},
+               {.target = core::ingress::kHealthPath,
+                .tls = *tls,
+                .timeout = std::chrono::seconds(2),
+                .body_bytes_max = 16},
+               [this, call, report, next](const core::Result<net::http::Response>& answer) mutable {
+                 if (answer.ok() && answer->status == 200 && answer->body.text() == "OK")
+                   report.reaching_proxy.push_back(report.resolved[next]);
+                 probe(call, std::move(report), next + 1);
+               });
 }
 
 void OrderReporter::send(core::CallId call, ReportOrder report) {

@@ -7,6 +7,7 @@
 #include "agent/client/node_driver.h"
 #include "agent/gateway.h"
 #include "core/client/ingress/order_reports.h"
+#include "net/http/client/client.h"
 #include "net/uv/addresses/resolver.h"
 
 namespace agent::client {
@@ -22,12 +23,14 @@ class OrderReporter {
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
   void read(core::CallId call, const core::AllocId& id);
   void resolve(core::CallId call, core::server::ReportOrder report);
+  void probe(core::CallId call, core::server::ReportOrder report, std::size_t next);
   void send(core::CallId call, core::server::ReportOrder report);
 
   net::uv::Loop& loop_;
   NodeDriver& node_;
   Gateway& servers_;
   std::map<core::CallId, net::uv::Resolve> lookups_;
+  net::http::Client client_{loop_};
   net::uv::StepDriver<Reports> reports_;
   net::uv::Lifetime lifetime_;
 };

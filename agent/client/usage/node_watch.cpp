@@ -210,7 +210,13 @@ void NodeWatch::publish() {
 void NodeWatch::flush() {
   flushed_at_ = loop_.now();
   auto samples = recorder_.take();
-  if (!own_disk_full_) log_.write(std::move(samples));
+  auto routes = std::exchange(routes_, {});
+  if (!own_disk_full_) log_.write(std::move(samples), std::move(routes));
+}
+
+void NodeWatch::record(const core::usage::RouteSample& sample) {
+  const auto time = core::usage::interval_of(loop_.wall(), core::usage::kTiers.front().interval);
+  if (sample.traffic.requests > 0) merge_route(routes_, {sample.route, {}, {{{time}, sample.traffic}}});
 }
 
 core::model::Amount NodeWatch::allocated() const {

@@ -28,6 +28,7 @@ class NodeWatch {
 
   // From the answer to a registration or a heartbeat.
   void hear(const core::client::ServersSay& servers);
+  void record(const core::usage::RouteSample& sample);
   // Fills in the question's `running`. The answer includes the last reading.
   void ask(core::usage::Question question, net::uv::Done<core::usage::Report> done);
   // What the allocations that have not ended reserve.
@@ -53,6 +54,7 @@ class NodeWatch {
   core::client::TaskWatch tasks_;
   core::watch::MachineWatch machine_;
   core::usage::Recorder recorder_;
+  std::vector<core::usage::RouteUsage> routes_;  // not written yet
   UsageLog log_;
   net::uv::Worker reader_;
   net::uv::Timer timer_;

@@ -20,12 +20,14 @@ UsageLog::UsageLog(net::uv::Loop& loop, const std::string& directory, core::Logg
       file_(std::make_shared<File>(directory)),
       disk_(loop, {.name = "usage-db"}) {}
 
-void UsageLog::write(std::vector<core::usage::Sample> samples) {
+void UsageLog::write(std::vector<core::usage::Sample> samples, std::vector<core::usage::RouteUsage> routes) {
   using Loss = std::optional<core::Error>;
-  if (samples.empty()) return;
+  if (samples.empty() && routes.empty()) return;
   (void)disk_.submit(
-      [file = file_, samples = std::move(samples), now = loop_.wall()]() -> core::Result<Loss> {
+      [file = file_, samples = std::move(samples), routes = std::move(routes),
+       now = loop_.wall()]() -> core::Result<Loss> {
         TRY(file->db.write(samples, now));
+        if (!routes.empty()) TRY(file->db.write_traffic(routes));
         return file->db.take_loss();
       },
       lifetime_.guard([this](const core::Result<Loss>& written) {

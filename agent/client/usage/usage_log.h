@@ -18,7 +18,7 @@ class UsageLog {
  public:
   UsageLog(net::uv::Loop& loop, const std::string& directory, core::Logger logger);
 
-  void write(std::vector<core::usage::Sample> samples);
+  void write(std::vector<core::usage::Sample> samples, std::vector<core::usage::RouteUsage> routes);
   // Sees all that was written before.
   void read(core::usage::Question question, net::uv::Done<core::usage::Report> done);
 

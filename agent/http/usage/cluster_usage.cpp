@@ -45,12 +45,13 @@ core::Result<usage::Report> report_in(const core::Result<Response>& answer, cons
 class UsageRound {
  public:
   // `job`: empty for the whole cluster.
-  UsageRound(const Call& call, const usage::Range& range, std::string job, bool all_nodes)
+  UsageRound(const Call& call, const usage::Range& range, std::string job, bool all_nodes, bool only_routes)
       : call_(call),
         loop_(call.api().streams.loop),
         ns_(call.ns() == "*" && !job.empty() ? "default" : call.ns()),
         job_(std::move(job)),
         all_nodes_(all_nodes),
+        only_routes_(only_routes),
         report_(usage::empty_report(range)),
         give_up_at_(loop_.now() + core::limits::kUsageRoundMax),
         client_(loop_) {}
@@ -108,7 +109,7 @@ class UsageRound {
     return "/v1/client/usage?points=false&node_id=" + core::percent_encode(node.id) +
            "&namespace=" + core::percent_encode(ns_) + "&job=" + core::percent_encode(job_) +
            "&since=" + core::format_rfc3339(report_.from.at) +
-           "&until=" + core::format_rfc3339(report_.to.at);
+           "&until=" + core::format_rfc3339(report_.to.at) + (only_routes_ ? "&only_routes=true" : "");
   }
 
   void ask(const UsageSource& node) {
@@ -145,6 +146,9 @@ class UsageRound {
       auto& same = tasks_[{task.ns, task.job, task.group, task.task}];
       usage::merge_task(same, std::move(task));
     }
+    for (const auto& one : answer.routes)
+      if ((ns_ == "*" || one.route.ns == ns_) && (job_.empty() || one.route.job == job_))
+        merge_route(report_.routes, one);
     for (auto& machine : answer.nodes) {
       machine.id = node.id;
       machine.name = node.name;
@@ -176,7 +180,7 @@ class UsageRound {
   Call call_;
   net::uv::Loop& loop_;
   std::string ns_, job_;
-  bool all_nodes_, job_known_ = false;
+  bool all_nodes_, only_routes_, job_known_ = false;
   std::map<std::string, std::string> job_nodes_;
   usage::Report report_;
   // Each has one task. Inserting thousands into the report's ordered list would hold up the loop for seconds.
@@ -192,6 +196,7 @@ class UsageRound {
 core::Status begin_usage_round(const Call& call, std::string job) {
   TRY(const auto range, usage_range(call));
   TRY(const bool all_nodes, bool_parameter(call.request(), "all_nodes", false));
+  TRY(const bool only_routes, bool_parameter(call.request(), "only_routes", false));
   if (job.empty() && hands_over_token(call))
     return core::invalid(
         "the usage of the cluster can be read once all servers run release 0.4: before that, each node "
@@ -199,7 +204,7 @@ core::Status begin_usage_round(const Call& call, std::string job) {
   if (call.api().streams.crowded())
     return core::Error{core::Errc::busy,
                        "this agent has reached its limit of open streaming connections; try again later"};
-  const auto round = std::make_shared<UsageRound>(call, range, std::move(job), all_nodes);
+  const auto round = std::make_shared<UsageRound>(call, range, std::move(job), all_nodes, only_routes);
   call.api().streams.keep(round);
   round->begin();
   return core::ok_status();

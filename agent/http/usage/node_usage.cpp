@@ -47,6 +47,7 @@ core::Result<core::usage::Range> usage_range(const Call& call) {
 
 void keep_readable(core::usage::Report& report, const Asker& asker) {
   std::erase_if(report.tasks, [&](const auto& task) { return !may(asker, Right::read_job, task.ns); });
+  std::erase_if(report.routes, [&](const auto& one) { return !may(asker, Right::read_job, one.route.ns); });
   if (!may(asker, Right::node_read, "")) report.nodes.clear();
 }
 
@@ -54,6 +55,7 @@ core::Status node_usage(const Call& asked) {
   core::usage::Question question;
   TRY(question.range, usage_range(asked));
   TRY(question.machine_points, bool_parameter(asked.request(), "points", true));
+  TRY(question.only_routes, bool_parameter(asked.request(), "only_routes", false));
   question.ns = asked.ns();
   question.job = asked.request().query.get("job").value_or("");
   with_node(asked, [question](const Call& call, OwnNode& own) {

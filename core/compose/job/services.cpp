@@ -121,6 +121,14 @@ void draft_tags(Draft& draft, Service& service, ServedPorts& ports) {
   service.group.block.time("shutdown_delay", kTagsShutdownDelay);
 }
 
+// A single text counts as a list of one.
+Texts guard_list(const Node& node) {
+  Texts out;
+  if (node.children.empty() && !node.text.empty()) out.push_back(node.text);
+  for (const auto& child : node.children) out.push_back(child.text);
+  return out;
+}
+
 void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPorts& ports) {
   Block block("ingress");
   std::int64_t port = 0;
@@ -134,14 +142,17 @@ void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPort
       port = number;
     else if (key == "tcp_port")
       block.number(key, number);
-    else if (key == "host" || key == "path")
-      block.text(key, key == "host" ? ascii::lower(member.text) : member.text);
-    else if ((key == "https" || key == "strip_path") && (member.text == "true" || member.text == "false"))
+    else if (key == "host" || key == "path" || key == "redirect")
+      block.text(key, key == "path" ? member.text : ascii::lower(member.text));
+    else if (const auto list = guard_list(member); (key == "allow" || key == "basic_auth") && !list.empty())
+      block.list(key, list);
+    else if ((key == "https" || key == "strip_path" || key == "grpc") &&
+             (member.text == "true" || member.text == "false"))
       block.expression(key, member.text);
     else
       draft.refuse(asked, quoted(key) +
                               " is unknown or has a wrong value; the keys are host, port, path, strip_path, "
-                              "https and tcp_port");
+                              "https, allow, basic_auth, redirect, grpc and tcp_port");
   }
   if (port == 0) port = usual_port(draft, service, asked, "name another with `port`");
   ports[port].ingresses.push_back(std::move(block));

@@ -34,6 +34,8 @@ ProblemTracker::Subject ProblemTracker::subject_of(const Problem& problem) {
     case health::ObjectKind::volume:
     case health::ObjectKind::procedure:
       return {Part::volumes, ""};
+    case health::ObjectKind::route:
+      return {Part::routes, ""};
     case health::ObjectKind::certificate:
       return {Part::certificates, ""};
     case health::ObjectKind::webhook:

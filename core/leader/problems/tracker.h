@@ -32,7 +32,7 @@ class ProblemTracker {
   void on_change(const model::Change& change, Instant now, WallTime wall);
 
   // The parts of the list that others find. Each report replaces the last of its part.
-  enum class Part : std::uint8_t { jobs, nodes, servers, certificates, webhooks, volumes };
+  enum class Part : std::uint8_t { jobs, nodes, servers, certificates, webhooks, volumes, routes };
   void report(const model::JobKey& job, std::optional<health::Problem> problem, Instant now, WallTime wall);
   void note_all_seen(Part part) { unseen_.erase(part); }
   bool is_due(Part part, Instant now) const;

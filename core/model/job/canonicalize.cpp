@@ -162,6 +162,7 @@ void canonicalize_services(std::vector<Service>& services, const Job& job, const
     for (auto& check : service.checks) default_to(check.name, "service: \"" + service.name + "\" check");
     for (auto& block : service.ingress) {
       block.host = ascii::lower(block.host);
+      block.redirect = ascii::lower(block.redirect);
       while (block.path.ends_with('/')) block.path.pop_back();
     }
   }

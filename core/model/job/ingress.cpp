@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include <arpa/inet.h>
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 
 namespace core::model {
@@ -63,6 +65,15 @@ bool is_ingress_host(std::string_view host) {
   const auto labels = ascii::split(host.substr(wildcard ? 2 : 0), '.');
   return host.size() <= kNameBytes && (!wildcard || labels.size() >= 2) &&
          std::all_of(labels.begin(), labels.end(), is_host_label);
+}
+
+bool is_address_range(const std::string& text) {
+  if (text.find_first_not_of("0123456789abcdefABCDEF:./") != text.npos) return false;
+  const auto slash = text.find('/');
+  const bool v6 = text.find(':') != text.npos;
+  in6_addr address{};
+  if (::inet_pton(v6 ? AF_INET6 : AF_INET, text.substr(0, slash).c_str(), &address) != 1) return false;
+  return slash == text.npos || parse_integer<int>(text.substr(slash + 1)).value_or(129) <= (v6 ? 128 : 32);
 }
 
 }  // namespace core::model

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 
 namespace core::model {
@@ -17,11 +18,15 @@ struct Service;
 struct TaskGroup;
 
 struct Ingress {
-  std::string host = {};      // "shop.example.com" or "*.example.com", in lower case
-  std::string path = {};      // only this path and those below it; empty: all
-  bool strip_path = false;    // the service gets the request without `path`
-  bool https = true;          // false: plain HTTP, and no certificate
-  std::int64_t tcp_port = 0;  // instead of all the above: connections to this port of every proxy
+  std::string host = {};                // "shop.example.com" or "*.example.com", in lower case
+  std::string path = {};                // only this path and those below it; empty: all
+  bool strip_path = false;              // the service gets the request without `path`
+  bool https = true;                    // false: plain HTTP, and no certificate
+  std::int64_t tcp_port = 0;            // instead of all the others: connections to this port of every proxy
+  std::vector<std::string> allow = {};  // addresses and ranges of visitors; empty: all
+  std::vector<std::string> basic_auth = {};  // "NAME:HASH", as htpasswd writes them
+  std::string redirect = {};                 // the host to which visitors are sent instead
+  bool grpc = false;                         // the service speaks HTTP/2 without TLS
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Host", &Ingress::host);
@@ -29,7 +34,12 @@ struct Ingress {
     visit("StripPath", &Ingress::strip_path);
     visit("HTTPS", &Ingress::https);
     visit("TCPPort", &Ingress::tcp_port);
+    visit("Allow", &Ingress::allow, kLevel5, kOmittedIfUnused);
+    visit("BasicAuth", &Ingress::basic_auth, kLevel5, kOmittedIfUnused);
+    visit("Redirect", &Ingress::redirect, kLevel5, kOmittedIfUnused);
+    visit("GRPC", &Ingress::grpc, kLevel5, kOmittedIfUnused);
   }
+  bool is_guarded() const { return !allow.empty() || !basic_auth.empty(); }
   friend bool operator==(const Ingress&, const Ingress&) = default;
 };
 
@@ -37,6 +47,8 @@ struct Ingress {
 inline constexpr std::string_view kIngressNamespace = "nomad-ingress";
 // A key in the metadata of each registered instance of a service that has an `ingress` block.
 inline constexpr const char* kIngressMeta = "nomad_ingress";
+// A key in the metadata of a proxy's job: a drain leaves its allocations running.
+inline constexpr const char* kOutlastsDrainMeta = "ingress_outlasts_drain";
 
 // Whether one of the tags is "traefik.enable=true".
 bool enables_traefik(const std::vector<std::string>& tags);
@@ -49,5 +61,7 @@ std::vector<std::string> ingress_ports(const Service& service);
 
 // A DNS name in lower case. Its first label may be "*" if at least two others follow.
 bool is_ingress_host(std::string_view host);
+// "192.0.2.7", "192.0.2.0/24" or "2001:db8::/32".
+bool is_address_range(const std::string& text);
 
 }  // namespace core::model

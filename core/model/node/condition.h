@@ -32,12 +32,16 @@ enum class ConditionKind : std::uint8_t {
   clock_wrong,      // a node's against the leader's; a server's against most servers'
   firewall,         // the node's firewall rules cannot be applied
   cluster_network,  // the node cannot take part in it
-  unreachable       // in the cluster network; subject: the ids of some nodes, with commas
+  unreachable,      // in the cluster network; subject: the ids of some nodes, with commas
+  // Of a machine, from kLevel5 on.
+  ports_blocked,  // its own firewall closes ports of the ingress; subject: the ports
+  resolver        // the name server to which it forwards the queries of tasks does not answer
 };
-constexpr std::array<std::string_view, 14> words(ConditionKind) {
-  return {"oom_kills",       "cpu_throttled", "process_stopped", "template_missing", "template_source",
-          "template_failed", "vault_token",   "port_closed",     "disk_full",        "inodes_full",
-          "clock_wrong",     "firewall",      "cluster_network", "unreachable"};
+constexpr std::array<std::string_view, 16> words(ConditionKind) {
+  return {"oom_kills",       "cpu_throttled",   "process_stopped", "template_missing",
+          "template_source", "template_failed", "vault_token",     "port_closed",
+          "disk_full",       "inodes_full",     "clock_wrong",     "firewall",
+          "cluster_network", "unreachable",     "ports_blocked",   "resolver"};
 }
 
 struct Condition {

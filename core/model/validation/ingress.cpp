@@ -3,6 +3,7 @@
 #include <set>
 #include <tuple>
 
+#include <algorithm>
 #include "core/base/text/integer.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
@@ -16,12 +17,39 @@ bool is_ingress_path(std::string_view path) {
   return path.starts_with('/') && path.find_first_not_of(kLetters) == path.npos;
 }
 
+// Traefik would compare any other text with the password itself.
+bool is_htpasswd_line(std::string_view line) {
+  const auto colon = line.find(':');
+  if (colon == 0 || colon == line.npos || line.rfind(':') != colon ||
+      line.find_first_of(", \r\n") != line.npos)
+    return false;
+  const auto hash = line.substr(colon + 1);
+  return (hash.starts_with("$2") && hash.size() == 60) || (hash.starts_with("$apr1$") && hash.size() > 29);
+}
+
+void check_ingress_extras(const Ingress& block, Faults& faults) {
+  for (const auto& range : block.allow)
+    if (!is_address_range(range))
+      faults.add("ingress allow must have addresses or ranges like \"192.0.2.0/24\", not " + quoted(range));
+  if (!std::ranges::all_of(block.basic_auth, is_htpasswd_line))
+    faults.add("ingress basic_auth must have lines NAME:HASH, as `htpasswd -nB NAME` prints them");
+  if (block.redirect.empty()) return;
+  if (!is_ingress_host(block.redirect) || block.redirect.starts_with('*') || block.redirect == block.host)
+    faults.add("ingress redirect must be another host name, without a scheme or path; not " +
+               quoted(block.redirect));
+  if (block.strip_path || block.grpc)
+    faults.add("ingress redirect cannot be combined with strip_path or grpc");
+}
+
 void check_ingress_block(const Ingress& block, Faults& faults) {
+  check_ingress_extras(block, faults);
   if (block.tcp_port != 0) {
     if (block.tcp_port < 1 || block.tcp_port > kPortMax)
       faults.add("ingress tcp_port must be between 1 and " + std::to_string(kPortMax));
     if (!block.host.empty() || !block.path.empty() || block.strip_path || !block.https)
       faults.add("ingress tcp_port cannot be combined with host, path, strip_path or https");
+    if (!block.basic_auth.empty() || !block.redirect.empty() || block.grpc)
+      faults.add("ingress tcp_port cannot be combined with basic_auth, redirect or grpc");
     return;
   }
   if (block.host.empty()) return faults.add("ingress needs a host or a tcp_port");

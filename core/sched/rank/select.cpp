@@ -51,9 +51,10 @@ Candidates& Selector::candidates(GroupIndex group, const std::string& instance) 
     made.reset();
   if (made) return *made;
   made_for = instance;
-  made = std::make_unique<Candidates>(Candidates::Around{fleet_, occupancy_, peers_}, job_,
-                                      plan_group(job_.groups[group], options_.memory_max), group,
-                                      options_.algorithm, rotation_, instance);
+  made = std::make_unique<Candidates>(
+      Candidates::Around{fleet_, occupancy_, peers_}, job_,
+      plan_group(job_.groups[group], options_.memory_max || job_.ns == model::kIngressNamespace), group,
+      options_.algorithm, rotation_, instance);
   return *made;
 }
 

@@ -38,8 +38,8 @@ struct Write {
 // Either something to write, or an answer that needs no write.
 using Prepared = std::variant<Write, Answer>;
 
-// Errors are mistakes of the caller, with Nomad's texts. CollectGarbage, RenewLock and TakeTurn have no
-// function here, since they write nothing themselves.
+// Errors are mistakes of the caller, with Nomad's texts. CollectGarbage, RenewLock, TakeTurn and
+// ReportTraffic have no function here, since they write nothing themselves.
 Result<Prepared> prepare(RegisterJob&& command, Setting& s);
 Result<Prepared> prepare(const DeregisterJob& command, Setting& s);
 Result<Prepared> prepare(const EvaluateJob& command, Setting& s);

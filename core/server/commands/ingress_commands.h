@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/ingress/records.h"
+#include "core/usage/traffic.h"
 
 namespace core::server {
 
@@ -68,7 +69,8 @@ struct ReportOrder {
   std::string host;
   CertificateFiles files = {};  // empty: the order has failed
   std::string output = {};
-  std::vector<std::string> resolved = {};  // the host's addresses
+  std::vector<std::string> resolved = {};        // the host's addresses
+  std::vector<std::string> reaching_proxy = {};  // those of them at which a proxy answers HTTPS
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &ReportOrder::node);
@@ -78,6 +80,21 @@ struct ReportOrder {
     visit("Files", &ReportOrder::files);
     visit("Output", &ReportOrder::output);
     visit("Resolved", &ReportOrder::resolved);
+    visit("ReachingProxy", &ReportOrder::reaching_proxy);
+  }
+};
+
+// From the node of a proxy that has had requests. The leader keeps it in memory only.
+struct ReportTraffic {
+  static constexpr const char* kName = "Ingress.ReportTraffic";
+  NodeId node;
+  std::string secret_id;
+  std::vector<usage::RouteSample> routes = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ReportTraffic::node);
+    visit("SecretID", &ReportTraffic::secret_id);
+    visit("Routes", &ReportTraffic::routes);
   }
 };
 

@@ -170,7 +170,14 @@ void advance_problems(State& s, Output&) { propose_for(s, s.duties->problems, fi
 
 void on_ingress_change(State& s, const model::Change& change) {
   if (s.duties->ingress.on_change(change, s.now))
-    s.duties->problems.look_at(leader::ProblemTracker::Part::certificates, s.now + kChangesGathered);
+    for (const auto part : {leader::ProblemTracker::Part::certificates, leader::ProblemTracker::Part::routes})
+      s.duties->problems.look_at(part, s.now + kChangesGathered);
+}
+
+void rebuild_problems(State& s) {
+  s.duties->problems.rebuild(*s.view, s.now, s.wall);
+  if (s.view->record(ingress::kSettingsRecord))
+    s.duties->problems.look_at(leader::ProblemTracker::Part::routes, s.now);
 }
 
 void on_problem_change(State& s, const model::Change& change) {
@@ -220,8 +227,7 @@ constexpr Duty kDuties[] = {
      launch_periodic, [](const State& s) { return s.duties->launches.next_deadline(s.now, s.wall); }},
     {Usual<&Duties::ingress>::rebuild, on_ingress_change, advance_ingress, Usual<&Duties::ingress>::next},
     Usual<&Duties::health>::with(advance_health),
-    {[](State& s) { s.duties->problems.rebuild(*s.view, s.now, s.wall); }, on_problem_change,
-     advance_problems, Usual<&Duties::problems>::next},
+    {rebuild_problems, on_problem_change, advance_problems, Usual<&Duties::problems>::next},
     {Usual<&Duties::csi_claims>::rebuild, on_csi_change, release_csi_claims,
      Usual<&Duties::csi_claims>::next},
     {[](State& s) { s.duties->name_addresses.rebuild(s.names, *s.view, s.now); }, ignore_change,

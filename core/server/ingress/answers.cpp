@@ -34,7 +34,7 @@ QueryAnswer ingress_answer(Index index, std::optional<std::string> json) {
 
 std::optional<std::string> ingress_part(const model::StateView& view, const ingress::Book& book,
                                         const std::string& part) {
-  if (part == ingress::kRoutesPart) return ingress::http_proxy_config(view, book);
+  if (part == ingress::kRoutesPart) return ingress::routes_file(ingress::routing_of(view, book));
   if (part == ingress::kCertificatesPart) return ingress::served_certificates(book);
   if (part.starts_with(ingress::kTcpPart))
     if (const auto port = parse_integer<std::int64_t>(part.substr(ingress::kTcpPart.size())))

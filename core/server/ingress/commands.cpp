@@ -7,9 +7,11 @@
 #include "core/base/limits/ingress.h"
 #include "core/ingress/jobs.h"
 #include "core/ingress/orders.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/trial.h"
+#include "core/server/ingress/settings_trial.h"
 
 namespace core::server {
 namespace {
@@ -144,9 +146,14 @@ Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
     if (!book.settings.enabled) return Prepared(Answer{});
     settings = book.settings;
     settings.enabled = false;
+    begin_settings_trial(settings, s, event.records);
     event.records.records.push_back(ingress::record_of(settings));
     return Prepared(Write{std::move(event), Answer{}});
   }
+  if (model::cluster_level(s.view) < kLevel5 && settings.proxy)
+    return invalid("the settings of the proxies need release " + release_of(kLevel5) + " on all servers");
+  if (model::cluster_level(s.view) >= kLevel5 && !settings.proxy)
+    settings.proxy = ingress::next_proxy_settings(s.view);
   TRY(ingress::check_settings(settings));
   TRY(check_ingress_ports(book, settings));
   if (!model::is_built_in_pool(settings.node_pool) &&
@@ -154,6 +161,7 @@ Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
     return invalid("there is no node pool " + quoted(settings.node_pool));
   TRY(choose_driver(s.view, settings.traefik));
   TRY(choose_driver(s.view, settings.lego));
+  begin_settings_trial(settings, s, event.records);
   add_namespace(s.view, event);
   event.records.records.push_back(ingress::record_of(settings));
   if (!s.view.variable(ingress::account_variable()))
@@ -210,7 +218,7 @@ Result<Prepared> prepare(ReportOrder&& command, Setting& s) {
   } else {
     const auto failure = issued ? ingress::Failure{"the new certificate is for another host, or has expired"}
                                 : ingress::failure_of(s.view, settings, command.host, command.output,
-                                                      std::move(command.resolved));
+                                                      std::move(command.resolved), command.reaching_proxy);
     add_certificate(s.view, ingress::with_failure(*stored, failure, s.now), event);
   }
   return Prepared(Write{std::move(event), Answer{}});

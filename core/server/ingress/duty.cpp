@@ -10,13 +10,14 @@
 #include "core/ingress/owners.h"
 #include "core/model/settings/trial.h"
 #include "core/server/ingress/order_steps.h"
+#include "core/server/ingress/settings_trial.h"
 
 namespace core::server {
 namespace {
 
 using ingress::Certificate;
 
-constexpr Duration kIngressGathered = 200ms;
+constexpr Duration kIngressGathered = 200ms, kTrialLooksApart = 1s;
 // An operator may have told the servers to reject all jobs.
 constexpr Duration kRefusedJobPause = 5s;
 // Times of the wall clock are looked at again this often, since that clock may be set.
@@ -213,7 +214,8 @@ void IngressDuty::keep_jobs(Round& round) {
   const auto keep_proxy = [&](model::Job job) {
     if (!kept.insert(job.id).second) return;
     const auto stored = view.job(model::key(job));
-    if (!stored || is_outdated(*stored, job, configured)) round.submit(std::move(job));
+    const bool waits = is_tcp_job(job.id) && running_settings_trial(view) != nullptr;
+    if (!stored || (!waits && is_outdated(*stored, job, configured))) round.submit(std::move(job));
   };
   if (settings.enabled) {
     keep_proxy(ingress::proxy_job(settings));
@@ -232,6 +234,11 @@ void IngressDuty::keep_jobs(Round& round) {
 
 std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, Instant now) {
   if (agenda.take_due(now).empty()) return {};
+  if (const auto* trial = running_settings_trial(s.view)) {
+    wake_at(now + kTrialLooksApart);
+    if (auto events = judge_settings_trial(*trial, s); !events.empty())
+      return agenda.await_outcome(leader::Whole::all), events;
+  }
   Round round{s, log, now, ingress::Book::of(s.view), {}, ingress::proxies_of(s.view)};
   round.wanted = round.book.wanted();
   settle_claims(round);

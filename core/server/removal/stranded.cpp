@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/ingress/jobs.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/settings/restore_roll.h"
@@ -146,6 +147,9 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
     const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
     if (group == nullptr) continue;
     const auto job = alloc->job_key();
+    if (job == ingress::job_key(ingress::kProxyJob) && !alloc->terminal())
+      out.push_back({StrandedKind::job, job.ns, job.id.text,
+                     "the visitors of its proxy: take the machine out of DNS and load balancers first"});
     const bool no_room =
         unplaced.contains({job, group->name}) &&
         std::ranges::none_of(moving.moves, [&](const auto& move) { return move.is_used_by(*alloc); });

@@ -190,6 +190,8 @@ template <>
 inline constexpr std::uint16_t kMethodOf<ChangeCertificate> = 171;
 template <>
 inline constexpr std::uint16_t kMethodOf<ReportOrder> = 172;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportTraffic> = 173;
 // Removal of machines.
 template <>
 inline constexpr std::uint16_t kMethodOf<RemoveMachine> = 110;

@@ -37,6 +37,7 @@ constexpr RpcRequest kRpcRequests[] = {
     rpc_request<ReportHostVolume>(Caller::node),
     rpc_request<TakeTurn>(Caller::node),
     rpc_request<ReportOrder>(Caller::node),
+    rpc_request<ReportTraffic>(Caller::node),
     rpc_request<Query>(Caller::by_query),
     rpc_request<RegisterJob>(Caller::none),
     rpc_request<DeregisterJob>(Caller::none),

@@ -150,8 +150,10 @@ std::string check_nothing_deleted(const Store& data, const core::AllocId& alloc,
 std::string check_handed_over(const Machine& machine) {
   const auto& fleet = machine.fleet;
   const auto ended = "I23: " + machine.name + " is reported as drained, but ";
-  if (const auto running = machine.running(); !running.empty())
-    return ended + label(*running[0]) + " runs there";
+  for (const auto& alloc : machine.running())
+    if (alloc->ns != core::model::kIngressNamespace || !alloc->job->everywhere() ||
+        !fleet.observed.state().node(machine.node.id))  // a proxy outlasts a drain
+      return ended + label(*alloc) + " runs there";
   if (!machine.mounts.empty()) return ended + "a volume is mounted there";
   for (const auto& alloc : fleet.observed.state().allocs_of(job_key(Service::migrating))) {
     const bool current =

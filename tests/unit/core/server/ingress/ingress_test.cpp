@@ -135,7 +135,7 @@ struct IngressScene {
   }
   std::string config() {
     settle();
-    return ingress::http_proxy_config(state, ingress::Book::of(state));
+    return ingress::routing_of(state, ingress::Book::of(state)).config;
   }
   ingress::Certificate certificate() const {
     return ingress::find_certificate(state, "shop.example.com", false).value_or(ingress::Certificate{});
