@@ -64,8 +64,7 @@ void add_later_facts(const StateView& replaced, const StateView& restored, Resto
   std::set<NodeId> down;
   if (const auto* open = roll_in(replaced.record(kRestoreRollRecord))) {
     down.insert(open->down_before.begin(), open->down_before.end());
-    for (const auto& one : open->later_volumes)
-      if (open->awaited.contains(one.first)) roll.later_volumes.insert(one);
+    roll.later_volumes = open->later_volumes;
   }
   const auto note = [&](const MadeVolume& volume) {
     const auto* saved = restored.get<MadeVolume>(volume.ns + "/" + volume.id);
@@ -160,22 +159,24 @@ void RestoreHold::read_reports() {
   });
 }
 
-// New servers cannot know which node has a later copy, so they wait for all that are not down.
+// New servers cannot know which node has a later copy, so they wait for all that are not down. So do others,
+// for a volume that has changed: its last writes may still be on the node before.
 std::optional<Predecessor> RestoreHold::unreported(const std::string& volume, bool only_own_node) const {
   if (roll_ == nullptr) return std::nullopt;
+  bool has_changed = false;
   for (const auto& [id, volumes] : roll_->later_volumes) {
+    if (std::ranges::count(volumes, volume) == 0) continue;
+    has_changed = true;
     const auto awaited = roll_->awaited.find(id);
-    if (awaited == roll_->awaited.end() || (only_own_node && id != node_) ||
-        std::ranges::count(volumes, volume) == 0)
-      continue;
+    if (awaited == roll_->awaited.end() || (only_own_node && id != node_)) continue;
     const auto node = view_.node(id);
     if (roll_->gathering || (node && !node->away())) return Predecessor{{}, awaiting_text({awaited->second})};
     return Predecessor{{}, silent_text(id, awaited->second, "has newer data of the volume"), true};
   }
-  if (!roll_->incomplete) return std::nullopt;
+  if (!roll_->incomplete && !has_changed) return std::nullopt;
   if (const auto own = roll_->awaited.find(node_); own != roll_->awaited.end())
     return Predecessor{{}, awaiting_text({own->second})};
-  if (only_own_node || (for_all_.empty() && !roll_->gathering)) return std::nullopt;
+  if (only_own_node || (for_all_.empty() && !(roll_->gathering && roll_->incomplete))) return std::nullopt;
   return Predecessor{{}, for_all_.empty() ? kAwaitsUnknownNodes : for_all_};
 }
 

@@ -89,7 +89,6 @@ class History {
   }
 
   void seek_pair() {
-    archive_.save();
     const auto end = world_.now() + kHealingMost;
     for (auto sought = volumes_.seek_pair(); !sought.empty() && world_.broken().empty();
          sought = volumes_.seek_pair()) {

@@ -35,8 +35,12 @@ void VolumeLedger::write(Machine& machine, const core::model::Allocation& alloc)
     // A task that its node had before a restore of the servers may go on in a fork, which check_converged()
     // judges.
     const bool may_fork = fleet_.observed.restores() > 0 && !first;
+    // So may a namesake that a command has brought back.
+    const bool chosen =
+        fleet_.observed.restores() > 0 && was_commanded(name) && mark && !mark->generation().id.empty();
     for (const auto& [earlier, volume] : expected_[name])
-      if (!store.contains(earlier) && !(may_fork && (volume != id || was_commanded(name))))
+      if (!store.contains(earlier) && !(chosen && volume != id) &&
+          !(may_fork && (volume != id || was_commanded(name))))
         return fleet_.world.fail(which + " without write " + std::to_string(earlier) + " to " + name);
     expected_[name][fleet_.writes.count] = id;
   }

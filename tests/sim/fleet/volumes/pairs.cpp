@@ -49,13 +49,15 @@ void VolumeOwner::act(Action action, const Volume& volume, const core::NodeId& n
 std::string VolumeOwner::seek_pair() {
   using core::procedures::Kind;
   if (!pair_) return "";
+  if (archive_.good().empty()) archive_.save();
   const auto volumes = core::model::volumes_named(state(), "default", kBackedVolume);
   if (!volumes.empty() && !archive_.good().empty() &&
       std::ranges::none_of(core::procedures::all_procedures(state()),
                            [](const auto& one) { return one.active() && one.kind != Kind::certificate; })) {
     const auto& volume = paired_.emplace(volumes[0]);
-    if (pair_->kind == Kind::removal)
-      act(Action::removal, volume, volume.node);
+    // The first machines have volumes that cannot move.
+    if (const auto& last = fleet_.machines.back()->node.id; pair_->kind == Kind::removal)
+      act(volume.node == last ? Action::removal : Action::move, volume, last);
     else if (pair_->kind == Kind::backup)
       ask(pair_->stage == "listing" ? core::server::BackupWish::list : core::server::BackupWish::backup,
           volume);

@@ -161,6 +161,6 @@ TEST_CASE("a volume that the snapshot lacks is not created again before its node
   CHECK_THAT(refusal(volume.name), Catch::Contains(restored.two->name));
   CHECK(refusal("other") == "");
   CHECK_FALSE(restored.holds(true));
-  restored.roll.awaited.erase(restored.two->id);
+  restored.roll.awaited.clear();
   CHECK(refusal(volume.name) == "");
 }
