@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
 #include "core/ingress/traefik_files.h"
 
@@ -134,8 +135,8 @@ Status check_program(const std::string& name, const Program& program) {
 }
 
 Status check_proxy(const ProxySettings& proxy) {
-  constexpr std::int64_t kLeastMb = 64, kMostMb = 1 << 20;
-  if (proxy.memory_mb < kLeastMb || proxy.memory_max_mb < proxy.memory_mb || proxy.memory_max_mb > kMostMb)
+  if (proxy.memory_mb < limits::kProxyMemoryMbMin || proxy.memory_max_mb < proxy.memory_mb ||
+      proxy.memory_max_mb > limits::kProxyMemoryMbMax)
     return invalid("a proxy needs at least 64 MB of memory, and a limit between that and 1 TB");
   if (proxy.read_timeout < 1s) return invalid("the read timeout must be at least 1s");
   for (const auto* ranges : {&proxy.trusted, &proxy.proxy_protocol})

@@ -46,6 +46,7 @@ NOMAD_BIN=$ours python3 -B tests/bench/containers.py
 NOMAD_BIN=$ours python3 -B tests/bench/usage.py
 NOMAD_BIN=$ours python3 -B tests/bench/volume_move.py
 NOMAD_BIN=$ours python3 -B tests/bench/network.py
+NOMAD_BIN=$ours python3 -B tests/bench/ingress.py
 if [ "$mode" = bench-save ]; then
   cp "$table" "$baseline"
   echo "saved as the baseline"

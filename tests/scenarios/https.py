@@ -43,7 +43,7 @@ def routes(results: Results) -> None:
     results.check('-email' in one.run('nomad ingress enable')[1], 'enable needs no address')
     results.check('runs on 1 node' in one.ok(f'nomad ingress enable {ca.flags} {acme.LOCAL_PROGRAMS}'), 'no proxy runs')
     said = run_job(one, served('shop', 'ingress { host = "shop.example.com" }\ningress { tcp_port = 7000 }', count=2))[1]
-    results.check('URL: https://shop.example.com' in said and 'Warnings' not in said, f'job run prints {said}')
+    results.check('URL: https://shop.example.com' in said and '1 warning' in said and 'in clear text' in said, f'job run prints {said}')
     run_job(one, served('api', 'ingress {\nhost = "shop.example.com"\npath = "/v1"\nstrip_path = true\n}\n'
                                'ingress {\nhost = "plain.example.com"\nhttps = false\n}'))
     one.ok('nomad namespace apply team')

@@ -19,7 +19,7 @@ DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chro
           'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'pebble': 'pebble', 'pebble-challtestsrv': 'pebble', 'lego': 'lego', 'tcpdump': 'tcpdump',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
-          'wireguard-go': 'wireguard-go', 'wg': 'wireguard-tools', 'iperf3': 'iperf3', 'restic': 'restic',
+          'wireguard-go': 'wireguard-go', 'wg': 'wireguard-tools', 'iperf3': 'iperf3', 'wrk': 'wrk', 'restic': 'restic',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
           'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
           'nft': 'nftables', 'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}

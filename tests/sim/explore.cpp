@@ -22,6 +22,7 @@
 #include <thread>
 
 #include "core/base/text/integer.h"
+#include "tests/sim/checks/traffic.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
 #include "tests/sim/firewall.h"
@@ -117,9 +118,8 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
     return std::pair(outcome.broken, outcome.history);
   };
   if (setup.subject == sim::Subject::client)
-    if (auto broken = sim::check_log_forwarding(seed); !broken.empty()) return broken;
-  if (setup.subject == sim::Subject::client)
-    if (auto broken = sim::check_firewall(seed); !broken.empty()) return broken;
+    for (const auto check : {sim::check_log_forwarding, sim::check_firewall, sim::check_traffic})
+      if (auto broken = check(seed); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;
   return first == with_history(seed, setup, run) ? "" : "two runs of the seed differ";

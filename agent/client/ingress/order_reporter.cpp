@@ -98,7 +98,7 @@ void OrderReporter::probe(core::CallId call, ReportOrder report, std::size_t nex
                {.target = core::ingress::kHealthPath,
                 .tls = *tls,
                 .timeout = std::chrono::seconds(2),
-                .body_bytes_max = 16},
+                .body_bytes_max = core::limits::kReportedTextBytesMax},
                [this, call, report, next](const core::Result<net::http::Response>& answer) mutable {
                  if (answer.ok() && answer->status == 200 && answer->body.text() == "OK")
                    report.reaching_proxy.push_back(report.resolved[next]);

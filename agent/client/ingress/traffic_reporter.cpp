@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <numeric>
 
 #include "agent/client/ingress/file_end.h"
@@ -28,14 +27,13 @@ std::uint16_t metrics_port(const core::model::Allocation& alloc) {
   return out;
 }
 
-std::string newest_access_log(const std::string& directory) {
+std::string newest_access_log(int root) {
   const auto start = std::string(core::ingress::kProxyTask) + ".stdout.";
   int newest = 0;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator at(directory + "/alloc/logs", failed), end; !failed && at != end;
-       at.increment(failed))
-    if (const auto name = at->path().filename().string(); name.starts_with(start))
-      newest = std::max(newest, core::parse_integer<int>(name.substr(start.size())).value_or(0));
+  if (const auto logs = paths::find_directory(root, "alloc/logs"); logs.ok())
+    for (const auto& name : paths::list(logs->number()))
+      if (name.starts_with(start))
+        newest = std::max(newest, core::parse_integer<int>(name.substr(start.size())).value_or(0));
   return "alloc/logs/" + start + std::to_string(newest);
 }
 
@@ -96,7 +94,7 @@ void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTe
                         fmt::format("{}/{}", core::ingress::kProxyTask, core::ingress::kRoutesFile),
                         core::limits::kProxySecretsBytesMax)
                 .text;
-        const auto file = newest_access_log(directory);
+        const auto file = newest_access_log(root.number());
         auto lines = end_of_file(root.number(), file, kAccessLogSample,
                                  log->file == directory + file ? log->offset : 0);
         *log = {directory + file, lines.size};

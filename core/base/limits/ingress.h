@@ -26,6 +26,8 @@ inline constexpr size_t kFailedOrdersPerHourMax = 4;  // Let's Encrypt allows 5
 inline constexpr size_t kOrdersInThreeHoursMax = 250, kOrdersAtOnceMax = 4;  // Let's Encrypt allows 300
 /// Time for one order of a certificate
 inline constexpr Duration kOrderTimeMax = 20min;  // DNS providers may take several minutes
+/// Memory of a proxy in MB: the least that it reserves; its highest limit
+inline constexpr std::int64_t kProxyMemoryMbMin = 64, kProxyMemoryMbMax = 1024 * 1024;
 /// `secrets` directory of a proxy, which holds the routes and certificates
 inline constexpr size_t kProxySecretsBytesMax = 32 * kMiB;
 

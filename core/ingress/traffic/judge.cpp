@@ -11,8 +11,8 @@ namespace {
 using usage::Traffic;
 
 constexpr Duration kJudgedSpan = 30s, kLastingSpan = 19s, kTrafficRemembered = 15min;
-constexpr std::uint64_t kJudgedRequests = 5, kLeastFailures = 3;
-constexpr double kErrorShare = 0.1, kMostShare = 0.5;
+constexpr std::uint64_t kJudgedRequests = 5, kEvidence = 3;
+constexpr double kErrorShare = 0.1, kMajority = 0.5;
 
 std::uint64_t counted(const Traffic& one) { return one.requests - std::min(one.requests, one.refused); }
 std::uint64_t failures(const Traffic& one) { return one.errors + one.abandoned; }
@@ -29,17 +29,17 @@ void add_sample(usage::RouteSample& sum, const usage::RouteSample& more) {
 TrafficJudge::Verdict verdict_on(const usage::RouteSample& sum, bool open) {
   using enum health::CauseKind;
   const auto reaches = [&](std::uint64_t part, const Traffic& all, double share) {
-    return open ? share_of(part, all) >= share / 2 : part >= kLeastFailures && share_of(part, all) >= share;
+    return open ? share_of(part, all) >= share / 2 : part >= kEvidence && share_of(part, all) >= share;
   };
   const auto& all = sum.traffic;
-  const bool most = share_of(failures(all), all) > kMostShare;
+  const bool most = share_of(failures(all), all) > kMajority;
   const bool any_sound = std::ranges::any_of(sum.instances, [](const auto& one) {
-    return counted(one.second) >= kLeastFailures && share_of(failures(one.second), one.second) < kErrorShare;
+    return counted(one.second) >= kEvidence && share_of(failures(one.second), one.second) < kErrorShare;
   });
   for (const auto& [address, traffic] : sum.instances)
-    if (any_sound && reaches(failures(traffic), traffic, kMostShare))
+    if (any_sound && reaches(failures(traffic), traffic, kMajority))
       return {.cause = replica_failing, .subject = address};
-  if (reaches(all.abandoned, all, kMostShare)) return {requests_hanging, true};
+  if (reaches(all.abandoned, all, kMajority)) return {requests_hanging, true};
   if (reaches(all.errors, all, kErrorShare))
     return {requests_failing, most, 2 * all.unavailable > all.errors};
   return {};
