@@ -13,6 +13,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/own_volumes.h"
 #include "core/server/cluster/enrollment.h"
 #include "core/server/cluster/takeover.h"
 #include "store/snapshot/format.h"
@@ -183,6 +184,13 @@ std::map<model::RecordKey, model::RecordPtr> lasting_records(const model::StateV
         key(*record) == model::kCaRotationRecord || record->name.starts_with(model::kCaProgressRecords);
     if (of_ca || is_ticket(*record) || (member != nullptr && member->removed) ||
         (removal != nullptr && removal->stage == model::RemovalStage::done))
+      out[key(*record)] = record;
+  });
+  // All data of a volume that is being undeleted may be in the trash, so no node would report it.
+  model::each_made_volume(replaced, [&](const model::MadeVolume& volume, const model::RecordPtr& record) {
+    if (volume.origin && !volume.origin->trash.empty() &&
+        restored.record({model::RecordKind::name_space, volume.ns}) &&
+        model::volumes_named(restored, volume.ns, volume.name).empty())
       out[key(*record)] = record;
   });
   return out;
