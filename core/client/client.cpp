@@ -21,10 +21,11 @@ bool tells_an_end(const Report& report) {
 }
 
 // A restored state wants an allocation to run that was stopped. If the report of its end reaches that state,
-// the servers replace it, so it must stay stopped.
+// the servers replace it, so it must stay stopped. Likewise one that runs, and that this state has replaced.
 bool would_begin_again(const AllocRunner& runner, const model::Allocation& fetched) {
   return !fetched.server_terminal() &&
-         (runner.alloc()->server_terminal() || runner.removing() || runner.fresh());
+         (runner.alloc()->server_terminal() || runner.removing() || runner.fresh() ||
+          (!runner.done() && !fetched.next_allocation->empty()));
 }
 
 model::AllocPtr stopped(model::Allocation alloc) {

@@ -25,13 +25,20 @@ bool is_elsewhere(std::uint64_t write, const Fleet& fleet, const Machine* except
   });
 }
 
+// A removal by force names the loss of the disks that only that machine has.
+bool is_given_up(const Allocation& alloc, std::uint64_t write, const Fleet& fleet) {
+  const auto* machine = fleet.machine_of(alloc.node_id);
+  return machine->has_lost_disk && fleet.observed.was_lost(alloc.id) && !is_elsewhere(write, fleet, machine);
+}
+
 // The last write that an ephemeral disk must have; 0: none. By the manual, the data stays behind if the disk
 // does not migrate, if the copy fails, or if the allocation that had to pass it on was lost.
 std::uint64_t write_to_inherit(const Allocation& alloc, const Fleet& fleet) {
   const auto& writes = fleet.writes;
   const bool migrates = service_of(alloc) == Service::migrating;
   for (const auto* one = &alloc;;) {
-    if (const auto own = writes.of_alloc.find(one->id); own != writes.of_alloc.end()) return own->second;
+    if (const auto own = writes.of_alloc.find(one->id); own != writes.of_alloc.end())
+      return one != &alloc && is_given_up(*one, own->second, fleet) ? 0 : own->second;
     if (writes.not_copied.contains(one->id) || (one != &alloc && fleet.observed.was_lost(one->id))) return 0;
     const auto previous = fleet.observed.alloc(*one->previous_allocation);
     if (!previous) break;
