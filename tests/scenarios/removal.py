@@ -128,8 +128,8 @@ def expired(results: Results) -> None:
     host.until('all servers vote', lambda: len(voters(one)) == 3)
     two.crash()
     # A server may have renewed its certificate by its own settings, for much longer.
-    two.ok("""cd /etc/nomad.d/tls; openssl x509 -in agent.pem -CA ca.pem -CAkey ca-key.pem -days 0 -out expired.pem
-        cat expired.pem >agent.pem; rm expired.pem""")
+    two.ok("""cd /etc/nomad.d/tls; openssl x509 -in agent.pem -x509toreq -key agent-key.pem -copy_extensions copy -out ~/request
+        openssl x509 -req -in ~/request -copy_extensions copy -CA ca.pem -CAkey ca-key.pem -set_serial 1 -days 0 -out agent.pem""")
     before = sorted(node['ID'] for node in one.get('/v1/nodes'))
     for machine in (two, three):
         host.until('the certificate has expired',
