@@ -80,7 +80,7 @@ std::string where_it_points(const model::StateView& view, const Settings& settin
     if (!known)
       return host + " resolves to " + ip + ", which is no node of this cluster" +
              (ip.find(':') != ip.npos ? ". The CA prefers this AAAA record: correct or remove it" : "") +
-             (connected ? "" : ". If it does lead to a node, open ports 80 and 443 there");
+             (connected ? "" : ". If it does lead to a node, open port 80 in its firewalls");
   }
   const auto start = host + " resolves to this cluster, but ";
   if (settings.http_port != 80)
@@ -166,6 +166,10 @@ Certificate with_failure(Certificate certificate, const Failure& failure, WallTi
   certificate.failure = utf8::repaired(std::string_view(failure.cause).substr(0, kCauseShown));
   certificate.retry_at = {std::max(now + pause, std::min(failure.retry_after, now + 7 * limits::kDay))};
   return certificate;
+}
+
+std::string address_tried_by_ca(const std::string& output) {
+  return tried_address(text_after(text_after(last_error(output), "acme:error:", "\n"), " :: ", "\n"));
 }
 
 Failure failure_of(const model::StateView& view, const Settings& settings, const std::string& host,

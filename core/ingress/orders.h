@@ -31,6 +31,8 @@ struct Failure {
 };
 Certificate with_failure(Certificate certificate, const Failure& failure, WallTime now);
 
+// Empty if the output of lego names none.
+std::string address_tried_by_ca(const std::string& output);
 // `output`: the end of what lego has printed. `resolved`: the host's addresses, as lego's node sees them.
 // `reaching_proxy`: those of them that lead to a proxy, perhaps through NAT.
 Failure failure_of(const model::StateView& view, const Settings& settings, const std::string& host,

@@ -4,6 +4,7 @@
 #include "agent/client/ingress/file_end.h"
 #include "agent/client/paths/beneath.h"
 #include "core/ingress/jobs.h"
+#include "core/ingress/orders.h"
 #include "core/ingress/traefik_files.h"
 
 namespace agent::client {
@@ -84,7 +85,9 @@ void OrderReporter::resolve(core::CallId call, ReportOrder report) {
   lookups_.try_emplace(call, loop_, name,
                        [this, call, report](const core::Result<std::vector<net::uv::Address>>& found) {
                          auto whole = report;
-                         if (found.ok())
+                         if (auto tried = core::ingress::address_tried_by_ca(report.output); !tried.empty())
+                           whole.resolved = {std::move(tried)};
+                         else if (found.ok())
                            for (const auto& address : *found) whole.resolved.push_back(address.ip);
                          probe(call, std::move(whole), 0);
                        });

@@ -291,7 +291,8 @@ TEST_CASE("a failed order tells a closed port from a wrong record", "[ingress]")
   CHECK_THAT(cause("connection :: 198.51.100.7: Fetching", {"198.51.100.7"}),
              Contains("port 80 of 198.51.100.7 is closed"));
   CHECK_THAT(cause("connection :: 198.51.100.7: Fetching", {}),
-             Contains("no node") && Contains("open ports 80"));
+             Contains("no node") && Contains("open port 80"));
+  CHECK(ingress::address_tried_by_ca(kUnreachable) == "203.0.113.9");
   CHECK_THAT(cause("unauthorized :: 2001:db8::7: Invalid response", {"198.51.100.7"}),
-             Contains("AAAA") && !Contains("open ports"));
+             Contains("AAAA") && !Contains("open port"));
 }
