@@ -22,17 +22,21 @@ class OrderChannel {
   struct Report {
     std::string order;
     Request request;
+    CallId call = 0;
+    Instant due = Instant::min();
   };
   struct Options {
     Backoff retry;
     // Whether a report is sent again after this error. If not, it may be outdated: the orders are fetched
     // instead.
     bool (*repeats)(Errc) = [](Errc) { return false; };
+    bool in_order = false;  // one report at a time
   };
 
   OrderChannel(Outbox<Request>& outbox, Options options)
       : outbox_(outbox),
         repeats_(options.repeats),
+        in_order_(options.in_order),
         fetch_retry_(options.retry),
         report_retry_(options.retry) {}
 
@@ -65,48 +69,51 @@ class OrderChannel {
     reports_.push_back({std::move(order), std::move(request)});
   }
   void withdraw(const std::string& order) {
-    if (reporting_ != 0 && reports_.front().order == order) outbox_.cancel(std::exchange(reporting_, 0));
+    for (const auto& one : reports_)
+      if (one.order == order && one.call != 0) outbox_.cancel(one.call);
     std::erase_if(reports_, [&](const Report& one) { return one.order == order; });
   }
   const std::deque<Report>& reports() const { return reports_; }
   // The report that the reply has ended, whether the servers have taken it or not.
   template <class Response>
   std::optional<Report> take_reported(const Reply<Response>& reply, Instant now) {
-    if (reply.call != reporting_) return std::nullopt;
-    reporting_ = 0;
-    auto sent = std::move(reports_.front());
-    reports_.pop_front();
-    if (reply.result.ok()) {
-      report_retry_.reset();
-    } else if (repeats_(reply.result.error().code)) {
-      report_at_ = now + report_retry_.next();
-      reports_.push_back(std::move(sent));
+    const auto found = std::ranges::find(reports_, reply.call, &Report::call);
+    if (found == reports_.end()) return std::nullopt;
+    if (!reply.result.ok() && repeats_(reply.result.error().code)) {
+      found->call = 0;
+      found->due = now + report_retry_.next();
       return std::nullopt;
-    } else {
-      fetch_by(now + report_retry_.next());
     }
+    reply.result.ok() ? report_retry_.reset() : fetch_by(now + report_retry_.next());
+    auto sent = std::move(*found);
+    reports_.erase(found);
     return sent;
   }
 
   void advance(Instant now) {
-    if (has_unsent() && report_at_ <= now) reporting_ = outbox_.call(reports_.front().request);
+    for (auto& one : reports_)
+      if (may_send(one) && one.due <= now) one.call = outbox_.call(one.request);
   }
   std::optional<Instant> next_deadline() const {
-    return earlier(fetching_ == 0 ? fetch_at_ : std::nullopt,
-                   has_unsent() ? std::optional(report_at_) : std::nullopt);
+    auto next = fetching_ == 0 ? fetch_at_ : std::nullopt;
+    for (const auto& one : reports_)
+      if (may_send(one)) next = earlier(next, one.due);
+    return next;
   }
 
  private:
-  bool has_unsent() const { return reporting_ == 0 && !reports_.empty(); }
+  bool may_send(const Report& one) const {
+    return one.call == 0 && (!in_order_ || &one == &reports_.front());
+  }
 
   Outbox<Request>& outbox_;
   bool (*repeats_)(Errc);
+  bool in_order_;
   Backoff fetch_retry_, report_retry_;
-  CallId fetching_ = 0, reporting_ = 0;
+  CallId fetching_ = 0;
   std::optional<Instant> fetch_at_;
   bool fetched_ = false;
-  Instant report_at_ = Instant::min();
-  std::deque<Report> reports_;  // the first may be under way
+  std::deque<Report> reports_;
 };
 
 }  // namespace core::client

@@ -77,7 +77,7 @@ class Keeper {
   Output out_;
   Outbox<Request> outbox_;
   Waits<Work, Request> waits_{outbox_};
-  OrderChannel<Request> channel_{outbox_, {{250ms, 10s}}};
+  OrderChannel<Request> channel_{outbox_, {.retry = {250ms, 10s}, .in_order = true}};
   std::optional<std::string> hint_;
   Orders orders_, passing_;
   std::optional<model::NodeOrders> without_backups_;
