@@ -68,6 +68,8 @@ class RestoreHold {
   std::string of_creation(const std::string& ns, const std::string& name, bool on_each_node) const;
   // False if of() has no value for any allocation.
   bool may_hold() const { return epoch_ != Index{} || !forked_.empty(); }
+  // False if of_creation() is empty for every node.
+  bool may_refuse() const { return roll_ != nullptr || !forgotten_.empty(); }
 
  private:
   void read_reports();

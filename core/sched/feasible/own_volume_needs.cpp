@@ -32,6 +32,7 @@ OwnVolumeNeeds::OwnVolumeNeeds(const model::StateView& view, const model::Job& j
         own_.on_each_node ? model::volumes_named(view, job.ns, name) : existing_volumes(view, job, name);
     if (existing_[name].empty() && !request->per_alloc && !own_.on_each_node) bound_ = own_.groups;
   }
+  after_restore_ = !own_.volumes.empty() && model::RestoreHold(view, {}).may_refuse();
   std::int64_t allocs = 0;
   for (const auto* one : bound_)
     for (auto left = one->count.value_or(1); left > 0; --left, ++allocs)
@@ -78,6 +79,7 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
     if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
       return "missing host volume plugin " + plugin;
     if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
+    if (!after_restore_) continue;
     if (auto why = model::RestoreHold(view_, node.id).of_creation(job_.ns, name, own_.on_each_node);
         !why.empty())
       return why;

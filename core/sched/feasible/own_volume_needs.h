@@ -32,6 +32,7 @@ class OwnVolumeNeeds {
   const model::StateView& view_;
   const model::Job& job_;
   model::OwnVolumes own_;
+  bool after_restore_ = false;
   std::map<std::string, std::vector<model::MadeVolume>> existing_;  // by name
   std::vector<const model::TaskGroup*> bound_;
   model::Amount of_bound_;  // zero if they have only one allocation
