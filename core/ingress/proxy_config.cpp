@@ -150,7 +150,9 @@ class NamespaceWriter {
       route.urls.insert(url_of({host, router.rule.path, router.secure}, book_.settings.ports()));
     Chain chain;
     const bool absent = objects.absent.contains(name);
-    if (router.closed)
+    if (!router.rule.fault.empty())
+      chain.fault = "its rule is faulty: " + router.rule.fault;
+    else if (router.closed)
       chain.fault = "one of its tags is not accepted";
     else
       add_middlewares(protocol, objects, router.middlewares, chain);

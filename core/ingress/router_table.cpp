@@ -69,9 +69,10 @@ std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
   };
   const auto rule = rule_beside_guards(row, all);
   write_on((row.secure ? "secure" : "plain") + row.name, row.secure, rule, rank_of(row));
+  // Also without trusted proxies, since a proxy trusts the last ones until it is replaced.
   // Traefik does not redirect such a request, so a plain router would serve it without the guards of the
   // secure one.
-  if (row.secure && row.protocol == Protocol::http && !settings.trusted.empty())
+  if (row.secure && row.protocol == Protocol::http)
     write_on("offloaded" + row.name, false, "(" + rule + ") && " + kCameOverHttps,
              kAbovePlain + rank_of(row));
   return names;

@@ -7,6 +7,7 @@
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
 #include "core/model/job/ingress.h"
+#include "core/sched/rules/regex.h"
 
 namespace core::ingress {
 namespace {
@@ -39,6 +40,13 @@ Rule joined(Rule a, Rule b, bool both) {
   return a;
 }
 
+bool accepts(std::string_view matcher, const std::string& value, std::size_t arguments) {
+  if (value.empty() || (matcher.starts_with("Header") && arguments < 2)) return false;
+  if (matcher.ends_with("Regexp")) return sched::Regex(value).valid();
+  if (matcher.starts_with("Path")) return value.starts_with('/');
+  return matcher != "ClientIP" || model::is_address_range(value);
+}
+
 class RuleParser {
  public:
   RuleParser(std::string_view text, Protocol protocol) : rest_(text), protocol_(protocol) {}
@@ -46,6 +54,12 @@ class RuleParser {
   Result<Rule> whole() {
     TRY(auto out, any_of(0));
     if (!ascii::trim(rest_).empty()) return expected("&& or ||");
+    if (fault_.empty()) return out;
+    if (!out.bounded) return invalid(fault_);
+    out.fault = fault_;
+    out.text.clear();
+    for (const auto& host : out.hosts)
+      out.text += (out.text.empty() ? "" : " || ") + host_matcher(host, protocol_);
     return out;
   }
 
@@ -140,6 +154,9 @@ class RuleParser {
       values.push_back(std::move(value));
     } while (take(","));
     if (!take(")")) return expected("\")\"");
+    for (const auto& value : values)
+      if ((!matcher->pair || &value == &values.back()) && !accepts(matcher->written, value, values.size()))
+        fault_ = std::string(name) + " does not take " + quoted(value);
     if (matcher->pair && values.size() > 2) return invalid(std::string(name) + " takes a name and a value");
     if (matcher->pair && values.size() == 2) return single(*matcher, values[0] + "`, `" + values[1]);
     TRY(auto out, single(*matcher, values[0]));
@@ -153,6 +170,7 @@ class RuleParser {
 
   std::string_view rest_;
   Protocol protocol_;
+  std::string fault_;
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ struct Rule {
   std::set<std::string> hosts;  // that it asks for
   bool bounded = false;         // it matches no other host
   std::string path = {};        // a path that it asks for; only for people
+  std::string fault = {};       // a value that Traefik would reject; the rule then matches all of its hosts
 };
 
 // Also reads the lists of Traefik 2, as in "Host(`a`, `b`)".

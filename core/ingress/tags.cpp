@@ -77,6 +77,7 @@ Result<Router> finished(Protocol protocol, RouterTags tags) {
   auto& router = tags.router;
   auto rule = parse_rule(tags.rule, protocol);
   if (!rule.ok()) return within("rule", std::move(rule).error());
+  if (!rule->fault.empty() && router.middlewares.empty()) return invalid("rule: " + rule->fault);
   router.rule = std::move(*rule);
   // As in Traefik the longer rule comes first, but one for any host and any path comes after all others.
   constexpr std::int64_t kBelowOthers = 1000;

@@ -242,6 +242,7 @@ void read_service(BodyReader& in, std::vector<model::Service>& out) {
         block.error(name, std::string(name) + " must not be empty: it would admit everybody");
   });
   in.block("identity", [&](BodyReader& block) { service.identity = read_identity(block); });
+  model::mark_guards(service);
   read_later(in, "Service");
 }
 

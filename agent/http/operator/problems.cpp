@@ -10,7 +10,8 @@ namespace {
 bool may_read_problem(const Asker& asker, const core::health::Problem& problem) {
   using core::health::ObjectKind;
   if (asker.free()) return true;
-  if (problem.kind == ObjectKind::job) return may(asker, Right::read_job, problem.ns);
+  if (problem.kind == ObjectKind::job || problem.kind == ObjectKind::route)
+    return may(asker, Right::read_job, problem.ns);
   if (problem.kind != ObjectKind::certificate && !problem.ns.empty())
     return may(asker, Right::host_volume_read, problem.ns);
   return may(asker, problem.kind == ObjectKind::node ? Right::node_read : Right::operator_read, "");
@@ -43,7 +44,7 @@ core::Status list_problems(const Call& call) {
       !may(asker, Right::history, "") && !may(asker, Right::operator_read, ""))
     return permission_denied(asker,
                              describe(Right::history, "") + ", or " + describe(Right::operator_read, ""));
-  TRY(auto query, call.query(cs::ListProblems{call.api().streams.loop.wall()}));
+  TRY(auto query, call.query(cs::ListProblems{call.api().streams.loop.wall(), core::kOwnLevel}));
   call.gateway().query(std::move(query), [call](const core::Result<cs::QueryAnswer>& found) {
     const auto answered = found.ok() ? answer_problems(call, *found) : core::Status(found.error());
     if (!answered.ok()) call.fail(answered.error());

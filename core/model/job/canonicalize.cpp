@@ -160,6 +160,7 @@ void canonicalize_services(std::vector<Service>& services, const Job& job, const
     service.name = replaced(std::move(service.name), "${BASE}", base);
     default_to(service.address_mode, AddressMode::automatic);
     for (auto& check : service.checks) default_to(check.name, "service: \"" + service.name + "\" check");
+    mark_guards(service);
     for (auto& block : service.ingress) {
       block.host = ascii::lower(block.host);
       block.redirect = ascii::lower(block.redirect);

@@ -27,6 +27,10 @@ bool is_host_label(std::string_view label) {
 
 }  // namespace
 
+void mark_guards(Service& service) {
+  if (std::ranges::any_of(service.ingress, &Ingress::is_guarded)) service.meta[kGuardedMeta] = "true";
+}
+
 bool enables_traefik(const std::vector<std::string>& tags) {
   return std::any_of(tags.begin(), tags.end(),
                      [](const std::string& tag) { return ascii::same_word(tag, "traefik.enable=true"); });

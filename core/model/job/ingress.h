@@ -47,6 +47,10 @@ struct Ingress {
 inline constexpr std::string_view kIngressNamespace = "nomad-ingress";
 // A key in the metadata of each registered instance of a service that has an `ingress` block.
 inline constexpr const char* kIngressMeta = "nomad_ingress";
+// A key in the metadata of a service with a guarded block. Release 0.4 drops the guards but keeps this, so
+// that shows.
+inline constexpr const char* kGuardedMeta = "nomad_ingress_guarded";
+void mark_guards(Service& service);
 // A key in the metadata of a proxy's job: a drain leaves its allocations running.
 inline constexpr const char* kOutlastsDrainMeta = "ingress_outlasts_drain";
 

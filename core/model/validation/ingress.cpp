@@ -21,7 +21,7 @@ bool is_ingress_path(std::string_view path) {
 bool is_htpasswd_line(std::string_view line) {
   const auto colon = line.find(':');
   if (colon == 0 || colon == line.npos || line.rfind(':') != colon ||
-      line.find_first_of(", \r\n") != line.npos)
+      std::ranges::any_of(line, [](char c) { return c <= ' ' || c > '~' || c == ','; }))
     return false;
   const auto hash = line.substr(colon + 1);
   return (hash.starts_with("$2") && hash.size() == 60) || (hash.starts_with("$apr1$") && hash.size() > 29);
@@ -68,6 +68,10 @@ void check_ingress_block(const Ingress& block, Faults& faults) {
 
 void check_ingress(const Service& service, const TaskGroup& group, Faults& faults) {
   if (service.ingress.empty()) return;
+  if (service.meta.contains(kGuardedMeta) && std::ranges::none_of(service.ingress, &Ingress::is_guarded))
+    faults.add(std::string("ingress has lost its allow or basic_auth, which agents and commands before "
+                           "release 0.5 drop. If it is meant to be public, remove ") +
+               kGuardedMeta + " from the service's meta");
   if (service.provider == kConsul) faults.add("ingress needs provider \"nomad\"");
   if (service.port_label.empty()) faults.add("ingress needs the service's port");
   const bool has_own_address =

@@ -110,6 +110,9 @@ class EverywherePass {
       return stop(model::desired::kNotNeeded);
     if (is_current(*alloc, job_)) {
       count(alloc);
+    } else if (job_.ns == model::kIngressNamespace &&
+               (!will_do || !setting_.fleet.hosts()[host].takes_work)) {
+      // DNS points at the node, and no new proxy could follow this one.
     } else if (!will_do) {
       return stop(model::desired::kNotNeeded);
     } else if (!alloc->job || needs_replacement(*alloc->job, job_, group_.name)) {

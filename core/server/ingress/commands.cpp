@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/limits/ingress.h"
+#include "core/ingress/backends.h"
 #include "core/ingress/jobs.h"
 #include "core/ingress/orders.h"
 #include "core/model/settings/cluster_level.h"
@@ -66,6 +67,15 @@ Status check_ingress_ports(const ingress::Book& book, const ingress::Settings& s
         return invalid("port " + std::to_string(port) + " is the tcp_port of job " + quoted(job.id.text) +
                        " in namespace " + quoted(job.ns));
   return Unit{};
+}
+
+// All proxies outside the pool stop at once, so no trial could protect them.
+Status check_pool_has_nodes(const model::StateView& view, const std::string& pool) {
+  bool found = pool == ingress::settings_of(view).node_pool || pool == "all" ||
+               ingress::proxies_of(view).ready.empty();
+  view.each_node([&](const model::NodePtr& node) { found |= node->node_pool == pool && node->takes_work(); });
+  return found ? ok_status()
+               : invalid("node pool " + quoted(pool) + " has no eligible node, so no proxy would be left");
 }
 
 Result<Prepared> add_own(ChangeCertificate& command, Setting& s) {
@@ -159,6 +169,7 @@ Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
   if (!model::is_built_in_pool(settings.node_pool) &&
       !s.view.record({model::RecordKind::node_pool, settings.node_pool}))
     return invalid("there is no node pool " + quoted(settings.node_pool));
+  TRY(check_pool_has_nodes(s.view, settings.node_pool));
   TRY(choose_driver(s.view, settings.traefik));
   TRY(choose_driver(s.view, settings.lego));
   begin_settings_trial(settings, s, event.records);

@@ -218,7 +218,7 @@ void IngressDuty::keep_jobs(Round& round) {
     if (!stored || (!waits && is_outdated(*stored, job, configured))) round.submit(std::move(job));
   };
   if (settings.enabled) {
-    keep_proxy(ingress::proxy_job(settings));
+    keep_proxy(wanted_proxy_job(view));
     for (const auto& [job, claim] : round.book.claims)
       for (const auto port : claim.tcp_ports) keep_proxy(ingress::tcp_job(settings, port));
   }

@@ -31,11 +31,18 @@ std::optional<std::string> failure_of_proxy(const model::Job& job, Duration trie
     for (const auto& [name, task] : alloc->task_states.unpack())
       failed |= task.restarts >= 2 && alloc->create_index >= job.job_modify_index;
   }
-  for (const auto& deployment : s.view.deployments_of(key(job)))
-    failed |= model::is_of(*deployment, job) && deployment->status == model::DeploymentStatus::failed;
+  bool deploying = std::ranges::any_of(
+      s.view.evals_of(key(job)), [](const auto& eval) { return eval->status == model::EvalStatus::pending; });
+  for (const auto& deployment : s.view.deployments_of(key(job))) {
+    if (!model::is_of(*deployment, job)) continue;
+    failed |= deployment->status == model::DeploymentStatus::failed;
+    deploying |= deployment->active();
+  }
   const auto verdict = health::judge(s.view, job, s.now);
   const auto unplaced = std::ranges::find(verdict.causes, health::CauseKind::unplaced, &health::Cause::kind);
   if (!placed && tried >= kTrialPlaced && unplaced != verdict.causes.end()) return unplaced->text;
+  if (!placed && !failed && !deploying && tried >= kTrialPlaced)
+    return "no eligible node can run the new proxy";
   if (!failed) return std::nullopt;
   return verdict.causes.empty() ? "the new proxy does not start" : health::cause_text(verdict.causes.front());
 }
@@ -68,9 +75,12 @@ std::vector<model::Event> judge_settings_trial(const ingress::SettingsTrial& tri
   const auto settings = s.view.record(ingress::kSettingsRecord);
   const bool registered = job && is_made_from(*job, ingress::settings_of(s.view));
   const bool overruled = job && job->job_modify_index > settings->modify_index && (job->stop || !registered);
-  const auto failure = overruled    ? ""
-                       : registered ? failure_of_proxy(*job, s.now - trial.began.at, s)
-                                    : std::nullopt;
+  auto failure = overruled    ? ""
+                 : registered ? failure_of_proxy(*job, s.now - trial.began.at, s)
+                              : std::nullopt;
+  if (!failure && !registered)
+    if (const auto taken = prepare_own_job(ingress::proxy_job(ingress::settings_of(s.view)), s); !taken.ok())
+      failure = taken.error().detail;
   if (!failure) return {};
   model::IngressChanged event;
   event.records.only_if = {{key(*settings), settings->modify_index}};
@@ -78,12 +88,17 @@ std::vector<model::Event> judge_settings_trial(const ingress::SettingsTrial& tri
     event.records.removed = {ingress::SettingsTrial::kPlace.key("")};
     return {std::move(event)};
   }
-  event.records.records = {ingress::record_of(trial.before), ingress::record_of(ingress::SettingsTrial{
-                                                                 .began = trial.began, .failure = *failure})};
-  std::vector<model::Event> out{std::move(event)};
-  if (auto prepared = prepare_own_job(trial.proxy, s); prepared.ok())
-    out.push_back(std::move(std::get<Write>(*prepared).event));
-  return out;
+  auto failed = trial;
+  failed.failure = *failure;
+  event.records.records = {ingress::record_of(trial.before), ingress::record_of(failed)};
+  return {std::move(event)};
+}
+
+model::Job wanted_proxy_job(const model::StateView& view) {
+  const auto* trial = view.get<ingress::SettingsTrial>("");
+  const bool reverted =
+      trial != nullptr && !trial->failure.empty() && trial->proxy.meta.contains(ingress::kDigestMeta);
+  return reverted ? trial->proxy : ingress::proxy_job(ingress::settings_of(view));
 }
 
 }  // namespace core::server

@@ -12,5 +12,7 @@ void begin_settings_trial(const ingress::Settings& next, const Setting& s, model
 const ingress::SettingsTrial* running_settings_trial(const model::StateView& view);
 // The events that end it; none while its outcome is open.
 std::vector<model::Event> judge_settings_trial(const ingress::SettingsTrial& trial, Setting& s);
+// After a failed trial the one from before it, which an earlier release or an operator may have made.
+model::Job wanted_proxy_job(const model::StateView& view);
 
 }  // namespace core::server

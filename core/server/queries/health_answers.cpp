@@ -33,7 +33,14 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems& request, const Query&) {
   json::Writer w;
   w.begin_array();
-  for (const auto& problem : health::listed_problems(view, request.now)) encode(w, problem);
+  for (auto& problem : health::listed_problems(view, request.now)) {
+    // An agent of release 0.4 refuses a list with a word that it does not know.
+    if (request.level < kLevel5 && problem.cause > health::CauseKind::webhook_refuses) problem.cause = {};
+    if (request.level < kLevel5 && problem.kind > health::ObjectKind::webhook)
+      problem.kind =
+          problem.kind == health::ObjectKind::route ? health::ObjectKind::job : health::ObjectKind::backup;
+    encode(w, problem);
+  }
   w.end_array();
   return answer_at(view, w.take());
 }

@@ -106,9 +106,11 @@ struct ListJobHealth {
 struct ListProblems {
   static constexpr QueryInfo kInfo{"problems", "problem.list", ReadFrom::view, Topic::health};
   WallTime now = {};
+  FeatureLevel level = {};  // of the agent that asks
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Now", &ListProblems::now);
+    visit("Level", &ListProblems::level);
   }
 };
 // The names, by id, of the nodes that have had allocations of the job or of its children.

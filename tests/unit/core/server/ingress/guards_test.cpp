@@ -132,3 +132,28 @@ TEST_CASE("no failure admits a request that the whole configuration refuses", "[
   }
   CHECK(std::min(refused, admitted) > 200);
 }
+
+TEST_CASE("a guard whose rule Traefik would reject closes its host", "[ingress]") {
+  const std::string matcher =
+      GENERATE("PathPrefix(`admin`)", "PathRegexp(`^/(?!public)`)", "ClientIP(`office`)", "Header(`X`)");
+  IngressScene s;
+  s.run(s.add(site_job("default", {{.host = "shop"}},
+                       {"http.routers.r.rule=Host(`shop`) && " + matcher, "http.routers.r.middlewares=guard",
+                        "http.middlewares.guard.ipallowlist.sourcerange=192.0.2.1"})),
+        20000);
+  CHECK_THAT(s.config(), !Catch::Contains(matcher));
+  const auto sections = from_json<std::map<std::string, WrittenSection>>(s.config()).value();
+  CHECK(reception_of(sections.at("http"), {"/admin", "websecure"}, false) == Reception::refused);
+}
+
+TEST_CASE("a guard that is faulty, or that an earlier release has dropped, is refused", "[ingress]") {
+  IngressScene s;
+  auto job = site_job("default", {{.host = "shop", .basic_auth = {"anna:$2y$" + std::string(56, 'a')}}});
+  auto& block = job.groups[0].services[0].ingress[0];
+  REQUIRE(s.submit(server::RegisterJob{job, false, {}}).ok());
+  SECTION("dropped") { block.basic_auth.clear(); }
+  SECTION("a password in clear") { block.basic_auth = {"anna:sesame"}; }
+  SECTION("a character that YAML forbids") { block.basic_auth[0][1] = '\x7f'; }
+  SECTION("no range") { block.allow = {"192.0.2.0/33"}; }
+  CHECK_THAT(s.submit(server::RegisterJob{job, false, {}}).error().detail, Catch::Contains("ingress"));
+}
