@@ -36,9 +36,11 @@ cm::Saved development_network(const config::Config& config, const core::NodeId& 
 }
 
 std::optional<cm::Looked> first_look(TunnelHost& host, const cm::Saved& saved) {
-  if (!saved.network.enabled) return std::nullopt;
-  auto looked = host.look();
-  return looked.ok() ? std::optional(std::move(*looked)) : std::nullopt;
+  constexpr int kLooks = 5;  // the kernel interrupts a listing when an interface comes or goes
+  if (!saved.network.enabled && !host.has_device()) return std::nullopt;
+  for (int i = 0; i < kLooks; ++i)
+    if (auto looked = host.look(); looked.ok()) return std::move(*looked);
+  return std::nullopt;
 }
 
 }  // namespace
@@ -128,6 +130,12 @@ MeshRole::MeshRole(net::uv::Loop& loop, const config::Config& config, core::mode
   const auto port = config::wireguard_port(config.ports);
   auto host = std::make_shared<TunnelHost>(config.client.state_dir, device, port, !config.dev_mode);
   auto saved = host->saved();
+  const bool was_member = host->has_files() || host->has_device();
+  if (was_member && (!saved || !host->key_stored()))
+    LOG(logger, warn,
+        "the stored key or peers of the cluster network are missing or damaged; they are replaced when a "
+        "server answers",
+        {"directory", config.client.state_dir});
   if (!saved) saved = development_network(config, node.id);
   const cm::Identity self{.node = node.id,
                           .key = host->public_key(),
@@ -135,7 +143,9 @@ MeshRole::MeshRole(net::uv::Loop& loop, const config::Config& config, core::mode
                           .device = device,
                           .port = port,
                           .advertised = advertised_ip(config),
-                          .expects_peers = !config.dev_mode};
+                          .expects_peers = !config.dev_mode,
+                          .new_key = !host->key_stored(),
+                          .was_member = was_member};
   running_ = std::make_unique<Running>(loop, servers, core::model::WatchPeers{node.id, node.secret_id},
                                        std::move(host), self, *saved, std::move(logger));
   running_->report.put_into(node);

@@ -2,6 +2,7 @@
 #include "agent/client/mesh/tunnel_host.h"
 
 #include <linux/netlink.h>
+#include <net/if.h>
 
 #include <algorithm>
 
@@ -63,11 +64,21 @@ TunnelHost::TunnelHost(std::string state_dir, std::string device, std::uint16_t 
 
 std::string TunnelHost::public_key() const { return public_half(private_key_); }
 
+bool TunnelHost::has_files() const {
+  return posix::exists(state_dir_ + "/" + kTunnelKeyFile) || posix::exists(state_dir_ + "/" + kPeersFile);
+}
+
+bool TunnelHost::has_device() const { return ::if_nametoindex(device_.c_str()) != 0; }
+
 std::optional<cm::Saved> TunnelHost::saved() const {
   const auto text = posix::read_file(state_dir_ + "/" + kPeersFile);
-  if (!text.ok() || !key_stored_) return std::nullopt;
+  if (!text.ok()) return std::nullopt;
   auto saved = core::from_json<cm::Saved>(*text, {.bytes = text->size()});
-  return saved.ok() ? std::optional(std::move(*saved)) : std::nullopt;
+  if (!saved.ok()) return std::nullopt;
+  const bool own = key_stored_ || std::ranges::any_of(saved->peers, [&](const auto& peer) {
+                     return cm::device_name(peer.node) == device_ && peer.subnet == saved->subnet;
+                   });
+  return own ? std::optional(std::move(*saved)) : std::nullopt;
 }
 
 core::Result<cm::Looked> TunnelHost::look() {

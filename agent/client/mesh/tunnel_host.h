@@ -18,7 +18,11 @@ class TunnelHost {
   TunnelHost(std::string state_dir, std::string device, std::uint16_t port, bool durable);
 
   std::string public_key() const;
-  // Unset if there is none, or it is damaged.
+  bool key_stored() const { return key_stored_; }
+  // Whether an agent has stored a key or peers here, readable or not.
+  bool has_files() const;
+  bool has_device() const;
+  // Unset if there is none, or it is damaged or of another node.
   std::optional<core::client::mesh::Saved> saved() const;
 
   core::Result<core::client::mesh::Looked> look();

@@ -100,6 +100,7 @@ void NamesRole::carry_out(Names::Output& out) {
     loop_.defer(lifetime_.guard(
         [done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] { done(link); }));
   for (auto& report : out.reports) node_.tell_soon(std::move(report));
+  for (auto& remark : out.remarks) node_.tell_soon(std::move(remark));
   for (auto& unhealthy : out.unhealthy) node_.tell_soon(std::move(unhealthy));
   for (auto& condition : out.conditions) node_.tell_soon(std::move(condition));
   if (out.fetch)

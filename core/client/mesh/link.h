@@ -23,6 +23,7 @@ inline constexpr std::string_view kDevicePrefix = "nomad-";
 struct Link {
   enum class State : std::uint8_t {
     off,      // nothing else is set but `why`
+    unknown,  // likewise; nothing is stored, and no server has said yet whether the network is on
     waiting,  // for a subnet or for the device; will become one of the next two
     ready,
     failed  // no group may start; those that run keep their addresses

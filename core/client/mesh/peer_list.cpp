@@ -12,6 +12,13 @@ PeerList::PeerList(NodeId self, Saved saved)
       subnet_(std::move(saved.subnet)),
       seen_(std::move(saved.seen)) {
   for (const auto& peer : saved.peers) peers_.emplace(peer.node, peer);
+  if (saved.network.enabled && !range_) position_ = {};  // the range is damaged
+}
+
+void PeerList::assume(const model::Ipv4Range& range, const model::Ipv4Range& subnet) {
+  range_ = range;
+  subnet_ = subnet.text();
+  assumed_ = true;
 }
 
 PeerList::Taken PeerList::take(const model::PeerNews& news, Instant now) {
@@ -23,7 +30,7 @@ PeerList::Taken PeerList::take(const model::PeerNews& news, Instant now) {
   if (restored && !news.whole) return Taken::incomplete;
   if (!news.seen.empty()) seen_ = news.seen;
   // A development agent begins with the range that its server is about to store.
-  if (news.network || !first) {
+  if (news.network || !first || assumed_) {
     const auto range = news.network ? news.network->active_range() : std::nullopt;
     if (restored && range == range_) {
       for (auto& [node, peer] : peers_) lingering_.insert_or_assign(node, std::move(peer));
@@ -49,7 +56,10 @@ void PeerList::put(const model::NetworkPeer& peer) {
   });
 }
 
-void PeerList::leave() { *this = PeerList(self_, {.subnet = subnet_}); }
+void PeerList::leave() {
+  *this = PeerList(self_, {.subnet = subnet_});
+  left_ = true;
+}
 
 bool PeerList::expire(Instant now) {
   if (lingering_.empty() || now < linger_until_) return false;

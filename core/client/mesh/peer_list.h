@@ -23,6 +23,10 @@ class PeerList {
     incomplete  // a removal was missed, so the whole list is needed
   };
   Taken take(const model::PeerNews& news, Instant now);
+  // Stands in for a lost list until a server is heard.
+  void assume(const model::Ipv4Range& range, const model::Ipv4Range& subnet);
+  // Whether a missing range means that the network is off.
+  bool known() const { return range_ || left_ || !position_.cluster.empty(); }
   // Forgets everything but the node's own subnet.
   void leave();
   // Ends the grace of a restore if it is time. Returns whether it did.
@@ -47,6 +51,7 @@ class PeerList {
   std::string subnet_, seen_;
   std::map<NodeId, model::NetworkPeer> peers_, lingering_;
   Instant linger_until_{};
+  bool assumed_ = false, left_ = false;
 };
 
 }  // namespace core::client::mesh

@@ -28,6 +28,7 @@ bool is_tunnel_device(std::string_view name) { return name.starts_with(std::stri
 
 Tunnels::Tunnels(Identity self, Saved saved, std::optional<Looked> first)
     : self_(std::move(self)), list_(self_.node, std::move(saved)) {
+  if (first && !list_.known()) recover_from_device(first->host);
   has_remote_ = !remote_peers().empty();
   if (list_.range()) look_at_ = Instant{};
   if (first) {
@@ -36,6 +37,17 @@ Tunnels::Tunnels(Identity self, Saved saved, std::optional<Looked> first)
       device_address_ = wanted->address;
   }
   publish();
+}
+
+// A device that outlived the stored list still carries traffic, so the firewall must go on guarding it.
+void Tunnels::recover_from_device(const Host& host) {
+  const auto own = std::ranges::find(host.interfaces, self_.device, &HostInterface::name);
+  if (own == host.interfaces.end() || own->addresses.empty()) return;
+  const auto address = own->addresses[0].ip;
+  for (const auto& route : host.routes)
+    if (const auto range = model::network_range(route.to);
+        route.device == self_.device && range.ok() && range->contains(address))
+      return list_.assume(*range, model::Ipv4Range::around(address, model::subnet_at(*range, 0).prefix));
 }
 
 Output Tunnels::step(const Input& input, const Moment& now) {
@@ -154,9 +166,11 @@ std::optional<SetUp> Tunnels::wanted_device(bool present) const {
 bool Tunnels::is_set_up(const Looked& looked, const SetUp& wanted) const {
   const auto& host = looked.host;
   const auto own = std::ranges::find(host.interfaces, self_.device, &HostInterface::name);
-  return looked.device && looked.device->key == self_.key && looked.device->port == self_.port &&
-         own != host.interfaces.end() && own->mtu == wanted.mtu && own->addresses.size() == 1 &&
-         own->addresses[0].ip == wanted.address &&
+  // Without servers the peers cannot learn a new key, so the device keeps the one that they know.
+  const bool keeps_key = self_.new_key && !current_;
+  return looked.device && (looked.device->key == self_.key || (keeps_key && !looked.device->key.empty())) &&
+         looked.device->port == self_.port && own != host.interfaces.end() && own->mtu == wanted.mtu &&
+         own->addresses.size() == 1 && own->addresses[0].ip == wanted.address &&
          std::ranges::find(host.routes, model::HostRoute{wanted.range.text(), self_.device}) !=
              host.routes.end();
 }

@@ -30,6 +30,8 @@ struct Identity {
   std::string advertised = {};
   // It then has its device before it has a peer, unless it advertises a loopback address.
   bool expects_peers = true;
+  bool new_key = false;     // none was stored, so no peer knows it yet
+  bool was_member = false;  // an earlier agent has left files of the network, be they damaged
 };
 // Unique on a host also across network namespaces, which share the sockets of wireguard-go.
 std::string device_name(const NodeId& node);
@@ -56,7 +58,8 @@ class Tunnels {
   // In a larger cluster a node watches this many neighbours, and the tunnels that are in use.
   static constexpr std::size_t kWatchedPeers = 64;
 
-  // `first`: a look, so that link() and report() are right from the start. Needed only if the network is on.
+  // `first`: a look, so that link() and report() are right from the start. Needed only if the network is on,
+  // or the device exists.
   Tunnels(Identity self, Saved saved, std::optional<Looked> first);
 
   Output step(const Input& input, const Moment& now);
@@ -79,6 +82,7 @@ class Tunnels {
   void on(const StreamEnded&, Instant now, Output& out);
   void on(const Advertised& advertised, Instant now, Output& out);
   void on(const Left&, Instant now, Output& out);
+  void recover_from_device(const Host& host);
   void note_failure(std::string cause);
   void note_success();
   void subscribe(Output& out);

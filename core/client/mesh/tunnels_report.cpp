@@ -50,6 +50,14 @@ void Tunnels::publish() {
   link_ = {};
   report_ = {};
   const auto range = list_.range();
+  if (!list_.known()) {
+    link_ = {.state = Link::State::unknown,
+             .why = "the node has no stored peers, and no server has answered yet"};
+    // The servers take the subnet from a node that registers without a key.
+    if (self_.was_member)
+      report_.attributes = {{std::string(model::kPeerKeyAttribute), self_.key},
+                            {std::string(model::kPeerHostAttribute), self_.host}};
+  }
   if (!range) return;
   const auto subnet = list_.subnet();
   link_ = {.state = Link::State::waiting,

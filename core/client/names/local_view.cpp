@@ -56,6 +56,15 @@ struct BestMembers {
 
 }  // namespace
 
+firewall::ClusterSite site_around(const LocalGroups& local) {
+  constexpr int kSmallestSubnet = 24;
+  auto subnet = model::Ipv4Range::around(local.begin()->second.as.member.address, kSmallestSubnet);
+  for (const auto& [id, one] : local)
+    while (!subnet.contains(one.as.member.address))
+      subnet = model::Ipv4Range::around(subnet.first, subnet.prefix - 1);
+  return {.range = subnet, .services = {subnet.last(), 32}, .subnet = subnet, .device = ""};
+}
+
 void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules) {
   std::set<std::string> scopes{std::string(model::kServiceScopes)};
   for (const auto& [id, one] : local) {

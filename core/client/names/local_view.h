@@ -19,6 +19,9 @@ struct LocalGroup {
 };
 using LocalGroups = std::map<AllocId, LocalGroup>;
 
+// For a node that has lost all record of the network while groups run: a network of only these groups, so
+// that their rules still hold. REQUIRES: there is a group.
+firewall::ClusterSite site_around(const LocalGroups& local);
 // Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. REQUIRES: `site` is set.
 void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules);
 // The ports that the allocation has on the node, as in ClusterRules::open_ports.

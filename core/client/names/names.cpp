@@ -76,7 +76,7 @@ std::optional<Instant> Names::next_deadline() const {
   if (!groups_.empty() && !fetching_) next = earlier(next, fetch_at_);
   if (!local_.empty() && !reading_) next = earlier(next, read_at_);
   for (const auto& [id, group] : groups_)
-    if (group.asks || group.joins) next = earlier(next, group.patience);
+    if ((group.asks && !awaits_servers(group)) || group.joins) next = earlier(next, group.patience);
   return next;
 }
 
@@ -88,6 +88,8 @@ void Names::on(const Woke&) {
 }
 
 void Names::on(const LinkChanged& in) {
+  for (auto& [id, group] : groups_)
+    if (awaits_servers(group)) group.patience = now_.at + kLinkPatience;
   link_ = in.link;
   if (link_.has_subnet) site_ = {link_.range, link_.services, link_.subnet, link_.device, link_.port};
   if (!link_.has_subnet && site_) site_->port = 0;
@@ -159,6 +161,14 @@ void Names::on(const Ask& in) {
   if (found == groups_.end()) return out_.answers.push_back({in.ticket, kAllocEnded});
   found->second.asks = in.ticket;
   found->second.patience = now_.at + kLinkPatience;
+  if (awaits_servers(found->second))
+    out_.remarks.push_back({{in.id, ""}, "Waiting", "Waiting for the cluster network: " + link_.why});
+}
+
+// Without servers nothing could replace the group, so it waits as long as it takes.
+bool Names::awaits_servers(const Group& group) const {
+  return group.asks && group.address == 0 && !group.seen.stopping &&
+         link_.state == mesh::Link::State::unknown;
 }
 
 // A group that ran before this agent waits for nothing.
@@ -209,7 +219,7 @@ void Names::answer(Group& group) {
   const bool late = now_.at >= group.patience || group.seen.stopping;
   if (group.joins && (late || !group.seen.alloc || knows_names(group)))
     out_.answers.push_back({*std::exchange(group.joins, std::nullopt), link_});
-  if (!group.asks) return;
+  if (!group.asks || awaits_servers(group)) return;
   if (link_.ready() || group.address != 0)
     out_.answers.push_back({*std::exchange(group.asks, std::nullopt), link_});
   else if (late || link_.state != mesh::Link::State::waiting)
@@ -301,8 +311,9 @@ void Names::on(const UseRead& in) {
 // A node without tunnels and without groups needs no rules.
 void Names::publish() {
   std::shared_ptr<firewall::ClusterRules> rules;
-  if (site_ && (!local_.empty() || site_->port != 0)) {
-    rules = std::make_shared<firewall::ClusterRules>(firewall::ClusterRules{*site_, dns_port_});
+  if (!local_.empty() || (site_ && site_->port != 0)) {
+    rules = std::make_shared<firewall::ClusterRules>(
+        firewall::ClusterRules{site_ ? *site_ : site_around(local_), dns_port_});
     rules->node_resolver = node_resolver_;
     add_members(catalogue_, local_, *rules);
     for (const auto& [id, ports] : node_ports_) rules->open_ports.insert(ports.begin(), ports.end());

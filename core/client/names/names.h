@@ -108,6 +108,7 @@ class Names {
     std::vector<ConditionChanged> conditions;
     std::vector<NetworkReported> reports;
     std::vector<TaskUnhealthy> unhealthy;
+    std::vector<TaskRemark> remarks;
   };
 
   explicit Names(const Saved& saved = {});
@@ -153,6 +154,7 @@ class Names {
   void end(const AllocId& id);
   void look_at(const AllocId& id, Group& group);
   void answer(Group& group);
+  bool awaits_servers(const Group& group) const;
   bool knows_names(const Group& group) const;
   void give_up_strays();
   void repeat_addresses();

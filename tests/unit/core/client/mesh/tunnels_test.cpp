@@ -260,3 +260,42 @@ TEST_CASE("a node without WireGuard is in the network only while it is alone") {
   CHECK(s.connected(a, b));
   CHECK(a.node.conditions.empty());
 }
+
+TEST_CASE("a node that has lost its peers or its key does not take the network to be off") {
+  TunnelScene s;
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"198.51.100.2"});
+  s.pass(5s);
+  const auto before = a.tunnels->link();
+  s.servers_up = false;
+  if (GENERATE(true, false))
+    a.host.disk = {};
+  else
+    a.host.disk.network = {true, "10.224.0."};
+  a.host.self.was_member = true;
+  a.host.self.new_key = GENERATE(true, false);
+  if (a.host.self.new_key) a.host.self.key = to_base64(std::string(32, 'k'));
+  SECTION("its device goes on") {
+    const auto key = a.host.device->key;
+    s.start(a);
+    CHECK(a.tunnels->link() == before);
+    s.pass(30s);
+    CHECK(a.host.device->key == key);
+    CHECK(a.host.device->peers.size() == 1);
+  }
+  SECTION("after a reboot it waits") {
+    a.host.lose_device();
+    s.start(a);
+    s.pass(30s);
+    CHECK(a.tunnels->link().state == mesh::Link::State::unknown);
+  }
+  s.servers_up = true;
+  s.pass(1s);
+  CHECK(find_peer(*s.view(), a.node.id).has_value());
+  s.tell(a, mesh::ServerHeard{});
+  s.pass(30s);
+  CHECK(a.tunnels->link() == before);
+  CHECK(a.host.device->key == a.host.self.key);
+  CHECK(a.host.disk.peers.size() == 2);
+  CHECK(s.connected(a, b));
+}

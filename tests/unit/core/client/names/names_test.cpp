@@ -445,3 +445,28 @@ TEST_CASE("the node's name server answers groups only without the agent", "[name
   CHECK_THAT(table().held_script, Catch::Contains(refusal));
   CHECK_THAT(table().script, Catch::Contains("dnat ip to 192.0.2.53") && !Catch::Contains(refusal));
 }
+
+TEST_CASE("a node that knows nothing of the network guards its groups, and new ones wait", "[names]") {
+  NamesScene s;
+  const auto job = named_job("default", "shop", {"web", "db"});
+  const auto db = s.start(job, "db", "10.224.1.2"), web = s.start(job, "web", "");
+  s.names.emplace();
+  s.rules = nullptr;
+  s.see(db);
+  s.see(web);
+  s.tell(Names::Found{db->id, cluster_ip("10.224.1.2")});
+  s.tell(Names::LinkChanged{{core::client::mesh::Link::State::unknown, "no server"}});
+  s.tell(core::client::Woke{});
+  REQUIRE(s.rules);
+  CHECK(s.rules->site.subnet.text() == "10.224.1.0/24");
+  CHECK_FALSE(s.admits("10.224.2.2", "10.224.1.2", 80));
+
+  CHECK(s.tell(Names::Ask{1, web->id}).remarks.at(0).text == "Waiting for the cluster network: no server");
+  s.now += 1h;
+  s.tell(core::client::Woke{});
+  CHECK(s.names->next_deadline().value_or(core::Instant::max()) > s.now);
+  s.tell(Names::LinkChanged{{core::client::mesh::Link::State::waiting, "no device"}});
+  CHECK(s.answers.empty());
+  s.link();
+  CHECK(s.answers.at(0).link.ok());
+}
