@@ -118,6 +118,7 @@ void NamesRole::carry_out(Names::Output& out) {
     firewall.read_refusals(lifetime_.guard([this](const core::Result<Firewall::Refusals>& read) {
       machine_.tell(Names::RefusalsRead{read.ok() ? *read : Firewall::Refusals()});
     }));
+  if (out.read_node_sockets) read_node_sockets(*out.read_node_sockets);
   for (const auto& id : out.read_use)
     worker_->submit([path = options_.networks->container_name_space(id.text)] { return socket_use(path); },
                     [this, id](const core::Result<Names::Use>& use) {
@@ -128,6 +129,20 @@ void NamesRole::carry_out(Names::Output& out) {
                     [this, id](const core::Result<core::client::names::Listeners>& found) {
                       machine_.tell(Names::ListenersRead{id, found});
                     });
+}
+
+void NamesRole::read_node_sockets(const core::client::names::NodePorts::Look& look) {
+  std::map<std::string, core::AllocId> tasks;
+  for (const auto& id : look.allocs)
+    if (const auto* runner = node_.runner(id))
+      runner->each_task([&](const std::string& task, const core::model::TaskState&) {
+        if (const auto group = node_.control_group({id, task}); !group.empty()) tasks[group] = id;
+      });
+  worker_->submit([look, tasks] { return node_sockets(look, tasks); },
+                  [this](const core::Result<std::vector<core::client::names::NodeSocket>>& found) {
+                    if (!found.ok()) report("cannot open the ports of jobs to groups", found.error());
+                    machine_.tell(Names::NodeSocketsRead{found});
+                  });
 }
 
 void NamesRole::write_hosts(const core::AllocId& id, const std::string& lines) {

@@ -42,6 +42,7 @@ class NamesRole {
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
   Names::Ticket ticket_for(NetworkManager::ClusterGate::Done done);
   void carry_out(Names::Output& out);
+  void read_node_sockets(const core::client::names::NodePorts::Look& look);
   void open_dns();
   void write_hosts(const core::AllocId& id, const std::string& lines);
   void report(const char* what, const core::Status& done);

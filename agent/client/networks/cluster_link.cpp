@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <unistd.h>
 // The kernel's headers must follow those of the C library.
 #include <linux/if_link.h>
 #include <linux/inet_diag.h>
@@ -12,13 +13,17 @@
 #include <linux/veth.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <set>
 
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/wiring.h"
 #include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {
@@ -90,9 +95,74 @@ core::Status each_tcp_socket(const std::string& name_space, std::uint32_t states
     std::string header(netlink::bytes_of(asked));
     header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
     netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
-    TRY(socket.ask(request, "list the sockets of a group", 0, note));
+    TRY(socket.ask(request, "list the sockets", 0, note));
   }
   return core::ok_status();
+}
+
+// Unset if no group can reach that address: groups have only IPv4.
+std::optional<core::model::Ipv4> address_for_groups(int family, const std::uint32_t* address) {
+  if (is_loopback_end(family, address)) return std::nullopt;
+  if (family == AF_INET) return ntohl(address[0]);
+  const bool any = address[2] == 0 && address[3] == 0, mapped = ntohl(address[2]) == 0xffff;
+  if (address[0] != 0 || address[1] != 0 || !(any || mapped)) return std::nullopt;
+  return ntohl(address[3]);
+}
+
+// From /proc, because not every kernel has the module udp_diag.
+core::Status each_waiting_udp_socket(const std::function<void(const inet_diag_msg&)>& visit) {
+  const auto number = [](std::string_view digits) {
+    std::uint32_t out = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), out, 16);
+    return out;
+  };
+  for (const int family : {AF_INET, AF_INET6}) {
+    const auto table = posix::read_file(family == AF_INET ? "/proc/net/udp" : "/proc/net/udp6");
+    if (!table.ok() && family == AF_INET6 && table.error().code == core::Errc::not_found) continue;
+    if (!table.ok()) return table.error();
+    for (const auto line : core::ascii::fields(*table, "\n")) {
+      const auto columns = core::ascii::fields(line);
+      if (columns.size() < 10 || number(columns[3]) != TCP_CLOSE) continue;
+      const auto local = core::ascii::split(columns[1], ':');
+      inet_diag_msg one{};
+      one.idiag_family = static_cast<std::uint8_t>(family);
+      one.idiag_inode = core::parse_integer<std::uint32_t>(columns[9]).value_or(0);
+      one.id.idiag_sport = htons(static_cast<std::uint16_t>(number(local.back())));
+      for (std::size_t i = 0; i < 4 && 8 * i < local.front().size(); ++i)
+        one.id.idiag_src[i] = number(local.front().substr(8 * i, 8));
+      visit(one);
+    }
+  }
+  return core::ok_status();
+}
+
+// A container may have control groups below its own.
+const core::AllocId* alloc_of_process(const std::string& pid,
+                                      const std::map<std::string, core::AllocId>& tasks) {
+  const auto groups = posix::read_file("/proc/" + pid + "/cgroup");
+  if (!groups.ok()) return nullptr;
+  for (const auto line : core::ascii::fields(*groups, "\n"))
+    for (auto path = line.substr(std::min(line.find('/'), line.size())); !path.empty();
+         path = path.substr(0, path.rfind('/')))
+      if (const auto found = tasks.find(std::string(path)); found != tasks.end()) return &found->second;
+  return nullptr;
+}
+
+// `sought`: by what the link of a descriptor in /proc says.
+void find_socket_owners(std::map<std::string, core::AllocId*> sought,
+                        const std::map<std::string, core::AllocId>& tasks) {
+  if (sought.empty() || tasks.empty()) return;
+  for (const auto& pid : posix::list("/proc")) {
+    const auto* alloc = core::parse_integer<std::int32_t>(pid) ? alloc_of_process(pid, tasks) : nullptr;
+    if (alloc == nullptr) continue;
+    const auto descriptors = "/proc/" + pid + "/fd/";
+    for (const auto& name : posix::list(descriptors)) {
+      std::array<char, 32> target{};
+      if (::readlink((descriptors + name).c_str(), target.data(), target.size() - 1) < 0) continue;
+      if (const auto found = sought.extract(target.data())) *found.mapped() = *alloc;
+      if (sought.empty()) return;
+    }
+  }
 }
 
 }  // namespace
@@ -161,6 +231,25 @@ core::Result<core::client::names::Names::Use> socket_use(const std::string& name
   return core::client::names::Names::Use{
       !listening.empty(),
       std::ranges::any_of(in_use, [&](std::uint16_t port) { return listening.contains(port); })};
+}
+
+core::Result<std::vector<core::client::names::NodeSocket>> node_sockets(
+    const core::client::names::NodePorts::Look& look, const std::map<std::string, core::AllocId>& tasks) {
+  std::vector<core::client::names::NodeSocket> out;
+  const auto boot = posix::boot_id() + " ";
+  const auto note = [&](const inet_diag_msg& one) {
+    const std::int64_t port = ntohs(one.id.idiag_sport);
+    if (const auto address = address_for_groups(one.idiag_family, one.id.idiag_src);
+        address && look.ports.contains(port))
+      out.push_back({fmt::format("{}socket:[{}]", boot, one.idiag_inode), *address, port});
+  };
+  TRY(each_tcp_socket("", 1 << TCP_LISTEN, [&](const inet_diag_msg& one, const tcp_info&) { note(one); }));
+  TRY(each_waiting_udp_socket(note));
+  std::map<std::string, core::AllocId*> sought;
+  for (auto& socket : out)
+    if (!look.settled.contains(socket.id)) sought[socket.id.substr(boot.size())] = &socket.owner;
+  find_socket_owners(std::move(sought), tasks);
+  return out;
 }
 
 }  // namespace agent::client

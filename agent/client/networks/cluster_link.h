@@ -26,4 +26,9 @@ core::Status leave_cluster(const std::string& leases, const std::string& id, con
 core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space);
 core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space);
 
+// The sockets of the node's own network that `look` asks for. `tasks`: allocations by their tasks' control
+// groups.
+core::Result<std::vector<core::client::names::NodeSocket>> node_sockets(
+    const core::client::names::NodePorts::Look& look, const std::map<std::string, core::AllocId>& tasks);
+
 }  // namespace agent::client

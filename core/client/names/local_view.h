@@ -24,7 +24,7 @@ using LocalGroups = std::map<AllocId, LocalGroup>;
 firewall::ClusterSite site_around(const LocalGroups& local);
 // Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. REQUIRES: `site` is set.
 void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules);
-// The ports that the allocation has on the node, as in ClusterRules::open_ports.
+// The ports that the allocation names on the node, in the form of ClusterRules::open_ports.
 std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);
 
 // `SERVICE.NAMESPACE.internal` is a service of any namespace.

@@ -37,7 +37,7 @@ bool is_running(const model::TaskStates& tasks) {
 
 }  // namespace
 
-Names::Names(const Saved& saved) {
+Names::Names(const Saved& saved) : node_ports_(saved.sockets) {
   catalogue_.apply(saved.catalogue);
   const auto range = model::Ipv4Range::parse(saved.range), subnet = model::Ipv4Range::parse(saved.subnet);
   if (range && subnet) site_ = {*range, model::service_range(*range), *subnet, saved.device};
@@ -49,7 +49,8 @@ bool Names::needs_tasks(const model::Allocation& alloc) {
 
 Saved Names::saved() const {
   if (!site_) return {};
-  return {site_->range.text(), site_->subnet.text(), site_->device, catalogue_.whole()};
+  return {site_->range.text(), site_->subnet.text(), site_->device, catalogue_.whole(),
+          node_ports_.sockets()};
 }
 
 const model::Allocation* Names::asker(model::Ipv4 address) const {
@@ -73,6 +74,7 @@ Names::Output Names::step(const Input& input, Now now) {
 std::optional<Instant> Names::next_deadline() const {
   if (!begun_) return std::nullopt;
   auto next = earlier(earlier(save_at_, drains_.next()), listeners_.next_look());
+  if (rules_) next = earlier(next, node_ports_.next_look());
   if (!groups_.empty() && !fetching_) next = earlier(next, fetch_at_);
   if (!local_.empty() && !reading_) next = earlier(next, read_at_);
   for (const auto& [id, group] : groups_)
@@ -116,13 +118,16 @@ void Names::on(const ListenersRead& in) {
     out_.conditions.push_back(std::move(change));
 }
 
+void Names::on(const NodeSocketsRead& in) {
+  if (!node_ports_.take(in.sockets, now_.at)) return;
+  stale_ = true;
+  changed();
+}
+
 void Names::on(const Seen& in) {
   listeners_.see(in.id, in.stopping ? nullptr : in.alloc, in.tasks, now_.at);
-  auto ports = in.alloc ? node_ports_of(*in.alloc) : decltype(node_ports_)::mapped_type();
-  if (ports.empty())
-    stale_ |= node_ports_.erase(in.id) > 0;
-  else
-    stale_ |= std::exchange(node_ports_[in.id], ports) != ports;
+  stale_ |=
+      node_ports_.see(in.id, in.alloc ? node_ports_of(*in.alloc) : std::vector<NodePorts::Place>(), now_.at);
   if (!in.alloc || model::cluster_network_of(*in.alloc) == nullptr) return end(in.id);
   auto& group = groups_[in.id];
   // A container that has just started has a hosts file of its own, which may have missed a change.
@@ -316,7 +321,7 @@ void Names::publish() {
         firewall::ClusterRules{site_ ? *site_ : site_around(local_), dns_port_});
     rules->node_resolver = node_resolver_;
     add_members(catalogue_, local_, *rules);
-    for (const auto& [id, ports] : node_ports_) rules->open_ports.insert(ports.begin(), ports.end());
+    rules->open_ports = node_ports_.open();
   }
   if (rules && rules_ ? *rules != *rules_ : rules != rules_) out_.rules = rules_ = rules;
   for (const auto& [id, local] : local_) {
@@ -335,6 +340,7 @@ void Names::follow() {
     save_at_.reset();
     out_.save = true;
   }
+  if (rules_) out_.read_node_sockets = node_ports_.look_if_due(now_.at);
   out_.read_listeners = listeners_.take_due(now_.at);
   for (const auto& id : drains_.take_due(now_.at)) {
     groups_.at(id).drain = Drain::reading;

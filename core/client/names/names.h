@@ -19,6 +19,7 @@
 #include "core/client/io.h"
 #include "core/client/mesh/link.h"
 #include "core/client/names/listeners.h"
+#include "core/client/names/node_ports.h"
 #include "core/client/names/refusals.h"
 
 namespace core::client::names {
@@ -27,12 +28,14 @@ namespace core::client::names {
 struct Saved {
   std::string range, subnet, device;
   model::NamesUpdate catalogue;
+  std::vector<NodeSocket> sockets = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Range", &Saved::range);
     visit("Subnet", &Saved::subnet);
     visit("Device", &Saved::device);
     visit("Catalogue", &Saved::catalogue);
+    visit("Sockets", &Saved::sockets);
   }
 };
 
@@ -88,9 +91,12 @@ class Names {
     AllocId id;
     Result<Listeners> listeners;
   };
+  struct NodeSocketsRead {
+    Result<std::vector<NodeSocket>> sockets;
+  };
   using Wake = Woke;
   using Input = std::variant<LinkChanged, DnsOpened, NodeResolver, Seen, Found, Ask, Joined, Fetched,
-                             RefusalsRead, UseRead, ListenersRead, Woke>;
+                             RefusalsRead, UseRead, ListenersRead, NodeSocketsRead, Woke>;
 
   struct Answer {
     Ticket ticket = 0;
@@ -102,9 +108,10 @@ class Names {
     std::vector<Answer> answers;
     std::optional<model::NamesPlace> fetch;  // answered by Fetched
     bool save = false;
-    bool read_refusals = false;           // answered by RefusalsRead
-    std::vector<AllocId> read_use;        // answered by UseRead
-    std::vector<AllocId> read_listeners;  // answered by ListenersRead
+    bool read_refusals = false;                        // answered by RefusalsRead
+    std::vector<AllocId> read_use;                     // answered by UseRead
+    std::vector<AllocId> read_listeners;               // answered by ListenersRead
+    std::optional<NodePorts::Look> read_node_sockets;  // answered by NodeSocketsRead
     std::vector<ConditionChanged> conditions;
     std::vector<NetworkReported> reports;
     std::vector<TaskUnhealthy> unhealthy;
@@ -150,6 +157,7 @@ class Names {
   void on(const RefusalsRead& in);
   void on(const UseRead& in);
   void on(const ListenersRead& in);
+  void on(const NodeSocketsRead& in);
   void on(const Woke& in);
   void end(const AllocId& id);
   void look_at(const AllocId& id, Group& group);
@@ -173,7 +181,7 @@ class Names {
   std::map<AllocId, Group> groups_;
   LocalGroups local_;
   Departed departed_;
-  std::map<AllocId, std::vector<std::pair<model::Ipv4, std::int64_t>>> node_ports_;
+  NodePorts node_ports_;
   std::shared_ptr<const firewall::ClusterRules> rules_;
   bool stale_ = false;  // the rules or the hosts files may be
   bool fetching_ = false, reading_ = false;

@@ -470,3 +470,39 @@ TEST_CASE("a node that knows nothing of the network guards its groups, and new o
   s.link();
   CHECK(s.answers.at(0).link.ok());
 }
+
+TEST_CASE("a port of the node is open to groups only while the job that names it listens alone", "[names]") {
+  using core::client::names::NodeSocket;
+  using Places = std::set<core::client::names::NodePorts::Place>;
+  NamesScene s;
+  const auto job = named_job("default", "proxy", {"g"}, [](cm::Job& changed) {
+    changed.groups[0].networks = {{}};
+    changed.groups[0].networks[0].reserved_ports.push_back({.label = "tcp", .value = 5432});
+  });
+  const auto proxy = s.start(job, "g", "");
+  s.see(proxy);
+  CHECK(s.rules->open_ports.empty());
+  const auto open_with = [&](std::vector<NodeSocket> sockets) {
+    s.tell(Names::NodeSocketsRead{std::move(sockets)});
+    s.now += 1s;
+    CHECK(s.tell(core::client::Woke{}).read_node_sockets.value().ports.contains(5432));
+    return s.rules->open_ports;
+  };
+  const NodeSocket own{"own", 0, 5432, proxy->id}, of_host{"host", 0, 5432};
+  CHECK(open_with({of_host}).empty());
+  CHECK(open_with({own, of_host}).empty());
+  CHECK(open_with({{"other job", 0, 5432, {"other"}}, {"not named", 0, 22, proxy->id}}).empty());
+  CHECK(open_with({{"first address", 1, 5432, proxy->id}, {"second address", 2, 5432}}) == Places{{1, 5432}});
+  CHECK(open_with({own}) == Places{{0, 5432}});
+
+  s.names.emplace(s.names->saved());
+  s.see(proxy);
+  s.link();
+  s.tell(core::client::Woke{});
+  CHECK(s.rules->open_ports == Places{{0, 5432}});
+  CHECK(open_with({{"own", 0, 5432}}) == Places{{0, 5432}});
+  SECTION("the task closes it") { open_with({}); }
+  SECTION("the allocation ends") { s.tell(Names::Seen{proxy->id}); }
+  SECTION("the sockets cannot be read") { s.tell(Names::NodeSocketsRead{core::invalid("no")}); }
+  CHECK(s.rules->open_ports.empty());
+}
