@@ -58,9 +58,7 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
     const std::string name(driver->name());
     drivers_.emplace(name, std::move(driver));
   }
-  options_.steps[cc::StartStep::permission] = [](TaskSpec& spec, const SetupOutlets& outlets) {
-    return spec.await_launch([done = outlets.done] { done(std::nullopt); });
-  };
+  options_.steps[cc::StartStep::permission] = std::bind_front(&NetworkManager::before_launch, &networks_);
   link_.set_node(options_.node);
 }
 

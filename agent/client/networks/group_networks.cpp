@@ -162,10 +162,15 @@ std::vector<std::string> GroupNetworks::ids() const { return posix::list(options
 
 bool GroupNetworks::any() const { return !ids().empty(); }
 
+Result<fw::Endpoint> GroupNetworks::required_endpoint(const std::string& id) const {
+  TRY(const auto record, read({id}));
+  if (!record.result.given() || !is_name_space(record.who.name_space))
+    return Error{Errc::not_found, "the network namespace " + record.who.name_space + " is not connected"};
+  return record.endpoint();
+}
+
 std::optional<fw::Endpoint> GroupNetworks::endpoint(const std::string& id) const {
-  const auto record = read({id});
-  if (!record.ok() || !record->result.given() || !is_name_space(record->who.name_space)) return std::nullopt;
-  auto found = record->endpoint();
+  auto found = required_endpoint(id);
   return found.ok() ? std::optional(std::move(*found)) : std::nullopt;
 }
 
@@ -385,7 +390,15 @@ Status GroupNetworks::remove_plugins(const Record& record) const {
 // firewall rule that remained could send traffic for another allocation's port to a wrong address.
 Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   const auto record = read(alloc);
-  if (!record.ok()) return paths::remove_tree(directory(alloc));
+  if (!record.ok()) {
+    // The firewall knows nothing of a network without a record, so tasks that are left in it are cut off.
+    if (const auto name_space = container_name_space(alloc.text); is_name_space(name_space)) {
+      TRY(leave_cluster(options_.cluster_leases, alloc.text, name_space));
+      TRY(leave_bridge(options_.bridge, alloc.text, name_space));
+      TRY(remove_name_space(name_space));
+    }
+    return paths::remove_tree(directory(alloc));
+  }
   // After a crash the file may be there without a namespace. Plugins fail on that, but not on a missing one.
   if (!is_name_space(record->who.name_space)) TRY(remove_name_space(record->who.name_space));
   TRY(remove_plugins(*record));

@@ -55,7 +55,9 @@ class GroupNetworks {
   // Puts one container on the bridge. Its id stands for an allocation's in take_down().
   core::Result<CniAddress> set_up_container(const std::string& id,
                                             const std::vector<PortMapping>& ports) const;
-  // What the firewall must be given before the tasks start. Nothing: the network needs no rules.
+  // What the firewall must be given before the tasks start.
+  core::Result<fw::Endpoint> required_endpoint(const std::string& id) const;
+  // The same for what an earlier agent has left. Nothing: no connected network has that id.
   std::optional<fw::Endpoint> endpoint(const std::string& id) const;
   Firewall* firewall() const { return options_.firewall; }
   std::string hosts_file(const core::AllocId& alloc) const { return directory(alloc) + "/hosts"; }

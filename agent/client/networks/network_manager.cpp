@@ -12,6 +12,11 @@ namespace {
 // Enough for one job per allocation that is added or removed.
 constexpr std::size_t kJobsMax = 65536;
 
+struct NetworkCheck final : SetupStep {
+  std::unique_ptr<SetupStep> launch;
+  net::uv::Lifetime lifetime;
+};
+
 }  // namespace
 
 net::uv::Worker& NetworkManager::worker() {
@@ -31,6 +36,7 @@ void NetworkManager::begin(const std::set<core::AllocId>& going_on) {
 
 void NetworkManager::release(const core::AllocId& alloc) {
   connected_.erase(alloc);
+  guarded_.erase(alloc);
   if (may_have_one_.erase(alloc) == 0) return;
   detach(alloc);
   remove([networks = networks_, alloc] { return networks->take_down(alloc); });
@@ -62,7 +68,36 @@ void NetworkManager::attach(const core::AllocId& alloc, const std::optional<fw::
                             const net::uv::Done<core::Unit>& done) {
   auto* firewall = networks_->firewall();
   if (firewall == nullptr || !may_have_one_.contains(alloc)) return done(core::ok_status());
+  // A group of release 0.3 keeps the rules of its plugins on a node without nft.
+  if (endpoint && endpoint->needs_table() && endpoint->origin != fw::Endpoint::Origin::inherited)
+    guarded_.insert(alloc);
   firewall->attach(endpoint, done);
+}
+
+std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, const SetupOutlets& outlets) {
+  const auto go = [done = outlets.done] { done(std::nullopt); };
+  const bool missing = asks_for_network(*spec.alloc) && find(spec.id.alloc) == nullptr;
+  if (!missing && !guarded_.contains(spec.id.alloc)) return spec.await_launch(go);
+  auto step = std::make_unique<NetworkCheck>();
+  const net::uv::Done<core::Unit> checked =
+      step->lifetime.guard([check = step.get(), await_launch = spec.await_launch, done = outlets.done, go,
+                            missing](const core::Status& status) {
+        if (!status.ok()) return done(SetupFailure{status.error(), !missing});
+        check->launch = await_launch(go);
+        if (!check->launch) go();
+      });
+  if (missing) {
+    loop_.defer([checked] {
+      checked(core::Error{core::Errc::unavailable, "the group's network is not set up"});
+    });
+    return step;
+  }
+  // The group's own endpoint is known, and would be answered at once. One without ports adds no rule, and is
+  // answered when the whole table is in the kernel.
+  const fw::Endpoint empty{"check", fw::Endpoint::Origin::closed_host};
+  networks_->firewall()->attach(empty, checked);
+  networks_->firewall()->detach(empty.id);
+  return step;
 }
 
 void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
@@ -105,7 +140,10 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
       [networks = networks_, told, region, made, link,
        redirect = core::client::services::traffic_redirect(*alloc, node)]() -> Wired {
         TRY(*made, networks->set_up(*told, region, *made, redirect, link));
-        return networks->endpoint(told->id.text);
+        const auto& own = told->shared->networks.front();
+        if (own.is_host() || own.mode == core::model::NetworkMode::none) return std::optional<fw::Endpoint>();
+        TRY(auto endpoint, networks->required_endpoint(told->id.text));
+        return std::optional(std::move(endpoint));
       },
       lifetime_.guard([this, id = alloc->id, finish](const Wired& wired) {
         if (!wired.ok()) return finish(core::Status(wired.error()));

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "agent/client/driver.h"
 #include "agent/client/networks/group_networks.h"
 #include "core/base/log.h"
 #include "core/model/node/node.h"
@@ -44,6 +45,9 @@ class NetworkManager {
   // Call before the tasks start, because they join the network. REQUIRES: asks_for_network(*alloc).
   void connect(const core::model::AllocPtr& alloc, const core::model::Node& node, const std::string& region,
                net::uv::Done<core::Unit> done);
+  // The last step of each start of a task. It fails unless the group has its network and the kernel has the
+  // rules for it, and then waits for TaskSpec::await_launch.
+  std::unique_ptr<SetupStep> before_launch(const TaskSpec& spec, const SetupOutlets& outlets);
   // Call after all tasks of the allocation have ended.
   void release(const core::AllocId& alloc);
 
@@ -65,6 +69,7 @@ class NetworkManager {
   NameServers name_servers_;
   ClusterGate cluster_;
   std::map<core::AllocId, TaskNetwork> connected_;
+  std::set<core::AllocId> guarded_;          // by our table
   std::set<core::AllocId> may_have_one_;     // also by an earlier agent, or by a setup that has failed
   std::unique_ptr<net::uv::Worker> worker_;  // null until a group needs a network
   net::uv::Lifetime lifetime_;

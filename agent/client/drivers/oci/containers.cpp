@@ -98,7 +98,7 @@ core::Result<Prepared> Containers::prepare(Preparation wanted) const {
     TRY(const auto address, networks_.set_up_container(id, ports));
     wanted.record.ip = wanted.ip = address.ip;
     wanted.gateway = address.gateway;
-    out.endpoint = networks_.endpoint(id);
+    TRY(out.endpoint, networks_.required_endpoint(id));
     spec.network.name_space = networks_.container_name_space(id);
   }
   TRY(posix::replace_file(directory(id), kContainerRecord, core::to_compact_json(wanted.record), false));
