@@ -36,6 +36,23 @@ struct Created {
   }
 };
 
+struct EngineSecurity {
+  std::vector<std::string> options;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("SecurityOptions", &EngineSecurity::options);
+  }
+};
+
+// Empty if the task wants none, or the default.
+std::string named_apparmor_profile(const core::container::Rights& rights) {
+  std::string out;
+  for (const auto& option : rights.security_options)
+    if (option.starts_with("apparmor=") || option.starts_with("apparmor:"))
+      out = option.substr(option.find_first_of("=:") + 1);
+  return out == "unconfined" || out == "docker-default" ? "" : out;
+}
+
 // Errors that only say that the container has ended are not logged.
 bool is_worth_logging(const Error& error) {
   return error.code != Errc::not_found && error.code != Errc::conflict && error.code != Errc::invalid;
@@ -205,7 +222,24 @@ void ContainerTask::begin(CallId call, const life::JoinNetwork&) {
       call_lifetime_.guard([this, call](const core::Status& held) { reply(call, without_value(held)); }));
 }
 
+// An engine without AppArmor ignores the name of a profile.
 void ContainerTask::begin(CallId call, const life::Create& request) {
+  const auto profile = named_apparmor_profile(options_.spec.rights);
+  if (profile.empty()) return create(call, request);
+  call_ =
+      hub_.engine.ask({.target = "/info"}, [this, call, request, profile](const Result<core::Bytes>& body) {
+        call_.reset();
+        const auto engine = body.ok() ? core::from_json<EngineSecurity>(*body) : body.error();
+        if (!engine.ok()) return reply(call, engine.error());
+        if (std::ranges::any_of(engine->options,
+                                [](const auto& one) { return one.find("apparmor") != one.npos; }))
+          return create(call, request);
+        reply(call, core::invalid("the AppArmor profile " + core::quoted(profile) +
+                                  " cannot be applied: the container engine has no AppArmor"));
+      });
+}
+
+void ContainerTask::create(CallId call, const life::Create& request) {
   Pins pins(spec_.dirs.alloc(), spec_.id.task);
   auto container = container_spec(spec_, options_, hub_.settings, pins);
   if (!container.ok()) return reply(call, container.error());

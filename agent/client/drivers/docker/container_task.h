@@ -66,6 +66,7 @@ class ContainerTask final : public RunningTask {
   void begin(CallId call, const life::FetchImage& request);
   void begin(CallId call, const life::JoinNetwork& request);
   void begin(CallId call, const life::Create& request);
+  void create(CallId call, const life::Create& request);
   void begin(CallId call, const life::Start& request);
   void begin(CallId call, const life::Inspect& request);
   void begin(CallId call, const life::Wait& request);

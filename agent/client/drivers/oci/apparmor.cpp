@@ -47,9 +47,7 @@ bool is_loaded_profile(const std::string& name) {
   return all.ok() && ("\n" + *all).find("\n" + name + " (") != std::string::npos;
 }
 
-// Each start looks again, since a restart of AppArmor's service may unload profiles that have no file.
 core::Status load_default_profile(const std::string& parser) {
-  if (is_loaded_profile(kDefaultProfile)) return core::ok_status();
   TRY(const auto end, run_program({parser, "--replace", "--skip-cache", "--quiet"}, {}, kDefaultProfileText));
   if (end.code == 0) return core::ok_status();
   return core::Error{core::Errc::io, "apparmor_parser: " + end.out.substr(0, end.out.find('\n'))};
@@ -61,24 +59,32 @@ core::Result<std::string> apparmor_profile(const std::string& asked, bool privil
                                            std::vector<std::string>& remarks) {
   if (asked == "unconfined" || (asked.empty() && privileged)) return std::string();
   const auto enabled = posix::read_file("/sys/module/apparmor/parameters/enabled");
+  if (!enabled.ok() && enabled.error().code != core::Errc::not_found)
+    return core::within("find out whether this node has AppArmor", enabled.error());
   const bool usable = enabled.ok() && enabled->starts_with('Y') && posix::exists(kLoadedProfiles);
   if (usable && !asked.empty() && is_loaded_profile(asked)) return asked;
   const auto refusal = [&](const std::string& why) {
-    return core::Error{core::Errc::unsupported,
-                       "the AppArmor profile " + core::quoted(asked) + " cannot be applied: " + why};
+    return core::Error{core::Errc::unsupported, "the AppArmor profile " +
+                                                    core::quoted(asked.empty() ? kDefaultProfile : asked) +
+                                                    " cannot be applied: " + why};
   };
   // Docker's name for its default stands for ours.
   const bool optional = asked.empty() || asked == "docker-default";
   if (!optional && asked != kDefaultProfile)
     return refusal(usable ? "it is not loaded on this node" : "this node has no AppArmor");
+  // Each start looks again, since a restart of AppArmor's service may unload profiles that have no file.
+  if (usable && is_loaded_profile(kDefaultProfile)) return std::string(kDefaultProfile);
   const auto parser = usable ? find_program({"apparmor_parser"}) : "";
-  if (parser.empty() && optional) return std::string();
-  if (parser.empty()) return refusal("this node has no AppArmor");
+  if (parser.empty()) {
+    const std::string why = usable ? "this node has no apparmor_parser" : "this node has no AppArmor";
+    if (!optional) return refusal(why);
+    if (usable || !asked.empty()) remarks.push_back("Runs without an AppArmor profile: " + why);
+    return std::string();
+  }
   const auto loaded = load_default_profile(parser);
   if (loaded.ok()) return std::string(kDefaultProfile);
-  if (!asked.empty()) return refusal(loaded.error().detail);
-  remarks.push_back("Runs without an AppArmor profile: " + loaded.error().detail);
-  return std::string();
+  return refusal(loaded.error().detail +
+                 " (the agent needs CAP_MAC_ADMIN: see CapabilityBoundingSet in its systemd unit)");
 }
 
 }  // namespace agent::client::oci
