@@ -62,8 +62,10 @@ std::unique_ptr<RunningTask> RawExec::start(TaskSpec spec, Tell tell) {
 std::unique_ptr<RunningTask> RawExec::attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) {
   auto task = Supervised::attach(loop_, spec.id, spec.run, spec.dirs.control, group_of(spec), handle,
                                  std::move(tell));
-  if (const auto name = spec.env.replace(spec.task->user); !name.empty())
-    if (auto user = find_user(name); user.ok()) task->run_commands_as(std::move(*user));
+  if (const auto name = spec.env.replace(spec.task->user); !name.empty()) {
+    auto user = find_user(name);
+    user.ok() ? task->run_commands_as(std::move(*user)) : task->refuse_commands(user.error());
+  }
   return task;
 }
 

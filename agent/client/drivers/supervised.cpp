@@ -263,7 +263,8 @@ Status Supervised::signal(int signal) {
 core::Result<std::unique_ptr<CommandRun>> Supervised::run_inside(const InsideCommand& command,
                                                                  std::function<void(CommandEnd)> done) {
   if (over_ || pid_ == 0) return Error{Errc::not_found, "the task is not running"};
-  return InsideRun::start(loop_, {pid_, cgroup_, user_}, command, std::move(done));
+  if (!user_.ok()) return user_.error();
+  return InsideRun::start(loop_, {pid_, cgroup_, *user_}, command, std::move(done));
 }
 
 core::Result<std::unique_ptr<CommandSession>> Supervised::open_inside(const InsideCommand& command,
@@ -271,7 +272,8 @@ core::Result<std::unique_ptr<CommandSession>> Supervised::open_inside(const Insi
   if (over_ || pid_ == 0) return Error{Errc::not_found, "the task is not running"};
   if (command.changes.any())
     return Error{Errc::unsupported, "user, workdir, env and entrypoint are only for containers"};
-  return InsideSession::start(loop_, {pid_, cgroup_, user_}, command, terminal, std::move(outlets));
+  if (!user_.ok()) return user_.error();
+  return InsideSession::start(loop_, {pid_, cgroup_, *user_}, command, terminal, std::move(outlets));
 }
 
 // Errors are ignored: without a cpuset group the task simply is not restricted.

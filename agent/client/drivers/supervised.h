@@ -33,6 +33,7 @@ class Supervised final : public RunningTask {
   // Commands in the task run as this user, whichever its process has now: a set-user-id program such as sudo
   // is root while it asks for a password.
   void run_commands_as(std::optional<Identity> user) { user_ = std::move(user); }
+  void refuse_commands(core::Error why) { user_ = std::move(why); }
 
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
@@ -71,7 +72,7 @@ class Supervised final : public RunningTask {
   bool running_ = false;   // the start was reported
   bool over_ = false;      // the end was reported
   std::int32_t pid_ = 0;
-  std::optional<Identity> user_;
+  core::Result<std::optional<Identity>> user_ = std::optional<Identity>();
   core::Bytes unread_;
   std::vector<core::Bytes> unsent_;  // messages sent once there is a connection
   std::unique_ptr<net::uv::Deferred> deferred_;

@@ -199,6 +199,14 @@ Status bound_capabilities(std::uint64_t keep) {
     if (errno == EINVAL) break;  // the kernel has no more capabilities
     return failure("drop capability " + std::to_string(capability));
   }
+  // Root also gets the inheritable ones, whatever the bounding set is. AmbientCapabilities in a unit sets
+  // them.
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct sets[2] = {};
+  if (::syscall(SYS_capget, &header, sets) != 0) return failure("read capabilities");
+  sets[0].inheritable &= static_cast<std::uint32_t>(keep);
+  sets[1].inheritable &= static_cast<std::uint32_t>(keep >> 32);
+  if (::syscall(SYS_capset, &header, sets) != 0) return failure("drop inheritable capabilities");
   return core::ok_status();
 }
 
