@@ -80,6 +80,7 @@ class TunnelWorld {
     if (const auto* save = std::get_if<mesh::Save>(&action)) host.disk = save->saved;
     if (const auto* wanted = std::get_if<mesh::SetUp>(&action)) {
       if (!host.device) host.device = mesh::Device{host.self.key, kPort};
+      host.device->key = host.self.key;
       if (host.settings.address != wanted->address) host.route_mtus.clear();
       host.settings = *wanted;
     }
