@@ -72,6 +72,22 @@ def node_ports(results: Results) -> None:
     results.equal("the host's ports that jobs name, and one that none names", [web.get(f'{one.ip}:{port}') for port in (7200, 7201, 8081)], [''] * 3)
 
 
+def container_ports(results: Results) -> None:
+    containers.push_tools()
+    host.start_docker()
+    policies.start_podman()
+    api = policies.node('node', policies.plugin('docker', f'endpoint = "{host.DOCKER}"') + policies.plugin('podman', f'endpoint = "{policies.PODMAN}"'))
+    host.until('the network is on', lambda: api.command('network', 'enable')[0] == 0)
+    drivers, script = ['docker', 'podman', 'oci'], ''
+    for port, driver in enumerate(drivers, 7300):
+        submit(api, containers.container(driver, f'echo {driver} >/page; exec httpd -f -p {port} -h /', 'network_mode = "host"', driver=driver,
+                                         group=f'network {{\nport "http" {{ static = {port} }}\n}}'))
+        api.wait(driver, 'running')
+        script += f'until wget -qO- {host.ADDRESS}:{port}/page; do sleep 0.2; done; '
+    containers.batch(api, 'visitor', script, group='network { mode = "cluster" }', driver='oci')
+    results.equal("the containers in the host's network that a group reaches", containers.outcome(api, 'visitor').split(), drivers)
+
+
 def missing_rules(results: Results) -> None:
     one, _ = https.lone_machine()
     run(one, 'shop', group('web'), group('db'))
@@ -130,6 +146,7 @@ def process_rights(results: Results) -> None:
 
 SCENARIOS = [Scenario('protections-lost-files', NEEDS, lost_files),
              Scenario('protections-node-ports', [*NEEDS, *acme.NEEDS], node_ports),
+             Scenario('protections-container-ports', [*containers.NEEDS, 'dockerd', 'podman'], container_ports),
              Scenario('protections-rules', [*NEEDS, *acme.NEEDS], missing_rules),
              Scenario('protections-apparmor', [*containers.NEEDS, 'dockerd'], apparmor),
              Scenario('protections-rights', [], process_rights)]
