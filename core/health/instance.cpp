@@ -9,6 +9,7 @@
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/service.h"
+#include "core/model/names/routed_ports.h"
 
 namespace core::health {
 namespace {
@@ -22,6 +23,8 @@ using model::TaskStatus;
 
 // Checks may fail for this long after any start. The job's healthy_deadline and grace may allow more.
 constexpr Duration kWarmUp = 5s;
+// A routed port may be closed for this long after a start although the group's own checks pass.
+constexpr Duration kPortAfterChecks = 45s;
 // A start that gives no reason may make no progress for this long, unless its healthy_deadline is longer.
 constexpr Duration kStartTimeout = 5min;
 // Batch jobs have no deadline for their start, and their prestart tasks may fetch much data.
@@ -144,6 +147,7 @@ class Examination {
       started = std::max(started, task.started_at.at);
       any_runs = any_runs || task.state == TaskStatus::running;
       restarted = restarted || task.restarts > 0;
+      for (const auto& check : task.checks) own_check_unpassed_ |= check.check != model::kListensCheck;
     }
     for (const auto& [name, task] : tasks) {
       if (examine_crashes(name, task) || alloc_.client_terminal()) continue;
@@ -189,7 +193,8 @@ class Examination {
       const auto cause = kind_of_condition(one.kind);
       // A batch job is meant to use all the CPU that it gets.
       if (cause == CauseKind::none || (cause == CauseKind::throttled && is_batch())) continue;
-      find(cause == CauseKind::process_stopped ? Condition::failing : Condition::ready, cause, name,
+      const bool fails = cause == CauseKind::process_stopped || cause == CauseKind::port_closed;
+      find(fails ? Condition::failing : Condition::ready, cause, name,
            fmt::format("task {}: {}", name, one.detail));
     }
     if (const auto* failure = model::template_failure(task))
@@ -232,11 +237,28 @@ class Examination {
     ++out_.failing_checks;
     if (check.service.empty())
       return (void)find(Condition::failing, CauseKind::check_failing, task, check.output);
-    const bool excused = out_.condition != Condition::ready || warms_up(check, started, restarted);
+    const bool of_port = check.check == model::kListensCheck;
+    const bool excused = out_.condition != Condition::ready ||
+                         (warms_up(check, started, restarted) && !(of_port && claims_readiness(started)));
     find(excused ? Condition::starting : Condition::failing,
-         excused ? CauseKind::none : CauseKind::check_failing, task,
+         excused   ? CauseKind::none
+         : of_port ? CauseKind::port_closed
+                   : CauseKind::check_failing,
+         task,
          fmt::format("check {} of service {} fails{}{}", quoted(check.check), check.service,
                      check.output.empty() ? "" : ": ", check.output));
+  }
+
+  // Whether a routed service has checks of its own, and they have said for a while that its start is over.
+  bool claims_readiness(WallTime started) {
+    if (own_check_unpassed_ || group_ == nullptr) return false;
+    std::optional<Duration> period;
+    for (const auto* service : model::routed_services(*group_, alloc_.is_canary()))
+      for (const auto& check : service->checks)
+        if (check.name != model::kListensCheck)
+          period = std::max(period.value_or(kPortAfterChecks), check.start_period);
+    return period && passed(started, std::max(*period, check_grace(alloc_))) &&
+           passed(alloc_.modify_time, kWarmUp);
   }
 
   bool warms_up(const model::UnpassedCheck& check, WallTime started, bool restarted) {
@@ -282,7 +304,7 @@ class Examination {
   const model::Allocation& alloc_;
   const model::TaskGroup* group_ = nullptr;
   WallTime now_;
-  bool tasks_pending_ = false;
+  bool tasks_pending_ = false, own_check_unpassed_ = false;
   Instance out_;
 };
 

@@ -8,6 +8,8 @@
 
 #include "core/base/text/integer.h"
 #include "core/model/job/ingress.h"
+#include "core/model/names/member.h"
+#include "core/model/names/routed_ports.h"
 
 namespace core::client::names {
 namespace {
@@ -15,26 +17,28 @@ namespace {
 constexpr Duration kListenerAwaited = 15s, kListenerLooksApart = 2s;
 constexpr std::size_t kListenersShown = 5;
 
-// By the port inside the group's network, each with its service.
-std::map<std::int64_t, std::string> unchecked_ingress_ports(const model::Allocation& alloc) {
-  std::map<std::int64_t, std::string> out;
-  const auto add = [&](const std::vector<model::Service>& services) {
-    for (const auto& service : services) {
-      if (service.ingress.empty() || !service.checks.empty()) continue;
-      if (const auto number = parse_integer<std::uint16_t>(service.port_label))
-        out.emplace(*number, service.name);
-      for (const auto& network : alloc.shared->networks)
-        for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
-          for (const auto& port : *ports)
-            if (port.label == service.port_label)
-              out.emplace(port.to > 0 ? port.to : port.value, service.name);
-    }
-  };
-  const auto& group = *alloc.job->group(alloc.task_group);
-  add(group.services);
-  for (const auto& task : group.tasks)
-    if (!task.lifecycle || task.lifecycle->sidecar) add(task.services);
-  return out;
+bool has_own_check(const model::Service& service, const std::string& label) {
+  return std::ranges::any_of(service.checks, [&](const model::ServiceCheck& check) {
+    return check.type != model::CheckType::script && check.name != model::kListensCheck &&
+           (check.port_label.empty() ? service.port_label : check.port_label) == label;
+  });
+}
+
+std::optional<std::int64_t> port_in_group(const model::Allocation& alloc, const std::string& label) {
+  const bool published = model::cluster_network_of(alloc) == nullptr;
+  for (const auto& network : alloc.shared->networks)
+    for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+      for (const auto& port : *ports)
+        if (port.label == label || (published && std::to_string(port.value) == label))
+          return port.to > 0 ? port.to : port.value;
+  return parse_integer<std::uint16_t>(label);
+}
+
+bool own_checks_pass(const model::TaskStates& tasks) {
+  for (const auto& [name, task] : tasks)
+    for (const auto& check : task.checks)
+      if (check.check != model::kListensCheck) return false;
+  return true;
 }
 
 // The first main task, once all of them run; else null.
@@ -65,7 +69,7 @@ bool ListenerWatch::concerns(const model::Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && !group->networks.empty() &&
          group->networks.front().mode.is(model::NetworkMode::cluster, model::NetworkMode::bridge) &&
-         model::has_ingress_block(*group) && std::ranges::none_of(group->tasks, [](const model::Task& task) {
+         model::asks_for_ingress(*group) && std::ranges::none_of(group->tasks, [](const model::Task& task) {
            return task.config.contains("runtime");
          });
 }
@@ -83,7 +87,18 @@ void ListenerWatch::see(const AllocId& id, const model::AllocPtr& alloc, const m
     looks_.erase(id);
     return;
   }
-  Watched next{unchecked_ingress_ports(*alloc), task->name, 0, now};
+  Watched next{{}, task->name, 0, now};
+  for (const auto* service : model::routed_services(*group, alloc->is_canary())) {
+    // A sidecar of the service mesh reaches its task on loopback.
+    if (!service->connect.raw().text.empty()) continue;
+    const auto routed = model::routed_ports(*service, alloc->is_canary());
+    next.for_good |= routed.checked_once;
+    for (const auto& label : routed.labels)
+      if (const auto port = port_in_group(*alloc, label); port && !has_own_check(*service, label))
+        next.ports.emplace(*port, service->name);
+  }
+  next.checks_pass = own_checks_pass(tasks);
+  if (known != watched_.end()) known->second.checks_pass = next.checks_pass;
   for (const auto& [name, state] : tasks) next.restarts += state.restarts;
   if (known != watched_.end() && known->second.ports == next.ports && known->second.restarts == next.restarts)
     return;
@@ -104,12 +119,20 @@ std::vector<ConditionChanged> ListenerWatch::judge(const AllocId& id, const Resu
   std::optional<model::Condition> condition;
   if (closed != watched.ports.end()) {
     looks_.set(id, now + kListenerLooksApart);
-    if (!found.ok() || now < watched.since + kListenerAwaited) return {};
+    if (!found.ok()) return {};
+    if (!watched.checks_pass && !watched.reported) watched.since = now;
+    const bool starting =
+        !watched.was_open && found->open.empty() && !found->on_loopback.contains(closed->first);
+    if (starting || now < watched.since + kListenerAwaited) return {};
     condition = {.kind = model::ConditionKind::port_closed,
                  .subject = std::to_string(closed->first),
                  .detail = closed_port_text(closed->first, closed->second, *found)};
     // Ports that come and go must not fill the log.
     if (watched.reported && now > watched.since + 4 * kListenerAwaited) return {};
+  } else if (watched.for_good) {
+    looks_.set(id, now + kListenerLooksApart);
+    watched.since = now;
+    watched.was_open = true;
   }
   const auto detail = condition ? std::optional(condition->detail) : std::nullopt;
   if (std::exchange(watched.reported, detail) == detail) return {};

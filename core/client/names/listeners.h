@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Notices that nothing listens on the port to which the ingress sends a service's requests. Visitors then get
-// "Bad Gateway", and only a check would tell. It watches the services without a check, in groups that have a
-// network of their own, from each start of a task until their ports have been open once.
+// Finds out from a group's sockets why the ingress cannot connect to it: the group listens on another port,
+// or only on loopback. A group that listens nowhere yet, or whose own checks do not pass, may be starting
+// slowly. It watches groups that have a network of their own, from each start of a task until their ports are
+// open, and for good if no check goes on connecting to them.
 #pragma once
 
 #include <map>
@@ -36,7 +37,8 @@ class ListenerWatch {
     std::map<std::int64_t, std::string> ports;  // each with its service
     std::string task;                           // that has the condition
     std::uint64_t restarts = 0;                 // of all tasks
-    Instant since = {};
+    Instant since = {};                         // of the start, or of the last look that found no fault
+    bool for_good = false, checks_pass = false, was_open = false;
     std::optional<std::string> reported = {};  // the detail of the condition
   };
   std::map<AllocId, Watched> watched_;

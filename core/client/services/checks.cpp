@@ -85,6 +85,7 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
     entry.has_passed = reported->has_passed;
   } else if (adopted || entry.result.status == CheckStatus::success) {
     entry.damper = Damper(CheckStatus::success);
+    if (check.once && !state.health_awaited) entry.result.status = CheckStatus::success;
   }
   if (check.as.start_period > Duration::zero() && entry.damper.reported() != CheckStatus::failure)
     entry.starting_until = Instant::max();
@@ -114,6 +115,7 @@ void Checks::wake(Now now) {
   for (const auto& key : due_.take_due(now.at)) {
     const auto& entry = allocs_.at(key.first).checks.at(key.second);
     ASSERT(entry.runner != Runner::consul);
+    if (entry.check.once && entry.result.status == CheckStatus::success) continue;
     const bool starting = entry.starting_until && entry.starting_until != Instant::max();
     due_.set(key, now.at + (starting ? kStartingInterval : entry.check.as.interval));
     if (!runs_.in_call(key)) runs_.call(key, RunCheck{key.first, entry.check});
@@ -214,7 +216,10 @@ bool Checks::all_pass(const AllocId& id, std::size_t expected) const {
   const auto alloc = allocs_.find(id);
   if (alloc == allocs_.end()) return expected == 0;
   const auto& checks = alloc->second.checks;
-  return checks.size() >= expected && std::all_of(checks.begin(), checks.end(), [](const auto& check) {
+  const auto of_job =
+      std::ranges::count_if(checks, [](const auto& one) { return !one.second.check.implied; });
+  return std::cmp_greater_equal(of_job, expected) &&
+         std::all_of(checks.begin(), checks.end(), [](const auto& check) {
            const auto& on_update = check.second.check.as.on_update;
            const auto status = check.second.result.status;
            return status == CheckStatus::success || on_update == model::OnUpdate::ignore ||

@@ -7,7 +7,9 @@
 #include "core/base/text/integer.h"
 #include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
+#include "core/model/cluster/stopping.h"
 #include "core/model/names/member.h"
+#include "core/model/names/routed_ports.h"
 
 namespace core::client::services {
 namespace {
@@ -179,6 +181,45 @@ Result<Check> check_of(const model::ServiceCheck& asked, const model::Service& s
   return out;
 }
 
+// Where the proxies connect. On the node's address they take a number for one of the allocation's ports.
+std::optional<Place> routed_place(const model::Service& service, const std::string& label,
+                                  const Source& from) {
+  const auto at = place_of(service, label, from);
+  if (!at.ok() || at->port == 0) return std::nullopt;
+  if (service.address.empty() && !at->ip.empty()) return *at;
+  std::optional<Place> out;
+  model::each_held_port(from.alloc, [&](const std::string& ip, const Port& port) {
+    if (!out && (port.value == at->port || port.to == at->port) && (at->ip.empty() || at->ip == ip))
+      out = Place{ip, static_cast<std::uint16_t>(port.value)};
+  });
+  return out;
+}
+
+std::optional<std::vector<Check>> port_checks_of(const model::Service& service, const Instance& of,
+                                                 const Source& from) {
+  const auto routed = model::routed_ports(service, from.canary);
+  if (routed.labels.empty()) return std::nullopt;
+  std::vector<Check> out;
+  for (const auto& label : routed.labels) {
+    const auto at = routed_place(service, from.replace(label), from);
+    if (!at || std::ranges::find(of.checks, at->port, &Check::port) != of.checks.end()) continue;
+    auto& check = out.emplace_back();
+    check.id = "_nomad-check-" + to_hex(digest({of.id, "\n", at->ip, ":", std::to_string(at->port)}));
+    check.as.name = model::kListensCheck;
+    check.as.type = model::CheckType::tcp;
+    check.as.task_name = of.task;
+    check.as.on_update = service.on_update;
+    check.as.interval = 2s;
+    check.as.timeout = 5s;
+    check.as.failures_before_critical = 3;
+    check.host = at->ip;
+    check.port = at->port;
+    check.implied = true;
+    check.once = routed.checked_once;
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string instance_id(const model::Service& service, const Source& from) {
@@ -213,6 +254,7 @@ Result<Instance> instance(const model::Service& service, const Source& from) {
     TRY(auto made, check_of(check, service, out, label, from));
     out.checks.push_back(std::move(made));
   }
+  out.port_checks = port_checks_of(service, out, from);
   TRY(out.mesh, mesh_registration(service, out, from));
   if (const auto gateway = model::gateway_of(service)) TRY(add_gateway(service, *gateway, from, out));
   return out;

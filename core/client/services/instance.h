@@ -22,6 +22,8 @@ struct Check {
   std::uint16_t port = 0;
   model::CheckHeaders headers;
   std::optional<model::CheckRestart> restart;
+  bool implied = false;  // by a route; the job does not have it
+  bool once = false;     // it is not run again after it has passed
 };
 
 struct Instance {
@@ -39,6 +41,8 @@ struct Instance {
   json::Raw mesh = {};    // the proxy's registration for Consul
   std::string kind = {};  // of a gateway, in Consul's words
   json::Raw proxy = {};   // a gateway's settings
+  // Set if the ingress routes to it: the checks of those routed ports to which none of `checks` connects.
+  std::optional<std::vector<Check>> port_checks = {};
 };
 
 // Addresses at which a service may be reached.

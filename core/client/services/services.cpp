@@ -8,6 +8,7 @@
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
 #include "core/model/names/member.h"
+#include "core/model/names/routed_ports.h"
 
 namespace core::client::services {
 namespace {
@@ -101,9 +102,10 @@ void Services::reconcile(const AllocId& id, Alloc& alloc) {
   for (const auto& error : wanted.errors) report_error(id, error);
   std::vector<Instance> for_consul, native;
   auto kept = wanted.kept;
-  alloc.checks_not_run = 0;
+  alloc.checks_not_run = alloc.routed = 0;
   for (const auto& instance : wanted.instances) {
     const auto in_consul = instance.provider.empty() ? has_consul() : instance.provider == model::kConsul;
+    if (in_consul.has_value() && instance.port_checks) ++alloc.routed;
     if (!in_consul)
       kept.insert(instance.id);
     else if (!*in_consul)
@@ -136,6 +138,8 @@ Instance Services::for_catalog(const AllocId& id, Alloc& alloc, Instance instanc
                                              quoted(check.as.name), quoted(instance.name), check.as.method)});
     return true;
   });
+  if (const auto& more = instance.port_checks)
+    instance.checks.insert(instance.checks.end(), more->begin(), more->end());
   return instance;
 }
 
@@ -147,7 +151,10 @@ void Services::judge_health(const AllocId& id) {
   std::size_t checks = 0;
   each_service(*group_of(*alloc.state.alloc), [&](const auto& service) { checks += service.checks.size(); });
   ASSERT(alloc.checks_not_run <= checks);
-  const bool good = checks_.all_pass(id, checks - alloc.checks_not_run) && !consul_.refuses(id);
+  // The checks of routed ports exist only once their services do.
+  const auto routed = model::routed_services(*group_of(*alloc.state.alloc), alloc.state.alloc->is_canary());
+  const bool good = alloc.routed >= routed.size() && checks_.all_pass(id, checks - alloc.checks_not_run) &&
+                    !consul_.refuses(id);
   const bool failed_start = checks_.failed_start(id);
   if (std::exchange(alloc.reported_good, good) != good || failed_start)
     out_.to_client.push_back(ChecksJudged{id, good, failed_start});

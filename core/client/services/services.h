@@ -52,6 +52,7 @@ class Services {
   struct Alloc {
     AllocState state;
     std::size_t checks_not_run = 0;  // those that only Consul could run
+    std::size_t routed = 0;          // registered services to which the ingress routes
     std::optional<bool> reported_good = {};
     std::set<std::string> reported_errors = {};
     std::optional<decltype(ChecksReported::checks)> reported_checks = {};

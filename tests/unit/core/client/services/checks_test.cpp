@@ -86,3 +86,16 @@ TEST_CASE("a script with a start period runs every second, and fails only at its
   fail_after(1s);
   CHECK(script.after(1min).empty());
 }
+
+TEST_CASE("the check of a TCP route holds back the health, and ends when it has passed", "[services]") {
+  Script script;
+  script.instance.checks[0].implied = script.instance.checks[0].once = true;
+  script.checks.set(script.state, {script.instance}, {}, script.now);
+  for (const auto status : {model::CheckStatus::failure, model::CheckStatus::success}) {
+    CHECK(!script.checks.all_pass(AllocId{"a1"}, 0));
+    script.checks.on_reply({script.after(2min).at(0).id, Response(CheckOutcome{status, 0, ""})}, script.now);
+  }
+  CHECK(script.checks.all_pass(AllocId{"a1"}, 0));
+  CHECK(!script.checks.all_pass(AllocId{"a1"}, 1));
+  CHECK(script.after(2min).empty());
+}

@@ -155,3 +155,33 @@ TEST_CASE("a check needs a port, unless it is a script", "[services]") {
   wanted.checks = {check("script")};
   CHECK(Asked{}(wanted)->checks[0].as.task_name == "main");
 }
+
+TEST_CASE("a routed port to which no check connects gets a check", "[services]") {
+  const auto checked = [](const Service& wanted) {
+    std::string out;
+    for (const auto& one : Asked()(wanted).value().port_checks.value_or(std::vector<Check>()))
+      out += one.host + ":" + std::to_string(one.port) + (one.once ? " once" : "");
+    return out;
+  };
+  auto site = service();
+  CHECK(checked(site).empty());
+  site.ingress = {{.host = "shop.example.com"}};
+  site.checks = {check("script"), check("http")};
+  CHECK(checked(site).empty());
+  site.checks[1].port_label = "admin";
+  CHECK(checked(site) == "10.0.0.5:21000");
+  site.ingress[0].redirect = "www.example.com";
+  CHECK(checked(site).empty());
+  site.ingress = {{.tcp_port = 3306}};
+  CHECK(checked(site) == "10.0.0.5:21000 once");
+
+  auto tagged = service("admin");
+  tagged.tags = {"traefik.enable=true", "traefik.udp.routers.a.entrypoints=dns"};
+  CHECK(checked(tagged).empty());
+  tagged.tags[1] = "traefik.http.routers.a.rule=Host(`a`)";
+  CHECK(checked(tagged) == "10.0.0.5:22000");
+  tagged.tags.push_back("traefik.http.services.a.loadbalancer.server.port=80");
+  CHECK(checked(tagged) == "10.0.0.5:21000");
+  tagged.tags.back() = "traefik.http.services.a.loadbalancer.server.port=22";
+  CHECK(checked(tagged).empty());
+}
