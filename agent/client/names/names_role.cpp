@@ -119,11 +119,18 @@ void NamesRole::carry_out(Names::Output& out) {
       machine_.tell(Names::RefusalsRead{read.ok() ? *read : Firewall::Refusals()});
     }));
   if (out.read_node_sockets) read_node_sockets(*out.read_node_sockets);
-  for (const auto& id : out.read_use)
-    worker_->submit([path = options_.networks->container_name_space(id.text)] { return socket_use(path); },
-                    [this, id](const core::Result<Names::Use>& use) {
-                      machine_.tell(Names::UseRead{id, use});
-                    });
+  for (const auto& id : out.read_use) {
+    const auto* runner = node_.runner(id);
+    const auto ports =
+        runner != nullptr ? core::client::names::ports_on_host(*runner->alloc()) : std::nullopt;
+    worker_->submit(
+        [ports, path = ports ? "" : options_.networks->container_name_space(id.text)] {
+          return socket_use(path, ports);
+        },
+        [this, id](const core::Result<Names::Use>& use) {
+          machine_.tell(Names::UseRead{id, use});
+        });
+  }
   for (const auto& id : out.read_listeners)
     worker_->submit([path = options_.networks->container_name_space(id.text)] { return tcp_listeners(path); },
                     [this, id](const core::Result<core::client::names::Listeners>& found) {

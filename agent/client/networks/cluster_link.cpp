@@ -16,6 +16,7 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <cstddef>
 #include <cstring>
 #include <set>
 
@@ -75,14 +76,26 @@ bool is_loopback_end(int family, const std::uint32_t* address) {
          (address[2] == 0 ? ntohl(address[3]) == 1 : ntohl(address[3]) >> 24 == IN_LOOPBACKNET);
 }
 
+// The kernel's tcp_info, of which the C library declares only the beginning.
+struct TcpActivity {
+  std::uint32_t before[11], last_data_sent, last_ack_sent, last_data_recv, between[16];  // times: ms ago
+  std::uint64_t bytes_acked, bytes_received;
+
+  // A first request comes in the same tick of the kernel's clock as the handshake, which counts as sending.
+  bool owes_answer() const {
+    return last_data_recv < last_data_sent || (bytes_acked == 0 && bytes_received > 1);
+  }
+};
+static_assert(offsetof(TcpActivity, last_data_recv) == offsetof(tcp_info, tcpi_last_data_recv));
+
 // `states` has a bit for each state of TCP.
 core::Status each_tcp_socket(const std::string& name_space, std::uint32_t states,
-                             const std::function<void(const inet_diag_msg&, const tcp_info&)>& visit) {
+                             const std::function<void(const inet_diag_msg&, const TcpActivity&)>& visit) {
   TRY(auto socket, netlink::Socket::open(NETLINK_SOCK_DIAG, name_space));
   const auto note = [&](std::string_view header, const netlink::Attributes& attributes) {
     inet_diag_msg one{};
     std::memcpy(&one, header.data(), sizeof one);
-    tcp_info info{};
+    TcpActivity info{};
     attributes.bytes(INET_DIAG_INFO).copy(reinterpret_cast<char*>(&info), sizeof info);
     visit(one, info);
   };
@@ -209,7 +222,7 @@ core::Status leave_cluster(const std::string& leases, const std::string& id, con
 
 core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space) {
   core::client::names::Listeners out;
-  const auto note = [&](const inet_diag_msg& one, const tcp_info&) {
+  const auto note = [&](const inet_diag_msg& one, const TcpActivity&) {
     (is_loopback_end(one.idiag_family, one.id.idiag_src) ? out.on_loopback : out.open)
         .insert(ntohs(one.id.idiag_sport));
   };
@@ -217,14 +230,15 @@ core::Result<core::client::names::Listeners> tcp_listeners(const std::string& na
   return out;
 }
 
-core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space) {
+core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space,
+                                                         const std::optional<std::set<std::int64_t>>& ports) {
   std::set<std::uint16_t> listening, in_use;
-  const auto note = [&](const inet_diag_msg& one, const tcp_info& info) {
+  const auto note = [&](const inet_diag_msg& one, const TcpActivity& info) {
+    if (ports && !ports->contains(ntohs(one.id.idiag_sport))) return;
     if (one.idiag_state == TCP_LISTEN)
       listening.insert(one.id.idiag_sport);
-    else if (!is_loopback_end(one.idiag_family, one.id.idiag_dst) &&
-             (info.tcpi_last_data_recv < info.tcpi_last_data_sent ||
-              info.tcpi_last_data_sent < kQuietMilliseconds || one.idiag_wqueue > 0))
+    else if ((ports || !is_loopback_end(one.idiag_family, one.id.idiag_dst)) &&
+             (info.owes_answer() || info.last_data_sent < kQuietMilliseconds || one.idiag_wqueue > 0))
       in_use.insert(one.id.idiag_sport);
   };
   TRY(each_tcp_socket(name_space, 1 << TCP_LISTEN | 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT, note));
@@ -243,7 +257,7 @@ core::Result<std::vector<core::client::names::NodeSocket>> node_sockets(
         address && look.ports.contains(port))
       out.push_back({fmt::format("{}socket:[{}]", boot, one.idiag_inode), *address, port});
   };
-  TRY(each_tcp_socket("", 1 << TCP_LISTEN, [&](const inet_diag_msg& one, const tcp_info&) { note(one); }));
+  TRY(each_tcp_socket("", 1 << TCP_LISTEN, [&](const inet_diag_msg& one, const TcpActivity&) { note(one); }));
   TRY(each_waiting_udp_socket(note));
   std::map<std::string, core::AllocId*> sought;
   for (auto& socket : out)

@@ -22,8 +22,9 @@ core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::st
 // No error if parts are gone already.
 core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space);
 
-// Reads the TCP sockets of the namespace.
-core::Result<core::client::names::Names::Use> socket_use(const std::string& name_space);
+// Reads the TCP sockets of the namespace. With `ports`, only those count, and also their peers on loopback.
+core::Result<core::client::names::Names::Use> socket_use(
+    const std::string& name_space, const std::optional<std::set<std::int64_t>>& ports = {});
 core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space);
 
 // The sockets of the node's own network that `look` asks for. `tasks`: allocations by their tasks' control

@@ -14,6 +14,8 @@ inline constexpr std::size_t kAllowBlocksMax = 64, kAllowPortsMax = 64;
 inline constexpr std::size_t kSegmentsMax = 32, kAliasesMax = 64, kAliasBytesMax = 253;
 /// [Draining](networking.md#draining) of a stopping instance | from {} to {}
 inline constexpr Duration kDrainMin = 2s, kDrainMax = 10s;
+/// Draining of an instance to which the ingress routes
+inline constexpr Duration kRoutedDrainMax = 30s;
 /// Refused connections that a node keeps for an allocation; that `why` shows for a job
 inline constexpr std::size_t kRefusalsKeptMax = 8, kRefusalsShownMax = 24;
 /// Names of the cluster in a task's `/etc/hosts`; DNS knows all

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // The parts of Client and AllocRunner that report a group's place in the cluster network, and end its
 // draining.
+#include "core/base/limits/cluster_names.h"
 #include "core/client/client.h"
+#include "core/client/names/routed_drains.h"
 #include "core/model/alloc/stop_time.h"
 
 namespace core::client {
@@ -23,7 +25,7 @@ void AllocRunner::on_network(const NetworkReported& in, Now now, std::vector<Act
       first->on_remark({first->id(), "Network", "In the cluster network, " + refusal.text}, now);
   presence.address = in.address;
   presence.refusals = in.refusals;
-  first->report(&model::TaskState::network, std::optional(presence));
+  if (!in.address.empty()) first->report(&model::TaskState::network, std::optional(presence));
   if (!in.drained || drained_) return;
   const auto longest = stop_delay();
   drained_ = true;
@@ -40,6 +42,10 @@ void AllocRunner::report_services(const std::vector<std::string>& names) {
 }
 
 Duration AllocRunner::stop_delay() const {
+  constexpr Duration kProxiesLearn = 5s;
+  if (names::drains_for_ingress(*alloc_))
+    return std::max<Duration>(group()->shutdown_delay.value_or(kProxiesLearn),
+                              drained_ ? 0s : limits::kRoutedDrainMax);
   return drained_ ? group()->shutdown_delay.value_or(0s) : model::longest_stop_delay(*group());
 }
 

@@ -73,7 +73,8 @@ Names::Output Names::step(const Input& input, Now now) {
 
 std::optional<Instant> Names::next_deadline() const {
   if (!begun_) return std::nullopt;
-  auto next = earlier(earlier(save_at_, drains_.next()), listeners_.next_look());
+  auto next =
+      earlier(earlier(save_at_, drains_.next()), earlier(listeners_.next_look(), routed_.next_look()));
   if (rules_) next = earlier(next, node_ports_.next_look());
   if (!groups_.empty() && !fetching_) next = earlier(next, fetch_at_);
   if (!local_.empty() && !reading_) next = earlier(next, read_at_);
@@ -125,6 +126,7 @@ void Names::on(const NodeSocketsRead& in) {
 }
 
 void Names::on(const Seen& in) {
+  routed_.see(in.id, in.stopping ? in.alloc : nullptr, now_.at);
   listeners_.see(in.id, in.stopping ? nullptr : in.alloc, in.tasks, now_.at);
   stale_ |=
       node_ports_.see(in.id, in.alloc ? node_ports_of(*in.alloc) : std::vector<NodePorts::Place>(), now_.at);
@@ -303,6 +305,8 @@ void Names::on(const RefusalsRead& in) {
 // Other nodes and proxies need a moment to stop sending new requests. If the connections cannot be read, the
 // allocation waits until its limit.
 void Names::on(const UseRead& in) {
+  if (routed_.is_drained(in.id, in.use.ok() && in.use->busy, now_.at))
+    out_.reports.push_back({in.id, "", {}, true});
   const auto found = groups_.find(in.id);
   if (found == groups_.end() || found->second.drain != Drain::reading || !in.use.ok()) return;
   auto& group = found->second;
@@ -342,6 +346,7 @@ void Names::follow() {
   }
   if (rules_) out_.read_node_sockets = node_ports_.look_if_due(now_.at);
   out_.read_listeners = listeners_.take_due(now_.at);
+  out_.read_use = routed_.take_due(now_.at);
   for (const auto& id : drains_.take_due(now_.at)) {
     groups_.at(id).drain = Drain::reading;
     out_.read_use.push_back(id);

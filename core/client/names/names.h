@@ -21,6 +21,7 @@
 #include "core/client/names/listeners.h"
 #include "core/client/names/node_ports.h"
 #include "core/client/names/refusals.h"
+#include "core/client/names/routed_drains.h"
 
 namespace core::client::names {
 
@@ -190,6 +191,7 @@ class Names {
   std::optional<Instant> save_at_;
   Deadlines<AllocId> drains_;
   ListenerWatch listeners_;
+  RoutedDrains routed_;
 };
 
 }  // namespace core::client::names
