@@ -97,7 +97,7 @@ struct Group {
   std::vector<Need> needs;
   std::map<std::string, Block> volumes;
   std::int64_t count = 1, log_mb = 0;
-  bool every_node = false, own_volumes = false, on_host = false;
+  bool every_node = false, own_volumes = false, on_host = false, routed = false;
   const Node* fixed_port = nullptr;  // the first that is published with a number
   const Node* host_path = nullptr;   // the first
   Duration start_period{};           // the longest of its checks

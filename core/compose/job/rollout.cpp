@@ -58,6 +58,12 @@ bool leads_to(const std::map<const Group*, std::set<const Group*>>& awaited, con
   return seen.contains(from);
 }
 
+// Its visitors would get errors between the two instances, and these would share neither data nor a port.
+bool starts_first_unasked(const Group& group) {
+  return group.routed && group.count == 1 && !group.every_node && !group.on_host && group.volumes.empty() &&
+         group.host_path == nullptr && group.fixed_port == nullptr;
+}
+
 }  // namespace
 
 void draft_count(Draft& draft, Group& group) {
@@ -147,7 +153,9 @@ void draft_update(Draft& draft, Group& group) {
     draft.warn(action, "has no effect: an update stops at the first instance that fails");
   if (draft.take(asked["max_failure_ratio"]).number() != 0)
     draft.warn(asked["max_failure_ratio"], "has no effect: an update stops at the first instance that fails");
-  if (draft.take(asked["order"]).text != "start-first" || group.count == 0) return;
+  const auto& order = draft.take(asked["order"]);
+  if (!(is_given(order) ? order.text == "start-first" : starts_first_unasked(group)) || group.count == 0)
+    return;
   if (group.fixed_port != nullptr || group.every_node || group.own_volumes)
     draft.warn(asked["order"],
                "an old instance stops first: the new one needs its node, its published port or its anonymous "

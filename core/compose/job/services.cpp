@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/compose/job/draft.h"
 #include "core/ingress/wishes.h"
+#include "core/model/names/routed_ports.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -87,6 +88,7 @@ std::int64_t usual_port(Draft& draft, Service& service, const Node& at, const ch
 struct Served {
   std::vector<Block> ingresses;
   Texts tags;
+  bool routed = false;  // requests go to the port
 };
 using ServedPorts = std::map<std::int64_t, Served>;
 
@@ -117,6 +119,7 @@ void draft_tags(Draft& draft, Service& service, ServedPorts& ports) {
   if (port == 0)
     port = usual_port(draft, service, *enable->second,
                       "name another in the label traefik.http.services.NAME.loadbalancer.server.port");
+  ports[port].routed = model::routes_by_tags(written);
   ports[port].tags = std::move(tags);
   service.group.block.time("shutdown_delay", kTagsShutdownDelay);
 }
@@ -155,6 +158,7 @@ void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPort
                               "https, allow, basic_auth, redirect, grpc and tcp_port");
   }
   if (port == 0) port = usual_port(draft, service, asked, "name another with `port`");
+  ports[port].routed |= !is_given(asked["redirect"]);
   ports[port].ingresses.push_back(std::move(block));
 }
 
@@ -189,15 +193,16 @@ void draft_services(Draft& draft, Service& service) {
         .list("tags", served.tags);
     if (service.group.on_host) block.text("address", "${attr.unique.network.ip-address}");
     for (auto& one : served.ingresses) block.add(std::move(one));
+    service.group.routed |= served.routed;
     if (check)
       block.add(*check);
     else  // so that no request goes to an instance that does not listen yet
       block.add("check")
-          .text("name", "listens")
+          .text("name", model::kListensCheck)
           .text("type", "tcp")
           .time("interval", 2s)
           .time("timeout", 2s)
-          .text("on_update", "ignore");
+          .text("on_update", served.routed ? "" : "ignore");
   }
 }
 

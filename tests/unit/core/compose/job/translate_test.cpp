@@ -261,3 +261,15 @@ TEST_CASE("a renamed service does not leave the node that has its files", "[comp
   shop.facts.volumes->insert("shop_web.node");
   CHECK(shop.refusal("volumes: [/srv/a:/a]") == "accepted");
 }
+
+TEST_CASE("the only instance of a routed service stays until its replacement listens", "[compose][job]") {
+  const auto routed = [](const std::string& more) {
+    return Shop().web("x-ingress: {host: shop.example.com, port: 80}\n    " + more);
+  };
+  CHECK(routed("").update->canary == 1);
+  CHECK(routed("").tasks[0].services.at(0).checks.at(0).on_update != model::OnUpdate::ignore);
+  for (const char* obstacle : {"ports: ['8080:80']", "volumes: [/data]", "volumes: ['/srv:/data']",
+                               "deploy: {update_config: {order: stop-first}}"})
+    CHECK(routed(obstacle).update->canary == 0);
+  CHECK(Shop().web("").update->canary == 0);
+}
