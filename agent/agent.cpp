@@ -137,8 +137,10 @@ core::Status Agent::start_dns() {
       client::node_name_servers,
       [bridge](const std::string& ip) { return client::is_task_address(ip, bridge); },
       {},
+      {},
       {}};
   if (client_) {
+    machine.forwarded = std::bind_front(&client::NodeWatch::on_dns_query, &client_->watch());
     machine.is_group = std::bind_front(&client::NamesRole::is_group, &client_->names());
     machine.answer = std::bind_front(&client::NamesRole::answer, &client_->names());
   }

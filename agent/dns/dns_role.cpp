@@ -99,6 +99,15 @@ const Forwarder::Servers& DnsRole::recursors() {
   return recursors_;
 }
 
+void DnsRole::note_forwarded(const core::Result<Bytes>& outcome) {
+  if (!machine_.forwarded) return;
+  if (outcome.ok()) return machine_.forwarded(true, "");
+  if (outcome.error().code == core::Errc::busy) return;  // it was not sent
+  std::string servers;
+  for (const auto& server : recursors_) servers += (servers.empty() ? "" : ", ") + server.ip;
+  machine_.forwarded(false, servers);
+}
+
 void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
   const auto question = core::dns::read_question(message);
   if (!question.ok() || (asker.must_be_own && !is_own(asker.ip))) return;
@@ -111,7 +120,8 @@ void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
   if (std::holds_alternative<core::dns::Outside>(meaning) && is_own(asker.ip) && !recursors().empty())
     return forwarder_.ask(
         recursors(), Bytes(message), asker.over_tcp,
-        [question = *question, room, reply = std::move(reply)](core::Result<Bytes> answer) {
+        [this, question = *question, room, reply = std::move(reply)](core::Result<Bytes> answer) {
+          note_forwarded(answer);
           reply(answer.ok() ? std::move(*answer) : refusal(question, Code::server_failure, room));
         });
   const auto* service = std::get_if<core::dns::Service>(&meaning);

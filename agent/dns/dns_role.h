@@ -22,6 +22,8 @@ class DnsRole {
     std::function<bool(const std::string& ip)> is_group;  // likewise, in the cluster network
     // Is asked first. Unset: the question is not for it.
     std::function<std::optional<core::dns::Reply>(const std::string& ip, const core::dns::Question&)> answer;
+    // Hears the outcome of each forwarded query, and the name servers if none has answered.
+    std::function<void(bool answered, const std::string& servers)> forwarded;
   };
   // Errors as for TcpListener. `gateway` outlives the role.
   static core::Result<std::unique_ptr<DnsRole>> start(net::uv::Loop& loop, const config::Dns& config,
@@ -52,6 +54,7 @@ class DnsRole {
   void answer(core::ByteView message, const Asker& asker, Reply reply);
   void look_up(const core::dns::Service& service, const std::string& name,
                net::uv::Done<Directory::Instances> done);
+  void note_forwarded(const core::Result<core::Bytes>& outcome);
   bool is_own(const std::string& ip);
   const Forwarder::Servers& recursors();
 

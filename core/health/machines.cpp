@@ -239,6 +239,12 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
       set(CauseKind::network_failed, "it cannot take part in the cluster network",
           "Remove the cause on that machine; its agent keeps trying. `nomad network enable -range` chooses "
           "another range.");
+    else if (condition.kind == ConditionKind::ports_blocked)
+      set(CauseKind::ports_blocked, "its firewall closes ports of the ingress",
+          "Open these ports in that machine's firewall, for example with `ufw allow PORT/tcp`.");
+    else if (condition.kind == ConditionKind::resolver)
+      set(CauseKind::resolver_down, "its DNS resolver does not answer",
+          "Repair that name server, or name another in the machine's /etc/resolv.conf or in dns.recursors.");
     else
       continue;
     problem.severity = condition.severe ? Severity::critical : Severity::warning;

@@ -17,6 +17,7 @@
 #include "agent/client/networks/program.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
+#include "core/client/firewall/input_filter.h"
 #include "net/uv/address.h"
 
 namespace agent::client {
@@ -26,9 +27,9 @@ constexpr core::Duration kFirewallPatience = std::chrono::seconds(20);
 constexpr const char* kUsedFile = "firewall";  // in the state directory
 constexpr int kHoldTries = 3;                  // kernels before 5.13 have no tables with an owner
 
-// Returns the program's output. `package`: Debian's that has it.
+// Returns the program's output. `package`: Debian's that has it. `whole`: a part of it is an error.
 core::Result<std::string> run_tool(std::vector<std::string> command, const char* package,
-                                   const std::string& input = "") {
+                                   const std::string& input = "", bool whole = false) {
   const auto name = command.front();
   command.front() = find_system_program(name);
   if (command.front().empty())
@@ -36,6 +37,7 @@ core::Result<std::string> run_tool(std::vector<std::string> command, const char*
                        "this node lacks " + name + " (Debian package " + package + ")"};
   TRY(auto end, run_program(command, {"PATH=" + program_path(), "LC_ALL=C"}, input,
                             {.patience = kFirewallPatience, .errors_apart = true}));
+  if (end.cut && whole) return core::Error{core::Errc::unsupported, name + " prints too much"};
   if (end.code == 0) return std::move(end.out);
   const auto& said = end.err.empty() ? end.out : end.err;
   return core::Error{
@@ -102,6 +104,24 @@ std::optional<std::set<std::string>> listening_ports(const std::string& protocol
 }
 
 }  // namespace
+
+// iptables-legacy has no generation. What cannot be listed closes nothing.
+std::map<std::int64_t, std::string> ClosedPortReader::read(const std::set<std::int64_t>& ports) {
+  const bool legacy = has_legacy_filter(fw::Family::ipv4);
+  const std::pair wanted(ruleset_generation(), ports);
+  if (std::exchange(read_for_, wanted) == wanted && !legacy) return closed_;
+  const auto list = [&](std::vector<std::string> command, const char* package) {
+    auto text = run_tool(std::move(command), package, "", true);
+    if (!text.ok() && text.error().code != core::Errc::unsupported) read_for_ = {};
+    return text.ok() ? std::move(*text) : "";
+  };
+  fw::FilterListings listings;
+  if (wanted.first != 0)
+    listings = {list({"nft", "-j", "list", "ruleset"}, "nftables"),
+                {list({"iptables-nft", "-S"}, "iptables")}};
+  if (legacy) listings.iptables.push_back(list({"iptables-legacy", "-w", "10", "-S"}, "iptables"));
+  return closed_ = fw::closed_ports(listings, ports);
+}
 
 bool has_nft() { return !find_system_program("nft").empty(); }
 

@@ -68,6 +68,16 @@ class Firewall {
   std::optional<net::uv::LazyWorker> worker_;
 };
 
+// Finds the ports that the host's own firewall closes; see fw::closed_ports(). Blocking.
+class ClosedPortReader {
+ public:
+  std::map<std::int64_t, std::string> read(const std::set<std::int64_t>& ports);
+
+ private:
+  std::pair<std::uint64_t, std::set<std::int64_t>> read_for_;  // a generation of nftables, and the ports
+  std::map<std::int64_t, std::string> closed_;
+};
+
 // Whether the program that applies the rules is installed.
 bool has_nft();
 // A published port would silently take the traffic of a program that listens on it, or of this agent, which

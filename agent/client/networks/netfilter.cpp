@@ -289,6 +289,11 @@ Result<fw::Sight> NetfilterReader::look(const fw::Settings& settings, bool has_i
   return sight;
 }
 
+std::uint64_t ruleset_generation() {
+  auto socket = netlink::Socket::open(NETLINK_NETFILTER);
+  return socket.ok() ? nftables_generation(*socket) : 0;
+}
+
 bool has_legacy_filter(fw::Family family) {
   const auto names = posix::read_file(family == fw::Family::ipv4 ? "/proc/net/ip_tables_names"
                                                                  : "/proc/net/ip6_tables_names");

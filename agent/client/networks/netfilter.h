@@ -28,6 +28,8 @@ class NetfilterReader {
   std::optional<Tables> tables_;
 };
 
+// Changes with any table of nftables. 0: they cannot be read.
+std::uint64_t ruleset_generation();
 // Whether the kernel has the table filter of iptables-legacy.
 bool has_legacy_filter(fw::Family family);
 

@@ -149,6 +149,7 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   const bool in_time =
       read_to_end({{out.ours.number(), &end.out}, {errors.ours.number(), &end.err}}, deadline) &&
       await_end(pid, deadline);
+  end.cut = end.out.size() >= kOutputMax;
   if (!in_time) signal_process_group(pid, SIGKILL);
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {

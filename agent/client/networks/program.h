@@ -11,9 +11,10 @@
 namespace agent::client {
 
 struct ProgramEnd {
-  int code = 0;     // 128 + signal if a signal ended it
-  std::string out;  // stdout and stderr
-  std::string err;  // stderr, if it was to be kept apart
+  int code = 0;      // 128 + signal if a signal ended it
+  std::string out;   // stdout and stderr
+  std::string err;   // stderr, if it was to be kept apart
+  bool cut = false;  // it has printed more than is kept
 };
 struct ProgramRules {
   core::Duration patience = std::chrono::minutes(1);  // then it is killed, with the processes it started

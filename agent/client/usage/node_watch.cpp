@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/networks/firewall.h"
 #include "agent/client/usage/host_use.h"
 #include "agent/metrics/disk_space.h"
+#include "core/ingress/jobs.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {
@@ -97,9 +99,11 @@ NodeWatch::NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Clie
       began_(loop.wall()),
       flushed_at_(loop.now()),
       machine_(driver.node().conditions),
+      closed_ports_(std::make_shared<ClosedPortReader>()),
       recorder_(core::model::core_mhz(driver.node())),
       log_(loop, config.state_dir, std::move(logger)),
       reader_(loop, {.name = "usage"}),
+      firewall_reader_(loop, {.name = "input-filter"}),
       timer_(loop, [this] { read(); }) {
   driver_.follow_tasks(lifetime_.guard([this](const core::client::TaskTransition& transition) {
     if (transition.kind == core::client::TaskTransition::Kind::exited) on_exit(transition);
@@ -173,8 +177,31 @@ void NodeWatch::take(const Round& round) {
   for (auto& change : tasks_.advance(readings, now)) driver_.tell(std::move(change));
   own_disk_full_ = round.own_disk_full;
   if (machine_.on_disks(round.disks, now)) publish();
+  watch_network();
   if (now - flushed_at_ >= core::usage::kTiers.front().interval) flush();
   timer_.arm(tasks_.next_deadline());
+}
+
+void NodeWatch::watch_network() {
+  using Closed = core::watch::NetworkWatch::Closed;
+  std::set<std::int64_t> ports;
+  for (const auto& [id, runner] : driver_.runners()) {
+    const auto& alloc = *runner.alloc();
+    if (runner.done() || alloc.ns != core::model::kIngressNamespace ||
+        alloc.job_id.text != core::ingress::kProxyJob)
+      continue;
+    for (const auto& network : alloc.shared->networks)
+      for (const auto& port : network.reserved_ports) ports.insert(port.value);
+  }
+  if (network_.wants_firewall(ports, loop_.now()))
+    firewall_reader_.submit(
+        [reader = closed_ports_, ports]() -> core::Result<Closed> { return reader->read(ports); },
+        lifetime_.guard([this](const core::Result<Closed>& closed) {
+          network_.on_firewall(closed.ok() ? *closed : Closed(), loop_.now());
+        }));
+  driver_.change_node([this](core::model::Node& node) {
+    return level_ && network_.update(node.conditions, *level_, loop_.now());
+  });
 }
 
 void NodeWatch::on_exit(const core::client::TaskTransition& exit) {

@@ -13,12 +13,16 @@
 #include "agent/config/client.h"
 #include "core/client/conditions/task_watch.h"
 #include "core/watch/machine_watch.h"
+#include "core/watch/network_watch.h"
+#include "net/uv/lazy_worker.h"
 #include "net/uv/timer.h"
 
 namespace agent::client {
 
 // For the node's first registration.
 core::model::Conditions first_conditions(const config::Client& config, const core::model::Node& node);
+
+class ClosedPortReader;
 
 class NodeWatch {
  public:
@@ -29,6 +33,9 @@ class NodeWatch {
   // From the answer to a registration or a heartbeat.
   void hear(const core::client::ServersSay& servers);
   void record(const core::usage::RouteSample& sample);
+  void on_dns_query(bool answered, const std::string& servers) {
+    network_.on_query(answered, servers, loop_.now());
+  }
   // Fills in the question's `running`. The answer includes the last reading.
   void ask(core::usage::Question question, net::uv::Done<core::usage::Report> done);
   // What the allocations that have not ended reserve.
@@ -41,6 +48,7 @@ class NodeWatch {
   void take(const Round& round);
   void on_exit(const core::client::TaskTransition& exit);
   std::optional<core::model::TaskState> state_of(const core::client::TaskId& task) const;
+  void watch_network();
   void publish();
   void flush();
 
@@ -53,10 +61,13 @@ class NodeWatch {
   std::optional<core::FeatureLevel> level_;  // of the cluster
   core::client::TaskWatch tasks_;
   core::watch::MachineWatch machine_;
+  core::watch::NetworkWatch network_;
+  std::shared_ptr<ClosedPortReader> closed_ports_;  // only firewall_reader_ looks into it
   core::usage::Recorder recorder_;
   std::vector<core::usage::RouteUsage> routes_;  // not written yet
   UsageLog log_;
   net::uv::Worker reader_;
+  net::uv::LazyWorker firewall_reader_;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };
