@@ -2,6 +2,7 @@
 #include "core/health/alert_formats.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -110,6 +111,8 @@ void write_for_alertmanager(json::Writer& w, const Alert& alert, const Message& 
   if (alert.cause != CauseKind::none) {
     labels["severity"] = to_word(alert.severity);
     if (alert.kind != AlertKind::job) labels["cause"] = to_word(alert.cause);
+    if (!alert.groups.empty()) labels["groups"] = fmt::format("{}", fmt::join(alert.groups, ","));
+    if (alert.problem.starts_with("route/")) labels["problem"] = alert.problem;
     if (!sender.label.empty()) labels["cluster"] = sender.label;
   }
   Texts annotations{{"summary", alert.summary}, {"description", alert.text}, {"id", alert.id}};

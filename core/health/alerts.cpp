@@ -17,7 +17,8 @@ Alert alert_of(const Problem& problem) {
           .since = problem.since,
           .problem = problem.id,
           .severity = problem.severity,
-          .cause = problem.cause};
+          .cause = problem.cause,
+          .groups = problem.groups};
 }
 
 bool Silence::covers(const Alert& problem, WallTime now) const {

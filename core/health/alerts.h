@@ -4,6 +4,8 @@
 // answered. So a new leader loses none, and one that it repeats has the same id.
 #pragma once
 
+#include <algorithm>
+
 #include "core/base/text/keyword.h"
 #include "core/health/problem.h"
 #include "core/model/record.h"
@@ -38,6 +40,7 @@ struct Alert {
   Severity severity = Severity::warning;
   CauseKind cause = CauseKind::none;  // none: release 0.3 has announced it
   std::string remedy = {};
+  std::vector<std::string> groups = {};  // that were announced as down, sorted
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Alert::id);
@@ -52,6 +55,7 @@ struct Alert {
     visit("Severity", &Alert::severity);
     visit("Cause", &Alert::cause);
     visit("Remedy", &Alert::remedy);
+    visit("Groups", &Alert::groups, kLevel5, kOmittedIfUnused);
   }
 };
 
@@ -59,7 +63,8 @@ struct Alert {
 Alert alert_of(const Problem& problem);
 // Whether `now` is a later announcement of `before`. An alert that was taken over from release 0.3 is none.
 inline bool is_worse(const Alert& now, const Alert& before) {
-  return now.severity > before.severity && now.cause != CauseKind::none;
+  return (now.severity > before.severity || !std::ranges::includes(before.groups, now.groups)) &&
+         now.cause != CauseKind::none;
 }
 
 struct Message {

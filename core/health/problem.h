@@ -168,7 +168,8 @@ struct Problem {
   std::string summary = {};  // one line that names the object: "job web: down (0 of 2)"
   std::string detail = {};   // the cause in words: "task web failed: Exit Code: 1"
   std::string remedy = {};
-  Timestamp since = {};  // by the leader's clock
+  Timestamp since = {};                  // by the leader's clock
+  std::vector<std::string> groups = {};  // of a job with several: those that are down, sorted
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Problem::id);
@@ -182,6 +183,7 @@ struct Problem {
     visit("Detail", &Problem::detail);
     visit("Remedy", &Problem::remedy);
     visit("Since", &Problem::since);
+    visit("Groups", &Problem::groups, kLevel5, kOmittedIfUnused);
   }
   friend bool operator==(const Problem&, const Problem&) = default;
 };

@@ -78,6 +78,64 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
   }
 }
 
+// The keys are those of core/compose/job/translate.h.
+bool is_compose_project(const model::Job& job) {
+  return job.meta.contains("compose_project") && !job.meta.contains("compose_run");
+}
+
+std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
+  return fmt::format("nomad compose {} {}-p {}{}", verb,
+                     job.ns == "default" ? "" : "-namespace " + job.ns + " ", as_shell_word(job.id.text),
+                     service.empty() ? "" : " " + as_shell_word(service));
+}
+
+// Each service is a task of its name.
+std::string compose_remedy(const Cause& cause, const model::Job& job) {
+  using enum CauseKind;
+  const auto argument = job_argument(key(job)), logs = logs_command(job, cause.task);
+  switch (cause.kind) {
+    case out_of_memory:
+    case child_oom_killed:
+      return "Raise the service's mem_limit or deploy.resources.limits.memory, or find the leak: nomad job "
+             "usage " +
+             argument;
+    case throttled:
+      return "Raise or remove the service's cpus or deploy.resources.limits.cpus: nomad job usage " +
+             argument;
+    case process_stopped:
+      return "Continue the process with SIGCONT, or restart it: " +
+             compose_command("restart", job, cause.task);
+    case port_closed:
+      return "Let the service listen on 0.0.0.0, and name its port in x-ingress or in Traefik's label "
+             "loadbalancer.server.port: " +
+             logs;
+    case check_failing:
+      return "Correct the service's healthcheck, or look for the cause in its output: " + logs;
+    case start_failed:
+    case start_stuck:
+      return "Provide what the service needs to start, or correct its image, command or volumes and run "
+             "`nomad compose up`.";
+    case unplaced:
+      return "Add or free a node that fits, or change the service's ports, deploy.resources.reservations or "
+             "deploy.placement. "
+             "With deploy.update_config.order: stop-first, an update needs no room for a second instance.";
+    case update_failed:
+    case update_outage:
+      return "Correct the Compose file, or go back to one that worked, and run `nomad compose up`. Its "
+             "output: " +
+             logs;
+    case scaled_to_zero:
+      return "Set deploy.replicas or scale again. If nothing is meant to run: " +
+             compose_command("down", job, "");
+    case task_failed:
+    case crash_loop:
+    case recurring_crash:
+      return "Look for the cause in its output: " + logs;
+    default:
+      return job_remedy(cause.kind, argument);
+  }
+}
+
 bool is_critical(const model::JobHealth& job) {
   if (!needs_attention(job.health)) return false;
   if (job.health == Health::degraded) return 2 * job.ready < job.wanted;
@@ -90,7 +148,12 @@ std::string job_argument(const model::JobKey& job) {
   return (job.ns == "default" ? "" : "-namespace " + job.ns + " ") + as_shell_word(job.id.text);
 }
 
-Problem job_problem(const model::JobHealth& health, const Cause& cause) {
+std::string logs_command(const model::Job& job, const std::string& service) {
+  return is_compose_project(job) ? compose_command("logs", job, service)
+                                 : "nomad job logs " + job_argument(key(job));
+}
+
+Problem job_problem(const model::Job& job, const model::JobHealth& health, const Cause& cause) {
   const auto& name = health.job_id.text;
   const bool usual = health.ns == "default";
   const auto state = cause.kind == CauseKind::canary_waiting   ? "needs promotion"
@@ -104,7 +167,8 @@ Problem job_problem(const model::JobHealth& health, const Cause& cause) {
                      .cause = cause.kind,
                      .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
                      .detail = health.reason,
-                     .remedy = job_remedy(cause.kind, job_argument({health.ns, health.job_id})),
+                     .remedy = is_compose_project(job) ? compose_remedy(cause, job)
+                                                       : job_remedy(cause.kind, job_argument(key(job))),
                      .since = health.since});
 }
 

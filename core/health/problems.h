@@ -7,7 +7,7 @@
 namespace core::health {
 
 // The runs of a periodic or parameterized job are reported as that job. `cause`: the verdict's first.
-Problem job_problem(const model::JobHealth& health, const Cause& cause);
+Problem job_problem(const model::Job& job, const model::JobHealth& health, const Cause& cause);
 // The causes of a problem, as `nomad why` prints them.
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now);
 
@@ -18,6 +18,8 @@ std::vector<Problem> listed_problems(const model::StateView& view, WallTime now)
 
 // The job as commands take it, with its namespace.
 std::string job_argument(const model::JobKey& job);
+// The command that shows its output, or that of one service if it is a Compose project.
+std::string logs_command(const model::Job& job, const std::string& service = {});
 // What the ids of the problems of its routes begin with.
 inline std::string route_problems_of(const model::JobKey& job) {
   return "route/" + job.ns + "/" + job.id.text + "/";

@@ -96,7 +96,9 @@ class Judge {
     out_.reason = utf8::repaired(std::string_view(first.text).substr(0, limits::kHealthReasonBytesMax));
     if (first.template_change)
       out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
-    if (first.kind != CauseKind::none && job_.parent_id.empty()) out_.problem = job_problem(out_, first);
+    if (first.kind == CauseKind::none || !job_.parent_id.empty()) return;
+    out_.problem = job_problem(job_, out_, first);
+    if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
   }
 
   // The allocation that saw the change may have failed since, and been replaced.
@@ -148,7 +150,14 @@ class Judge {
     std::size_t affected = 0;
     for (const auto& [group, tally] : tallies) affected += tally.affected.size();
     findings_.reserve(findings_.size() + affected + 1);
-    for (const auto& group : job_.groups) judge_group(group, tallies[group.name]);
+    for (const auto& group : job_.groups) {
+      const auto before = std::ssize(findings_);
+      judge_group(group, tallies[group.name]);
+      if (tallies[group.name].ready == 0 &&
+          std::any_of(findings_.begin() + before, findings_.end(),
+                      [](const Finding& one) { return needs_attention(one.health); }))
+        down_.insert(group.name);
+    }
     if (!job_.ends()) {
       take(judge_emptiness(view_, job_, allocs, now_));
       judge_routes();
@@ -430,6 +439,7 @@ class Judge {
   WallTime changed_;  // the newest change of anything that was read
   model::EvalPtr blocked_, evaluated_;
   std::set<std::string> placed_;  // groups of a system job that have had allocations in this version
+  std::set<std::string> down_;    // groups with a fault, and no instance that is ready
   std::optional<WallTime> pending_since_;
   bool outdated_ = false, prefetching_ = false;
   std::vector<Finding> findings_;

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/alerts/alerter.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <iterator>
 
 #include "core/base/id.h"
 #include "core/base/limits.h"
@@ -35,6 +39,15 @@ std::map<std::string, Alert*> by_problem(std::vector<Alert>& open) {
   std::map<std::string, Alert*> out;
   for (auto& alert : open) out.emplace(alert.problem, &alert);
   return out;
+}
+
+// The announced groups stay, so that two which fail in turn are not announced again and again.
+void add_earlier_groups(Alert& alert, const Alert& before) {
+  std::vector<std::string> fresh;
+  std::ranges::set_difference(alert.groups, before.groups, std::back_inserter(fresh));
+  if (!fresh.empty()) alert.summary += fmt::format("; now down: {}", fmt::join(fresh, ", "));
+  alert.groups.clear();
+  std::ranges::merge(before.groups, fresh, std::back_inserter(alert.groups));
 }
 
 // Release 0.3 stores no id of the problem. Its alert gets that of a problem of the same object.
@@ -106,6 +119,10 @@ void Alerter::note(const std::string& id, const health::Problem* problem, Instan
   if (problem != nullptr) watched.problem = *problem;
   watched.present.set(problem != nullptr, now);
   watched.critical.set(problem != nullptr && problem->severity == Severity::critical, now);
+  const auto& groups = watched.problem.groups;
+  for (const auto& group : groups) watched.down.try_emplace(group);
+  for (auto& [group, spell] : watched.down)
+    spell.set(problem != nullptr && std::ranges::binary_search(groups, group), now);
   unsettle(id, now);
 }
 
@@ -116,6 +133,20 @@ void Alerter::reconsider(Instant now) {
 const health::Problem* Alerter::problem(const std::string& id) const {
   const auto found = watched_.find(id);
   return found != watched_.end() && found->second.present.on() ? &found->second.problem : nullptr;
+}
+
+Alerter::GroupNews Alerter::compare_groups(Watched& watched, const Alert& alert, Instant now, Due& due) {
+  GroupNews out;
+  for (const auto& group : alert.groups) {
+    const auto& spell = watched.down.try_emplace(group, Spell{.ended = now}).first->second;
+    if (spell.on()) continue;
+    out.recovering = true;
+    if (now - *spell.ended >= kMilderAfter) due.recovered.emplace_back(alert.problem, group);
+  }
+  for (const auto& [group, spell] : watched.down)
+    if (spell.on() && !std::ranges::binary_search(alert.groups, group))
+      out.down_since = std::min(out.down_since.value_or(now), *spell.first);
+  return out;
 }
 
 // Also settles the problems for which nothing is left to do.
@@ -131,17 +162,21 @@ Alerter::Due Alerter::find_due(const Open& open, const Moment& at) {
       if (alert != nullptr && absent >= recovery_of(rule_)) due.ended.push_back(id);
       return alert == nullptr && absent > kPauseIgnored && watched_.erase(id) > 0;
     }
-    if (alert != nullptr && alert->severity == watched.problem.severity) return true;
-    if (alert != nullptr && alert->severity > watched.problem.severity) {
-      if (at.now - *watched.critical.ended >= kMilderAfter) due.milder.push_back(id);
-      return false;
+    auto since = watched.present.first;  // of what was not announced
+    if (alert != nullptr) {
+      const auto groups = compare_groups(watched, *alert, at.now, due);
+      const bool milder = alert->severity > watched.problem.severity;
+      if (milder && at.now - *watched.critical.ended >= kMilderAfter) due.milder.push_back(id);
+      since = groups.down_since;
+      if (alert->severity < watched.problem.severity)
+        since = std::min(since.value_or(at.now), *watched.critical.first);
+      if (!since) return !milder && !groups.recovering;
     }
     if (at.silenced(alert_of(watched.problem))) {
       watched.owed = false;
       return watched.present.on() && silenced_.insert(id).second;
     }
-    const auto& spell = alert != nullptr ? watched.critical : watched.present;
-    if (watched.owed || at.now - *spell.first >= rule_.hold) due.begun.push_back(id);
+    if (watched.owed || at.now - *since >= rule_.hold) due.begun.push_back(id);
     return false;
   };
   std::erase_if(unsettled_, settled);
@@ -182,13 +217,15 @@ Alerter::Due Alerter::gathered(Due due, const Open& open, Instant now) const {
 void Alerter::announce(const std::vector<std::string>& ids, health::Ledger& ledger, const Moment& at,
                        Rng& rng) {
   std::vector<Alert> alerts, fresh;
+  const auto open = by_problem(ledger.open);
   for (const auto& id : ids) {
     auto& watched = watched_.at(id);
     watched.owed = true;
     alerts.push_back(alert_of(watched.problem));
     if (!alerts.back().since.at.set()) alerts.back().since = {at.wall + (*watched.present.first - at.now)};
+    if (const auto before = open.find(id); before != open.end())
+      add_earlier_groups(alerts.back(), *before->second);
   }
-  const auto open = by_problem(ledger.open);
   std::size_t described = 0;  // each may read all jobs, so the rest of a large outage gets its stored causes
   for (std::span rest(alerts); !rest.empty() && ledger.outbox.size() < limits::kAlertOutboxMax;) {
     health::Message message{.id = make_uuid(rng), .alerts = {}, .pages = rule_.pages};
@@ -239,10 +276,11 @@ bool Alerter::advance(health::Ledger& ledger, const Moment& at, Rng& rng) {
   const auto due = gathered(find_due(open, at), open, at.now);
   const auto queued = ledger.outbox.size();
   for (const auto& id : due.milder) open.at(id)->severity = watched_.at(id).problem.severity;
+  for (const auto& [id, group] : due.recovered) std::erase(open.at(id)->groups, group);
   if (!due.ended.empty()) resolve(due.ended, ledger, at.wall, rng);
   if (!due.begun.empty()) announce(due.begun, ledger, at, rng);
   look_at_ = unsettled_.empty() ? std::nullopt : std::optional(at.now + kAlerterTick);
-  return ledger.outbox.size() > queued || !due.milder.empty();
+  return ledger.outbox.size() > queued || !due.milder.empty() || !due.recovered.empty();
 }
 
 }  // namespace core::server::alert

@@ -46,15 +46,22 @@ class Alerter {
   struct Watched {
     health::Problem problem = {};
     Spell present = {}, critical = {};
-    bool owed = false;  // it has outlasted its hold while the outbox was full
+    bool owed = false;                       // it has outlasted its hold while the outbox was full
+    std::map<std::string, Spell> down = {};  // by group
   };
   struct Due {
     std::vector<std::string> begun, ended, milder;  // ids of problems; `begun` includes those that got worse
+    std::vector<std::pair<std::string, std::string>> recovered;  // groups, each after its problem
   };
   using Open = std::map<std::string, health::Alert*>;  // by problem
 
   bool wants(const health::Problem& problem) const;
   void unsettle(const std::string& id, Instant now);
+  struct GroupNews {
+    std::optional<Instant> down_since;  // of the first group that is down, and was not announced
+    bool recovering = false;            // an announced group is not down now
+  };
+  static GroupNews compare_groups(Watched& watched, const health::Alert& alert, Instant now, Due& due);
   Due find_due(const Open& open, const Moment& at);
   Due gathered(Due due, const Open& open, Instant now) const;
   void announce(const std::vector<std::string>& ids, health::Ledger& ledger, const Moment& at, Rng& rng);

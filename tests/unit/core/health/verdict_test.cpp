@@ -209,3 +209,33 @@ TEST_CASE("a stopped job needs no attention, whatever became of its tasks", "[he
   web.put(0, crashed(3));
   CHECK(web.at(7s).health == Health::stopped);
 }
+
+TEST_CASE("a routed port may open slowly, unless the service's own check says that it is ready", "[health]") {
+  const bool checked = GENERATE(false, true);
+  Judged web(JobBuilder("web").count(1).with([&](Job& job) {
+    auto& service = job.groups.at(0).services.emplace_back();
+    service.port_label = "80";
+    service.ingress = {{.host = "shop.example.com"}};
+    if (checked) service.checks.emplace_back().type = CheckType::script;
+  }));
+  auto task = runs();
+  task.checks = {{.service = "shop", .check = "listens", .output = "refused"}};
+  web.put(0, task);
+  CHECK(!web.at(40s).problem);
+  CHECK(web.at(50s).problem.has_value() == checked);
+  CHECK(web.at(6min).problem.value().cause == health::CauseKind::port_closed);
+}
+
+TEST_CASE("the problem of a Compose project names what is down, and Compose's keys", "[health]") {
+  Judged shop(JobBuilder("shop").count(1).with([](Job& job) {
+    job.meta["compose_project"] = "shop";
+    auto idle = job.groups.at(0);
+    idle.name = "idle";
+    idle.count = 0;
+    job.groups.push_back(idle);
+  }));
+  shop.put(0, failing_check());
+  const auto problem = shop.at(1min).problem.value();
+  CHECK(problem.groups == std::vector{shop.job->groups[0].name});
+  CHECK_THAT(problem.remedy, Contains("healthcheck") && Contains("nomad compose logs -p shop server"));
+}

@@ -193,3 +193,26 @@ TEST_CASE("alerts that do not fit into one chat message follow in the next", "[a
   CHECK(pager.ledger.open.size() == 200);
   CHECK(pager.ledger.outbox.size() > 1);
 }
+
+TEST_CASE("each group that goes down is announced, but not each time that it swings", "[alerts]") {
+  Pager pager({.hold = 5s});
+  const auto down = [&](std::vector<std::string> groups, std::chrono::seconds time) {
+    auto shop = problem_of_job("shop");
+    shop.groups = std::move(groups);
+    pager.set(shop, Severity::critical);
+    pager.run(time);
+    return pager.take();
+  };
+  const auto first = down({"mailer"}, 1min).at(0).alerts.at(0);
+  CHECK(down({"mailer", "web"}, 3s).empty());
+  const auto second = down({"mailer", "web"}, 3s).at(0).alerts.at(0);
+  CHECK(second.id == first.id);
+  CHECK(second.summary == "job shop: down; now down: web");
+  CHECK(is_worse(second, first));
+  pager.elect();
+  CHECK(down({"mailer"}, 1min).empty());
+  CHECK(down({"mailer", "web"}, 1min).empty());
+  CHECK(down({"mailer"}, 6min).empty());
+  CHECK(down({"mailer", "web"}, 1min).size() == 1);
+  CHECK(!pager.alerter->next_deadline());
+}
