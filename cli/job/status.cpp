@@ -9,6 +9,7 @@
 #include "cli/common/job_health.h"
 #include "cli/common/job_urls.h"
 #include "cli/common/monitor.h"
+#include "cli/common/problems.h"
 #include "cli/common/waiting_text.h"
 #include "cli/common/web_page.h"
 #include "cli/job/launch_text.h"
@@ -358,8 +359,26 @@ core::Result<int> show_other(const Call& call, const core::Error& no_job) {
   return no_job;
 }
 
+// On standard error, since scripts read the table. The token may lack the right to see them.
+void warn_of_machines(const Call& call) {
+  using core::health::ObjectKind;
+  auto problems = read_problems(call.api);
+  if (!problems.ok()) return;
+  std::erase_if(*problems, [](const auto& one) {
+    return one.kind != ObjectKind::node && one.kind != ObjectKind::server;
+  });
+  if (problems->empty()) return;
+  const auto more = problems->size() > 1 ? ", and " + std::to_string(problems->size() - 1) + " more" : "";
+  call.err("\nMachines have problems: " + problems->front().summary + more + ". See `nomad why`.");
+}
+
 core::Result<int> job_status(Call& call) {
-  if (call.words.empty()) return offer_page(call, "jobs"), list_jobs(call);
+  if (call.words.empty()) {
+    offer_page(call, "jobs");
+    TRY(const auto code, list_jobs(call));
+    if (call.spelling == "status" && !call.as_data()) warn_of_machines(call);
+    return code;
+  }
   if (call.api.name_space() == "*") {
     TRY(auto found, namespace_of_job(call.api, call.word(0)));
     call.api.use_namespace(std::move(found));
