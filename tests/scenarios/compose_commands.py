@@ -22,6 +22,8 @@ services:
   web:
     image: {registry.ADDRESS}/app:1
     restart: always
+    init: true
+    command: [httpd, -f, -p, '80']
     environment: [EDITION]
     depends_on: {{db: {{condition: service_healthy}}}}
     labels: {{traefik.enable: true, traefik.http.routers.shop.rule: 'Host(`shop.example.com`)', traefik.http.services.shop.loadbalancer.server.port: 80}}
