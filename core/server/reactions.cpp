@@ -4,6 +4,7 @@
 #include <set>
 #include <variant>
 
+#include "core/ingress/jobs.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
@@ -59,9 +60,9 @@ struct React {
   State& s;
   Index index;
 
-  void operator()(const model::JobChanged&) const {}
+  void operator()(const model::JobChanged& c) const { unblock_proxy_ports(key(*c.job)); }
   // Its blocked evaluation is kept until the next one cancels or replaces it: forgotten, it would never end.
-  void operator()(const model::JobRemoved&) const {}
+  void operator()(const model::JobRemoved& c) const { unblock_proxy_ports(c.job); }
 
   void operator()(const model::NodeChanged& c) const {
     if (c.node->status == model::NodeStatus::down) s.duties->heartbeats.forget(c.node->id);
@@ -116,6 +117,11 @@ struct React {
   void operator()(const model::RequestForgotten&) const {}
 
  private:
+  // A proxy's job withholds its ports also on nodes where no allocation of it ends.
+  void unblock_proxy_ports(const model::JobKey& job) const {
+    if (job.ns != model::kIngressNamespace || job.id.text.starts_with(ingress::kOrderJobs)) return;
+    s.view->each_node([&](const model::NodePtr& node) { unblock(node->computed_class); });
+  }
   void unblock_escaped() const {
     for (auto& eval : s.duties->blocked.unblock_escaped(index)) enqueue(s, std::move(eval));
   }

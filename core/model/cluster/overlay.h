@@ -33,6 +33,9 @@ class Overlay final : public StateView {
   RequestPtr request(const RequestId& id) const override { return base_.request(id); }
   void each_node(const std::function<void(const NodePtr&)>& visit) const override { base_.each_node(visit); }
   void each_job(const std::function<void(const JobPtr&)>& visit) const override { base_.each_job(visit); }
+  void each_job_everywhere(const std::function<void(const JobPtr&)>& visit) const override {
+    base_.each_job_everywhere(visit);
+  }
   void each_eval(const std::function<void(const EvalPtr&)>& visit) const override { base_.each_eval(visit); }
   std::vector<AllocPtr> allocs_on(const NodeId& node) const override;
   std::vector<AllocPtr> allocs_of(const JobKey& job) const override;

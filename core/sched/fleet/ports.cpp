@@ -289,13 +289,16 @@ Result<NetworkResource> PortIndex::offer_named(const std::string& name, const Ne
   return Error{Errc::rejected, "no addresses available for \"" + name + "\" network"};
 }
 
-Result<Networks> PortIndex::offer(const Networks& ask, PortRange dynamic, Rng& rng) const {
+Result<Networks> PortIndex::offer(const Networks& ask, PortRange dynamic, Rng& rng,
+                                  const std::vector<Port>& withheld) const {
   Draw how{dynamic, {}};
   for (const auto& [task, list] : ask)
     for (const auto& network : list)
       for (const auto& port : network.reserved_ports) how.spared.push_back(&port);
   Networks out;
   auto trial = *this;
+  for (auto& address : trial.addresses_)
+    for (const auto& port : withheld) address.taken.set(port, true);
   for (const auto& [task, list] : ask)
     for (const auto& network : list)
       for (const auto& [name, part] : by_host_network(network)) {

@@ -44,7 +44,9 @@ class PortIndex {
   // exceeded", "reserved port collision LABEL=PORT", "dynamic port selection failed". There is one for each
   // network asked for, followed by one for each host network that its ports name. Nothing is taken: add() the
   // answer to take it. `rng` decides which dynamic ports are given, but not whether there is an answer.
-  Result<Networks> offer(const Networks& ask, PortRange dynamic, Rng& rng) const;
+  // `withheld` count as taken on every address.
+  Result<Networks> offer(const Networks& ask, PortRange dynamic, Rng& rng,
+                         const std::vector<model::Port>& withheld = {}) const;
 
  private:
   // The ports of one address that are in use.

@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <limits>
 
+#include "core/sched/rank/ingress.h"
+
 namespace core::sched {
 namespace {
 
@@ -54,8 +56,11 @@ void spare(Victims& chosen, const model::Amount& ask, const Preemption::Fits& fi
 }  // namespace
 
 bool may_preempt(const model::Job& job, const model::Allocation& victim) {
-  return !victim.terminal() && victim.job && victim.job_key() != model::key(job) &&
-         job.priority - victim.job->priority >= kPriorityGap;
+  if (victim.terminal() || !victim.job) return false;
+  if (is_ingress_proxy(*victim.job) || is_certificate_order(*victim.job) || is_certificate_order(job))
+    return false;
+  if (is_ingress_proxy(job) && holds_port_of(job, victim)) return false;
+  return victim.job_key() != model::key(job) && job.priority - victim.job->priority >= kPriorityGap;
 }
 
 // Nomad's formula: the highest priority weighs most.

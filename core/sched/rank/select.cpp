@@ -51,10 +51,15 @@ Candidates& Selector::candidates(GroupIndex group, const std::string& instance) 
     made.reset();
   if (made) return *made;
   made_for = instance;
-  made = std::make_unique<Candidates>(
-      Candidates::Around{fleet_, occupancy_, peers_}, job_,
-      plan_group(job_.groups[group], options_.memory_max || job_.ns == model::kIngressNamespace), group,
-      options_.algorithm, rotation_, instance);
+  auto asked = plan_group(job_.groups[group], options_.memory_max || job_.ns == model::kIngressNamespace);
+  if (is_certificate_order(job_)) {  // the task keeps its limits, and the allocation's sum is zero
+    const auto sum = model::amount(asked);
+    asked.shared.cpu -= sum.cpu;
+    asked.shared.memory_mb -= sum.memory_mb;
+    asked.shared.disk_mb = 0;
+  }
+  made = std::make_unique<Candidates>(Candidates::Around{fleet_, occupancy_, peers_}, job_, std::move(asked),
+                                      group, options_.algorithm, rotation_, instance);
   return *made;
 }
 
@@ -67,15 +72,20 @@ std::vector<HostIndex> Selector::hosts(const std::vector<NodeId>& nodes) const {
   return out;
 }
 
+Result<Networks> Selector::offer_ports(const PortIndex& ports, HostIndex host, const Networks& ask) {
+  if (!proxy_ports_) proxy_ports_.emplace(fleet_.view(), job_);
+  const auto& node = *fleet_.hosts()[host].node;
+  return ports.offer(with_host_networks_of(node, ask), model::dynamic_ports(node, options_.dynamic_ports),
+                     rng_, proxy_ports_->withheld_on(node));
+}
+
 // Finds the ports, cores and devices on the candidate's host. If the group asks for none, succeeds with none.
 std::optional<Selector::Found> Selector::try_parts(Candidates& candidates, std::size_t candidate,
                                                    Scan& scan) {
   Found found;
   const auto host = candidates.list()[candidate].host;
   if (!candidates.networks().empty()) {
-    const auto& node = *fleet_.hosts()[host].node;
-    auto offer = occupancy_.ports(host).offer(with_host_networks_of(node, candidates.networks()),
-                                              model::dynamic_ports(node, options_.dynamic_ports), rng_);
+    auto offer = offer_ports(occupancy_.ports(host), host, candidates.networks());
     if (!offer.ok()) {
       scan.reject(candidate, "network: " + offer.error().detail);
       return std::nullopt;

@@ -23,6 +23,7 @@
 #include "core/sched/fleet/occupancy.h"
 #include "core/sched/fleet/peers.h"
 #include "core/sched/rank/candidates.h"
+#include "core/sched/rank/ingress.h"
 #include "core/sched/rank/preempt.h"
 #include "core/sched/rank/scan.h"
 #include "core/sched/rank/spread.h"
@@ -124,6 +125,7 @@ class Selector {
     model::Holdings held;
   };
   Choice take(Group& group, std::size_t candidate, Found found, const Scan& scan);
+  Result<Networks> offer_ports(const PortIndex& ports, HostIndex host, const Networks& ask);
   std::optional<Found> try_parts(Candidates& candidates, std::size_t candidate, Scan& scan);
   struct Eviction {
     std::size_t candidate;
@@ -155,6 +157,7 @@ class Selector {
   std::set<AllocId> released_, stopped_;
   std::map<AllocId, model::AllocPtr> evicted_;
   Preemption preemption_;
+  std::optional<ProxyPorts> proxy_ports_;  // made when first needed
 };
 
 }  // namespace core::sched

@@ -32,9 +32,7 @@ std::optional<Selector::Found> Selector::parts_without(const Candidates& candida
   if (!candidates.networks().empty()) {
     auto ports = occupancy_.ports(host);
     for (const auto& alloc : gone) ports.remove(*alloc);
-    const auto& node = *fleet_.hosts()[host].node;
-    auto offer = ports.offer(with_host_networks_of(node, candidates.networks()),
-                             model::dynamic_ports(node, options_.dynamic_ports), rng_);
+    auto offer = offer_ports(ports, host, candidates.networks());
     if (!offer.ok()) return std::nullopt;
     found.networks = std::move(offer).value();
   }

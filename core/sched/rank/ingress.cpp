@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/sched/rank/ingress.h"
+
+#include <algorithm>
+
+#include "core/model/cluster/stopping.h"
+#include "core/model/job/ingress.h"
+#include "core/sched/feasible/feasible.h"
+
+namespace core::sched {
+namespace {
+
+std::vector<model::Port> static_ports_of(const model::TaskGroup& group) {
+  std::vector<model::Port> out;
+  for (const auto& network : group.networks)
+    out.insert(out.end(), network.reserved_ports.begin(), network.reserved_ports.end());
+  return out;
+}
+
+bool holds_tcp_port(const model::Allocation& alloc, std::int64_t number) {
+  bool out = false;
+  model::each_held_port(alloc, [&](const std::string&, const model::Port& port) {
+    out |= port.carries(model::PortProtocol::tcp) && port.value <= number && number <= port.last();
+  });
+  return out;
+}
+
+}  // namespace
+
+bool is_ingress_proxy(const model::Job& job) {
+  return job.ns == model::kIngressNamespace && job.type == model::JobType::system;
+}
+
+bool is_certificate_order(const model::Job& job) {
+  return job.ns == model::kIngressNamespace && job.type == model::JobType::batch &&
+         job.id.text.starts_with("certificate-");
+}
+
+bool holds_port_of(const model::Job& proxy, const model::Allocation& alloc) {
+  for (const auto& group : proxy.groups)
+    for (const auto& port : static_ports_of(group))
+      if (holds_tcp_port(alloc, port.value)) return true;
+  return false;
+}
+
+// Drivers do not count: a node that has just started may find its container engine later.
+ProxyPorts::ProxyPorts(const model::StateView& view, const model::Job& job) {
+  if (is_ingress_proxy(job)) return;
+  view.each_job_everywhere([&](const model::JobPtr& other) {
+    if (!is_ingress_proxy(*other)) return;
+    for (const auto& group : other->groups) {
+      if (group.count == 0) continue;
+      Proxy proxy{other, {}, static_ports_of(group)};
+      for (const auto* constraints : {&other->constraints, &group.constraints})
+        for (const auto& one : *constraints)
+          if (!is_distinct(one)) proxy.constraints.emplace_back(one);
+      proxies_.push_back(std::move(proxy));
+    }
+  });
+  if (proxies_.empty()) return;
+  view.each_brief_of(key(job), [&](const model::AllocBrief& brief) {
+    if (!brief.may_reserve || brief.client_terminal()) return;
+    const auto& alloc = brief.read();
+    for (const auto& proxy : proxies_)
+      for (const auto& port : proxy.ports)
+        if (holds_tcp_port(alloc, port.value)) held_.emplace(alloc.node_id, port.value);
+  });
+}
+
+std::vector<model::Port> ProxyPorts::withheld_on(const model::Node& node) const {
+  std::vector<model::Port> out;
+  const auto holds = [&](const Predicate& constraint) { return constraint.holds(node); };
+  for (const auto& proxy : proxies_)
+    if (in_reach(*proxy.job, node) && std::ranges::all_of(proxy.constraints, holds))
+      for (const auto& port : proxy.ports)
+        if (!held_.contains({node.id, port.value})) out.push_back(port);
+  return out;
+}
+
+}  // namespace core::sched
