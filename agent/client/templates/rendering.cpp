@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/templates/rendering.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "agent/client/templates/env_file.h"
@@ -41,6 +42,11 @@ class Files {
         return core::within(wanted.destination.empty() ? "secret" : wanted.destination, status.error());
     }
     if (!out_.missing.empty()) out_.env.clear();
+    out_.earlier_files =
+        !out_.missing.empty() && std::ranges::all_of(job_.templates, [&](const auto& wanted) {
+          const auto place = place_of(wanted.destination, job_.dirs);
+          return !wanted.destination.empty() && place.ok() && written_at(*place).ok();
+        });
     return std::move(out_);
   }
 

@@ -34,7 +34,8 @@ struct RenderedFiles {
   std::vector<bool> written;  // by template: all data was known, so the file was written
   std::vector<bool> changed;  // its text has changed, or the task has not read it yet
   std::set<tmpl::Need> needs, missing;
-  Env env;  // from all templates with `env`, once nothing is missing
+  Env env;                     // from all templates with `env`, once nothing is missing
+  bool earlier_files = false;  // data is missing, but each file exists from an earlier rendering
 };
 struct ScriptExit {
   std::int64_t code = 0;

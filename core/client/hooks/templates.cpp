@@ -6,6 +6,8 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "core/model/job/ingress.h"
+
 namespace core::client::hooks {
 namespace {
 
@@ -44,6 +46,13 @@ Debounce debounce_of(const std::vector<model::Template>& files, const Settings& 
     max = std::max(max, wait.max.value_or(kDefaultWaitMax));
   }
   return {min, max};
+}
+
+// A proxy of the ingress follows its files, so old routes are better than none. The files of other tasks may
+// hold secrets whose leases have ended.
+bool may_start_from_earlier_files(const model::Allocation& alloc, const std::vector<model::Template>& files) {
+  return alloc.ns == model::kIngressNamespace && alloc.job->type == model::JobType::system &&
+         std::ranges::none_of(files, [](const auto& file) { return file.env; });
 }
 
 }  // namespace
@@ -193,6 +202,7 @@ void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
   } else if (!task.report_at) {
     task.report_at = context_.now.at + kReportMissingAfter;
   }
+  if (files.earlier_files && may_start_from_earlier_files(*task.alloc, *task.files)) task.env.emplace();
   task.failure.reset();
   // While other data is missing, a template may ask for a forbidden path only because a part of it is empty.
   const auto denied = [&](const tmpl::Need& need) { return sources_.denied(id, need); };

@@ -160,3 +160,17 @@ TEST_CASE("a rolling restart waits for its turn, and keeps it until it is health
   rig.pass(1min);
   CHECK(rig.open<TakeTurn>().empty());
 }
+
+TEST_CASE("only a proxy of the ingress starts from the files of an earlier agent", "[client][template]") {
+  const bool of_ingress = GENERATE(false, true), files_exist = GENERATE(false, true);
+  auto file = file_with("noop");
+  file.env = GENERATE(false, true);
+  auto job = test::JobBuilder().type("system").build();
+  job.groups[0].tasks[0].templates = {file};
+  if (of_ingress) job.ns = model::kIngressNamespace;
+  Rig rig(test::AllocBuilder(std::make_shared<const model::Job>(job), test::NodeBuilder().share()).share());
+  rig.prestart(Stage::templates);
+  rig.answer<RenderTemplates>(Response(RenderedFiles{{false}, {false}, {kPort}, {kPort}, {}, files_exist}));
+  CHECK(rig.done.has_value() == (of_ingress && files_exist && !file.env));
+  CHECK(rig.open<QuerySource>().size() == 1);
+}
