@@ -19,6 +19,7 @@
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/images/depot_role.h"
 #include "agent/client/ingress/order_reporter.h"
+#include "agent/client/ingress/proxy_care_driver.h"
 #include "agent/client/ingress/traffic_reporter.h"
 #include "agent/client/logs/forwarding.h"
 #include "agent/client/names/names_role.h"
@@ -248,6 +249,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->begin(config, logger);
   role->traffic_reporter_ =
       std::make_shared<TrafficReporter>(loop, *role->driver_, *role->gateway_, *role->watch_, lent.metrics);
+  role->proxy_care_ = std::make_shared<ProxyCareDriver>(loop, *role->driver_, logger);
   role->follow_network(config);
   role->forward_logs(config, kept_logs, lent.metrics);
   return role;

@@ -43,6 +43,7 @@ class NamesRole;
 class BackupRole;
 class LogForwarding;
 class OrderReporter;
+class ProxyCareDriver;
 class TrafficReporter;
 
 class ClientRole {
@@ -184,6 +185,7 @@ class ClientRole {
   std::shared_ptr<NamesRole> names_;
   std::shared_ptr<OrderReporter> order_reporter_;
   std::shared_ptr<TrafficReporter> traffic_reporter_;
+  std::shared_ptr<ProxyCareDriver> proxy_care_;
   std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 

@@ -108,6 +108,9 @@ class NodeDriver final : public LocalNode {
   // The same without the variables of `env` templates, for the templates themselves.
   core::client::TaskEnv env_for_templates(const core::model::AllocPtr& alloc, const std::string& task);
   void set_hook_env(const core::client::TaskId& task, HookEnv env) { hook_env_[task] = std::move(env); }
+  // See Driver::prefetch(). The image is held as long as the result exists.
+  std::unique_ptr<SetupStep> hold_image(const core::model::AllocPtr& alloc, const std::string& task,
+                                        SetupOutlets outlets);
   // See Driver::has_own_root().
   bool has_own_root(const core::model::AllocPtr& alloc, const std::string& task);
   // Empty: the task is reached at the node's address.

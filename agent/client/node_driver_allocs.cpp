@@ -28,6 +28,13 @@ void NodeDriver::on(cc::ReleaseAlloc& action) {
 }
 
 // The variables of templates and tokens are those of the old task, so they are left out.
+std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& alloc, const std::string& task,
+                                                  SetupOutlets outlets) {
+  auto* driver = driver_of(alloc, task);
+  return driver == nullptr ? nullptr
+                           : driver->prefetch(spec({alloc->id, task}, 0, alloc), std::move(outlets));
+}
+
 Prefetcher::Parts NodeDriver::prefetch_parts() {
   const auto spec_of = [this](const core::model::AllocPtr& alloc, const std::string& task) {
     auto out = spec({alloc->id, task}, 0, alloc);

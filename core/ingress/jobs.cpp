@@ -148,6 +148,11 @@ Status check_proxy(const ProxySettings& proxy) {
 
 }  // namespace
 
+std::string lego_image(const Settings& settings) {
+  if (settings.email.empty() || !settings.lego.path.empty()) return {};
+  return settings.lego.image.empty() ? kLegoImage : settings.lego.image;
+}
+
 model::Job proxy_job(const Settings& settings) {
   auto group = traefik_group(settings, {{"web", settings.http_port}, {"websecure", settings.https_port}},
                              part_call(kRoutesPart), settings.proxy_in_force().memory_mb);
@@ -162,6 +167,8 @@ model::Job proxy_job(const Settings& settings) {
   service.name = kProxyService;
   service.port_label = "web";
   service.provider = "nomad";
+  if (const auto image = lego_image(settings); settings.proxy && !image.empty())
+    service.meta[kLegoImageMeta] = image;
   auto& check = service.checks.emplace_back();
   check.type = model::CheckType::tcp;
   check.interval = check.timeout = 2s;

@@ -34,6 +34,12 @@ inline model::JobKey job_key(std::string id) {
   return {std::string(model::kIngressNamespace), {std::move(id)}};
 }
 
+// A key in the metadata of the proxies' service, whose change restarts no proxy: the image that their nodes
+// keep for orders. The attribute of a node lists the images that it keeps, with commas.
+inline constexpr const char *kLegoImageMeta = "lego_image", *kImagesAttribute = "unique.ingress.images";
+// Empty if lego is a local program, or is not used.
+std::string lego_image(const Settings& settings);
+
 model::Job proxy_job(const Settings& settings);
 model::Job tcp_job(const Settings& settings, std::int64_t port);
 model::Job order_job(const Settings& settings, const std::string& host, const JobId& id);

@@ -7,8 +7,10 @@
 #include "core/ingress/backends.h"
 #include "core/ingress/jobs.h"
 #include "core/ingress/orders.h"
+#include "core/model/settings/node_pool.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
+#include "core/sched/feasible/feasible.h"
 
 namespace core::server {
 namespace {
@@ -36,8 +38,23 @@ std::string why_abandoned(const model::StateView& view, const ingress::Order& or
   if (now < last_time_of(view, order)) return {};
   if (!allocs.empty() && allocs.front()->client_terminal())
     return "the node of lego has not reported its outcome";
-  return allocs.empty() ? "no node has taken the job of lego: it lacks room, or the driver"
+  return allocs.empty() ? "no node has taken the job of lego: none is eligible and has its driver"
                         : "lego has not ended within " + format_duration(limits::kOrderTimeMax);
+}
+
+// The registry may be away. Only if no node has the image may any node try to pull it.
+model::Job near_its_image(model::Job job, const std::string& image, const model::StateView& view) {
+  if (image.empty()) return job;
+  const model::Constraint constraint{std::string("${attr.") + ingress::kImagesAttribute + "}", image,
+                                     "set_contains"};
+  const sched::Predicate has_image(constraint);
+  bool any = false;
+  view.each_node([&](const model::NodePtr& node) {
+    any = any || (node->takes_work() && model::in_pool(job, *node) && sched::has_driver(*node, "docker") &&
+                  has_image.holds(*node));
+  });
+  if (any) job.constraints.push_back(constraint);
+  return job;
 }
 
 // Commands write the record too.
@@ -72,7 +89,9 @@ NextStep next_in_order(Turn& turn) {
   if (const auto why = why_abandoned(view, *next.order, turn.s.now); !why.empty()) return fail(why);
   const auto job = ingress::job_key(next.order->job.text);
   if (!view.job(job)) {
-    auto prepared = prepare_own_job(ingress::order_job(book.settings, next.name, job.id), turn.s);
+    const auto image = ingress::lego_image(book.settings);
+    auto prepared = prepare_own_job(
+        near_its_image(ingress::order_job(book.settings, next.name, job.id), image, view), turn.s);
     if (!prepared.ok()) return fail("the job of lego is refused: " + prepared.error().detail);
     return {std::move(std::get<Write>(*prepared).event)};
   }

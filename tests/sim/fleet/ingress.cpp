@@ -76,9 +76,47 @@ void Ingress::look() {
   fleet_.require(check_owners(book));
   fleet_.require(check_pauses(book));
   for (const auto& machine : fleet_.machines) watch(*machine, book);
+  for (const auto& machine : fleet_.machines) care_for_proxies(*machine);
 }
 
 // ---- the agent -----------------------------------------------------------------------------------
+
+// A pull takes a second, and the registry is often away.
+void Ingress::care_for_proxies(Machine& machine) {
+  if (!machine.agent) return;
+  auto& carer = carers_[machine.name];
+  if (carer.agent != machine.agents) carer = {machine.agents};
+  for (const auto call : std::exchange(carer.asked, {})) {
+    const bool found = registry_.chance(500);
+    if (found) carer.holds.insert(call);
+    step(carer, found ? Care::Replied{call, {core::Unit{}}}
+                      : Care::Replied{call, core::Error{core::Errc::unavailable, "away"}});
+  }
+  for (const auto& [id, start] : machine.launched) {
+    if (start.alloc->ns != core::model::kIngressNamespace || start.task.task != ingress::kProxyTask) continue;
+    if (!machine.processes.runs(start.task)) {
+      if (carer.proxies.erase(id) > 0) step(carer, Care::Seen{id});
+    } else if (carer.proxies.insert(id).second) {
+      step(carer, Care::Seen{id, {ingress::kLegoImage}});
+    }
+  }
+  if (const auto due = carer.care.next_deadline(); due && *due <= fleet_.world.now())
+    step(carer, Care::Wake{});
+  if (!carer.proxies.empty() && carer.asked.empty() && !carer.care.next_deadline())
+    fleet_.world.fail("I51: " + machine.name + " gives up the image of lego");
+}
+
+void Ingress::step(Carer& carer, const Care::Input& input) {
+  const bool held = !carer.holds.empty();
+  const auto out = carer.care.step(input, {fleet_.world.now(), fleet_.world.wall()});
+  for (const auto& call : out.started) carer.asked.insert(call.id);
+  for (const auto call : out.dropped) {
+    carer.asked.erase(call);
+    carer.holds.erase(call);
+  }
+  if (carer.holds.empty() && (!out.present.empty() || (held && !carer.proxies.empty())))
+    fleet_.world.fail("I51: the image of lego may be removed from a node that needs it");
+}
 
 // A real lego waits for the release of its order before it starts.
 void Ingress::watch(Machine& machine, const ingress::Book& book) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 // Users of two namespaces who ask for the same hosts, an operator who switches the ingress, and a CA. Runs
-// OrderReports for each machine as agent/client/ingress does, and checks the leader's IngressDuty. Nothing is
-// routed: a run of lego is a task that ends, and its certificate is only a name and two times.
+// OrderReports and ProxyCare for each machine as agent/client/ingress does, and checks the leader's
+// IngressDuty. Nothing is routed: a run of lego is a task that ends, and its certificate is only a name and
+// two times.
 #pragma once
 
 #include "core/client/ingress/order_reports.h"
+#include "core/client/ingress/proxy_care.h"
 #include "core/ingress/records.h"
 #include "tests/sim/fleet/fleet.h"
 
@@ -29,6 +31,16 @@ class Ingress {
     std::set<core::AllocId> settled;              // delivered, or unwanted
   };
 
+  using Care = core::client::ProxyCare;
+  struct Carer {
+    std::uint64_t agent = 0;
+    core::client::ProxyCare care = {};
+    std::set<core::AllocId> proxies = {};
+    std::set<core::CallId> asked = {}, holds = {};  // of the one image
+  };
+
+  void care_for_proxies(Machine& machine);
+  void step(Carer& carer, const Care::Input& input);
   void configure(bool enabled);
   void run_job(core::Rng& rng);
   void watch(Machine& machine, const core::ingress::Book& book);
@@ -41,7 +53,9 @@ class Ingress {
   Fleet& fleet_;
   std::optional<bool> used_;                   // in this history
   std::map<std::string, Reporter> reporters_;  // by the machine's name
-  bool reconfigured_ = false;                  // that ends the pauses after failures
+  std::map<std::string, Carer> carers_;        // likewise
+  core::Rng registry_{1};
+  bool reconfigured_ = false;  // that ends the pauses after failures
 };
 
 }  // namespace sim::fleet

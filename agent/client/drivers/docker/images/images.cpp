@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/model/job/ingress.h"
+
 namespace agent::client::docker {
 namespace {
 
@@ -24,11 +26,13 @@ keeper::Wanted for_keeper(const Images::Wanted& wanted) {
   using From = keeper::Wanted::From;
   if (!wanted.pushed.empty()) return {wanted.name.text(), From::pushed, "", wanted.timeout, wanted.shown};
   const auto login = wanted.login.value_or(Login{});
+  // The ingress must start while the registry is away.
+  const bool refreshes = wanted.name.tag == "latest" && wanted.ns != core::model::kIngressNamespace;
   return {wanted.name.text(),
-          wanted.archive                ? From::archive
-          : wanted.force_pull           ? From::registry_only
-          : wanted.name.tag == "latest" ? From::registry
-                                        : From::node,
+          wanted.archive      ? From::archive
+          : wanted.force_pull ? From::registry_only
+          : refreshes         ? From::registry
+                              : From::node,
           core::to_json(std::vector<std::string>{login.user, login.password, login.server,
                                                  login.identity_token, wanted.may_lack_login ? "soft" : "",
                                                  has_own_login(wanted) ? "" : wanted.ns}),

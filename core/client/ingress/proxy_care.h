@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function for what a node does for its proxies: it keeps the images of the ingress, and closes
+// silent connections. Traefik has one timeout for a whole request, which uploads need to be long.
+//
+// Guarantees: an image is held without a gap from its arrival until an hour after the last proxy that needs
+// it has ended. No task waits for any of this.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "core/base/backoff.h"
+#include "core/base/calls.h"
+#include "core/client/io.h"
+
+namespace core::client {
+
+// The running process of the proxy for HTTP and HTTPS.
+struct ProxyListener {
+  std::int64_t http_port = 0, https_port = 0;
+  WallTime since = {};
+};
+// The kernel's counters of a TCP connection.
+struct TcpCounters {
+  std::int64_t local_port = 0;
+  std::uint64_t bytes_received = 0, data_segments_sent = 0;
+  Duration since_last_sent{};  // or since it was opened
+};
+// True only for a connection of this proxy that cannot have carried a request.
+bool is_silent(const TcpCounters& connection, const ProxyListener& proxy, WallTime now);
+
+class ProxyCare {
+ public:
+  struct Seen {  // an allocation of a proxy
+    AllocId alloc;
+    std::set<std::string> images = {};  // none once it has ended
+    std::optional<ProxyListener> listener = {};
+  };
+  // Pulls the image if the node lacks it, and holds it until the call is dropped.
+  struct HoldImage {
+    AllocId alloc;
+    std::string image;
+  };
+  struct CloseSilent {  // all connections for which is_silent() holds
+    ProxyListener proxy;
+  };
+  using Request = std::variant<HoldImage, CloseSilent>;
+  using Replied = Reply<std::variant<Unit>>;
+  using Input = std::variant<Seen, Replied, Woke>;
+  using Wake = Woke;
+  struct Output {
+    std::vector<Call<Request>> started;
+    std::vector<CallId> dropped;
+    std::set<std::string> present;  // all images that the node is known to have
+  };
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const;
+
+ private:
+  struct Image {
+    std::set<AllocId> users;
+    CallId holding = 0, asking = 0;  // 0: none
+    Instant due = {};                // of the next HoldImage; without users, of the release
+    Backoff retry{5s, 5min};
+  };
+
+  void on(const Seen& in);
+  void on(const Replied& in);
+  void on(const Woke&) {}
+  CallId call(Request request);
+  void drop(CallId id);
+
+  Instant now_ = {};
+  Output out_;
+  CallId last_call_ = 0;
+  std::map<std::string, Image> images_;
+  std::map<AllocId, ProxyListener> listeners_;
+  std::set<CallId> sweeps_;
+  Instant sweep_at_ = {};
+};
+
+}  // namespace core::client
