@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/ingress/jobs.h"
+#include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
@@ -14,7 +15,7 @@ namespace {
 struct WithIngress : test::SmallCluster {
   WithIngress() {
     options.preemption.service = options.preemption.batch = true;
-    add_nodes(1);
+    add(test::NodeBuilder().attribute(kLevelAttribute, "5"));
   }
   JobPtr submit(const JobBuilder& builder) {
     const auto job = add(builder);
