@@ -29,6 +29,10 @@ constexpr Shape kConnectParts[] = {
     {"SidecarService", "SidecarService", Form::one, "", "DisableDefaultTCPCheck=false Port=", kSidecarParts},
     {"SidecarTask", "SidecarTask", Form::nested},
 };
+constexpr Shape kIngressParts[] = {
+    {"Allow", "Allow", Form::texts},
+    {"BasicAuth", "BasicAuth", Form::texts},
+};
 constexpr Shape kServiceParts[] = {
     {"Tags", "Tags", Form::texts},
     {"CanaryTags", "CanaryTags", Form::texts},
@@ -36,7 +40,7 @@ constexpr Shape kServiceParts[] = {
     {"Connect", "ConsulConnect", Form::one, "", "Native=false", kConnectParts},
     {"TaggedAddresses", "TaggedAddresses"},
     {"Weights", "Weights"},
-    {"Ingress", "Ingress", Form::set},
+    {"Ingress", "Ingress", Form::set, "", "", kIngressParts},
 };
 constexpr Shape kService{"Services", "Service", Form::named, "Provider", "Namespace=default", kServiceParts};
 

@@ -29,6 +29,28 @@ void add_sharing_warnings(const Claim& claim, const Book& book, std::vector<std:
                       ": the two will share its visitors");
 }
 
+void add_redirect_warnings(const model::Job& job, std::vector<std::string>& out) {
+  std::map<std::string, const model::Ingress*> sites;
+  const auto add = [&](const std::vector<model::Service>& services) {
+    for (const auto& service : services)
+      for (const auto& block : service.ingress)
+        if (block.path.empty() && !block.host.empty()) sites.emplace(block.host, &block);
+  };
+  for (const auto& group : job.groups) {
+    add(group.services);
+    for (const auto& task : group.tasks) add(task.services);
+  }
+  for (const auto& [host, block] : sites) {
+    const auto target = sites.find(block->redirect);
+    if (target == sites.end()) continue;
+    const auto start = host + " redirects to " + block->redirect;
+    if (!target->second->redirect.empty())
+      out.push_back(start + ", which redirects again, to " + target->second->redirect);
+    else if (block->https && !target->second->https)
+      out.push_back(start + " with HTTPS, but that has https = false");
+  }
+}
+
 void add_clear_text_warnings(const model::Job& job, const model::StateView& view,
                              std::vector<std::string>& out) {
   if (view.node_count() < 2 && !model::ClusterNetwork::of(view).enabled) return;
@@ -148,6 +170,7 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
   for (const auto& fault : claim.faults)
     warnings.push_back("The ingress leaves out what has this tag: " + fault);
   add_sharing_warnings(claim, book, warnings);
+  add_redirect_warnings(job, warnings);
   add_clear_text_warnings(job, view, warnings);
   if (!book.settings.enabled && !wishes.entries.empty())
     warnings.emplace_back(

@@ -149,6 +149,8 @@ void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPort
       block.text(key, key == "path" ? member.text : ascii::lower(member.text));
     else if (const auto list = guard_list(member); (key == "allow" || key == "basic_auth") && !list.empty())
       block.list(key, list);
+    else if (key == "allow" || key == "basic_auth")
+      draft.refuse(asked, key + " is empty; fill it, or remove it to admit everybody");
     else if ((key == "https" || key == "strip_path" || key == "grpc") &&
              (member.text == "true" || member.text == "false"))
       block.expression(key, member.text);
@@ -157,6 +159,7 @@ void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPort
                               " is unknown or has a wrong value; the keys are host, port, path, strip_path, "
                               "https, allow, basic_auth, redirect, grpc and tcp_port");
   }
+  if (port == 0 && is_given(asked["redirect"]) && !ports.empty()) port = ports.begin()->first;
   if (port == 0) port = usual_port(draft, service, asked, "name another with `port`");
   ports[port].routed |= !is_given(asked["redirect"]);
   ports[port].ingresses.push_back(std::move(block));
@@ -177,10 +180,11 @@ void draft_services(Draft& draft, Service& service) {
   const auto check = draft_check(draft, service);
   ServedPorts ports;
   draft_tags(draft, service, ports);
-  if (asked.is_list())
-    for (const auto& one : asked.children) draft_ingress(draft, service, one, ports);
-  else if (!asked.is_null())
-    draft_ingress(draft, service, asked, ports);
+  if (!asked.is_list() && !asked.is_null()) draft_ingress(draft, service, asked, ports);
+  for (const bool redirects : {false, true})  // these need no port of their own
+    for (const auto& one : asked.children)
+      if (asked.is_list() && is_given(one["redirect"]) == redirects)
+        draft_ingress(draft, service, one, ports);
   if (!ports.empty() && service.group.owner()["network_mode"].text == "none")
     draft.refuse(service.group.owner()["network_mode"],
                  "the ingress cannot reach a service without a network; remove this");

@@ -32,7 +32,9 @@ void check_ingress_extras(const Ingress& block, Faults& faults) {
     if (!is_address_range(range))
       faults.add("ingress allow must have addresses or ranges like \"192.0.2.0/24\", not " + quoted(range));
   if (!std::ranges::all_of(block.basic_auth, is_htpasswd_line))
-    faults.add("ingress basic_auth must have lines NAME:HASH, as `htpasswd -nB NAME` prints them");
+    faults.add(
+        "ingress basic_auth must have lines NAME:HASH, as `htpasswd -nB NAME` prints them; in a Compose "
+        "file, double each $");
   if (block.redirect.empty()) return;
   if (!is_ingress_host(block.redirect) || block.redirect.starts_with('*') || block.redirect == block.host)
     faults.add("ingress redirect must be another host name, without a scheme or path; not " +

@@ -166,6 +166,13 @@ TEST_CASE("a cluster with only Podman gets that driver", "[compose][job]") {
   CHECK(group.constraints.at(0).ltarget == "${attr.driver.podman.volumes.enabled}");
 }
 
+TEST_CASE("a redirect needs no port of its own", "[compose][job]") {
+  const auto web =
+      Shop().web("x-ingress: [{host: www.a.test, redirect: a.test}, {host: a.test, port: 8000}]");
+  REQUIRE(web.tasks[0].services.size() == 1);
+  CHECK(web.tasks[0].services[0].port_label == "8000");
+}
+
 TEST_CASE("labels and x-ingress reach the ingress", "[compose][job]") {
   const auto blocks = Shop().web("x-ingress: {host: Shop.example.com, port: 8000}").tasks[0].services.at(0);
   CHECK((blocks.port_label == "8000" && blocks.ingress.at(0).host == "shop.example.com"));

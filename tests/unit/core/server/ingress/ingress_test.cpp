@@ -2,6 +2,7 @@
 // The ingress from a job's text to the proxies' configuration and the orders of certificates.
 #include <catch2/catch.hpp>
 
+#include "core/api/diff.h"
 #include "core/ingress/orders.h"
 #include "core/ingress/owners.h"
 #include "core/ingress/report.h"
@@ -78,6 +79,22 @@ TEST_CASE("only instances that run and pass their checks get requests", "[ingres
   CHECK_THAT(ingress::tcp_proxy_config(scene.state, ingress::Book::of(scene.state), 5432),
              Contains(R"("servers":[{"address":"192.168.0.100:20001"}])"));
   CHECK(scene.state.job(ingress::job_key("tcp-5432")));
+}
+
+TEST_CASE("a plan shows that a guard goes", "[ingress]") {
+  const auto guarded = site_job("default", {{.host = "a.test", .allow = {"192.0.2.0/24"}}});
+  CHECK_THAT(to_json(model::diff(&guarded, site_job("default", {{.host = "a.test"}}))),
+             Contains("192.0.2.0/24"));
+}
+
+TEST_CASE("a redirect that leads to no page is warned of", "[ingress]") {
+  const auto said = [](const Ingress& target) {
+    const auto job = site_job("default", {{.host = "a.test", .redirect = "b.test"}, target});
+    return to_json(ingress::check_job(job, IngressScene().state).value());
+  };
+  CHECK_THAT(said({.host = "b.test"}), !Contains("redirects"));
+  CHECK_THAT(said({.host = "b.test", .redirect = "a.test"}), Contains("redirects again"));
+  CHECK_THAT(said({.host = "b.test", .https = false}), Contains("https = false"));
 }
 
 TEST_CASE("a host belongs to one namespace", "[ingress]") {
