@@ -104,21 +104,25 @@ core::Result<int> follow_proxies(const Call& call) {
   const auto job = core::ingress::job_key(core::ingress::kProxyJob);
   const auto why = "nomad why -namespace " + job.ns + " " + job.id.text;
   core::ingress::Report report;
-  bool troubled = false;
+  bool troubled = false, changing = false;
   TRY(poll_progress(kProxiesPoll, [&]() -> core::Result<bool> {
     TRY(report, read_ingress(call));
     const auto waited = call.context.now() - began;
+    changing |= report.trying;
     if (waited < kProxiesSettle) return false;
+    if (!report.enabled) return core::Error{core::Errc::conflict, "The ingress has been disabled meanwhile"};
     if (report.trying || !report.reverted.empty()) return !report.trying;
-    if (report.proxies_ready > 0 && report.proxies_starting == 0) return true;
     const auto health = health_of(call.api, job);
+    changing &= health && health->health == core::model::Health::deploying;
+    if (report.proxies_ready > 0 && report.proxies_starting == 0 && !changing) return true;
     troubled = health && needs_attention(health->health) && waited > 10 * kProxiesSettle;
     return troubled || waited > kProxiesAwaited;
   }));
   if (!report.reverted.empty())
     return core::Error{
         core::Errc::rejected,
-        "The new settings have failed on the first node, and are taken back: " + report.reverted};
+        "The new settings have failed on the first node, and are taken back: " + report.reverted +
+            "\nThe proxy's output: nomad job logs -namespace " + job.ns + " " + job.id.text};
   if (report.proxies_ready > 0)
     call.out("The proxy runs on " + std::to_string(report.proxies_ready) +
              (report.proxies_ready == 1 ? " node." : " nodes."));
@@ -135,6 +139,8 @@ core::Result<int> enable_ingress(Call& call) {
   auto settings = call.has("reset") ? Settings{} : stored.settings.value_or(Settings{});
   if (call.has("reset") && stored.settings && stored.settings->proxy) settings.proxy.emplace();
   TRY(read_settings(call, settings));
+  if (stored.trying && !call.has("reset"))
+    call.err("An earlier change is still being tried. The two succeed or fail together.");
   TRY(const auto environment, lego_environment(call));
   TRY(ingress_reply(
       call.api.put(kIngressPath,

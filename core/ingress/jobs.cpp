@@ -170,7 +170,9 @@ model::Job proxy_job(const Settings& settings) {
   if (const auto image = lego_image(settings); settings.proxy && !image.empty())
     service.meta[kLegoImageMeta] = image;
   auto& check = service.checks.emplace_back();
-  check.type = model::CheckType::tcp;
+  // Another program that holds the port would pass a TCP check.
+  check.type = settings.proxy ? model::CheckType::http : model::CheckType::tcp;
+  if (settings.proxy) check.path = kHealthPath;
   check.interval = check.timeout = 2s;
   return stamped(job_of(kProxyJob, model::JobType::system, settings, std::move(group)));
 }

@@ -154,7 +154,8 @@ Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
   model::IngressChanged event;
   if (!settings.enabled) {
     if (!book.settings.enabled) return Prepared(Answer{});
-    settings = book.settings;
+    const auto* untried = running_settings_trial(s.view);
+    settings = untried != nullptr ? untried->before : book.settings;
     settings.enabled = false;
     begin_settings_trial(settings, s, event.records);
     event.records.records.push_back(ingress::record_of(settings));
