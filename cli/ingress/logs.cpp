@@ -37,12 +37,19 @@ std::string request_line(const Call& call, const core::logs::Line& line,
   return plain_json(w.take(), false);
 }
 
+// `ingress status` shows URLs, so one stands for its host.
+std::string logged_host(std::string word) {
+  if (const auto scheme = word.find("://"); scheme != word.npos) word.erase(0, scheme + 3);
+  return word.substr(0, word.find_first_of(":/"));
+}
+
 core::Result<int> ingress_logs(Call& call) {
   TRY(auto since, api_moment(call.has("since") ? call.text("since") : "5m", call.context.now()));
   Api::Parameters parameters{{"namespace", std::string(core::model::kIngressNamespace)},
                              {"since", std::move(since)}};
   if (call.has("f")) parameters.emplace_back("follow", "true");
-  bool incomplete = false;
+  const auto host = call.words.empty() ? "" : logged_host(call.word(0));
+  bool incomplete = false, any = false;
   const auto streamed = stream_job_logs(
       call.api, core::ingress::kProxyJob, std::move(parameters), [&](const core::logs::Line& line) {
         if (line.event == core::logs::kNoAnswer)
@@ -50,13 +57,16 @@ core::Result<int> ingress_logs(Call& call) {
         const auto request =
             line.event.empty() ? core::ingress::read_logged_request(line.text) : std::nullopt;
         if (!request || (call.has("errors") && request->status < 499) ||
-            (!call.words.empty() && !core::ascii::same_word(request->host, call.word(0))))
+            (!host.empty() && !core::ascii::same_word(request->host, host)))
           return true;
+        any = true;
         return call.context.ui.raw(request_line(call, line, *request) + "\n");
       });
   if (!streamed.ok() && streamed.error().code == core::Errc::not_found)
     return core::invalid("The ingress is off: nomad ingress enable");
   if (!streamed.ok()) return core::within("Error reading the requests", streamed.error());
+  if (!any && !call.has("json"))
+    call.err("No request matches. `nomad ingress status` shows the hosts, and whether requests are logged.");
   return incomplete ? 2 : 0;
 }
 

@@ -76,7 +76,9 @@ void show_ingress_traffic(const Call& call, const Report& report) {
   for (const auto& one : usage->routes)
     rows.push_back(with_traffic({one.route.url, one.route.job}, one.traffic));
   if (rows.size() > 1) call.out("\nRequests (" + since + ")\n" + call.table(std::move(rows), {}, "-"));
-  for (const auto& node : usage->silent) call.err("No requests of node " + node.name + ": " + node.reason);
+  for (const auto& node : usage->silent)
+    call.err("No requests of node " + node.name + ": " +
+             (node.reason.find("only_routes") == std::string::npos ? node.reason : "it needs release 0.5"));
 }
 
 void show_ingress_certificates(const Call& call, const Report& report) {
