@@ -27,7 +27,6 @@ void NodeDriver::on(cc::ReleaseAlloc& action) {
   setup_.tell(action);
 }
 
-// The variables of templates and tokens are those of the old task, so they are left out.
 std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& alloc, const std::string& task,
                                                   SetupOutlets outlets) {
   auto* driver = driver_of(alloc, task);
@@ -35,6 +34,7 @@ std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& a
                            : driver->prefetch(spec({alloc->id, task}, 0, alloc), std::move(outlets));
 }
 
+// The variables of templates and tokens are those of the old task, so they are left out.
 Prefetcher::Parts NodeDriver::prefetch_parts() {
   const auto spec_of = [this](const core::model::AllocPtr& alloc, const std::string& task) {
     auto out = spec({alloc->id, task}, 0, alloc);

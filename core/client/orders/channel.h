@@ -2,8 +2,8 @@
 // Fetches the orders of one subject, and sends the reports about them. Servers never call a node: its
 // assignments have a stamp that changes with the orders, or a fetch blocks until they do.
 //
-// One fetch is under way at a time, so older orders never follow newer ones. Reports are sent one at a time,
-// in their order; one that is to be repeated lets the others pass.
+// One fetch is under way at a time, so older orders never follow newer ones. Reports do not wait for each
+// other.
 #pragma once
 
 #include <algorithm>
