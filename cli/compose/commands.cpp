@@ -15,8 +15,6 @@ constexpr Flag kPull =
     option("pull", "policy", "Override the services' pull_policy: always, missing or never.");
 constexpr Flag kQuietBuild = flag("quiet-build", "Do not print the builder's output.");
 constexpr Flag kQuietPull = flag("quiet-pull", "Do not print the progress of pulls, as without this flag.");
-constexpr Flag kOrphans =
-    flag("remove-orphans", "Remove the services that the files no longer have, as without this flag.");
 constexpr Flag kNoTty = flag("no-tty", "Short: -T. Allocate no terminal.");
 constexpr Flag kOldNoTty = flag("no-TTY", "The same as -no-tty.");
 constexpr Flag kTty = flag("tty", "Short: -t. Allocate a terminal (the default on a terminal).");
@@ -54,7 +52,7 @@ Command up_command() {
             flag("force-recreate", "Replace the containers even if nothing has changed."),
             flag("no-recreate", "Only add services, and leave those that run as they are."),
             option("scale", "service=n", "Run this many containers of a service; may be repeated."),
-            kOrphans,
+            flag("remove-orphans", "Remove the services that the files no longer have (the default)."),
             option("attach", "service", "Then follow the output of this service; may be repeated."),
             flag("attach-dependencies", "Then follow the output of all services."),
             option("no-attach", "service", "Leave out the output of this service; may be repeated."),
@@ -109,7 +107,8 @@ Command run_command() {
                 kPull,
                 kQuietBuild,
                 kQuietPull,
-                kOrphans,
+                flag("remove-orphans",
+                     "When starting dependencies, remove the services that the files no longer have."),
                 flag("quiet", "Short: -q. Print no progress.")}),
            "Starts the services that the service depends on. Then runs one container of it as a batch job, "
            "in the "

@@ -5,6 +5,7 @@
 #include "cli/common/monitor.h"
 #include "cli/common/progress.h"
 #include "cli/compose/up.h"
+#include "core/compose/job/update.h"
 #include "core/compose/job/volume_removal.h"
 #include "core/model/job/depends_on.h"
 
@@ -207,7 +208,7 @@ core::Result<int> restart(Call& call) {
   ReadJob file;
   file.job = *stack.job;
   for (auto& group : file.job.groups)
-    if (ended.contains(group.name)) mark_recreated(group);
+    if (ended.contains(group.name)) core::compose::mark_recreated(group);
   TRY(const auto reply, submit(call, file, stack.job->job_modify_index));
   TRY(const auto evaluation, call.evaluation("Error submitting job", reply));
   return monitor(call.context, call.api, evaluation, {.deployment = false});

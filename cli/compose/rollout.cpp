@@ -8,7 +8,7 @@
 #include "cli/compose/up.h"
 #include "cli/job/plan_text.h"
 #include "cli/job/run_wait.h"
-#include "core/compose/job/volume_transfer.h"
+#include "core/compose/job/update.h"
 #include "core/model/alloc/task_end.h"
 
 namespace cli::compose {
@@ -65,27 +65,6 @@ core::Status refuse_unplaceable(const core::compose::Project& project, const Pla
       for (const auto& remedy : remedies->second) text += "  Would help: " + remedy + "\n";
   }
   return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
-}
-
-// Gives the groups without a service of `updated` the form that they are registered with. The others stay
-// as often recreated as they are, or once more.
-void keep_registered(ReadJob& file, const Job& registered, const Names& updated, bool recreate) {
-  Names attached;
-  for (auto& group : file.job.groups) {
-    const auto* old = registered.group(group.name);
-    if (old != nullptr && std::none_of(group.tasks.begin(), group.tasks.end(),
-                                       [&](const auto& task) { return updated.contains(task.name); })) {
-      group = *old;
-      file.submission = {};  // the text no longer describes the job
-      continue;
-    }
-    if (old != nullptr && old->meta.contains(kRecreatedMeta))
-      group.meta[kRecreatedMeta] = old->meta.at(kRecreatedMeta);
-    if (old != nullptr && recreate) mark_recreated(group);
-    for (const auto& task : group.tasks)
-      for (const auto& attach : task.attachments) attached.insert(attach.name);
-  }
-  std::erase_if(file.attached, [&](const auto& content) { return !attached.contains(content.first); });
 }
 
 // Follows a version of the job until it runs.
@@ -154,6 +133,89 @@ Names selected_services(const core::compose::Project& project) {
   return out;
 }
 
+// The job that a command would make of one registered version.
+struct Proposal {
+  core::compose::Project project;
+  Names selected = {}, updated = {};
+  ReadJob file = {};
+  core::Index base = {};  // the modify index of that version
+  bool runs = false;
+};
+
+core::Result<Proposal> propose(const Call& call, core::compose::ReadOptions options,
+                               const project::LocalFiles& files, const Rollout& how) {
+  TRY(auto read, core::compose::read_project(options, files));
+  Proposal out{std::move(read)};
+  out.updated = out.selected = selected_services(out.project);
+  if (out.selected.empty())
+    return core::invalid("no service selected: the project has none, or none of their profiles is active");
+  TRY(const auto registered, registered_job(call, out.project.name));
+  if (registered) out.base = registered->job_modify_index;
+  out.runs = registered && !registered->stop;
+  if (out.runs && !is_project_job(*registered)) return foreign_job(out.project.name);
+
+  // The job is one, so it has to be made with the services that run and were not selected.
+  options.services.assign(out.selected.begin(), out.selected.end());
+  for (const auto& name : out.runs ? services_of(*registered) : Names()) {
+    if (out.project.inactive.find(name) != nullptr) options.services.push_back(name);
+    if (how.keep_running) out.updated.erase(name);
+  }
+  if (options.services.size() > out.selected.size()) {
+    options.keep = core::compose::ReadOptions::Keep::named;
+    TRY(out.project, core::compose::read_project(options, files));
+  }
+  TRY(auto translation, project::job_of(call, out.project, true));
+  if (out.runs)
+    TRY(core::compose::merge_update(*registered, {out.updated, how.recreate, how.remove_orphans},
+                                    translation));
+  out.file = project::as_job_file(call, std::move(translation));
+  return out;
+}
+
+// Unset: the job is no longer at the proposal's base.
+core::Result<std::optional<RolledOut>> carry_out(const Call& call, const Proposal& proposal,
+                                                 const Rollout& how) {
+  std::optional<RolledOut> overtaken;
+  RolledOut out{.project = proposal.project.name, .services = proposal.selected, .index = {}};
+  TRY(const auto answer, plan_of(call, proposal.file));
+  TRY(const auto plan, call.shown<Planned>("Error during plan", answer.body.root()));
+  if (plan.job_modify_index != proposal.base) return overtaken;
+  Follower follower(call, out.project, how);
+  std::string evaluation;
+  if (proposal.runs && plan.diff && plan.diff->type == core::model::DiffType::none) {
+    call.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
+    follower.version = plan.job_modify_index;
+    if (how.dry_run) return std::optional(out);
+    if (!plan.failed.empty()) {
+      call.err("Some containers are still not placed; see 'nomad why " + out.project + "'");
+      out.code = 2;
+      return std::optional(out);
+    }
+  } else {
+    call.say("==> Plan for project " + core::quoted(out.project));
+    TRY(auto changes, diff_text(answer.body.root().find("Diff").value, false));
+    print_coloured(call, changes.trim().add("\n\n"));
+    TRY(refuse_unplaceable(proposal.project, plan));
+    if (how.dry_run) return std::optional(out);
+    auto submitted = submit(call, proposal.file, proposal.base);
+    if (!submitted.ok())
+      if (const auto now = registered_job(call, out.project);
+          now.ok() && *now && (*now)->job_modify_index != proposal.base)
+        return overtaken;
+    TRY(const auto reply, std::move(submitted));
+    if (const auto found = reply.body.root().find("Warnings");
+        found.present && found.value.kind() == core::json::Kind::string && !found.value.string().empty())
+      call.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call.context.columns));
+    TRY(const auto registration, call.shown<Registration>("Error submitting job", reply.body.root()));
+    TRY(evaluation, call.evaluation("Error submitting job", reply));
+    follower.version = out.index = registration.version;
+  }
+  TRY(out.code, follower.follow(evaluation));
+  if (out.code == 1 && evaluation.empty())
+    call.err("To try this version again: nomad compose up --force-recreate");
+  return std::optional(out);
+}
+
 }  // namespace
 
 core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file) {
@@ -176,70 +238,24 @@ core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index ex
   return call.put("Error submitting job", "/v1/jobs", w.take());
 }
 
-core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
+core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
                                  const project::LocalFiles& files, Rollout how) {
-  TRY(auto read, core::compose::read_project(options, files));
-  RolledOut out{.project = read.name, .services = selected_services(read), .index = {}};
-  if (out.services.empty())
-    return core::invalid("no service selected: the project has none, or none of their profiles is active");
-  TRY(const auto registered, registered_job(call, out.project));
-  const bool runs = registered && !registered->stop;
-  if (runs && !is_project_job(*registered)) return foreign_job(out.project);
-
-  // The job is one, so it has to be made with the services that run and were not selected.
-  auto updated = out.services;
-  options.services.assign(updated.begin(), updated.end());
-  for (const auto& name : runs ? services_of(*registered) : Names()) {
-    if (read.inactive.find(name) != nullptr) options.services.push_back(name);
-    if (how.keep_running) updated.erase(name);
-  }
-  if (options.services.size() > out.services.size()) {
-    options.keep = core::compose::ReadOptions::Keep::named;
-    TRY(read, core::compose::read_project(options, files));
-  }
-  TRY(auto translation, project::job_of(call, read, true));
-  auto file = project::as_job_file(call, std::move(translation));
-  print_warnings(call, file.warnings);
-  if (runs) TRY(core::compose::check_volume_transfers(*registered, file.job));
-  if (runs) keep_registered(file, *registered, updated, how.recreate);
-  how.builds.services.assign(updated.begin(), updated.end());
+  constexpr int kTries = 5;
+  TRY(auto proposal, propose(call, options, files, how));
+  print_warnings(call, proposal.file.warnings);
+  how.builds.services.assign(proposal.updated.begin(), proposal.updated.end());
   // A push changes what an image's name means, so refusals come first.
-  if (std::ranges::any_of(read.root["services"].children,
+  if (std::ranges::any_of(proposal.project.root["services"].children,
                           [](const auto& service) { return !service["build"].is_null(); }))
-    TRY(check_placement(call, read, file));
-  if (!updated.empty()) TRY(project::provide_images(call, read, how.builds));
-
-  TRY(const auto answer, plan_of(call, file));
-  TRY(const auto plan, call.shown<Planned>("Error during plan", answer.body.root()));
-  Follower follower(call, out.project, how);
-  std::string evaluation;
-  if (runs && plan.diff && plan.diff->type == core::model::DiffType::none) {
-    call.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
-    follower.version = plan.job_modify_index;
-    if (how.dry_run) return out;
-    if (!plan.failed.empty()) {
-      call.err("Some containers are still not placed; see 'nomad why " + out.project + "'");
-      out.code = 2;
-      return out;
-    }
-  } else {
-    call.say("==> Plan for project " + core::quoted(out.project));
-    TRY(auto changes, diff_text(answer.body.root().find("Diff").value, false));
-    print_coloured(call, changes.trim().add("\n\n"));
-    TRY(refuse_unplaceable(read, plan));
-    if (how.dry_run) return out;
-    TRY(const auto reply, submit(call, file, plan.job_modify_index));
-    if (const auto found = reply.body.root().find("Warnings");
-        found.present && found.value.kind() == core::json::Kind::string && !found.value.string().empty())
-      call.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call.context.columns));
-    TRY(const auto registration, call.shown<Registration>("Error submitting job", reply.body.root()));
-    TRY(evaluation, call.evaluation("Error submitting job", reply));
-    follower.version = out.index = registration.version;
+    TRY(check_placement(call, proposal.project, proposal.file));
+  if (!proposal.updated.empty()) TRY(project::provide_images(call, proposal.project, how.builds));
+  for (int tries = 0; tries < kTries; ++tries) {
+    TRY(auto done, carry_out(call, proposal, how));
+    if (done) return std::move(*done);
+    call.say("==> The project has changed meanwhile; planning again");
+    TRY(proposal, propose(call, options, files, how));
   }
-  TRY(out.code, follower.follow(evaluation));
-  if (out.code == 1 && evaluation.empty())
-    call.err("To try this version again: nomad compose up --force-recreate");
-  return out;
+  return core::Error{core::Errc::conflict, "Others keep changing the project. Try again."};
 }
 
 core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,

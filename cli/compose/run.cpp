@@ -150,7 +150,9 @@ core::Result<int> start_dependencies(const Call& call, core::compose::ReadOption
   Call inner(context, call.spec, call.spelling, false);
   TRY(inner.parse({call.word(0)}));
   inner.api = call.api;
-  TRY(const auto done, roll_out(inner, std::move(options), files, {.builds = builds, .keep_running = true}));
+  TRY(const auto done,
+      roll_out(inner, options, files,
+               {.builds = builds, .keep_running = true, .remove_orphans = call.has("remove-orphans")}));
   return done.code;
 }
 

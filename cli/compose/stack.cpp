@@ -148,9 +148,4 @@ core::Status purge_job(const Call& call, const std::string& id) {
   return core::ok_status();
 }
 
-void mark_recreated(core::model::TaskGroup& group) {
-  auto& count = group.meta[kRecreatedMeta];
-  count = std::to_string(core::parse_integer<std::uint32_t>(count).value_or(0) + 1);
-}
-
 }  // namespace cli::compose

@@ -56,11 +56,6 @@ core::Result<std::vector<Container>> containers_of(const Call& call, const std::
 core::Status stop_job(const Call& call, const std::string& id);
 core::Status purge_job(const Call& call, const std::string& id);
 
-// A key of a group's meta. Its value goes up to have the group's containers replaced, also those that have
-// ended.
-inline constexpr const char* kRecreatedMeta = "compose_recreated";
-void mark_recreated(core::model::TaskGroup& group);
-
 inline constexpr core::Duration kPollInterval = std::chrono::milliseconds(200);
 
 }  // namespace cli::compose

@@ -127,6 +127,7 @@ core::Result<int> up(Call& call) {
   TRY(how.builds, read_build_flags(call, options, files));
   how.keep_running = call.has("no-recreate");
   how.recreate = call.has("force-recreate");
+  how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
   how.dry_run = call.has("dry-run");
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);
@@ -137,7 +138,7 @@ core::Result<int> up(Call& call) {
   for (const auto* flag : {"attach", "no-attach", "exit-code-from"})
     for (const auto& name : call.all(flag))
       if (read.root["services"].find(name) == nullptr) return core::invalid("no such service: " + name);
-  TRY(const auto done, roll_out(call, std::move(options), files, std::move(how)));
+  TRY(const auto done, roll_out(call, options, files, std::move(how)));
   if (call.has("dry-run")) return done.code;
   if (done.code == 1 && aborts(call)) return Attached(call, done).follow();
   if (done.code != 0) return done.code;

@@ -11,6 +11,7 @@ struct Rollout {
   project::Builds builds = {};
   bool keep_running = false;  // only add services
   bool recreate = false;      // replace the containers even if nothing has changed
+  bool remove_orphans = true;
   bool dry_run = false;
   bool until_started = false;  // and not until healthy
   std::optional<core::WallTime> deadline = {};
@@ -25,7 +26,7 @@ struct RolledOut {
 
 // Registers the services that `options` select, and follows their deployment. Other services of the files
 // stay as they are registered.
-core::Result<RolledOut> roll_out(Call& call, core::compose::ReadOptions options,
+core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
                                  const project::LocalFiles& files, Rollout how);
 
 // What -no-build, -pull and -quiet-build say. -pull overrides the policy of the selected services.

@@ -10,4 +10,7 @@ namespace core::compose {
 // updated in its own time, so both would write. Errc::conflict then, with the way out.
 Status check_volume_transfers(const model::Job& running, const model::Job& next);
 
+// The same for a group that stays although the files no longer have it: a new writer is likely its new name.
+Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next);
+
 }  // namespace core::compose

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/compose/job/update.h"
 #include "core/compose/job/volume_removal.h"
 #include "core/compose/job/volume_transfer.h"
 #include "core/compose/read/read.h"
@@ -279,4 +280,25 @@ TEST_CASE("the only instance of a routed service stays until its replacement lis
                                "deploy: {update_config: {order: stop-first}}"})
     CHECK(routed(obstacle).update->canary == 0);
   CHECK(Shop().web("").update->canary == 0);
+}
+
+TEST_CASE("an update changes only its services, and keeps orphans if it is told to", "[compose][job]") {
+  const auto with = [](const std::string& database) {
+    return Shop().made("depends_on: [" + database + "]\n  " + database +
+                       ": {image: pg, volumes: [rows:/data]}\nvolumes: {rows: }");
+  };
+  const auto registered = with("db").job;
+  auto alone = Shop().made("command: other");
+  REQUIRE(compose::merge_update(registered, {.services = {}, .remove_orphans = false}, alone).ok());
+  CHECK(to_json(alone.job) == to_json(registered));
+  CHECK(alone.text.empty());
+
+  auto renamed = with("pg");
+  const auto beside =
+      compose::merge_update(registered, {.services = {"pg"}, .remove_orphans = false}, renamed);
+  CHECK_THAT(beside.error().detail, Contains("nomad compose down db"));
+  renamed = with("pg");
+  REQUIRE(compose::merge_update(registered, {{"pg"}}, renamed).ok());
+  CHECK(renamed.job.group("db") == nullptr);
+  CHECK(renamed.job.group("web")->depends_on.empty());
 }

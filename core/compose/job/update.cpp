@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/compose/job/update.h"
+
+#include <algorithm>
+
+#include "core/base/text/integer.h"
+#include "core/compose/job/volume_transfer.h"
+#include "core/model/job/depends_on.h"
+
+namespace core::compose {
+namespace {
+
+// Each goes to its old place, since another order would be a change of the job.
+Status keep_orphans(const model::Job& registered, Translation& next) {
+  auto& groups = next.job.groups;
+  std::set<std::string> known;
+  for (const auto& group : groups)
+    for (const auto& task : group.tasks) known.insert(task.name);
+  std::ptrdiff_t place = 0;
+  for (const auto& group : registered.groups) {
+    if (!known.contains(group.name)) {
+      TRY(check_kept_orphan(registered, group, next.job));
+      groups.insert(groups.begin() + std::min(place, std::ssize(groups)), group);
+      next.text.clear();
+    }
+    ++place;
+  }
+  return ok_status();
+}
+
+}  // namespace
+
+void mark_recreated(model::TaskGroup& group) {
+  auto& count = group.meta[kRecreatedMeta];
+  count = std::to_string(parse_integer<std::uint32_t>(count).value_or(0) + 1);
+}
+
+Status merge_update(const model::Job& registered, const Update& update, Translation& next) {
+  TRY(check_volume_transfers(registered, next.job));
+  std::set<std::string> attached;
+  const auto is_updated = [&](const model::Task& task) { return update.services.contains(task.name); };
+  for (auto& group : next.job.groups) {
+    const auto* old = registered.group(group.name);
+    if (old != nullptr && std::ranges::none_of(group.tasks, is_updated)) {
+      group = *old;
+      next.text.clear();
+      continue;
+    }
+    if (old != nullptr && old->meta.contains(kRecreatedMeta))
+      group.meta[kRecreatedMeta] = old->meta.at(kRecreatedMeta);
+    if (old != nullptr && update.recreate) mark_recreated(group);
+    for (const auto& task : group.tasks)
+      for (const auto& attach : task.attachments) attached.insert(attach.name);
+  }
+  std::erase_if(next.attachments, [&](const auto& content) { return !attached.contains(content.first); });
+  if (!update.remove_orphans) TRY(keep_orphans(registered, next));
+  for (auto& group : next.job.groups)
+    std::erase_if(group.depends_on, [&](const std::string& text) {
+      const auto awaited = model::read_dependency(text);
+      return awaited && next.job.group(awaited->group) == nullptr;
+    });
+  return ok_status();
+}
+
+}  // namespace core::compose
