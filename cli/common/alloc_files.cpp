@@ -63,11 +63,12 @@ std::optional<std::size_t> object_end(std::string_view text) {
 }
 
 struct FrameText {
-  std::string data, event;
+  std::string data, event, file;
   std::uint64_t offset = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Data", &FrameText::data);
+    visit("File", &FrameText::file);
     visit("FileEvent", &FrameText::event);
     visit("Offset", &FrameText::offset);
   }
@@ -135,7 +136,11 @@ bool Frames::feed(std::string_view bytes, const std::function<void(const Frame&)
     if (!document.ok() || !core::decode(document->root(), text).ok()) return false;
     auto data = core::from_base64(text.data);
     if (!data) return false;
-    on_frame({.data = std::move(*data), .event = std::move(text.event), .heartbeat = *end == 2});
+    on_frame({.data = std::move(*data),
+              .event = std::move(text.event),
+              .heartbeat = *end == 2,
+              .file = std::move(text.file),
+              .offset = text.offset});
     rest.remove_prefix(*end);
   }
   pending_.erase(0, pending_.size() - rest.size());

@@ -47,6 +47,8 @@ class Frames {
     std::string data;   // decoded
     std::string event;  // "file deleted", ...
     bool heartbeat = false;
+    std::string file = {};
+    std::uint64_t offset = 0;  // of the end of `data` in it
   };
   // Returns false if the stream is malformed; do not continue after that.
   bool feed(std::string_view bytes, const std::function<void(const Frame&)>& on_frame);

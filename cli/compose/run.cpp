@@ -14,7 +14,9 @@
 #include "cli/common/progress.h"
 #include "cli/compose/up.h"
 #include "core/base/rng.h"
+#include "core/base/text/integer.h"
 #include "core/compose/read/scalars.h"
+#include "core/logs/cursor.h"
 #include "core/model/alloc/task_end.h"
 #include "net/secure/keys.h"
 
@@ -216,26 +218,49 @@ class OneOffRun {
   }
 
   core::Status copy_output(bool errors) {
-    auto& offset = errors ? errors_read_ : output_read_;
-    auto status =
-        call_.api.stream("/v1/client/fs/logs/" + path_id(container_->alloc.id.text),
+    auto& cursor = errors ? errors_ : output_;
+    const auto failing = "Error reading the output of job " + id_;
+    for (;;) {
+      const auto status = copy_answer(cursor, errors);
+      // A task has no log before its first start.
+      if (!status.ok() && status.error().code == core::Errc::not_found && cursor.begin_request() == 0)
+        return core::ok_status();
+      if (!status.ok()) return core::within(failing, status.error());
+      const auto done = cursor.end_request();
+      if (!done.ok())
+        return core::Error{done.error().code, failing + ": " + done.error().detail +
+                                                  ". With --interactive the command waits for its reader."};
+      if (*done) return core::ok_status();
+    }
+  }
+
+  core::Status copy_answer(core::logs::Cursor& cursor, bool errors) {
+    Frames frames;
+    bool wanted = true, whole = true;
+    const auto take = [&](const Frames::Frame& frame) {
+      whole &= frame.event.empty();
+      const auto file = core::parse_integer<std::size_t>(frame.file.substr(frame.file.rfind('.') + 1));
+      if (frame.data.empty() || !file) return;
+      const auto bytes = cursor.take(*file, frame.offset, frame.data);
+      wanted = bytes.has_value();
+      if (bytes) whole &= errors ? call_.context.ui.raw_err(*bytes) : call_.context.ui.raw(*bytes);
+    };
+    TRY(call_.api.stream("/v1/client/fs/logs/" + path_id(container_->alloc.id.text),
                          {{"task", container_->service},
                           {"type", errors ? "stderr" : "stdout"},
                           {"origin", "start"},
-                          {"offset", std::to_string(offset)},
-                          {"plain", "true"}},
+                          {"offset", std::to_string(cursor.begin_request())}},
                          [&](std::string_view bytes) {
-                           offset += bytes.size();
-                           return errors ? call_.context.ui.raw_err(bytes) : call_.context.ui.raw(bytes);
-                         });
-    if (status.ok() || status.error().code == core::Errc::not_found) return core::ok_status();
-    return core::within("Error reading the output of job " + id_, std::move(status).error());
+                           if (!frames.feed(bytes, take)) whole = false;
+                           return wanted && whole;
+                         }));
+    return whole ? core::ok_status() : core::Error{core::Errc::io, "it cannot be copied to its end"};
   }
 
   const Call& call_;
   std::string id_, told_;
   std::optional<Container> container_;
-  std::size_t output_read_ = 0, errors_read_ = 0;
+  core::logs::Cursor output_, errors_;
 };
 
 std::string one_off_id(const Call& call, const std::string& project) {
@@ -284,12 +309,23 @@ core::Result<int> run(Call& call) {
   builds.quiet = builds.quiet || call.has("quiet");
   TRY(auto read, core::compose::read_project(options, files));
   std::optional<HeldCommand> held;
-  if (wants_input(call)) held = hold_container(*read.root.find("services")->find(call.word(0)));
+  auto& service = *read.root.find("services")->find(call.word(0));
+  if (wants_input(call)) held = hold_container(service);
+  // The output comes from the log, so that must be kept.
+  if (const auto& driver = service["logging"]["driver"].text;
+      !call.has("detach") &&
+      (driver.empty() || driver == "none" || driver == "json-file" || driver == "local"))
+    service.take("logging");
   const auto id = one_off_id(call, read.name);
   TRY(auto translation,
       project::job_of(call, read, true, core::compose::OneOff{call.word(0), id, call.has("use-aliases")}));
   const auto file = project::as_job_file(call, std::move(translation));
   print_warnings(call, file.warnings);
+  for (const auto& mount : call.all("volume"))
+    if (mount.starts_with('.') && !mount.ends_with(":ro"))
+      print_warnings(call, {"-v " + mount +
+                            ": what the command writes there does not come back to this machine; redirect "
+                            "its output instead"});
   TRY(check_placement(call, read, file));
   TRY(project::provide_images(call, read, builds));
   if (!call.has("no-deps")) {
