@@ -21,12 +21,26 @@ namespace {
 using core::Errc;
 using core::Error;
 
-core::Result<std::string> request_body(const ReadJob& file, const Call& call) {
-  core::json::Writer w;
+core::Status begin_job_request(core::json::Writer& w, const ReadJob& file, const Call& call) {
   w.begin_object();
   w.key("Job");
   w.raw(core::model::job_to_api(file.job));
-  TRY(write_attachments(w, file, call.word(0)));
+  return write_attachments(w, file, call.word(0));
+}
+
+core::Result<int> print_request(const ReadJob& file, const Call& call) {
+  core::json::Writer w;
+  TRY(begin_job_request(w, file, call));
+  w.end_object();
+  TRY(const auto body, core::json::parse(w.view(), {.bytes = w.view().size()}));
+  if (body.root().find("Attachments").present)
+    call.err("Warning: the output has the contents of attachments, which may be secret");
+  return call.show_json(body.root());
+}
+
+core::Result<std::string> request_body(const ReadJob& file, const Call& call) {
+  core::json::Writer w;
+  TRY(begin_job_request(w, file, call));
   // Servers keep no longer text, and with it the request could be too long for them.
   if (file.submission.size() <= core::limits::kSubmissionBytesMax && !has_attached_text(file)) {
     w.key("Submission");
@@ -90,10 +104,7 @@ core::Result<int> run_job(Call& call) {
       project::read_job_or_project(call, call.has("output") ? project::Purpose::check : project::Purpose::run,
                                    call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto& job = file.job;
-  if (call.has("output")) {
-    TRY(const auto body, core::json::parse("{\"Job\":" + core::model::job_to_api(job) + "}"));
-    return call.show_json(body.root());
-  }
+  if (call.has("output")) return print_request(file, call);
   auto checked = job;
   core::model::canonicalize(checked, "global");
   if (const auto errors = core::model::validate(checked); !errors.empty())
