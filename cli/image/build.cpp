@@ -236,7 +236,13 @@ core::Result<std::string> build_and_push(Call& call, const Build& build) {
       fault != command.faults.end())
     return core::invalid(failing + ": " + fault->text);
   call.err("Building image " + build.name + " with " + builder.program);
-  if (const auto built = run_builder(call.context, command.words(), build.quiet); !built.ok())
+  auto words = command.words();
+  if (builds_with_buildx(call.context, builder)) words.insert(words.end() - 1, "--load");
+  if (builder.kind != Builder::Kind::docker) {
+    TRY(const auto settings, search_docker_hub(call.context, scratch));
+    if (!settings.empty()) words.insert(words.begin(), {"env", "CONTAINERS_REGISTRIES_CONF=" + settings});
+  }
+  if (const auto built = run_builder(call.context, words, build.quiet); !built.ok())
     return core::within(failing, built.error());
   TRY(const auto archive, saved_by(call, builder, command.local_name()));
   auto names = command.tags;

@@ -21,7 +21,7 @@ struct Build {
   // The service's `build` as JSON, in the long form that `config --format json` prints. Paths are absolute,
   // but for `dockerfile`, which is relative to `context`.
   std::string json;
-  std::string platform = {};  // the service's; empty: that of the builder
+  std::string platform = {};  // the service's or the nodes'; empty: that of the builder
   // The project's top-level secrets, for `build.secrets`: the path of a file, or the value.
   std::map<std::string, std::string> secret_files = {}, secret_values = {};
   bool no_cache = false, pull = false, quiet = false;  // flags of the command

@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/base/text/ascii.h"
 #include "net/uv/pipe.h"
 
 namespace cli::image {
@@ -66,6 +67,27 @@ core::Result<Builder> builder_with(const Context& context, const std::string& im
   };
   return first_builder(context, inspect, image,
                        core::quoted(image) + " is neither a file nor an image of docker, podman or buildah:");
+}
+
+// The older builder refuses the flag.
+bool builds_with_buildx(const Context& context, const Builder& builder) {
+  return builder.kind == Builder::Kind::docker &&
+         run_builder(context, {builder.program, "build", "--load", "--help"}, true).ok();
+}
+
+// The files of registries.conf.d are still read, and override this one.
+core::Result<std::string> search_docker_hub(const Context& context, const Scratch& scratch) {
+  std::ifstream own;
+  for (const auto& path : {context.env("CONTAINERS_REGISTRIES_CONF"),
+                           context.env("HOME") + "/.config/containers/registries.conf",
+                           std::string("/etc/containers/registries.conf")})
+    if (!own.is_open()) own.open(path);
+  std::string text = "unqualified-search-registries = [\"docker.io\"]\n";
+  for (std::string line; std::getline(own, line); text += line + "\n")
+    if (const auto setting = core::ascii::trim(line);
+        setting.starts_with("unqualified-search-registries") || setting.starts_with("[registries."))
+      return std::string();
+  return scratch.write("registries.conf", text);
 }
 
 core::Status run_builder(const Context& context, const Words& words, bool quiet) {

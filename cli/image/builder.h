@@ -23,6 +23,8 @@ struct Builder {
 core::Result<Builder> find_builder(const Context& context);
 // The first one that has the image.
 core::Result<Builder> builder_with(const Context& context, const std::string& image);
+// Whether `docker build` is buildx, whose builder may keep the image to itself without --load.
+bool builds_with_buildx(const Context& context, const Builder& builder);
 // Runs the program. Its output goes to stderr; with `quiet` only into the error, if it fails.
 core::Status run_builder(const Context& context, const Words& words, bool quiet);
 
@@ -43,5 +45,9 @@ class Scratch {
  private:
   std::string path_;
 };
+
+// Writes settings for podman and buildah that take a short name as Docker Hub's, and returns their path.
+// Empty if the user's settings say where to search.
+core::Result<std::string> search_docker_hub(const Context& context, const Scratch& scratch);
 
 }  // namespace cli::image

@@ -76,14 +76,14 @@ core::Result<std::string> send_missing(const Call& call, const ArchivedImage& im
   return fmt::format("sent {} of {} layers ({})", layers, image.blobs.size() - 1, size_text(bytes));
 }
 
+}  // namespace
+
 std::string this_architecture() {
   utsname system{};
   ::uname(&system);
   const std::string machine = system.machine;
   return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
 }
-
-}  // namespace
 
 core::Result<Pushed> push(const Call& call, const ArchivedImage& image, const std::string& name,
                           bool detach) {

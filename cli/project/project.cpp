@@ -8,6 +8,7 @@
 
 #include "cli/common/attachments.h"
 #include "cli/image/build.h"
+#include "cli/image/push.h"
 #include "core/compose/read/print.h"
 #include "core/compose/read/scalars.h"
 
@@ -65,6 +66,18 @@ core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
     for (const auto& volume : *volumes) facts.volumes->insert(volume.name);
   }
   return core::ok_status();
+}
+
+// Empty if this machine's architecture suits a node, or if the nodes differ.
+core::Result<std::string> platform_of_nodes(const Call& call) {
+  core::compose::Facts facts;
+  TRY(add_cluster_facts(call, facts));
+  std::set<std::string> all;
+  for (auto& node : facts.nodes.value_or(std::vector<core::compose::NodeFacts>()))
+    all.insert(node.attributes["cpu.arch"]);
+  return all.size() == 1 && !all.contains("") && !all.contains(image::this_architecture())
+             ? "linux/" + *all.begin()
+             : "";
 }
 
 image::Build build_of(const Project& project, const Node& service, const Builds& builds) {
@@ -172,11 +185,16 @@ core::Status provide_images(Call& call, const Project& project, const Builds& bu
          std::count(builds.services.begin(), builds.services.end(), service.key) > 0))
       services.push_back(&service);
   TRY(check_builds(call, project, services, builds));
-  if (builds.what != Builds::Do::build) return core::ok_status();
-  for (const auto* service : services)
-    if (const auto built = image::build_and_push(call, build_of(project, *service, builds)); !built.ok())
+  if (builds.what != Builds::Do::build || services.empty()) return core::ok_status();
+  TRY(const auto platform, platform_of_nodes(call));
+  for (const auto* service : services) {
+    auto build = build_of(project, *service, builds);
+    if (build.platform.empty() && (*service)["build"]["platforms"].children.empty())
+      build.platform = platform;
+    if (const auto built = image::build_and_push(call, build); !built.ok())
       return core::compose::fault_at((*service)["build"].place, "services." + service->key + ".build",
                                      built.error().detail);
+  }
   return core::ok_status();
 }
 
