@@ -33,4 +33,9 @@ bool matches(const Texts& patterns, std::string_view text);
 // "cap_net_raw" -> "NET_RAW"
 Texts capability_names(Texts names);
 
+// Every task may read these files of its node.
+inline bool is_time_zone_file(std::string_view path) {
+  return path == "/etc/localtime" || path == "/etc/timezone";
+}
+
 }  // namespace core::container

@@ -4,8 +4,11 @@
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 #include "core/compose/job/draft.h"
 #include "core/compose/job/volume_names.h"
+#include "core/container/policy.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -124,6 +127,7 @@ class Mounts {
     if (draft_.take(mount["bind"]["recursive"]).text != "enabled")
       draft_.refuse(mount["bind"]["recursive"],
                     "is not supported; remove it to mount all that is below the path");
+    if (type == "volume") draft_.take(mount["bind"]["selinux"]);  // the node labels its volumes
     draft_.warn(mount["volume"]["labels"], "has no effect");
     if (const auto path = project_path(draft_.project, mount); !path.empty())
       add_project_path(entry, path);
@@ -319,6 +323,7 @@ class Mounts {
   void add_node_path(const Entry& entry, const std::string& path) {
     const auto& bind = entry.mount["bind"];
     if (!path.starts_with('/')) return draft_.refuse(entry.mount, "a path of the node must be absolute");
+    if (shows_time_zone(entry, path)) return binds_.push_back(path + ":" + literal(entry.target) + ":ro");
     need_socket(entry, path);
     group_.need_volumes(entry.mount, path + " is a path of the node");
     keep_on_node(entry, path);
@@ -337,6 +342,19 @@ class Mounts {
         service_.config.add("mount").text("type", "bind").text("source", source).text("target", target);
     mount.flag("readonly", entry.read_only);
     if (!propagation.empty()) mount.add("bind_options").text("propagation", propagation);
+  }
+
+  // Nodes of release 0.4 take these files for any other path.
+  bool shows_time_zone(const Entry& entry, const std::string& path) const {
+    const auto& bind = entry.mount["bind"];
+    const auto is_old = [](const NodeFacts& node) {
+      const auto level = node.attributes.find(model::kLevelAttribute);
+      return level == node.attributes.end() || parse_integer<std::uint64_t>(level->second) < kLevel5.value;
+    };
+    return container::is_time_zone_file(path) && entry.read_only &&
+           entry.target.find(':') == std::string::npos && !is_given(bind["selinux"]) &&
+           !is_given(bind["propagation"]) &&
+           !(draft_.facts.nodes && std::ranges::any_of(*draft_.facts.nodes, is_old));
   }
 
   void need_socket(const Entry& entry, const std::string& path) {

@@ -107,7 +107,11 @@ core::Result<core::container::Spec> container_spec(const TaskSpec& spec, const O
   TRY(out.mounts, task_mounts(spec, options, policy, pins));
   for (auto mount : options.spec.mounts) {
     const bool for_driver = mount.short_form && !out.engine.volume_driver.empty();
-    if (mount.kind == Mount::Kind::bind && !for_driver) {
+    const bool binds = mount.kind == Mount::Kind::bind && !for_driver;
+    if (binds && core::container::is_time_zone_file(mount.source) &&
+        mount.options == std::vector<std::string>{"ro"}) {
+      if (!paths::find_on_node(mount.source).ok()) continue;  // an engine would create a directory
+    } else if (binds) {
       TRY(mount.source, source_of(mount, spec.dirs, policy, pins));
     }
     out.mounts.push_back(std::move(mount));

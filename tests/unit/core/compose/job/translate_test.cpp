@@ -302,3 +302,11 @@ TEST_CASE("an update changes only its services, and keeps orphans if it is told 
   CHECK(renamed.job.group("db") == nullptr);
   CHECK(renamed.job.group("web")->depends_on.empty());
 }
+
+TEST_CASE("a default node shows its time zone, and takes :z", "[compose][job]") {
+  Shop shop;
+  shop.add_node({{"driver.docker", "1"}, {"nomad.feature_level", "5"}});
+  CHECK(shop.web("volumes: [/etc/localtime:/etc/localtime:ro, rows:/data:z]\nvolumes: {rows: }")
+            .volumes.size() == 1);
+  CHECK_THAT(shop.refusal("volumes: [/etc/localtime:/etc/localtime]"), Contains("is a path of the node"));
+}
