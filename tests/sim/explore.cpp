@@ -22,6 +22,7 @@
 #include <thread>
 
 #include "core/base/text/integer.h"
+#include "tests/sim/checks/interruptions.h"
 #include "tests/sim/checks/traffic.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
@@ -118,7 +119,8 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
     return std::pair(outcome.broken, outcome.history);
   };
   if (setup.subject == sim::Subject::client)
-    for (const auto check : {sim::check_log_forwarding, sim::check_firewall, sim::check_traffic})
+    for (const auto check :
+         {sim::check_log_forwarding, sim::check_firewall, sim::check_traffic, sim::check_interruptions})
       if (auto broken = check(seed); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;

@@ -18,6 +18,8 @@
 #include <string>
 #include <tuple>
 
+#include "agent/client/executor/interruption.h"
+#include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/executor/signals.h"
 
 namespace agent::client {
@@ -80,6 +82,19 @@ int bury(int child) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
+int cut_short(const Attended& command, int signals) {
+  core::oci::Interruptions ending;
+  if (command.of_runtime) ending.begin(command.child, true, boot_time());
+  while (const auto due = ending.next_deadline()) {
+    pollfd ended{signals, POLLIN, 0};
+    ::poll(&ended, 1, std::max(0, static_cast<int>((*due - boot_time()) / std::chrono::milliseconds(1))));
+    interrupt_further(ending, boot_time());
+  }
+  signal_process_group(command.child, SIGKILL);
+  signal_process(command.child, SIGKILL);  // it may not have its own process group yet
+  return bury(command.child);
+}
+
 int open_signals() {
   sigset_t heard;
   ::sigemptyset(&heard);
@@ -139,11 +154,7 @@ int attend(const Attended& command) {
     if (n < 0) continue;
     if (ready[0].revents != 0) code = bury(command.child);
     if (ready[1].revents != 0 && !hear(command.terminal)) wanted = false;
-    if ((!wanted || ready[2].revents != 0) && !code) {
-      signal_process_group(command.child, SIGKILL);
-      signal_process(command.child, SIGKILL);  // it may not have its own process group yet
-      code = bury(command.child);
-    }
+    if ((!wanted || ready[2].revents != 0) && !code) code = cut_short(command, signals.number());
     if (ready[3].revents != 0 && !in.read()) in.add(kEndOfInput);
     if (ready[4].revents != 0) in.write();
     if (ready[5].revents != 0) out.read();

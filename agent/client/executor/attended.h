@@ -35,8 +35,9 @@ int open_life(std::int32_t pid);
 
 struct Attended {
   int child = 0;
-  int task = -1;      // from open_life()
-  int terminal = -1;  // our side of the terminal
+  int task = -1;            // from open_life()
+  int terminal = -1;        // our side of the terminal
+  bool of_runtime = false;  // the child is an OCI runtime
 };
 // Waits for the command and returns its exit code, or 128 plus the signal that ended it. REQUIRES: SIGCHLD is
 // blocked.

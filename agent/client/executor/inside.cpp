@@ -253,8 +253,10 @@ int run_inside(int argc, char** argv) {
   if (child == 0) execute_inside(*rights, command.data(), terminal ? terminal->command.number() : -1);
   if (!attended) return wait_for(child, *seconds);
   if (terminal) terminal->command = Descriptor(-1);
-  const int code =
-      attend({.child = child, .task = life.number(), .terminal = terminal ? terminal->ours.number() : -1});
+  const int code = attend({.child = child,
+                           .task = life.number(),
+                           .terminal = terminal ? terminal->ours.number() : -1,
+                           .of_runtime = of_runtime});
   if (of_runtime) end_children();
   return code;
 }

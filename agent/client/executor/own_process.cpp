@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "agent/client/executor/supervisor.h"
+#include "agent/client/paths/beneath.h"
 
 namespace agent::client {
 namespace {
@@ -29,8 +30,12 @@ std::vector<int> read_children(const std::string& path) {
 std::vector<int> children() { return read_children("/proc/thread-self/children"); }
 
 std::vector<int> children_of(int pid) {
-  const auto number = std::to_string(pid);
-  return read_children("/proc/" + number + "/task/" + number + "/children");
+  const auto threads = "/proc/" + std::to_string(pid) + "/task/";
+  std::vector<int> out;
+  if (const auto folder = paths::open_root(threads); folder.ok())
+    for (const auto& thread : paths::list(folder->number()))
+      for (const int child : read_children(threads + thread + "/children")) out.push_back(child);
+  return out;
 }
 
 // Releases only executable mappings: others may have been changed by the dynamic linker.

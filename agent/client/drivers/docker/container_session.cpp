@@ -72,13 +72,10 @@ struct CommandState {
   }
 };
 
-// Kills the process only if it is in this container: the engine may run in another PID namespace, with other
-// process ids.
-void kill_in(const std::string& container, std::int64_t pid) {
+// The engine may run in another PID namespace, with other process ids.
+bool runs_in(const std::string& container, std::int64_t pid) {
   const auto groups = posix::read_file("/proc/" + std::to_string(pid) + "/cgroup");
-  if (pid <= 1 || !groups.ok() || groups->find(container) == std::string::npos) return;
-  const auto process = static_cast<pid_t>(pid);
-  ::kill(::getpgid(process) == process ? -process : process, SIGKILL);
+  return pid > 1 && groups.ok() && groups->find(container) != std::string::npos;
 }
 
 struct Abandoned {
@@ -97,7 +94,8 @@ void kill_command(net::uv::Loop& loop, Engine& engine, const Abandoned& command)
                const bool ended = state->exit_code != 0 || (command.begun && state->removable);
                if (state->pid == 0 && !ended && loop.now() < command.until)
                  return kill_command(loop, engine, command);
-               if (state->running) kill_in(command.container, state->pid);
+               if (state->running && runs_in(command.container, state->pid))
+                 engine.interrupt(static_cast<int>(state->pid));
              });
 }
 

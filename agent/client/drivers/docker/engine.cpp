@@ -105,4 +105,14 @@ std::function<Result<core::Bytes>()> Engine::asking_there(Asked asked) const {
   };
 }
 
+void Engine::interrupt(int pid) {
+  interruptions_.begin(pid, false, loop_.now());
+  step_interruptions();
+}
+
+void Engine::step_interruptions() {
+  interrupt_further(interruptions_, loop_.now());
+  if (const auto due = interruptions_.next_deadline()) interrupt_timer_.arm(*due);
+}
+
 }  // namespace agent::client::docker

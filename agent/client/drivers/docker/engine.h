@@ -10,8 +10,10 @@
 #include <string>
 #include <string_view>
 
+#include "agent/client/executor/interruption.h"
 #include "net/http/client/client.h"
 #include "net/http/client/switched.h"
+#include "net/uv/timer.h"
 
 namespace agent::client::docker {
 
@@ -39,7 +41,11 @@ class Engine {
     std::size_t more_bytes = 0;
   };
 
-  Engine(net::uv::Loop& loop, Endpoint endpoint) : loop_(loop), endpoint_(std::move(endpoint)), http_(loop) {}
+  Engine(net::uv::Loop& loop, Endpoint endpoint)
+      : loop_(loop),
+        endpoint_(std::move(endpoint)),
+        http_(loop),
+        interrupt_timer_(loop, [this] { step_interruptions(); }) {}
 
   const Endpoint& endpoint() const { return endpoint_; }
   // The API version to use, such as "1.41". Until it is set, the engine uses its newest.
@@ -56,14 +62,19 @@ class Engine {
   // Returns a function that sends the same request and blocks. It can be called on a worker, without this
   // object.
   std::function<core::Result<core::Bytes>()> asking_there(Asked asked) const;
+  // Ends a command in a container, for which the API has no request.
+  void interrupt(int pid);
 
  private:
   net::http::Outgoing outgoing(Asked asked) const;
+  void step_interruptions();
 
   net::uv::Loop& loop_;
   Endpoint endpoint_;
   net::http::Client http_;
   std::string version_;
+  core::oci::Interruptions interruptions_;
+  net::uv::Timer interrupt_timer_;
 };
 
 }  // namespace agent::client::docker

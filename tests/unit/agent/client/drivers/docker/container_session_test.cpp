@@ -22,7 +22,9 @@ TEST_CASE("a command that the engine starts after its session has ended is kille
   std::string program = "sleep", seconds = "60";
   const std::array<char*, 3> words{program.data(), seconds.data(), nullptr};
   pid_t command = 0;
+  const auto usual = ::signal(SIGINT, SIG_IGN);  // the command inherits this
   REQUIRE(::posix_spawnp(&command, program.c_str(), nullptr, nullptr, words.data(), nullptr) == 0);
+  ::signal(SIGINT, usual);
 
   const test::TempDir directory;
   support::TestLoop t;
