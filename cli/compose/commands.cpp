@@ -22,16 +22,6 @@ constexpr Flag kEnv = option("env", "name=value", "Short: -e. Set a variable; ma
 constexpr Flag kUser = option("user", "user", "Short: -u. Run as this user, or user:group.");
 constexpr Flag kWorkdir = option("workdir", "path", "Short: -w. Run in this directory.");
 
-std::vector<Flag> with_project_flags(std::vector<Flag> own) {
-  const auto has = [&](std::string_view name) {
-    return std::any_of(own.begin(), own.end(), [&](const Flag& one) { return one.name == name; });
-  };
-  // `up` and `down` can do a dry run; elsewhere the flag is refused.
-  for (const auto& shared : project_flags())
-    if (!has(shared.name) && shared.name != "dry-run") own.push_back(shared);
-  return own;
-}
-
 Command up_command() {
   return {
       {"compose up",
@@ -173,40 +163,35 @@ const std::vector<Flag>& project_flags() {
   return kFlags;
 }
 
+std::vector<Flag> with_project_flags(std::vector<Flag> own) {
+  const auto has = [&](std::string_view name) {
+    return std::any_of(own.begin(), own.end(), [&](const Flag& one) { return one.name == name; });
+  };
+  // `up` and `down` can do a dry run; elsewhere the flag is refused.
+  for (const auto& shared : project_flags())
+    if (!has(shared.name) && shared.name != "dry-run") own.push_back(shared);
+  return own;
+}
+
 const std::vector<ShortFlag>& short_flags() {
-  static const std::vector<ShortFlag> kFlags{{"", 'f', "file"},
-                                             {"", 'p', "project-name"},
-                                             {"config", 'o', "output"},
-                                             {"config", 'q', "quiet"},
-                                             {"convert", 'o', "output"},
-                                             {"down", 't', "timeout"},
-                                             {"down", 'v', "volumes"},
-                                             {"exec", 'e', "env"},
-                                             {"exec", 'i', "interactive"},
-                                             {"exec", 'T', "no-tty"},
-                                             {"exec", 't', "tty"},
-                                             {"exec", 'u', "user"},
-                                             {"exec", 'w', "workdir"},
-                                             {"logs", 'f', "follow"},
-                                             {"logs", 'n', "tail"},
-                                             {"logs", 't', "timestamps"},
-                                             {"ps", 'a', "all"},
-                                             {"ps", 'q', "quiet"},
-                                             {"restart", 't', "timeout"},
-                                             {"run", 'd', "detach"},
-                                             {"run", 'e', "env"},
-                                             {"run", 'i', "interactive"},
-                                             {"run", 'l', "label"},
-                                             {"run", 'p', "publish"},
-                                             {"run", 'P', "service-ports"},
-                                             {"run", 'q', "quiet"},
-                                             {"run", 'T', "no-tty"},
-                                             {"run", 't', "tty"},
-                                             {"run", 'u', "user"},
-                                             {"run", 'v', "volume"},
-                                             {"run", 'w', "workdir"},
-                                             {"up", 'd', "detach"},
-                                             {"up", 't', "timeout"},
+  static const std::vector<ShortFlag> kFlags{{"", 'f', "file"},           {"", 'p', "project-name"},
+                                             {"build", 'q', "quiet"},     {"config", 'o', "output"},
+                                             {"config", 'q', "quiet"},    {"convert", 'o', "output"},
+                                             {"down", 't', "timeout"},    {"down", 'v', "volumes"},
+                                             {"exec", 'e', "env"},        {"exec", 'i', "interactive"},
+                                             {"exec", 'T', "no-tty"},     {"exec", 't', "tty"},
+                                             {"exec", 'u', "user"},       {"exec", 'w', "workdir"},
+                                             {"logs", 'f', "follow"},     {"logs", 'n', "tail"},
+                                             {"logs", 't', "timestamps"}, {"ls", 'a', "all"},
+                                             {"ls", 'q', "quiet"},        {"ps", 'a', "all"},
+                                             {"ps", 'q', "quiet"},        {"restart", 't', "timeout"},
+                                             {"run", 'd', "detach"},      {"run", 'e', "env"},
+                                             {"run", 'i', "interactive"}, {"run", 'l', "label"},
+                                             {"run", 'p', "publish"},     {"run", 'P', "service-ports"},
+                                             {"run", 'q', "quiet"},       {"run", 'T', "no-tty"},
+                                             {"run", 't', "tty"},         {"run", 'u', "user"},
+                                             {"run", 'v', "volume"},      {"run", 'w', "workdir"},
+                                             {"up", 'd', "detach"},       {"up", 't', "timeout"},
                                              {"up", 'y', "yes"}};
   return kFlags;
 }
@@ -237,7 +222,7 @@ namespace cli {
 
 Commands compose_commands() {
   using compose::with_project_flags;
-  return {
+  Commands out{
       compose::up_command(),
       compose::run_command(),
       compose::config_command(),
@@ -316,6 +301,8 @@ Commands compose_commands() {
         "Restarts the containers where they run, one at a time. It does not apply changes of the files; "
         "'compose up' does."},
        compose::restart}};
+  for (auto& one : compose::further_commands()) out.push_back(std::move(one));
+  return out;
 }
 
 }  // namespace cli

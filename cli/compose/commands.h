@@ -23,11 +23,17 @@ core::Result<core::compose::ReadOptions> read_options(const Call& call);
 core::compose::Node typed_value(core::compose::Node::Kind kind, std::string text = "");
 void print_warnings(const Call& call, const std::vector<std::string>& warnings);
 
+// With those of project_flags() that it lacks.
+std::vector<Flag> with_project_flags(std::vector<Flag> own);
+Commands further_commands();
+
 core::Result<int> config(Call& call);
 core::Result<int> convert(Call& call);
 core::Result<int> down(Call& call);
 core::Result<int> exec(Call& call);
+core::Result<int> list_projects(Call& call);
 core::Result<int> logs(Call& call);
+core::Result<int> port(Call& call);
 core::Result<int> ps(Call& call);
 core::Result<int> restart(Call& call);
 core::Result<int> run(Call& call);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/compose/ps.h"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 
 #include "cli/compose/commands.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 #include "core/template/template.h"
 
 namespace cli::compose {
@@ -15,7 +17,7 @@ constexpr std::array<std::string_view, 4> kStateWords{"created", "running", "res
 
 struct Publisher {
   std::string address, protocol;
-  std::int64_t target = 0, published = 0;
+  std::int64_t target = 0, published = 0, count = 1;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("URL", &Publisher::address);
@@ -48,6 +50,15 @@ struct Listed {
   }
 };
 
+struct ListedProject {
+  std::string name, status;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &ListedProject::name);
+    visit("Status", &ListedProject::status);
+  }
+};
+
 struct ImageOption {
   std::string image;
   template <class Visit>
@@ -77,7 +88,7 @@ void add_ports(const core::model::Allocation& alloc, Listed& out) {
     const auto add = [&](const core::model::Port& port) {
       const Publisher one{port.host_ip.empty() || port.host_ip == "0.0.0.0" ? network.ip : port.host_ip,
                           port.protocol.empty() ? "tcp" : port.protocol.text(),
-                          port.to > 0 ? port.to : port.value, port.value};
+                          port.to > 0 ? port.to : port.value, port.value, port.size()};
       const auto range = [&](std::int64_t first) {
         return std::to_string(first) + (port.count > 1 ? "-" + std::to_string(first + port.count - 1) : "");
       };
@@ -239,6 +250,47 @@ core::Result<int> ps(Call& call) {
   } else {
     TRY(print_with_template(call, all, format));
   }
+  return 0;
+}
+
+core::Result<int> port(Call& call) {
+  const auto wanted = core::parse_integer<std::uint16_t>(call.word(1));
+  if (!wanted) return call.misused(core::quoted(call.word(1)) + " is not a port number");
+  const auto protocol = call.has("protocol") ? call.text("protocol") : "tcp";
+  TRY(const auto stack, find_stack(call));
+  TRY(const auto container, running_container(call, stack));
+  TRY(const auto listed, describe(call, stack.name, container));
+  for (const auto& one : listed.publishers)
+    if (const auto place = *wanted - one.target; one.protocol == protocol && place >= 0 && place < one.count)
+      return call.out(one.address + ":" + std::to_string(one.published + place)), 0;
+  return core::Error{core::Errc::not_found,
+                     listed.name + " does not publish port " + call.word(1) + "/" + protocol};
+}
+
+core::Result<int> list_projects(Call& call) {
+  const auto format = call.text("format");
+  if (!format.empty() && format != "table" && format != "json")
+    return call.misused("-format takes table or json");
+  TRY(const auto ids, job_ids(call, ""));
+  std::vector<ListedProject> all;
+  for (const auto& id : ids) {
+    if (id.find_first_of("./") != std::string::npos) continue;
+    TRY(const auto job, registered_job(call, id));
+    if (!job || job->stop || !is_project_job(*job)) continue;
+    TRY(const auto containers, containers_of(call, id));
+    std::map<std::string_view, int> counts;
+    for (const auto& one : containers)
+      if (call.has("all") || one.state() != Container::State::exited)
+        ++counts[kStateWords[static_cast<std::size_t>(one.state())]];
+    std::string status;
+    for (const auto& [state, count] : counts)
+      status += fmt::format("{}{}({})", status.empty() ? "" : ", ", state, count);
+    if (!status.empty() || call.has("all")) all.push_back({id, status});
+  }
+  std::vector<Row> rows{{"NAME", "STATUS"}};
+  for (const auto& one : all) call.has("quiet") ? call.out(one.name) : rows.push_back({one.name, one.status});
+  if (!call.has("quiet"))
+    call.out(format != "json" ? call.table(std::move(rows)) : all.empty() ? "[]" : core::to_json(all));
   return 0;
 }
 

@@ -274,7 +274,6 @@ std::string one_off_id(const Call& call, const std::string& project) {
 
 core::Result<int> exec(Call& call) {
   TRY(const auto stack, find_stack(call));
-  TRY(check_services(stack, {call.word(0)}));
   Api::Parameters parameters;
   for (const auto* flag : {"user", "workdir"})
     if (call.has(flag)) parameters.emplace_back(flag, call.text(flag));
@@ -283,17 +282,8 @@ core::Result<int> exec(Call& call) {
     variables.push_back(text.find('=') != std::string::npos ? text
                                                             : text + "=" + call.context.env(text.c_str()));
   if (!variables.empty()) parameters.emplace_back("env", core::to_json(variables));
-  TRY(const auto containers, containers_of(call, stack.name));
-  for (const bool leaving : {false, true})
-    for (const auto& container : containers)
-      if (container.service == call.word(0) && container.state() == Container::State::running &&
-          container.alloc.server_terminal() == leaving &&
-          call.number("index", container.number) == container.number)
-        return run_in_container(call, container, {call.words.begin() + 1, call.words.end()},
-                                std::move(parameters));
-  return core::Error{core::Errc::not_found,
-                     "service " + core::quoted(call.word(0)) + " is not running" +
-                         (call.has("index") ? " a container with the number " + call.text("index") : "")};
+  TRY(const auto container, running_container(call, stack));
+  return run_in_container(call, container, {call.words.begin() + 1, call.words.end()}, std::move(parameters));
 }
 
 core::Result<int> run(Call& call) {

@@ -53,13 +53,20 @@ core::Error foreign_job(const std::string& name) {
               " was not made of a Compose file. Give the project another name with -p."};
 }
 
+core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix) {
+  TRY(const auto jobs,
+      call.read<std::vector<ListedJob>>("Error querying jobs", "/v1/jobs", {{"prefix", prefix}}));
+  std::vector<std::string> out(jobs.size());
+  std::ranges::transform(jobs, out.begin(), &ListedJob::id);
+  return out;
+}
+
 core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std::string& project) {
-  TRY(const auto jobs, call.read<std::vector<ListedJob>>("Error querying jobs", "/v1/jobs",
-                                                         {{"prefix", one_off_prefix(project)}}));
+  TRY(const auto ids, job_ids(call, one_off_prefix(project)));
   std::vector<std::string> out;
-  for (const auto& listed : jobs) {
-    TRY(const auto job, registered_job(call, listed.id));
-    if (job && job->meta.contains(core::compose::kOneOffMeta)) out.push_back(listed.id);
+  for (const auto& id : ids) {
+    TRY(const auto job, registered_job(call, id));
+    if (job && job->meta.contains(core::compose::kOneOffMeta)) out.push_back(id);
   }
   return out;
 }
@@ -129,6 +136,20 @@ core::Result<std::vector<Container>> containers_of(const Call& call, const std::
            std::tie(b.service, b.number, b.alloc.node_name);
   });
   return out;
+}
+
+core::Result<Container> running_container(const Call& call, const Stack& stack) {
+  TRY(check_services(stack, {call.word(0)}));
+  TRY(const auto containers, containers_of(call, stack.name));
+  for (const bool leaving : {false, true})
+    for (const auto& container : containers)
+      if (container.service == call.word(0) && container.state() == Container::State::running &&
+          container.alloc.server_terminal() == leaving &&
+          call.number("index", container.number) == container.number)
+        return container;
+  return core::Error{core::Errc::not_found,
+                     "service " + core::quoted(call.word(0)) + " is not running" +
+                         (call.has("index") ? " a container with the number " + call.text("index") : "")};
 }
 
 core::Status stop_job(const Call& call, const std::string& id) {

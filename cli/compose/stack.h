@@ -18,6 +18,7 @@ Names services_of(const core::model::Job& job);
 bool is_project_job(const core::model::Job& job);
 // The error for a job that has the project's name, and was not made of a Compose file.
 core::Error foreign_job(const std::string& name);
+core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);
 // The ids of the jobs of `compose run` begin with this. A project's name has no dot.
 inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }
 core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std::string& project);
@@ -52,6 +53,8 @@ std::int64_t number_in(std::string_view name);
 // Sorted by service and number. Without the allocations that others have replaced.
 core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job);
 
+// Of the service that the command's first word names; with -index, that one.
+core::Result<Container> running_container(const Call& call, const Stack& stack);
 // Stops the job, and waits until its containers have ended, but for those on nodes that are down.
 core::Status stop_job(const Call& call, const std::string& id);
 core::Status purge_job(const Call& call, const std::string& id);

@@ -21,17 +21,6 @@ bool attaches(const Call& call) {
   return aborts(call) || call.has("attach") || call.has("attach-dependencies") || call.has("no-attach");
 }
 
-core::Status read_scale(const Call& call, core::compose::ReadOptions& options) {
-  using Kind = core::compose::Node::Kind;
-  TRY(const auto counts, call.pairs("scale"));
-  for (const auto& [name, count] : counts) {
-    auto& service = options.overrides.set(name, typed_value(Kind::map));
-    service.set("scale", {}).tag = core::compose::Node::Tag::reset;
-    service.set("deploy", typed_value(Kind::map)).set_text("replicas", count);
-  }
-  return core::ok_status();
-}
-
 core::Status show_result(const Call& call, const std::string& project) {
   call.out("");
   TRY(show_containers(call, project));
@@ -112,6 +101,13 @@ class Attached {
 
 }  // namespace
 
+void set_scale(core::compose::ReadOptions& options, const std::string& service, const std::string& count) {
+  using Kind = core::compose::Node::Kind;
+  auto& keys = options.overrides.set(service, typed_value(Kind::map));
+  keys.set("scale", {}).tag = core::compose::Node::Tag::reset;
+  keys.set("deploy", typed_value(Kind::map)).set_text("replicas", count);
+}
+
 core::Result<int> up(Call& call) {
   using Keep = core::compose::ReadOptions::Keep;
   if (call.has("force-recreate") && call.has("no-recreate"))
@@ -122,7 +118,8 @@ core::Result<int> up(Call& call) {
   TRY(auto options, read_options(call));
   options.services = call.words;
   options.keep = call.has("no-deps") ? Keep::named : Keep::named_and_needed;
-  TRY(read_scale(call, options));
+  TRY(const auto counts, call.pairs("scale"));
+  for (const auto& [service, count] : counts) set_scale(options, service, count);
   Rollout how;
   TRY(how.builds, read_build_flags(call, options, files));
   how.keep_running = call.has("no-recreate");

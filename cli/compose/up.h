@@ -33,6 +33,8 @@ core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& o
 core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,
                                                const project::LocalFiles& files);
 
+// Overrides the number of a service's containers.
+void set_scale(core::compose::ReadOptions& options, const std::string& service, const std::string& count);
 // Plans the job. An error if it has a service that no node can run.
 core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file);
 // `expected`: the modify index of the registered job, or 0 if there is none.

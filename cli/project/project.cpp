@@ -89,6 +89,7 @@ image::Build build_of(const Project& project, const Node& service, const Builds&
     if (!secret["content"].is_null()) out.secret_values[secret.key] = secret["content"].text;
   }
   out.pull = builds.pull;
+  out.no_cache = builds.no_cache;
   out.quiet = builds.quiet;
   return out;
 }

@@ -37,7 +37,7 @@ struct Builds {
     expect_pushed  // --no-build
   } what = Do::build;
   std::vector<std::string> services = {};  // empty: all
-  bool pull = false, quiet = false;
+  bool pull = false, quiet = false, no_cache = false;
 };
 // Builds and pushes the images of the services that have `build`. It checks all of them before it builds one.
 // Warnings are printed.
