@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Compose commands beside each other, long output, and interrupted commands."""
+import functools
+import os
+import signal
+import subprocess
+
+import host
+import programs
+from compose_commands import Shop, shop_on
+from containers import node
+from scenario import Results, Scenario
+
+# Like PostgreSQL, it notices each orphan that it inherits.
+WATCHER = """#include <fcntl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+int main(void) {
+  for (int status;; usleep(10000))
+    while (waitid(P_ALL, 0, &(siginfo_t){0}, WEXITED | WNOWAIT) == 0) {
+      close(creat("/local/orphan", 0644));
+      wait(&status);
+    }
+}
+"""
+PROJECT = """
+x-idle: &idle
+  image: shell:1
+  command: [sleep, '1000']
+  stop_signal: SIGKILL
+services:
+  db:
+    <<: *idle
+    command: [/watcher]
+    ports: ['7000-7001:80-81']
+    volumes: [./watcher:/watcher:ro, /etc/localtime:/zone:ro]
+  web: {<<: *idle, image: web, build: ., environment: [EDITION]}
+  tool: {<<: *idle, command: [sh, -c, 'exit 0'], depends_on: [db], profiles: [tool], logging: {driver: none}}
+  api: {<<: *idle, environment: [EDITION]}
+"""
+# Like a builder of buildx, it keeps an image to itself without --load.
+BUILDER = """#!/bin/sh
+cd "$(dirname "$0")"
+case " $* " in
+*" --help "*) ;;
+" build "*" --load "*) touch loaded; while [ -e slow ]; do sleep 0.1; done ;;
+" save "*) rm loaded && cp shell.tar "$3" ;;
+esac
+"""
+
+
+def begin(shop: Shop, *words: str) -> subprocess.Popen[bytes]:
+    return host.start(words[0], shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', *words)
+
+
+def two_users(results: Results, shop: Shop) -> None:
+    host.write('shop/.env', 'EDITION=two\n')
+    slow = host.write('slow')
+    first = begin(shop, 'up', 'web')
+    host.until('web is being built', (host.WORK / 'loaded').exists)
+    shop.out('up', 'api')
+    os.remove(slow)
+    results.equal('the exit code of the first up', first.wait(120), 0)
+    results.equal('the editions', [shop.out('exec', one, 'sh', '-c', 'echo $EDITION') for one in ('web', 'api')], ['two\n'] * 2)
+
+
+def orphans_and_output(results: Results, shop: Shop) -> None:
+    host.write('shop/compose.yaml', PROJECT[:PROJECT.index('  api:')])
+    before = shop.ids()
+    lines = shop.out('run', '--rm', 'tool', 'busybox', 'seq', '1500000').split()
+    results.check(lines == [str(number + 1) for number in range(1500000)], f'run has printed {len(lines)} lines')
+    shop.out('up', '--remove-orphans=false')
+    results.equal('the containers with the orphan', shop.ids(), before)
+
+
+def interrupted(results: Results, shop: Shop) -> None:
+    def sleepers() -> int:
+        return shop.out('exec', 'db', 'ps', '-o', 'comm').split().count('sleep')
+    command = begin(shop, 'exec', '-T', 'db', 'sh', '-c', '/bin/sleep 900 | /bin/sleep 900; : >/local/went-on')
+    host.until('the command runs', lambda: sleepers() == 2)
+    command.send_signal(signal.SIGKILL)
+    host.until('the command has ended', lambda: sleepers() == 0)
+    results.equal('what it has left', shop.out('exec', 'db', 'busybox', 'ls', '/local'), '')
+
+
+def short_commands(results: Results, shop: Shop) -> None:
+    results.equal('port', shop.out('port', 'db', '81'), f'{host.ADDRESS}:7001\n')
+    results.equal('the time zone', shop.run('exec', 'db', 'sh', '-c', 'test -f /zone').returncode == 0, os.path.exists('/etc/localtime'))
+    version = shop.version()
+    results.check('Building image web' in shop.run('build').stderr and shop.version() == version, 'build does nothing, or deploys')
+    shop.out('scale', 'web=2')
+    results.equal('ls', shop.out('ls', '--format', 'json'), '[{"Name":"shop","Status":"running(4)"}]\n')
+    shop.out('up', '-d', 'tool')
+    shop.out('wait', '--down-project', 'tool')
+    results.equal('the projects at the end', shop.out('ls', '-q'), '')
+
+
+def days(engine: str, results: Results) -> None:
+    if engine == 'docker':
+        host.start_docker()
+    shop = shop_on(results, node(engine), {'compose.yaml': PROJECT, '.env': 'EDITION=one\n', 'Dockerfile': 'FROM scratch\n'})
+    os.environ['NOMAD_BUILDER'] = builder = str(host.write('docker', BUILDER))
+    host.shell(f'chmod +x {builder} && {programs.ROOT}/tests/demo/pack_busybox.sh {host.WORK}/shell.tar'
+               f' && gcc -static -s -o {host.WORK}/shop/watcher {host.write("watcher.c", WATCHER)}')
+    results.equal('image push', shop.api.command('image', 'push', host.WORK / 'shell.tar')[0], 0)
+    shop.out('up')
+    for part in (two_users, orphans_and_output, interrupted, short_commands):
+        part(results, shop)
+
+
+SCENARIOS = [Scenario('compose-days', ['runc', 'seccomp.json'], functools.partial(days, 'builtin')),
+             Scenario('compose-days-docker', ['dockerd'], functools.partial(days, 'docker'))]
