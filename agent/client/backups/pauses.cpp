@@ -53,6 +53,9 @@ core::Status Pauses::note() const {
 
 core::Status Pauses::freeze(const std::string& run, const std::string& group) {
   TRY(const auto file, freezer_file(group));
+  if (std::ranges::any_of(frozen_,
+                          [&](const auto& one) { return one.first == run && one.second.file == file; }))
+    return posix::write_file(file, freezer_word(true));
   TRY(auto alive, net::uv::pipe_to_child(loop_));
   const net::uv::ProcessOptions options{
       .file = "/bin/sh",

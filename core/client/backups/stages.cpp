@@ -183,7 +183,8 @@ void BackupRunner::on_users(Run& run, const Users& users) {
   user.ok() ? ask(run, Step::dump, {.tasks = {user->task}}) : fail(run, user.error().detail);
 }
 
-// A task that cannot be paused is stopped.
+// A task that cannot be paused is stopped. The freezer of cgroups v1 misses a process that is just calling
+// vfork(), until it is told again.
 void BackupRunner::quiesce(Run& run, const Users& users) {
   const bool pauses = run.can_pause && run.order->policy().quiesce == model::Quiesce::pause;
   Work work;
@@ -196,6 +197,11 @@ void BackupRunner::quiesce(Run& run, const Users& users) {
     if ((pauses ? run.paused : run.stopped).insert(life).second) work.tasks.push_back(user.task);
   }
   if (!work.tasks.empty()) return ask(run, pauses ? Step::pause : Step::stop, std::move(work));
+  if (!quiet && pauses) {
+    if (now_.at - run.progressed >= limits::kQuiescedStallMax)
+      return fail(run, "a process of a task cannot be paused, so the tasks go on");
+    run.paused.clear();
+  }
   if (!quiet) return ask_later(run, Step::find_users, kStoppedLookEvery);
   if (std::exchange(run.disturbed, false)) return ask(run, Step::find_users);  // `users` may be outdated
   ask(run, Step::touch, {.since = run.synced});
@@ -213,6 +219,7 @@ void BackupRunner::feed_when_ready(Run& run, const Users& users) {
 
 void BackupRunner::on_pass(Run& run, Step step, const Snapshots& made) {
   if (!made.empty()) run.parent = made.front().id;
+  run.progressed = now_.at;
   if (step == Step::first_pass) {
     run.holding = true;
     limits_.set(run.order->run.id, now_.at + limits::kQuiescedTimeMax);

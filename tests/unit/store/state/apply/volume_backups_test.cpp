@@ -133,13 +133,14 @@ struct BackupNode {
   std::vector<std::string> forgotten;
   steps::Repository repository{true};
   bool released = false, stalls = false;
+  int pauses_needed = 1;
   Instant now;
 
   Result<steps::Response> take(steps::Step step) {
     using enum steps::Step;
     taken.push_back(step);
     if (step == failing) return Error{Errc::io, "it fails"};
-    if (step == pause) user.frozen = true;
+    if (step == pause) user.frozen = --pauses_needed <= 0;
     if (step == stop) user.running = false;
     if (step == probe) return steps::Response(repository);
     if (step == find_users) return steps::Response(steps::Users{user});
@@ -330,6 +331,16 @@ TEST_CASE("the task is paused only for the last pass, and always goes on", "[bac
   CHECK(node.took({store_key, first_pass, hold, node.failing == pause ? stop : pause, last_pass}));
   CHECK(node.released);
   CHECK(report.snapshots.size() == (node.failing == last_pass ? 0U : 1U));
+}
+
+TEST_CASE("a pause that does not take hold is repeated, for some seconds", "[backups]") {
+  const int needed = GENERATE(3, 1000000);
+  BackupNode node;
+  node.pauses_needed = needed;
+  CHECK(node.work().error.empty() == (needed == 3));
+  CHECK(node.took({steps::Step::last_pass}) == (needed == 3));
+  CHECK(node.released);
+  CHECK(node.now < Instant(10s));
 }
 
 TEST_CASE("a dump counts only if its command has succeeded", "[backups]") {
