@@ -17,16 +17,18 @@ namespace {
 std::string request_line(const Call& call, const core::logs::Line& line,
                          const core::ingress::LoggedRequest& request) {
   const auto path = request.path + request.path_with_query;
+  // A trusted proxy has added the last address. Visitors can write the others.
+  const auto visitor = request.visitor.substr(request.visitor.find_last_of(", ") + 1);
   if (!call.has("json"))
     return plain_word(fmt::format("{} {} {} {} {}{} {} {}B {}ms {}", local_time(line.time.at), line.node,
-                                  request.visitor, request.method, request.host, path, request.status,
-                                  request.bytes, request.duration / std::chrono::milliseconds(1),
+                                  visitor, request.method, request.host, path, request.status, request.bytes,
+                                  request.duration / std::chrono::milliseconds(1),
                                   request.instance.empty() ? "-" : request.instance));
   core::json::Writer w;
   core::JsonMembers(w)
       .add("Time", line.time)
       .add("Node", line.node)
-      .add("Visitor", request.visitor)
+      .add("Visitor", visitor)
       .add("Method", request.method)
       .add("Host", request.host)
       .add("Path", path)

@@ -62,6 +62,7 @@ class NamespaceWriter {
     for (std::size_t i = 0; i < rows_.size(); ++i) {
       if (rows_[i].service.empty() || rows_[i].has_fallback)
         write_pool(tree_, rows_[i].protocol, kClosedService, {});
+      if (rows_[i].guarded) refuse_disguised_paths(tree_, rows_[i]);
       std::ranges::move(write_routers(tree_, rows_[i], rows_, settings_),
                         std::back_inserter(of_rows_[i]->routers));
     }

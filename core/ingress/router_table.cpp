@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/ingress/router_table.h"
+#include "core/base/text/ascii.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,7 +12,8 @@ namespace {
 
 constexpr std::int64_t kLowestAsked = -999, kHighestAsked = 1'000'000, kAbovePlain = 20'000'000;
 // Traefik removes this header unless it trusts the sender.
-constexpr const char* kCameOverHttps = "HeaderRegexp(`X-Forwarded-Proto`, `(?i)^(https|wss)$`)";
+constexpr const char* kCameOverHttps =
+    "HeaderRegexp(`X-Forwarded-Proto`, `(?i)^(https|wss)(, *(https|wss))*$`)";
 
 // Leaves room for the fallback below it, and the twin above.
 std::int64_t rank_of(const TableRow& row) {
@@ -36,6 +38,23 @@ std::string rule_beside_guards(const TableRow& row, const std::vector<TableRow>&
         other.protocol == row.protocol && may_share_requests(other.rule, row.rule))
       guards += " && !(" + other.rule.text + ")";
   return guards.empty() ? row.rule.text : "(" + row.rule.text + ")" + guards;
+}
+
+// Services differ in what they take for a slash, and in whether they mind case.
+std::string disguised_paths(std::string_view path) {
+  const std::string slash = R"((/|%2f|%5c|\x5c))", end = "(" + slash + "|;|%3b|$)";
+  auto out = "PathRegexp(`(?i)" + slash + "([.]|%2e){1,2}" + end + "`)";
+  while (path.ends_with('/')) path.remove_suffix(1);
+  if (path.empty()) return out;
+  std::string exact, loose;
+  for (const char c : path) {
+    const auto letter = ascii::lower(c);
+    const bool plain = (letter >= 'a' && letter <= 'z') || c == '/' || (c & 0x80) != 0;
+    const auto text = plain ? std::string(1, c) : fmt::format("\\x{:02x}", c);
+    exact += text;
+    loose += c == '/' ? "((;[^/]*)?" + slash + ")+" : text;
+  }
+  return fmt::format("{} || (PathRegexp(`(?i)^{}{}`) && !PathRegexp(`^{}(/|$)`))", out, loose, end, exact);
 }
 
 }  // namespace
@@ -76,6 +95,22 @@ std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
     write_on("offloaded" + row.name, false, "(" + rule + ") && " + kCameOverHttps,
              kAbovePlain + rank_of(row));
   return names;
+}
+
+void refuse_disguised_paths(ConfigTree& tree, const TableRow& row) {
+  if (row.protocol != Protocol::http || !row.rule.bounded || row.rule.hosts.empty()) return;
+  std::string hosts;
+  for (const auto& host : row.rule.hosts) hosts += (hosts.empty() ? "" : " || ") + host_matcher(host);
+  tree.set("http.middlewares._nobody.ipallowlist.sourcerange", std::vector<std::string>{"0.0.0.0/32"});
+  for (const std::string entry : {"web", "websecure"}) {
+    const auto key = "http.routers._disguised_" + entry + row.name;
+    tree.set(key + ".rule", "(" + hosts + ") && (" + disguised_paths(row.rule.path) + ")");
+    tree.set(key + ".priority", std::to_string(kOwnPriority - 1));
+    tree.set(key + ".service", kClosedService);
+    tree.set(key + ".entrypoints", std::vector{entry});
+    tree.set(key + ".middlewares", std::vector<std::string>{"_nobody"});
+    if (entry != "web") tree.switch_on(key + ".tls");
+  }
 }
 
 }  // namespace core::ingress

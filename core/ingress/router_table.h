@@ -36,4 +36,8 @@ struct TableRow {
 std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
                                        const std::vector<TableRow>& all, const ProxySettings& settings);
 
+// Answers 403 to the paths that pass a guarded `row` by, but that a service may read as one of its paths.
+// Needs kClosedService.
+void refuse_disguised_paths(ConfigTree& tree, const TableRow& row);
+
 }  // namespace core::ingress

@@ -130,6 +130,10 @@ def fronted(results: Results) -> None:
     run(one, 'rpc', block(host=one.ip, https=False, grpc=True), script=f"exec /usr/bin/python3 -c '{GRPC_SERVER}'")
     for name in ('shop', 'both'):
         host.until(f'{name} answers', lambda name=name: curl(CDN, f'https://{name}/', '-u guest:sesame').startswith('200'))
+    for path in ('staff%2fx', '%2Fstaff/x', '.%2fstaff', 'x/%2e%2e%2fstaff', 'Office', 'office;a/x', 'x/..;/office', 'office%5cx'):
+        results.equal(f'the path {path}', curl(one.ip, f'https://shop/{path}', '--path-as-is'), '403')
+    for path in ('Staffing', 'a%2fb', 'a/..b'):
+        results.equal(f'the path {path}', curl(one.ip, f'https://shop/{path}')[:3], '200')
     forged = f"--interface {STRANGER} -H 'X-Forwarded-For: {OFFICE}' -H 'X-Forwarded-Proto: https'"
     for way in (CDN, one.ip):
         for url, options, answer in (
