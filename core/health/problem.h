@@ -4,6 +4,7 @@
 // it.
 #pragma once
 
+#include "core/base/feature_level.h"
 #include "core/model/record.h"
 
 namespace core::health {

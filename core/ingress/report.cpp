@@ -7,6 +7,7 @@
 #include "core/ingress/orders.h"
 #include "core/ingress/owners.h"
 #include "core/ingress/traffic/problems.h"
+#include "core/model/alloc/job_health.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
