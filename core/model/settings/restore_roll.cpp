@@ -197,7 +197,12 @@ std::optional<Predecessor> RestoreHold::of_host_volumes(const Allocation& alloc)
   for (const auto& [name, offered] : node->host_volumes) {
     if (offered.id.empty() || host_volume_request(alloc, name) == nullptr) continue;
     const auto volume = alloc.ns + "/" + name;
-    if (forked_.contains(volume))
+    // The snapshot may have brought back a volume that was deleted, and then made anew.
+    const auto record =
+        forgotten_.contains(volume) ? view_.record(made_volume_key(alloc.ns, offered.id)) : nullptr;
+    const bool has_successor = record && record->create_index < view_.record(kEpochsRecord)->create_index &&
+                               !alloc.job->everywhere(alloc.task_group);
+    if (has_successor || forked_.contains(volume))
       return Predecessor{{}, "Waiting for host volume " + name + ": another copy of it may be newer", true};
     if (auto wait = unreported(volume, alloc.job->everywhere(alloc.task_group))) return wait;
   }

@@ -67,7 +67,7 @@ class RestoreHold {
   // Why no job may create this host volume on the node; empty if one may. `on_each_node`: see OwnVolumes.
   std::string of_creation(const std::string& ns, const std::string& name, bool on_each_node) const;
   // False if of() has no value for any allocation.
-  bool may_hold() const { return epoch_ != Index{} || !forked_.empty(); }
+  bool may_hold() const { return epoch_ != Index{} || !forked_.empty() || !forgotten_.empty(); }
   // False if of_creation() is empty for every node.
   bool may_refuse() const { return roll_ != nullptr || !forgotten_.empty(); }
 
