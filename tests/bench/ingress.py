@@ -16,7 +16,10 @@ import programs  # noqa: E402
 import runner  # noqa: E402
 import visitors  # noqa: E402
 
-ROUNDS, SECONDS = 3, 4
+ROUNDS, SECONDS = 5, 2
+PARTS = {'metrics': '--metrics.prometheus.entryPoint=web --metrics.prometheus.addRoutersLabels --metrics.prometheus.addEntryPointsLabels=false '
+                    '--metrics.prometheus.addServicesLabels=false',
+         'a log in the common format': '--accessLog.filePath=/dev/null --accessLog.bufferingSize=256'}
 NGINX = ('daemon off; master_process off; pid /tmp/pid; events {} http { access_log off; server { listen 8080; return 200 hello; } ' +
          ''.join(f'{kind}_temp_path /tmp;' for kind in ('client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi')) + '}')
 
@@ -28,6 +31,11 @@ def rate(address: str, port: int) -> float:
     return float(re.findall(r'Requests/sec: *(\S+)', said)[0])
 
 
+def compare(name: str, address: str, port: int) -> None:
+    ours, bare = map(statistics.median, zip(*((rate(address, port), rate(address, 81)) for _ in range(ROUNDS)), strict=True))
+    print(f'{name}: {ours:.0f} requests a second; a bare Traefik: {bare:.0f}; ratio {ours / bare:.2f}', flush=True)
+
+
 def measure() -> None:
     host.prepare()
     one, _ = visitors.start()
@@ -36,11 +44,14 @@ def measure() -> None:
     site = host.until('the site runs', lambda: one.get('/v1/service/site'))[0]['Address']
     one.write('bare.yml', json.dumps({'http': {'routers': {'r': {'rule': 'Host(`site`)', 'service': 's'}},
                                                'services': {'s': {'loadBalancer': {'servers': [{'url': f'http://{site}:8080'}]}}}}}))
-    host.start('bare', *one.words(f'exec {acme.TOOLS}/traefik --global.checkNewVersion=false --entryPoints.web.address=:81 --providers.file.filename=bare.yml'))
+    for port, flags in enumerate(('', *PARTS.values()), 81):
+        host.start('bare', *one.words(f'exec {acme.TOOLS}/traefik --global.checkNewVersion=false --entryPoints.web.address=:{port} '
+                                      f'--providers.file.filename=bare.yml {flags}'))
     for log in ('paths', 'off'):
         one.ok(f'nomad ingress enable -access-log {log}')
-        ours, bare = map(statistics.median, zip(*((rate(one.ip, 80), rate(one.ip, 81)) for _ in range(ROUNDS)), strict=True))
-        print(f'-access-log {log}: {ours:.0f} requests a second; a bare Traefik: {bare:.0f}; ratio {ours / bare:.2f}', flush=True)
+        compare(f'-access-log {log}', one.ip, 80)
+    for port, name in enumerate(PARTS, 82):
+        compare(f'Traefik with only {name}', one.ip, port)
 
 
 if __name__ == '__main__':

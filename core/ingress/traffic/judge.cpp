@@ -57,7 +57,8 @@ void TrafficJudge::note(const usage::RouteSample& sample, Instant now) {
   }
   if (counted(sample.traffic) == 0) return;
   history.has_served |= counted(sample.traffic) > failures(sample.traffic);
-  history.unknown_until = now;
+  history.unknown_until =
+      std::min(history.unknown_until, now + 2 * kReadingsApart);  // all proxies report by then
   if (history.intervals.empty() || now - history.intervals.front().began >= kReadingsApart / 2)
     history.intervals.push_front({now});
   add_sample(history.intervals.front().sample, sample);
