@@ -29,6 +29,7 @@ class Agent {
   bool paused() const { return process_.paused(); }
   // A server has told it that its certificate is revoked.
   bool removed() const { return removed_; }
+  bool is_duplicate() const { return link_.is_duplicate(); }
   const core::client::Client& client() const { return client_; }
   const Groups& groups() const { return groups_; }
   const VolumeIo& volumes() const { return volumes_; }

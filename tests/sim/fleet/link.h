@@ -33,6 +33,7 @@ class Link {
 
   // Gets NodeOrders::stamp with each assignment.
   std::function<void(const std::string&)> on_stamp;
+  bool is_duplicate() const { return duplicate_.has_value(); }
 
  private:
   // What a server says, with its state at that moment.
