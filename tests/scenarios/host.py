@@ -30,7 +30,7 @@ def prepare() -> None:
     os.environ['PATH'] += ':/usr/sbin:/sbin'
     for name in [name for name in os.environ if name.startswith(('NOMAD_', 'VAULT_', 'CONSUL_'))]:
         del os.environ[name]
-    shell(f"""mount -t tmpfs -o mode=755,size=100g tmpfs /run; mount -t tmpfs tmpfs /var/lib; mount --make-rshared /
+    shell(f"""mount -t tmpfs -o mode=755,size=100g tmpfs /run; mount -t tmpfs tmpfs /var/lib; mount -t tmpfs tmpfs /dev/shm; mount --make-rshared /
         mkdir {WORK} {WORK}/tools; cp /bin/busybox {WORK}/tools
         for name in $(/bin/busybox --list | grep -vx busybox); do ln -s busybox {WORK}/tools/$name; done
         ip link set lo up; ip link add eth0 type veth peer name far0; ip address add {ADDRESS}/24 dev eth0
