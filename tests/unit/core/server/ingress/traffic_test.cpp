@@ -34,8 +34,9 @@ TEST_CASE("one failing request a minute is a problem, unless the site is still s
   const bool first_start = GENERATE(false, true);
   const std::uint64_t unavailable = GENERATE(0, 1);
   ingress::TrafficJudge judge;
+  // The first verdict waits until all proxies have had time to report.
   const auto cause = [&](const char* instance, Duration at) {
-    return judge.judge({}, {{instance}, first_start}, Instant(at)).value().cause;
+    return judge.judge({}, {{instance}, first_start}, Instant(at + 10s)).value().cause;
   };
   CHECK_FALSE(judge.judge({}, {{"a"}}, {}));
   for (const auto at : {1min, 2min, 3min}) {
