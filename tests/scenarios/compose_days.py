@@ -40,7 +40,7 @@ services:
 """
 # Like a builder of buildx, it keeps an image to itself without --load.
 BUILDER = """#!/bin/sh
-cd "$(dirname "$0")"
+cd "$(dirname "$0")/.."
 case " $* " in
 *" --help "*) ;;
 " build "*" --load "*) touch loaded; while [ -e slow ]; do sleep 0.1; done ;;
@@ -64,10 +64,11 @@ def two_users(results: Results, shop: Shop) -> None:
     results.equal('the editions', [shop.out('exec', one, 'sh', '-c', 'echo $EDITION') for one in ('web', 'api')], ['two\n'] * 2)
 
 
-def orphans_and_output(results: Results, shop: Shop) -> None:
+def orphans_and_output(engine: str, results: Results, shop: Shop) -> None:
+    """Docker's own log drops lines of a burst, so only --interactive gets them all there."""
     host.write('shop/compose.yaml', PROJECT[:PROJECT.index('  api:')])
     before = shop.ids()
-    lines = shop.out('run', '--rm', 'tool', 'busybox', 'seq', '1500000').split()
+    lines = shop.out('run', '--rm', f'--interactive={engine == "docker"}'.lower(), 'tool', 'busybox', 'seq', '1500000').split()
     results.check(lines == [str(number + 1) for number in range(1500000)], f'run has printed {len(lines)} lines')
     shop.out('up', '--remove-orphans=false')
     results.equal('the containers with the orphan', shop.ids(), before)
@@ -98,13 +99,13 @@ def short_commands(results: Results, shop: Shop) -> None:
 def days(engine: str, results: Results) -> None:
     if engine == 'docker':
         host.start_docker()
-    shop = shop_on(results, node(engine), {'compose.yaml': PROJECT, '.env': 'EDITION=one\n', 'Dockerfile': 'FROM scratch\n'})
-    os.environ['NOMAD_BUILDER'] = builder = str(host.write('docker', BUILDER))
+    shop = shop_on(results, node(engine, name='node'), {'compose.yaml': PROJECT, '.env': 'EDITION=one\n', 'Dockerfile': 'FROM scratch\n'})
+    os.environ['NOMAD_BUILDER'] = builder = str(host.write('shop/docker', BUILDER))
     host.shell(f'chmod +x {builder} && {programs.ROOT}/tests/demo/pack_busybox.sh {host.WORK}/shell.tar'
                f' && gcc -static -s -o {host.WORK}/shop/watcher {host.write("watcher.c", WATCHER)}')
     results.equal('image push', shop.api.command('image', 'push', host.WORK / 'shell.tar')[0], 0)
     shop.out('up')
-    for part in (two_users, orphans_and_output, interrupted, short_commands):
+    for part in (two_users, functools.partial(orphans_and_output, engine), interrupted, short_commands):
         part(results, shop)
 
 
