@@ -18,6 +18,8 @@ else
   programs="$programs docker-cli"
   optional=""
 fi
+# Where the kernel has AppArmor, a container does not start without its profile.
+[ ! -e /sys/kernel/security/apparmor/profiles ] || optional="$optional apparmor"
 if [ "${1:-}" = --tests ]; then
   optional="$optional $programs"
   shift

@@ -119,6 +119,11 @@ def apparmor(results: Results) -> None:
         echo Y >/sys/module/apparmor/parameters/enabled; touch /sys/kernel/security/apparmor/profiles""")
     policies.judge(results, api, policies.in_containers(['oci'], [
         policies.Case('!"nomad-default" cannot be applied: apparmor_parser: Permission denied'), unconfined]))
+    while parser := shutil.which('apparmor_parser', path=os.environ['PATH'] + ':/usr/sbin:/sbin'):
+        host.shell(f'mount --bind {host.write("no-program")} {parser}')
+    containers.batch(api, 'no-parser', 'echo ran', driver='oci')
+    said = containers.outcome(api, 'no-parser')
+    results.check('failed: ' in said and 'install the package apparmor' in said, f'without the parser: {said}')
 
 
 def make_capabilities_inheritable() -> None:

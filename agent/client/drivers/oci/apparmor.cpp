@@ -74,13 +74,13 @@ core::Result<std::string> apparmor_profile(const std::string& asked, bool privil
     return refusal(usable ? "it is not loaded on this node" : "this node has no AppArmor");
   // Each start looks again, since a restart of AppArmor's service may unload profiles that have no file.
   if (usable && is_loaded_profile(kDefaultProfile)) return std::string(kDefaultProfile);
-  const auto parser = usable ? find_program({"apparmor_parser"}) : "";
-  if (parser.empty()) {
-    const std::string why = usable ? "this node has no apparmor_parser" : "this node has no AppArmor";
-    if (!optional) return refusal(why);
-    if (usable || !asked.empty()) remarks.push_back("Runs without an AppArmor profile: " + why);
+  if (!usable) {
+    if (!optional) return refusal("this node has no AppArmor");
+    if (!asked.empty()) remarks.emplace_back("Runs without an AppArmor profile: this node has no AppArmor");
     return std::string();
   }
+  const auto parser = find_program({"apparmor_parser"});
+  if (parser.empty()) return refusal("this node has no apparmor_parser; install the package apparmor");
   const auto loaded = load_default_profile(parser);
   if (loaded.ok()) return std::string(kDefaultProfile);
   return refusal(loaded.error().detail +
