@@ -126,6 +126,21 @@ def apparmor(results: Results) -> None:
     results.check('failed: ' in said and 'install the package apparmor' in said, f'without the parser: {said}')
 
 
+def read_only_below(results: Results) -> None:
+    containers.push_tools()
+    tree = host.WORK / 'tree'
+    host.shell(f'mkdir -p {tree}/disk && mount -t tmpfs tmpfs {tree}/disk && echo seen >{tree}/disk/file')
+    host.start_docker()
+    api = policies.node('node', policies.plugin('docker', f'endpoint = "{host.DOCKER}"\nvolumes {{ enabled = true }}'))
+
+    def case(wanted: str, bind: str, disk: str = '/x/disk') -> policies.Case:
+        return policies.Case(wanted, f'volumes = ["{bind}"]', script=f'echo $(cat {disk}/file; touch {disk}/new && echo written)')
+    policies.judge(results, api, policies.in_containers(['docker', 'oci'], [
+        case('seen written', f'{tree}:/x'), case('seen', f'{tree}:/x:ro'), case('seen', f'{tree}:/x:ro,rslave'),
+        case('seen', '/:/x:ro,rslave', f'/x{tree}/disk'), case('', '.:/x:ro', '/x/secrets')]))
+    results.check(os.access(tree / 'disk/file', os.W_OK), "the node's own mount has changed")
+
+
 def make_capabilities_inheritable() -> None:
     libc, header, sets = ctypes.CDLL(None), (ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()
     assert libc.capget(header, sets) == 0
@@ -154,4 +169,5 @@ SCENARIOS = [Scenario('protections-lost-files', NEEDS, lost_files),
              Scenario('protections-container-ports', [*containers.NEEDS, 'dockerd', 'podman'], container_ports),
              Scenario('protections-rules', [*NEEDS, *acme.NEEDS], missing_rules),
              Scenario('protections-apparmor', [*containers.NEEDS, 'dockerd'], apparmor),
+             Scenario('protections-read-only', [*containers.NEEDS, 'dockerd'], read_only_below),
              Scenario('protections-rights', [], process_rights)]

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "agent/client/alloc_dir/host_mounts.h"
+#include "agent/client/paths/mounts_below.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/text/plain_name.h"
@@ -68,11 +69,20 @@ Status Pins::mount() const {
   for (const auto& pin : pins_)
     if (::symlinkat(pin.exact.c_str(), links.number(), pin.name.c_str()) != 0)
       return posix::failure("link " + directory_ + "/" + pin.name);
-  if (::geteuid() != 0) return core::ok_status();
+  if (::geteuid() != 0) return check_links_suffice();
   const auto mounted = in_host_mounts([&] { return mount_here(); }, [&] { return has_pins(directory_); });
   const bool may_not_mount =
       !mounted.ok() && mounted.error().code == core::Errc::permission && !has_pins(directory_);
-  return may_not_mount ? core::ok_status() : mounted;
+  return may_not_mount ? check_links_suffice() : mounted;
+}
+
+Status Pins::check_links_suffice() const {
+  for (const auto& pin : pins_)
+    if (pin.rules.read_only && may_have_submounts(pin.exact))
+      return core::Error{
+          core::Errc::denied,
+          "the mounts below " + pin.exact + " cannot be made read-only: the agent lacks the right to mount"};
+  return core::ok_status();
 }
 
 Status Pins::mount_here() const {

@@ -34,6 +34,7 @@ class Pins {
     paths::BindRules rules;
   };
   core::Status mount_here() const;
+  core::Status check_links_suffice() const;
 
   std::string directory_;
   std::vector<Pin> pins_;

@@ -28,6 +28,11 @@ paths::Place place_of_volume(const std::string& path, const HostVolumes& all) {
   return {path, ""};
 }
 
+// A job that may only read a volume gets no later mounts: the kernel would pass them on writable.
+std::string propagation_of(const core::model::VolumeMount& mount, const core::model::Volume& request) {
+  return request.read_only ? "private" : mount.propagation_mode.text();
+}
+
 // Tasks can change the directory and its parents in the volume, so trust ends before them.
 core::Status finish_mount(const core::model::VolumeMount& mount, TaskVolume& volume) {
   volume.populate = mount.populate && !volume.read_only;
@@ -87,7 +92,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
       out.push_back({.from = brought->second.path,
                      .to = env.replace(mount.destination),
                      .read_only = mount.read_only || asked->second.read_only || brought->second.read_only,
-                     .propagation = mount.propagation_mode.text(),
+                     .propagation = propagation_of(mount, asked->second),
                      .trusted = brought->second.trusted});
       TRY(finish_mount(mount, out.back()));
       continue;
@@ -103,7 +108,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
     out.push_back({.from = offered->second.path,
                    .to = env.replace(mount.destination),
                    .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,
-                   .propagation = mount.propagation_mode.text(),
+                   .propagation = propagation_of(mount, asked->second),
                    .trusted = place.root});
     TRY(finish_mount(mount, out.back()));
   }

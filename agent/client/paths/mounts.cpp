@@ -20,10 +20,15 @@ using core::Status;
 // present ones are repeated; those of statvfs(3) have the same values.
 Status restrict_each_mount(int top, const BindRules& rules, const std::string& shown) {
   if (!rules.propagates) TRY(make_private(top, shown));
+  if (rules.propagates && rules.read_only &&
+      ::mount(nullptr, through(top).c_str(), nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    return posix::failure("restrict the mount " + shown);
   TRY(const auto path, real_path(top));
+  const auto mounts = mounts_below(path);
+  if (mounts.empty()) return core::Error{core::Errc::io, "the mount table does not list " + shown};
   const unsigned long added = (rules.read_only ? MS_RDONLY : 0) | (rules.set_user_id ? 0 : MS_NOSUID) |
                               (rules.devices ? 0 : MS_NODEV);
-  for (const auto& where : mounts_below(path)) {
+  for (const auto& where : mounts) {
     const auto found = find_exact(where);
     if (!found.ok() && found.error().code == core::Errc::not_found) continue;  // another mount covers it
     if (!found.ok()) return found.error();
@@ -47,7 +52,7 @@ Result<Descriptor> bind(int source, int target, const BindRules& rules, const st
   mount_attr wanted{};
   wanted.attr_set = (rules.read_only ? MOUNT_ATTR_RDONLY : 0) | (rules.set_user_id ? 0 : MOUNT_ATTR_NOSUID) |
                     (rules.devices ? 0 : MOUNT_ATTR_NODEV);
-  wanted.propagation = rules.propagates ? 0 : MS_PRIVATE;
+  wanted.propagation = !rules.propagates ? MS_PRIVATE : rules.read_only ? MS_SLAVE : 0;
   const bool restricted =
       ::mount_setattr(copy.number(), "", AT_EMPTY_PATH | AT_RECURSIVE, &wanted, sizeof wanted) == 0;
   if (!restricted && errno != ENOSYS) return posix::failure("restrict the mount " + shown);

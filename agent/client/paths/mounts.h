@@ -14,7 +14,7 @@ struct BindRules {
   bool read_only = false;
   bool set_user_id = false;  // the bit has its effect
   bool devices = false;      // device files can be opened
-  bool propagates = false;   // later mounts below the source appear in the copy, and the reverse
+  bool propagates = false;   // later mounts below the source appear in the copy; the reverse unless read-only
 };
 
 // Mounts `source`, with all mounts below it, on `target`. The rules hold for each of these mounts. Returns

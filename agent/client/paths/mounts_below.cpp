@@ -44,10 +44,16 @@ std::vector<std::string> mounts_below(const std::string& path) {
     std::string id, parent, device, root, where;
     fields >> id >> parent >> device >> root >> where;
     where = without_octals(where);
-    if (where == top || where.starts_with(top + "/")) found.push_back(std::move(where));
+    if (where == top || top == "/" || where.starts_with(top + "/")) found.push_back(std::move(where));
   }
   std::reverse(found.begin(), found.end());
   return found;
+}
+
+bool may_have_submounts(const std::string& path) {
+  const auto mounts = mounts_below(path);
+  return std::ranges::count(mounts, canonical(path)) < std::ssize(mounts) ||
+         !std::ifstream("/proc/self/mountinfo").is_open();
 }
 
 bool is_mounted(const std::string& path) {

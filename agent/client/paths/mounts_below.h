@@ -9,6 +9,8 @@ namespace agent::client {
 
 // Mount points at `path` or below it, as this process sees them; the newest first.
 std::vector<std::string> mounts_below(const std::string& path);
+// Whether something is mounted below the path. Also true if the mount table cannot be read.
+bool may_have_submounts(const std::string& path);
 // Whether something is mounted at exactly this path.
 bool is_mounted(const std::string& path);
 // Detaches them without changing the mounted files. Returns false if some are still mounted.

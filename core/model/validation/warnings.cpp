@@ -89,6 +89,18 @@ void check_group_network(const TaskGroup& group, const Notes& notes) {
   for (const auto& text : cluster_mode_warnings(group)) notes.add(true, text);
 }
 
+void check_propagation(const TaskGroup& group, const Notes& notes) {
+  for (const auto& task : group.tasks)
+    for (const auto& mount : task.volume_mounts) {
+      const auto volume = group.volumes.find(mount.volume);
+      const std::string mode = mount.propagation_mode.text();
+      notes.add(
+          volume != group.volumes.end() && volume->second.read_only && !mode.empty() && mode != "private",
+          "propagation_mode has no effect on the read-only volume " + quoted(mount.volume) +
+              ": later mounts would be writable");
+    }
+}
+
 void check_consul(const json::Raw& consul, const Notes& notes) {
   if (!consul.given()) return;
   const auto document = json::parse(consul.text);
@@ -163,6 +175,7 @@ void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
           "kill_timeout of task " + quoted(task.name) +
               " is longer than progress_deadline: a deployment can fail while it waits for the task to stop");
   check_group_network(group, notes);
+  check_propagation(group, notes);
   for (const auto& text : allow_warnings(group, job)) notes.add(true, text);
   check_consul(group.consul, notes);
   for (const auto& words : unfit_settings(group)) notes.add(true, words);

@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 
+#include "agent/client/paths/mounts_below.h"
 #include "agent/client/paths/node_file.h"
 #include "agent/client/posix.h"
 #include "core/base/json.h"
@@ -37,16 +38,24 @@ std::string path_on_node(const std::string& path, const TaskDirs& dirs) {
   return source;
 }
 
-// With `volumes` a job may mount any path, so nothing is checked.
+// With `volumes` a job may mount any path, which is pinned only to make the mounts below it read-only.
 core::Result<std::string> source_of(const Mount& mount, const TaskDirs& dirs, const Policy& policy,
                                     Pins& pins) {
   // As for templates and artifacts, "alloc" is the directory that the group shares.
   const auto path = (mount.source + "/").starts_with("alloc/") ? "../" + mount.source : mount.source;
-  if (policy.volumes) return path_on_node(path, dirs);
-  TRY(auto exact, own_source(path, dirs, mount.short_form));
-  const auto propagation = mount.propagation();
-  return pins.add(std::move(exact),
-                  {.propagates = !propagation.empty() && !propagation.ends_with("private")});
+  const paths::BindRules rules{.read_only = mount.has("ro"),
+                               .set_user_id = policy.volumes,
+                               .devices = policy.volumes,
+                               .propagates = propagates(mount)};
+  if (!policy.volumes) {
+    TRY(auto exact, own_source(path, dirs, mount.short_form));
+    return pins.add(std::move(exact), rules);
+  }
+  const auto source = path_on_node(path, dirs);
+  if (!rules.read_only || !may_have_submounts(source)) return source;
+  TRY(const auto directory, paths::open_root(source));
+  TRY(auto exact, paths::real_path(directory.number()));
+  return pins.add(std::move(exact), rules);
 }
 
 // A volume is pinned if a task can change a part of its path, or to make the mounts below it read-only too,
@@ -57,13 +66,12 @@ core::Result<Mount> volume_mount(const TaskVolume& volume, Pins& pins) {
                                                                     : "rprivate";
   Mount out{.source = volume.from, .target = volume.to, .options = {propagation}};
   if (volume.read_only) out.options.emplace_back("ro");
-  const bool propagates = !out.has("rprivate");
-  if (volume.place().path.empty() && (!volume.read_only || propagates)) return out;
+  if (volume.place().path.empty() && !volume.read_only) return out;
   auto exact = paths::exact_path(volume.place(), paths::Links::follow);
   if (!exact.ok()) return core::within("volume at " + volume.to, exact.error());
   out.source = pins.add(
       std::move(*exact),
-      {.read_only = volume.read_only, .set_user_id = true, .devices = true, .propagates = propagates});
+      {.read_only = volume.read_only, .set_user_id = true, .devices = true, .propagates = propagates(out)});
   return out;
 }
 
@@ -100,6 +108,11 @@ core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, const Options
 }
 
 }  // namespace
+
+bool propagates(const Mount& mount) {
+  const auto propagation = mount.propagation();
+  return !propagation.empty() && !propagation.ends_with("private");
+}
 
 core::Result<core::container::Spec> container_spec(const TaskSpec& spec, const Options& options,
                                                    const Policy& policy, Pins& pins) {

@@ -30,4 +30,7 @@ core::Result<std::string> seccomp_profile(const std::string& path, const TaskDir
 // Opens the archive that `load` names. It must resolve to a file of the task or its group.
 core::Result<paths::Descriptor> open_archive(const std::string& path, const TaskDirs& dirs);
 
+// Whether later mounts below the source appear in the container.
+bool propagates(const core::container::Mount& mount);
+
 }  // namespace agent::client::docker

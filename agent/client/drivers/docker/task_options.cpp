@@ -69,6 +69,15 @@ core::Status check_task(const TaskSpec& spec, Options& options, const core::cont
   const auto* group = spec.alloc->job->group(spec.alloc->task_group);
   if (group != nullptr && core::container::names_docker_bridge(*group, *spec.task) && !has_docker_bridge())
     options.remarks.push_back(core::container::docker_bridge_warning("this node does not have"));
+  const auto note_propagation = [&](const std::string& target) {
+    options.remarks.push_back(
+        target + " has mount propagation, so what the node mounts below it later is not read-only");
+  };
+  for (const auto& mount : options.spec.mounts)
+    if (mount.has("ro") && propagates(mount)) note_propagation(mount.target);
+  for (const auto& volume : spec.volumes)
+    if (volume.read_only && (volume.propagation == "host-to-task" || volume.propagation == "bidirectional"))
+      note_propagation(volume.to);
   return check_user(spec, denied_users);
 }
 
