@@ -70,6 +70,7 @@ core::client::Config rules_of(const config::Client& client) {
   core::client::Config rules;
   if (client.max_kill_timeout > core::Duration::zero())
     rules.allocs.max_kill_timeout = client.max_kill_timeout;
+  if (client.max_kill_timeout_given) rules.allocs.max_grace_period = rules.allocs.max_kill_timeout;
   auto& collection = rules.collection;
   if (client.gc_interval > core::Duration::zero()) collection.interval = client.gc_interval;
   if (client.gc_max_allocs > 0) collection.allocs_max = static_cast<std::size_t>(client.gc_max_allocs);

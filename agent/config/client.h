@@ -134,6 +134,7 @@ struct Client {
   std::int64_t network_speed = 0, cpu_total_compute = 0, memory_total_mb = 0;
   std::string reservable_cores;
   core::Duration max_kill_timeout{};
+  bool max_kill_timeout_given = false;
   std::int64_t client_min_port = 0, client_max_port = 0;
   Reserved reserved;
   core::Duration gc_interval{};

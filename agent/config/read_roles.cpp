@@ -128,7 +128,12 @@ void read_limits_of_node(BodyReader& in, Client& out, Texts& notes) {
   in.attribute("cpu_total_compute", out.cpu_total_compute);
   in.attribute("memory_total_mb", out.memory_total_mb);
   in.attribute("reservable_cores", out.reservable_cores);
-  in.attribute("max_kill_timeout", out.max_kill_timeout);
+  auto kill_cap = core::Duration::min();
+  in.attribute("max_kill_timeout", kill_cap);
+  if (kill_cap != core::Duration::min()) {
+    out.max_kill_timeout = kill_cap;
+    out.max_kill_timeout_given = true;
+  }
   in.attribute("client_min_port", out.client_min_port);
   in.attribute("client_max_port", out.client_max_port);
   in.attribute("gc_interval", out.gc_interval);

@@ -276,7 +276,7 @@ core::Result<int> list_projects(Call& call) {
   for (const auto& id : ids) {
     if (id.find_first_of("./") != std::string::npos) continue;
     TRY(const auto job, registered_job(call, id));
-    if (!job || job->stop || !is_project_job(*job)) continue;
+    if (!job || job->stop || !is_from_compose(*job)) continue;
     TRY(const auto containers, containers_of(call, id));
     std::map<std::string_view, int> counts;
     for (const auto& one : containers)

@@ -152,7 +152,7 @@ core::Result<Proposal> propose(const Call& call, core::compose::ReadOptions opti
   TRY(const auto registered, registered_job(call, out.project.name));
   if (registered) out.base = registered->job_modify_index;
   out.runs = registered && !registered->stop;
-  if (out.runs && !is_project_job(*registered)) return foreign_job(out.project.name);
+  if (out.runs && !is_from_compose(*registered)) return foreign_job(out.project.name);
 
   // The job is one, so it has to be made with the services that run and were not selected.
   options.services.assign(out.selected.begin(), out.selected.end());

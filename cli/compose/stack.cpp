@@ -45,8 +45,6 @@ core::Result<std::optional<core::model::Job>> registered_job(const Call& call, c
   return std::optional(std::move(job));
 }
 
-bool is_project_job(const core::model::Job& job) { return job.meta.contains(core::compose::kProjectMeta); }
-
 core::Error foreign_job(const std::string& name) {
   return {core::Errc::conflict,
           "The job " + core::quoted(name) +
@@ -66,7 +64,7 @@ core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std:
   std::vector<std::string> out;
   for (const auto& id : ids) {
     TRY(const auto job, registered_job(call, id));
-    if (job && job->meta.contains(core::compose::kOneOffMeta)) out.push_back(id);
+    if (job && is_compose_run(*job)) out.push_back(id);
   }
   return out;
 }
@@ -86,7 +84,7 @@ core::Result<Stack> find_stack(const Call& call, Profiles active) {
       return read.error();
   }
   TRY(out.job, registered_job(call, out.name));
-  if (out.job && !is_project_job(*out.job)) return foreign_job(out.name);
+  if (out.job && !is_from_compose(*out.job)) return foreign_job(out.name);
   return out;
 }
 

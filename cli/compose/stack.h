@@ -7,6 +7,7 @@
 #include "cli/call.h"
 #include "core/compose/read/project.h"
 #include "core/model/alloc/alloc.h"
+#include "core/model/job/compose_project.h"
 
 namespace cli::compose {
 
@@ -15,7 +16,6 @@ using Names = std::set<std::string>;
 // Nothing if there is no such job. Its texts are as stored, so that it can be submitted again.
 core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
 Names services_of(const core::model::Job& job);
-bool is_project_job(const core::model::Job& job);
 // The error for a job that has the project's name, and was not made of a Compose file.
 core::Error foreign_job(const std::string& name);
 core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);

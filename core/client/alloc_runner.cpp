@@ -67,7 +67,7 @@ AllocRunner::Member AllocRunner::make_member(const model::Task& task, TaskRunner
 TaskRunner::Spec AllocRunner::spec_of(const model::Task& task) const {
   return {.restart = restart_rules(*alloc_->job, *group(), task),
           .kill_signal = task.kill_signal.empty() ? "SIGINT" : task.kill_signal,
-          .kill_timeout = std::min(task.kill_timeout, options_.max_kill_timeout),
+          .kill_timeout = options_.kill_timeout(*alloc_->job, task),
           .shutdown_delay = in_a_hurry() ? Duration::zero() : task.shutdown_delay};
 }
 

@@ -16,6 +16,7 @@
 #include "core/client/io.h"
 #include "core/client/lifecycle.h"
 #include "core/client/task_runner.h"
+#include "core/model/job/compose_project.h"
 
 namespace core::client {
 
@@ -23,6 +24,11 @@ class AllocRunner {
  public:
   struct Options {
     Duration max_kill_timeout = 30s;
+    Duration max_grace_period = model::kGracePeriodMax;  // the cap for Compose services
+
+    Duration kill_timeout(const model::Job& job, const model::Task& task) const {
+      return std::min(task.kill_timeout, is_from_compose(job) ? max_grace_period : max_kill_timeout);
+    }
   };
 
   // A new allocation, or one that was restored from the records of an earlier agent.

@@ -10,6 +10,7 @@
 #include "core/base/text/utf8.h"
 #include "core/health/leads.h"
 #include "core/health/machines.h"
+#include "core/model/job/compose_project.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
@@ -79,9 +80,6 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
 }
 
 // The keys are those of core/compose/job/translate.h.
-bool is_compose_project(const model::Job& job) {
-  return job.meta.contains("compose_project") && !job.meta.contains("compose_run");
-}
 
 std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
   return fmt::format("nomad compose {} {}-p {}{}", verb,

@@ -46,7 +46,7 @@ std::optional<Lease> Client::lease(const TaskId& id) const {
   constexpr Duration kAgentFirst = 500ms;
   return Lease{
       presence_.lapses_at(*after) + model::signal_delay(*group_of(*runner->alloc()), *task) + kAgentFirst,
-      std::min(task->kill_timeout, config_.allocs.max_kill_timeout)};
+      config_.allocs.kill_timeout(*runner->alloc()->job, *task)};
 }
 
 // An agent that no server has answered yet leaves the leases of the last one as they are.

@@ -10,8 +10,6 @@
 namespace core::compose::drafting {
 namespace {
 
-constexpr Duration kUsualKillWait = 30s;  // the default of a node's max_kill_timeout
-
 struct KeyNote {
   std::string_view key, text;
 };
@@ -80,8 +78,9 @@ void draft_process(Draft& draft, Service& service) {
     service.task.text("kill_signal", signal.empty() || signal.starts_with("SIG") ? signal : "SIG" + signal);
   const auto grace = draft.time(service["stop_grace_period"], 10s);
   service.task.time("kill_timeout", grace);
-  if (grace > kUsualKillWait)
-    draft.warn(service["stop_grace_period"], "a node waits at most for its max_kill_timeout, by default 30s");
+  if (grace > model::kGracePeriodMax)
+    draft.warn(service["stop_grace_period"],
+               "a node waits 10 minutes at most, unless it sets max_kill_timeout");
 }
 
 void draft_environment(Draft& draft, Service& service) {

@@ -65,8 +65,8 @@ Block job_block(Draft& draft, std::list<Group>& groups) {
   const auto& one_off = draft.facts.one_off;
   Block job("job", one_off ? one_off->job_id : draft.project.name);
   job.text("type", one_off ? "batch" : "service").text("namespace", draft.facts.ns);
-  TextMap meta{{kProjectMeta, draft.project.name}};
-  if (one_off) meta[kOneOffMeta] = one_off->service;
+  TextMap meta{{model::kProjectMeta, draft.project.name}};
+  if (one_off) meta[model::kOneOffMeta] = one_off->service;
   job.map("meta", meta);
   for (auto& group : groups) job.add(finish_group(group));
   for (auto& [name, source] : draft.sources) job.add(std::move(source));

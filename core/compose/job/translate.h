@@ -17,14 +17,10 @@
 
 #include "core/compose/read/project.h"
 #include "core/model/job/attachment.h"
+#include "core/model/job/compose_project.h"
 #include "core/model/job/job.h"
 
 namespace core::compose {
-
-// A key of the job's meta, with the project's name.
-inline constexpr const char* kProjectMeta = "compose_project";
-// A further key for the job of `compose run`, with the service's name.
-inline constexpr const char* kOneOffMeta = "compose_run";
 
 // A node that is ready and eligible.
 struct NodeFacts {
