@@ -64,11 +64,10 @@ def two_users(results: Results, shop: Shop) -> None:
     results.equal('the editions', [shop.out('exec', one, 'sh', '-c', 'echo $EDITION') for one in ('web', 'api')], ['two\n'] * 2)
 
 
-def orphans_and_output(engine: str, results: Results, shop: Shop) -> None:
-    """Docker's own log drops lines of a burst, so only --interactive gets them all there."""
+def orphans_and_output(results: Results, shop: Shop) -> None:
     host.write('shop/compose.yaml', PROJECT[:PROJECT.index('  api:')])
     before = shop.ids()
-    lines = shop.out('run', '--rm', f'--interactive={engine == "docker"}'.lower(), 'tool', 'busybox', 'seq', '1500000').split()
+    lines = shop.out('run', '--rm', 'tool', 'busybox', 'seq', '1500000').split()
     results.check(lines == [str(number + 1) for number in range(1500000)], f'run has printed {len(lines)} lines')
     shop.out('up', '--remove-orphans=false')
     results.equal('the containers with the orphan', shop.ids(), before)
@@ -105,7 +104,7 @@ def days(engine: str, results: Results) -> None:
                f' && gcc -static -s -o {host.WORK}/shop/watcher {host.write("watcher.c", WATCHER)}')
     results.equal('image push', shop.api.command('image', 'push', host.WORK / 'shell.tar')[0], 0)
     shop.out('up')
-    for part in (two_users, functools.partial(orphans_and_output, engine), interrupted, short_commands):
+    for part in (two_users, orphans_and_output, interrupted, short_commands):
         part(results, shop)
 
 

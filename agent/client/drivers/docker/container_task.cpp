@@ -15,6 +15,7 @@
 #include "agent/client/posix.h"
 #include "agent/client/templates/place.h"
 #include "core/container/docker_request.h"
+#include "core/model/job/compose_project.h"
 
 namespace agent::client::docker {
 namespace {
@@ -244,6 +245,10 @@ void ContainerTask::create(CallId call, const life::Create& request) {
   auto container = container_spec(spec_, options_, hub_.settings, pins);
   if (!container.ok()) return reply(call, container.error());
   add_labels(container->engine.labels, spec_, hub_.settings.extra_labels);
+  // Docker drops output when its log rotates ahead of the reader, and this output may be a dump.
+  if (auto& logging = container->engine.logging;
+      is_compose_run(*spec_.alloc->job) && !hub_.podman && !options_.spec.engine.logging.given())
+    logging = {"json-file", {{"max-file", "1"}, {"max-size", "1000g"}}};
   const auto mount_in_etc = [&](const std::string& file, const char* target, const char* access) {
     if (!file.empty() && container->network.kind == Network::Kind::group)
       container->mounts.push_back(
@@ -341,7 +346,9 @@ void ContainerTask::follow_logs(const life::Inspection& found) {
 
 void ContainerTask::begin(CallId call, const life::DrainLogs&) {
   if (!logs_) return reply(call, life::Response());
+  (void)logs_->take_progress();
   drain_timeout_.emplace(hub_.loop, [this, call] {
+    if (logs_->take_progress()) return drain_timeout_->arm(hub_.loop.now() + kLogDrainTimeout);
     logs_.reset();
     reply(call, life::Response());
   });

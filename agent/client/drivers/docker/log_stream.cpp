@@ -60,6 +60,7 @@ void LogStream::connect() {
 }
 
 void LogStream::on_piece(core::ByteView piece) {
+  progressed_ = true;
   unwritten_ += piece.size();
   const auto size = piece.size();
   const auto written = [this, size](const core::Result<std::optional<core::WallTime>>& since) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/client/drivers/docker/log_files.h"
@@ -36,6 +37,8 @@ class LogStream {
 
   // Call when the container has ended. `done` is called when all its output is written or cannot be read.
   void finish(std::function<void()> done);
+  // Whether output has arrived since the last call, and more may come.
+  bool take_progress() { return std::exchange(progressed_, false) && !over_; }
 
  private:
   void open();
@@ -53,7 +56,7 @@ class LogStream {
   std::optional<core::WallTime> since_;
   std::optional<Engine::Call> call_;
   std::size_t unwritten_ = 0;
-  bool paused_ = false, over_ = false;
+  bool paused_ = false, over_ = false, progressed_ = false;
   bool last_read_ = false;  // the stream began after the container had ended
   std::function<void()> done_;
   std::optional<net::uv::Timer> retry_;
