@@ -8,11 +8,13 @@
 #include <cstdlib>
 
 #include "agent/client/networks/cluster_link.h"
+#include "agent/client/networks/loopback_resolver.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/model/job/compose_project.h"
 #include "core/model/job/containers.h"
 #include "core/model/names/admission.h"
 #include "core/model/node/host_networks.h"
@@ -295,7 +297,10 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   if (!remapped_root.empty() && has_containers(alloc)) {
     TRY(owner, engine_id_maps(remapped_root));
   }
-  return make(std::move(record), options_.bridge, has_containers(alloc), owner, link);
+  TRY(auto made, make(std::move(record), options_.bridge, has_containers(alloc), owner, link));
+  if (made.in_cluster() && alloc.job && is_from_compose(*alloc.job))
+    TRY(redirect_loopback_resolver(made.who.name_space, core::model::ipv4_text(link.address())));
+  return made;
 }
 
 Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,

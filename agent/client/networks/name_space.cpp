@@ -84,4 +84,18 @@ Status remove_name_space(const std::string& path) {
   return core::ok_status();
 }
 
+Status in_name_space(const std::string& path, const std::function<Status()>& step) {
+  const Descriptor home(::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
+  if (home.number() < 0) return posix::failure("open the agent's network namespace");
+  const Descriptor there(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (there.number() < 0) return posix::failure("open " + path);
+  // The first call changes nothing, and shows that the way back is open.
+  if (::setns(home.number(), CLONE_NEWNET) != 0 || ::setns(there.number(), CLONE_NEWNET) != 0)
+    return posix::failure("enter " + path);
+  auto done = step();
+  const bool back = ::setns(home.number(), CLONE_NEWNET) == 0;
+  ASSERT(back);
+  return done;
+}
+
 }  // namespace agent::client

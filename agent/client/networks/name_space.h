@@ -3,6 +3,7 @@
 // creator ends. Processes join a namespace through its file.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -19,5 +20,8 @@ core::Status make_name_space(const std::string& path, bool for_containers = fals
 bool is_name_space(const std::string& path);
 // No error if it does not exist. The namespace continues to exist while processes use it.
 core::Status remove_name_space(const std::string& path);
+
+// Runs `step` with the calling thread in the namespace. Its sockets and child processes stay there.
+core::Status in_name_space(const std::string& path, const std::function<core::Status()>& step);
 
 }  // namespace agent::client

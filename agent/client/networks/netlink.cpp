@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "agent/client/networks/name_space.h"
 #include "agent/client/posix.h"
 #include "core/base/assert.h"
 
@@ -40,18 +41,13 @@ core::Result<std::shared_ptr<mnl_socket>> open_here(int bus) {
   return socket;
 }
 
-// A socket stays in the namespace in which it was opened. Only the calling thread enters that.
 core::Result<std::shared_ptr<mnl_socket>> open_in(int bus, const std::string& name_space) {
-  const posix::Descriptor home(::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
-  if (home.number() < 0) return posix::failure("open the agent's network namespace");
-  const posix::Descriptor there(::open(name_space.c_str(), O_RDONLY | O_CLOEXEC));
-  if (there.number() < 0) return posix::failure("open " + name_space);
-  // The first call changes nothing, and shows that the way back is open.
-  if (::setns(home.number(), CLONE_NEWNET) != 0 || ::setns(there.number(), CLONE_NEWNET) != 0)
-    return posix::failure("enter " + name_space);
-  auto socket = open_here(bus);
-  const bool back = ::setns(home.number(), CLONE_NEWNET) == 0;
-  ASSERT(back);
+  std::shared_ptr<mnl_socket> socket;
+  const auto open = [&]() -> core::Status {
+    TRY(socket, open_here(bus));
+    return core::ok_status();
+  };
+  TRY(in_name_space(name_space, open));
   return socket;
 }
 
