@@ -22,6 +22,7 @@
 #include "core/client/io.h"
 #include "core/client/task_address.h"
 #include "core/container/exec_changes.h"
+#include "core/model/images/lookup.h"
 #include "core/model/node/node.h"
 
 namespace net::uv {
@@ -212,6 +213,12 @@ struct SetupOutlets {
       tell;                                               // reports progress to the user, as a task event
   std::function<void(std::optional<SetupFailure>)> done;  // called once, last; never before MakeStep returns
 };
+// Neither is called before the call that gets them has returned.
+struct LookupOutlets {
+  std::function<void(const std::string&)> progress;
+  std::function<void(const core::Result<core::model::ImageFacts>&)> done;
+};
+
 using Tell = std::function<void(core::client::Input)>;
 
 class Driver {
@@ -232,6 +239,11 @@ class Driver {
   virtual void begin(const core::NodeId&, std::function<void()> /*changed*/) {}
   // Fetches the task's image. Null if there is nothing to fetch.
   virtual std::unique_ptr<SetupStep> prefetch(TaskSpec, SetupOutlets) { return nullptr; }
+  // Finds or pulls an image, without a task.
+  virtual core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& /*ns*/,
+                                                           const core::model::ImageLookup&, LookupOutlets) {
+    return core::Error{core::Errc::unsupported, "the driver runs no images"};
+  }
   // Reports TaskStarted and later TaskExited, or TaskStartFailed.
   virtual std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) = 0;
   // Reports TaskAttached and later TaskExited, or one of TaskExited, TaskNeverStarted and TaskLost.

@@ -15,6 +15,7 @@
 #include "core/client/io.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/check.h"
+#include "core/model/images/lookup.h"
 #include "net/uv/done.h"
 
 namespace agent::client {
@@ -62,6 +63,11 @@ class LocalNode {
   virtual images::ImageStore* image_store() { return nullptr; }
   // Of pushed images; may be null.
   virtual images::DepotRole* image_depot() { return nullptr; }
+  // See ImageLookups::poll().
+  virtual core::model::ImageLookupState look_up_image(const std::string& /*ns*/,
+                                                      const core::model::ImageLookup&) {
+    return {.done = true};
+  }
   // Serves volumes and ephemeral disks to other nodes; may be null.
   virtual copy::CopySource* copy_source() { return nullptr; }
   // Of allocations that were removed; may be null.

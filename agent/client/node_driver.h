@@ -21,6 +21,7 @@
 #include "agent/client/core_shares.h"
 #include "agent/client/driver.h"
 #include "agent/client/host_volumes/copy/copy_source.h"
+#include "agent/client/images/lookups.h"
 #include "agent/client/launch_gate.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"
@@ -140,6 +141,8 @@ class NodeDriver final : public LocalNode {
                                                             SessionOutlets outlets) override;
   images::ImageStore* image_store() override { return options_.images; }
   images::DepotRole* image_depot() override { return options_.depot; }
+  core::model::ImageLookupState look_up_image(const std::string& ns,
+                                              const core::model::ImageLookup& asked) override;
   copy::CopySource* copy_source() override { return &copies_; }
   const KeptLogs* kept_logs() const override { return options_.kept_logs.get(); }
   const std::string& alloc_root() const override { return options_.alloc_root; }
@@ -229,6 +232,7 @@ class NodeDriver final : public LocalNode {
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
   copy::CopySource copies_{loop_};
+  images::ImageLookups lookups_{loop_};
   net::uv::StepDriver<AllocSetup> setup_;
   Prefetcher prefetcher_;
   net::uv::Lifetime lifetime_;

@@ -34,6 +34,16 @@ std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& a
                            : driver->prefetch(spec({alloc->id, task}, 0, alloc), std::move(outlets));
 }
 
+core::model::ImageLookupState NodeDriver::look_up_image(const std::string& ns,
+                                                        const core::model::ImageLookup& asked) {
+  const auto driver = drivers_.find(asked.driver);
+  auto state =
+      lookups_.poll(ns, asked, driver == drivers_.end() ? nullptr : driver->second.get(), options_.depot);
+  state.node = options_.node.id;
+  state.node_name = options_.node.name;
+  return state;
+}
+
 // The variables of templates and tokens are those of the old task, so they are left out.
 Prefetcher::Parts NodeDriver::prefetch_parts() {
   const auto spec_of = [this](const core::model::AllocPtr& alloc, const std::string& task) {

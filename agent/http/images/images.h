@@ -16,6 +16,9 @@ core::Status delete_pushed_image(const Call& call);
 void find_missing_blobs(const Call& call);
 void write_image_blob(const Call& call);
 void read_image_blob(const Call& call);
+// image_lookup.cpp
+core::Status look_up_image(const Call& call);
+void look_up_node_image(const Call& call);
 // registry_logins.cpp
 void list_registry_logins(const Call& call);
 core::Status store_registry_login(const Call& call);

@@ -16,6 +16,11 @@ constexpr unsigned kPullRetries = 2;
 // A registry that limits its rate (Errc::busy) is left alone until the task's next start.
 bool may_pass(const Error& error) { return error.code == Errc::unavailable || error.code == Errc::rejected; }
 
+// An image that was fetched by its tag may be used by its digest. An engine removes both names together.
+bool uses(const Image& held, const std::string& name, const std::string& id) {
+  return held.id == id && (held.name == name || held.name.find('@') != std::string::npos);
+}
+
 const std::string& shown_name(const Wanted& wanted) {
   return wanted.shown.empty() ? wanted.name : wanted.shown;
 }
@@ -74,7 +79,8 @@ void ImageKeeper::on(const Release& in) {
   const auto held = held_.extract(in.ticket);
   if (!held) return;
   const auto& image = out_.used.emplace_back(std::move(held.mapped()));
-  if (const auto own = fetched_.find({image.name, image.id}); own != fetched_.end()) own->second = now_.wall;
+  for (auto& [own, last_used] : fetched_)
+    if (uses(image, own.first, own.second)) last_used = now_.wall;
 }
 
 void ImageKeeper::hold(Ticket ticket, const Image& image) {
@@ -190,8 +196,7 @@ void ImageKeeper::finish(Pull& pull, Result<Image> image) {
 
 Listing ImageKeeper::with_holders(Listing images) const {
   for (auto& listed : images)
-    for (const auto& [ticket, image] : held_)
-      listed.in_use |= listed.name == image.name && listed.digest == image.id;
+    for (const auto& [ticket, image] : held_) listed.in_use |= uses(image, listed.name, listed.digest);
   return images;
 }
 

@@ -9,16 +9,6 @@
 namespace core::model {
 namespace {
 
-std::string pushed_digest_for(const std::string& image, const std::string& ns, const StateView& view) {
-  if (const auto at = image.find('@'); at != image.npos) {
-    auto digest = image.substr(at + 1);
-    return view.record(image_key({ns, digest})) ? digest : "";
-  }
-  const auto name = pushed_name(image);
-  const auto tag = name.ok() ? image_tag_in(view.record(image_tag_key(ns, *name))) : std::nullopt;
-  return tag ? tag->digest : "";
-}
-
 // Whether "web:${NOMAD_META_version}" names a repository that has pushed images.
 bool has_pushed_repository(const std::string& image, const std::string& ns, const StateView& view) {
   const auto variable = image.find("${");
@@ -42,6 +32,16 @@ bool has_stored_pin(const JobPtr& stored, const std::string& group, const Task& 
 }
 
 }  // namespace
+
+std::string pushed_digest_for(const std::string& image, const std::string& ns, const StateView& view) {
+  if (const auto at = image.find('@'); at != image.npos) {
+    auto digest = image.substr(at + 1);
+    return view.record(image_key({ns, digest})) ? digest : "";
+  }
+  const auto name = pushed_name(image);
+  const auto tag = name.ok() ? image_tag_in(view.record(image_tag_key(ns, *name))) : std::nullopt;
+  return tag ? tag->digest : "";
+}
 
 std::vector<std::string> pin_images(Job& job, const StateView& view) {
   std::vector<std::string> warnings;

@@ -9,6 +9,8 @@
 
 namespace core::model {
 
+// Empty if the name stands for no pushed image.
+std::string pushed_digest_for(const std::string& image, const std::string& ns, const StateView& view);
 // Sets Task::pushed_image from the present names of the job's namespace, unless the task comes with the value
 // that it is stored with. Returns warnings.
 std::vector<std::string> pin_images(Job& job, const StateView& view);

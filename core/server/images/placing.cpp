@@ -6,6 +6,7 @@
 
 #include "core/base/limits/images.h"
 #include "core/model/images/names.h"
+#include "core/model/images/pinning.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/stored_record.h"
@@ -164,6 +165,29 @@ Result<model::ImagePushPlan> plan_push(const model::StateView& view, const std::
   if (!runs)
     out.warnings.push_back("the image is built for " + built_for + ", and no node has that architecture");
   return out;
+}
+
+Result<model::NodePtr> plan_lookup(const model::StateView& view, const std::string& ns,
+                                   model::ImageLookup& asked) {
+  const ImagePlaces places(view, ns);
+  asked.pushed = model::pushed_digest_for(asked.image, ns, view);
+  std::vector<model::NodePtr> nodes;
+  const auto add = [&](const model::NodePtr& node) {
+    if (node && places.suits(*node) && node->attributes.find("driver." + asked.driver)) nodes.push_back(node);
+  };
+  for (const auto& id : asked.nodes) add(view.node(id));
+  if (asked.nodes.empty()) view.each_node(add);
+  const auto is_new = [](const model::NodePtr& node) { return model::node_level(*node) >= kLevel5; };
+  if (model::cluster_level(view) < kLevel5 || (!nodes.empty() && std::ranges::none_of(nodes, is_new)))
+    return model::NodePtr();
+  if (const auto image = model::image_in(view.record(model::image_key({ns, asked.pushed}))))
+    nodes = image_holders(view, *image);
+  if (nodes.empty())
+    return Error{Errc::conflict, asked.pushed.empty()
+                                     ? "no ready and eligible node has the driver " + quoted(asked.driver)
+                                     : "no node that has the pushed image is up; push it again"};
+  const auto chosen = std::ranges::find_if(nodes, is_new);
+  return chosen == nodes.end() ? nullptr : *chosen;
 }
 
 }  // namespace core::server

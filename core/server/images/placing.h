@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "core/model/images/lookup.h"
 #include "core/model/images/user_api.h"
 #include "core/model/log/event_images.h"
 #include "core/model/settings/pool_settings.h"
@@ -46,5 +47,9 @@ Result<std::string> check_push(const model::StateView& view, const std::string& 
 // Chooses the node that has most of the content already.
 Result<model::ImagePushPlan> plan_push(const model::StateView& view, const std::string& ns,
                                        const model::ImagePush& push);
+
+// Chooses the node that answers, and sets `asked.pushed`. Null if only nodes of an earlier release could.
+Result<model::NodePtr> plan_lookup(const model::StateView& view, const std::string& ns,
+                                   model::ImageLookup& asked);
 
 }  // namespace core::server

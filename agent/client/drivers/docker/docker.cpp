@@ -107,6 +107,17 @@ std::unique_ptr<SetupStep> Docker::prefetch(TaskSpec spec, SetupOutlets outlets)
       });
 }
 
+core::Result<std::unique_ptr<SetupStep>> Docker::look_up(const std::string& ns,
+                                                         const core::model::ImageLookup& asked,
+                                                         LookupOutlets outlets) {
+  if (!endpoint_.ok()) return endpoint_.error();
+  TRY(auto wanted, docker::image_to_look_up(ns, asked, settings_));
+  return images_.get(
+      std::move(wanted), outlets.progress, [done = outlets.done](const Result<docker::Images::Held>& image) {
+        done(image.ok() ? core::from_json<core::model::ImageFacts>((*image)->record) : image.error());
+      });
+}
+
 std::unique_ptr<RunningTask> Docker::start(TaskSpec spec, Tell tell) {
   if (!endpoint_.ok()) return refuse(loop_, spec, endpoint_.error(), false, std::move(tell));
   auto options = docker::options_of(spec);

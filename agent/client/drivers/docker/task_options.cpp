@@ -135,6 +135,20 @@ std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::Doc
   return std::move(*wanted);
 }
 
+core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const core::model::ImageLookup& asked,
+                                              const config::DockerSettings& settings) {
+  TRY(auto name, parse_image_name(asked.image));
+  if (is_name_of_pushed(name)) return core::Error{core::Errc::denied, "name a pushed image as it was pushed"};
+  Images::Wanted out{.name = std::move(name),
+                     .archive = {},
+                     .timeout = settings.image_pull_timeout,
+                     .login = {},
+                     .ns = ns,
+                     .refresh = asked.refresh};
+  if (!asked.login.user.empty()) out.login = Login{asked.login.user, asked.login.password, "", ""};
+  return out;
+}
+
 SetupFailure prefetch_failure(const core::Error& error) {
   return {error, error.code != core::Errc::not_found && error.code != core::Errc::denied};
 }

@@ -31,6 +31,11 @@ class EngineChoice final : public Driver {
   std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override {
     return chosen_.prefetch(std::move(spec), std::move(outlets));
   }
+  core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns,
+                                                   const core::model::ImageLookup& asked,
+                                                   LookupOutlets outlets) override {
+    return chosen_.look_up(ns, asked, std::move(outlets));
+  }
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 

@@ -5,6 +5,7 @@
 #include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/oci/oci_task.h"
 #include "agent/client/drivers/processes.h"
+#include "agent/client/images/lookups.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client::oci {
@@ -46,6 +47,18 @@ std::unique_ptr<SetupStep> Oci::prefetch(TaskSpec spec, SetupOutlets outlets) {
       [done = outlets.done](const core::Result<images::ImageStore::Held>& image) {
         done(image.ok() ? std::nullopt : std::optional(docker::prefetch_failure(image.error())));
       });
+}
+
+core::Result<std::unique_ptr<SetupStep>> Oci::look_up(const std::string& ns,
+                                                      const core::model::ImageLookup& asked,
+                                                      LookupOutlets outlets) {
+  TRY(usable());
+  TRY(auto wanted, docker::image_to_look_up(ns, asked, settings_));
+  return hub_.images().get(std::move(wanted), outlets.progress,
+                           [done = outlets.done](const core::Result<images::ImageStore::Held>& image) {
+                             if (!image.ok()) return done(image.error());
+                             done(images::facts_of((*image)->digest, (*image)->config));
+                           });
 }
 
 std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {

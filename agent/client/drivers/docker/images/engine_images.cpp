@@ -5,6 +5,7 @@
 
 #include "agent/client/drivers/docker/images/pull_progress.h"
 #include "agent/client/drivers/docker/images/repack.h"
+#include "agent/client/images/lookups.h"
 #include "agent/client/images/saved_archive.h"
 #include "core/client/container/engine_trouble.h"
 #include "net/http/target.h"
@@ -21,11 +22,26 @@ constexpr std::size_t kPieceBytes = 256 << 10;
 
 struct EngineImage {
   std::string id;
-  std::vector<std::string> tags;
+  std::vector<std::string> tags, digests;
+  core::json::Raw config;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Id", &EngineImage::id);
     visit("RepoTags", &EngineImage::tags);
+    visit("RepoDigests", &EngineImage::digests);
+    visit("Config", &EngineImage::config);
+  }
+  // As JSON, with the digest in the repository of `name`. Empty if the configuration cannot be read.
+  std::string facts(const std::string& name) const {
+    const auto own = parse_image_name(name);
+    std::string digest;
+    for (const auto& text : digests)
+      if (const auto one = parse_image_name(text); own.ok() && one.ok() && digest.empty() &&
+                                                   one->registry() == own->registry() &&
+                                                   repository_of(*one) == repository_of(*own))
+        digest = one->digest;
+    const auto read = core::from_json<core::oci::ImageConfig>(config.given() ? config.text : "{}");
+    return read.ok() ? core::to_compact_json(images::facts_of(digest, *read)) : "";
   }
   bool is_only_loaded() const {
     return !tags.empty() &&
@@ -50,7 +66,7 @@ class EngineImages::Work final : public SetupStep {
   void find(const std::string& name, bool fetched, const Found& done) {
     inspect(name, [=](const Result<EngineImage>& image) {
       if (image.ok() && (fetched || !image->is_only_loaded()))
-        return done(keeper::Image{image->id, name, fetched});
+        return done(keeper::Image{image->id, name, fetched, image->facts(name)});
       if (!image.ok() && (!fetched || image.error().code != Errc::not_found)) return done(image.error());
       done(Error{Errc::not_found, fetched
                                       ? "the container engine reported success, but does not have the image"

@@ -27,7 +27,8 @@ keeper::Wanted for_keeper(const Images::Wanted& wanted) {
   if (!wanted.pushed.empty()) return {wanted.name.text(), From::pushed, "", wanted.timeout, wanted.shown};
   const auto login = wanted.login.value_or(Login{});
   // The ingress must start while the registry is away.
-  const bool refreshes = wanted.name.tag == "latest" && wanted.ns != core::model::kIngressNamespace;
+  const bool refreshes =
+      wanted.refresh || (wanted.name.tag == "latest" && wanted.ns != core::model::kIngressNamespace);
   return {wanted.name.text(),
           wanted.archive      ? From::archive
           : wanted.force_pull ? From::registry_only

@@ -31,6 +31,7 @@ class Images {
     // For a pushed image: its digest and the task's name for it. `name` is then made from the digest.
     std::string pushed = {}, shown = {};
     std::optional<images::Supplied> blobs = {};  // of a pushed image, for BackEnd::fetch()
+    bool refresh = false;                        // asks the registry first, as for the tag "latest"
   };
   using Say = std::function<void(const std::string&)>;  // progress messages
   // The image is not removed while a copy of this exists.

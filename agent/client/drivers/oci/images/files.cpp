@@ -73,6 +73,19 @@ core::Status Files::record(const Image& image) const {
   return sync_at(directory_ + "/records", ::fsync);
 }
 
+// An image from an archive, whose name has a space, does not count. After a failure the image is pulled.
+void Files::name_by_digest(const std::string& name) const {
+  if (posix::exists(record_path(name))) return;
+  for (const auto& file : posix::list(directory_ + "/records")) {
+    auto image = read_record(directory_ + "/records/" + file);
+    if (!image || image->name.find(' ') != std::string::npos ||
+        image->name.substr(0, image->name.rfind(':')) + "@" + image->digest != name)
+      continue;
+    image->name = name;
+    return void(record(*image));
+  }
+}
+
 void Files::touch(const std::string& name) const {
   const posix::Descriptor record(::open(record_path(name).c_str(), O_RDONLY | O_CLOEXEC));
   if (record.number() >= 0) ::futimens(record.number(), nullptr);

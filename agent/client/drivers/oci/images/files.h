@@ -43,6 +43,8 @@ class Files {
   // Unset if there is no record, or a layer is missing.
   std::optional<Image> find(const std::string& name) const;
   core::Status record(const Image& image) const;
+  // Adds the record "repository@digest" if a tag of that repository has the digest.
+  void name_by_digest(const std::string& name) const;
   void touch(const std::string& name) const;
   std::vector<core::oci::ListedImage> list() const;
 

@@ -135,6 +135,7 @@ core::Result<docker::keeper::Image> ImageStore::stored(const std::string& name) 
 
 std::unique_ptr<SetupStep> ImageStore::find(const Wanted& wanted, Found done) {
   const auto valid = check_name(wanted.name);
+  if (valid.ok() && !wanted.name.digest.empty()) files_.name_by_digest(full_name(wanted.name));
   done(valid.ok() ? stored(full_name(wanted.name)) : valid.error());
   return nullptr;
 }

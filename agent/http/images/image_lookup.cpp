@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/images/lookup, which a server passes on to /v1/client/images/lookup of a node.
+#include "agent/http/images/images.h"
+#include "agent/http/own_node.h"
+#include "agent/http/request_body.h"
+#include "core/model/images/names.h"
+#include "core/server/images/placing.h"
+
+namespace agent::http {
+namespace {
+
+using core::model::ImageLookup;
+
+void pass_lookup_on(const Call& call, const core::NodeId& node, const ImageLookup& asked) {
+  auto request = call.request();
+  const auto query = "node_id=" + net::http::percent_encode(node.text) +
+                     "&namespace=" + net::http::percent_encode(call.ns());
+  request.path = "/v1/client/images/lookup";
+  request.target = request.path + "?" + query;
+  request.query = net::http::Query(query);
+  request.body = core::to_json(asked);
+  request.headers.remove("Content-Length");
+  look_up_node_image(call.with_request(std::move(request)).known_as(call.asker().identity, call.right()));
+}
+
+// The node gets the namespace's login, as it would for a job of the asker.
+void pass_lookup_with_login(const Call& call, const core::NodeId& node, ImageLookup asked) {
+  const auto path = core::model::registry_login_path(core::model::registry_of_image(asked.image));
+  call.gateway().query(
+      {.request = cs::GetVariable{path}, .ns = call.ns()},
+      [call, node, asked = std::move(asked)](const core::Result<cs::QueryAnswer>& answer) mutable {
+        if (!answer.ok()) return call.fail(answer.error());
+        auto login = core::from_json<core::model::OpenVariable>(answer->json ? *answer->json : "{}");
+        if (!login.ok()) return call.fail(login.error());
+        asked.login = {login->items["username"], login->items["password"]};
+        pass_lookup_on(call, node, asked);
+      });
+}
+
+core::Status answer_lookup(const Call& call, OwnNode& own) {
+  TRY(const auto ns, one_namespace(call));
+  TRY(const auto asked, body_as<ImageLookup>(call));
+  call.ok(core::to_json(own.node.look_up_image(ns, asked)));
+  return core::ok_status();
+}
+
+}  // namespace
+
+core::Status look_up_image(const Call& call) {
+  TRY(one_namespace(call));
+  TRY(auto asked, body_as<ImageLookup>(call));
+  call.api().authority->current([call, asked = std::move(asked)](const auto& view) mutable {
+    if (!view.ok()) return call.fail(view.error());
+    const auto node = cs::plan_lookup(**view, call.ns(), asked);
+    if (!node.ok()) return call.fail(409, node.error().detail);
+    if (!*node) return call.ok(core::to_json(core::model::ImageLookupState{.done = true}));
+    asked.pushed.empty() ? pass_lookup_with_login(call, (*node)->id, asked)
+                         : pass_lookup_on(call, (*node)->id, asked);
+  });
+  return core::ok_status();
+}
+
+void look_up_node_image(const Call& asked) {
+  with_node(asked, [](const Call& call, OwnNode& own) {
+    if (const auto answered = answer_lookup(call, own); !answered.ok()) call.fail(answered.error());
+  });
+}
+
+}  // namespace agent::http
