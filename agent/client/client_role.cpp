@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/client/artifacts/fetch_step.h"
+#include "agent/client/attachments/seeds.h"
 #include "agent/client/backups/backup_role.h"
 #include "agent/client/drivers/barred.h"
 #include "agent/client/drivers/container_drivers.h"
@@ -304,6 +305,7 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   backups_ = std::make_shared<BackupRole>(made_volumes_->tools(), backup_options(config), logger);
   options.steps[StartStep::closed_ports] = made_volumes_->step();
   options.steps[StartStep::backups] = backups_->step();
+  options.steps[StartStep::seeds] = seed_volumes(loop_);
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
   return core::ok_status();

@@ -102,7 +102,8 @@ struct TaskSpec {
   // For a driver whose start takes long: call this before the last step. See LaunchGate::await().
   std::function<std::unique_ptr<SetupStep>(std::function<void()> go)> await_launch =
       [](const std::function<void()>&) { return std::unique_ptr<SetupStep>(); };
-  images::Supply* image_supply = nullptr;  // of pushed images and registry logins; may be null
+  images::Supply* image_supply = nullptr;             // of pushed images and registry logins; may be null
+  std::map<std::string, paths::Place> seedable = {};  // the volumes that attachments may seed, by label
 };
 
 // Whether a text of a task, with `replaced` as its value, would be the same for another allocation.

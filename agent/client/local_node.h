@@ -68,6 +68,8 @@ class LocalNode {
                                                       const core::model::ImageLookup&) {
     return {.done = true};
   }
+  // The directory of a host volume that the node offers to the namespace. May be unset.
+  std::function<std::optional<paths::Place>(const std::string& ns, const std::string& name)> find_volume;
   // Serves volumes and ephemeral disks to other nodes; may be null.
   virtual copy::CopySource* copy_source() { return nullptr; }
   // Of allocations that were removed; may be null.

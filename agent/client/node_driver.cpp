@@ -338,6 +338,7 @@ void NodeDriver::on(cc::StartTask& action) {
                                     .invalid = false,
                                     .recoverable = false});
   spec.volumes = std::move(*volumes);
+  if (!spec.task->attachments.empty()) spec.seedable = seedable_volumes(*action.alloc, options_.node);
   if (driver->has_own_image()) spec.network.cluster_dns = networks_.cluster_dns();
   if (alloc(*action.alloc->previous_allocation))
     spec.previous_control = directory(*action.alloc->previous_allocation).dirs_of(action.task.task).control;

@@ -268,6 +268,7 @@ constexpr Route kRoutes[] = {
     {"/v1/client/identity/renew", kWrite, Right::node_write, renew_node_identity, "node_id", For::node},
     {"/v1/client/metadata", kGet, Right::node_read, read_node_meta, "node_id", For::node},
     {"/v1/client/metadata", kWrite, Right::node_write, change_node_meta, "node_id", For::node},
+    {"/v1/client/volume/seed", kWrite, Right::submit_job, preview_volume_seed, "node_id", For::node},
     {"/v1/client/images", kGet, Right::node_read, list_node_images, "node_id", For::node},
     {"/v1/client/images/prune", kWrite, Right::node_write, prune_node_images, "node_id", For::node},
     {"/v1/client/images/lookup", kWrite, Right::submit_job, look_up_node_image, "node_id", For::node},

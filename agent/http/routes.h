@@ -260,6 +260,7 @@ void change_node_meta(const Call& call);
 // agent/http/node/node_images.cpp
 void list_node_images(const Call& call);
 void prune_node_images(const Call& call);
+void preview_volume_seed(const Call& call);
 // agent/http/jobs/evals.cpp
 core::Status evaluation(const Call& call);
 core::Status count_evaluations(const Call& call);

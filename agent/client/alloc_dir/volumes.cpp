@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/alloc_dir/volumes.h"
+#include "core/model/volume/seeding.h"
 
 namespace agent::client {
 
@@ -34,14 +35,18 @@ std::string propagation_of(const core::model::VolumeMount& mount, const core::mo
 }
 
 // Tasks can change the directory and its parents in the volume, so trust ends before them.
-core::Status finish_mount(const core::model::VolumeMount& mount, TaskVolume& volume) {
+core::Status finish_mount(const core::model::Task& task, const core::model::VolumeMount& mount,
+                          TaskVolume& volume) {
   volume.populate = mount.populate && !volume.read_only;
   if (mount.subpath.empty()) return core::ok_status();
   TRY(const auto root, paths::find(volume.place(), paths::Links::follow));
   auto found = paths::find(root.number(), mount.subpath);
-  if (!found.ok() && found.error().code == Errc::not_found && !volume.read_only)
+  // Seeding creates it, and it may be a file.
+  const bool seeded = std::ranges::any_of(task.attachments,
+                                          [&](const auto& use) { return seeded_mount(task, use) == &mount; });
+  if (!found.ok() && found.error().code == Errc::not_found && !volume.read_only && !seeded)
     found = paths::make_directory(root.number(), mount.subpath, {.mode = 0755, .uid = {}, .gid = {}});
-  if (!found.ok())
+  if (!found.ok() && !seeded)
     return core::within("subpath " + core::quoted(mount.subpath) + " of volume " + core::quoted(mount.volume),
                         found.error());
   if (volume.trusted.empty()) volume.trusted = volume.from;
@@ -94,7 +99,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
                      .read_only = mount.read_only || asked->second.read_only || brought->second.read_only,
                      .propagation = propagation_of(mount, asked->second),
                      .trusted = brought->second.trusted});
-      TRY(finish_mount(mount, out.back()));
+      TRY(finish_mount(task, mount, out.back()));
       continue;
     }
     const auto source = core::model::volume_source_of(asked->second, alloc.name);
@@ -110,7 +115,19 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
                    .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,
                    .propagation = propagation_of(mount, asked->second),
                    .trusted = place.root});
-    TRY(finish_mount(mount, out.back()));
+    TRY(finish_mount(task, mount, out.back()));
+  }
+  return out;
+}
+
+std::map<std::string, paths::Place> seedable_volumes(const core::model::Allocation& alloc,
+                                                     const core::model::Node& node) {
+  std::map<std::string, paths::Place> out;
+  for (const auto& [label, request] : alloc.job->group(alloc.task_group)->volumes) {
+    const auto offered = node.host_volumes.find(core::model::volume_source_of(request, alloc.name));
+    if (request.create && !request.read_only && offered != node.host_volumes.end() &&
+        !offered->second.id.empty() && !offered->second.read_only)
+      out[label] = place_of_volume(offered->second.path, node.host_volumes);
   }
   return out;
 }

@@ -30,4 +30,8 @@ core::Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& 
                                                  const core::model::Node& node,
                                                  const MountedVolumes& mounted = {});
 
+// See TaskSpec::seedable.
+std::map<std::string, paths::Place> seedable_volumes(const core::model::Allocation& alloc,
+                                                     const core::model::Node& node);
+
 }  // namespace agent::client

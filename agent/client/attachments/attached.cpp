@@ -16,6 +16,7 @@
 #include "agent/client/templates/place.h"
 #include "core/base/limits/attachments.h"
 #include "core/client/hooks/attachments.h"
+#include "core/model/volume/seeding.h"
 
 namespace agent::client {
 namespace {
@@ -30,21 +31,10 @@ constexpr const char* kAttachedOptions = "size=64m,mode=0700";
 
 bool is_mounted(const Attach& use) { return use.destination.starts_with('/'); }
 
-core::Result<AttachmentContents> kept_attachments(const TaskDirs& dirs) {
-  TRY(const auto control, paths::open_root(dirs.control));
-  const auto path = std::string(kAttached) + "/" + kAttachedContents;
-  TRY(const auto file, paths::open_file(control.number(), path, O_RDONLY));
-  TRY(const auto text, paths::read_all(file.number(), core::limits::kEventBytesMax, path));
-  auto contents = core::from_json<AttachmentContents>(text, {.bytes = text.size()});
-  if (!contents.ok()) return core::Error{core::Errc::not_found, path + " is damaged"};
-  return contents;
-}
-
 // Writes the file or folder as `name` in the directory. Folders get their mode last, because it may forbid
 // writing.
 core::Status write_attached(int directory, const std::string& name, const Attach& use,
                             const core::model::Attachment& files) {
-  const auto perms = use.perms.empty() ? 0U : static_cast<unsigned>(std::stoul(use.perms, nullptr, 8));
   const auto path_of = [&](const auto& file) { return file.path.empty() ? name : name + "/" + file.path; };
   for (const auto& file : files) {
     if (file.folder) {
@@ -53,13 +43,12 @@ core::Status write_attached(int directory, const std::string& name, const Attach
     }
     const auto [above, last] = paths::split_last(path_of(file));
     TRY(const auto folder, paths::find_directory(directory, above));
-    TRY(paths::replace_file(folder.number(), last, file.data,
-                            {use.perms.empty() ? file.mode : perms, use.uid, use.gid}));
+    TRY(paths::replace_file(folder.number(), last, file.data, {attached_mode(use, file), use.uid, use.gid}));
   }
   for (auto file = files.rbegin(); file != files.rend(); ++file) {
     if (!file->folder) continue;
     TRY(const auto folder, paths::find_directory(directory, path_of(*file)));
-    TRY(paths::set_owner(folder.number(), {file->mode | 0700, use.uid, use.gid}, path_of(*file)));
+    TRY(paths::set_owner(folder.number(), {attached_mode(use, *file), use.uid, use.gid}, path_of(*file)));
   }
   return core::ok_status();
 }
@@ -104,6 +93,21 @@ core::Status place_attachment(std::size_t number, const Attach& use, const core:
 
 }  // namespace
 
+core::Result<AttachmentContents> kept_attachments(const TaskDirs& dirs) {
+  TRY(const auto control, paths::open_root(dirs.control));
+  const auto path = std::string(kAttached) + "/" + kAttachedContents;
+  TRY(const auto file, paths::open_file(control.number(), path, O_RDONLY));
+  TRY(const auto text, paths::read_all(file.number(), core::limits::kEventBytesMax, path));
+  auto contents = core::from_json<AttachmentContents>(text, {.bytes = text.size()});
+  if (!contents.ok()) return core::Error{core::Errc::not_found, path + " is damaged"};
+  return contents;
+}
+
+unsigned attached_mode(const Attach& use, const core::model::AttachedFile& file) {
+  if (file.folder) return file.mode | 0700;
+  return use.perms.empty() ? file.mode : static_cast<unsigned>(std::stoul(use.perms, nullptr, 8));
+}
+
 core::Result<std::map<std::string, std::string>> place_attachments(
     const core::model::Task& task, const TaskDirs& dirs, const std::optional<AttachmentContents>& fetched) {
   TRY(const auto contents, fetched ? core::Result<AttachmentContents>(*fetched) : kept_attachments(dirs));
@@ -114,7 +118,7 @@ core::Result<std::map<std::string, std::string>> place_attachments(
                             {.mode = 0600, .uid = {}, .gid = {}}));
   for (std::size_t i = 0; i < task.attachments.size(); ++i) {
     const auto& use = task.attachments[i];
-    if (use.destination.empty()) continue;
+    if (use.destination.empty() || seeded_mount(task, use) != nullptr) continue;
     const auto placed = place_attachment(i, use, contents.at(use.name), attached.number(), dirs);
     if (!placed.ok()) return core::within("attachment " + core::quoted(use.name), placed.error());
   }
@@ -128,7 +132,7 @@ core::Status mount_attachments(TaskSpec& spec) {
     return core::Error{core::Errc::unsupported,
                        "the task has no root directory of its own, so attachments cannot be mounted in it"};
   for (std::size_t i = 0; i < uses.size(); ++i)
-    if (is_mounted(uses[i]))
+    if (is_mounted(uses[i]) && seeded_mount(*spec.task, uses[i]) == nullptr)
       spec.volumes.push_back({.from = spec.dirs.control + "/" +
                                       (uses[i].writable ? kAttachedWritable : kAttached) + "/" +
                                       std::to_string(i),

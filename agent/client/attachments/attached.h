@@ -19,6 +19,9 @@ namespace agent::client {
 core::Result<std::map<std::string, std::string>> place_attachments(
     const core::model::Task& task, const TaskDirs& dirs,
     const std::optional<core::model::AttachmentContents>& fetched);
+// Blocking. REQUIRES: place_attachments().
+core::Result<core::model::AttachmentContents> kept_attachments(const TaskDirs& dirs);
+unsigned attached_mode(const core::model::Attach& use, const core::model::AttachedFile& file);
 // Adds the mounts to the task's volumes. REQUIRES: place_attachments().
 core::Status mount_attachments(TaskSpec& spec);
 // The variables of a task that an earlier agent started; empty if they cannot be read.

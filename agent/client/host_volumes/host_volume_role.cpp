@@ -38,6 +38,12 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
     TRY(const auto path, keeper_->machine().source_of(id, last));
     return copy::CopySource::Offer{{copy::Tree{place_of_host_volume(path, node_->node())}}};
   };
+  node.find_volume = [this](const std::string& ns, const std::string& name) -> std::optional<paths::Place> {
+    for (const auto& [id, volume] : keeper_->machine().offers())
+      if (volume.ns == ns && volume.name == name)
+        return place_of_host_volume(volume.host_path, node_->node());
+    return std::nullopt;
+  };
   node.check_copies = [this](const core::model::Allocation& alloc) {
     auto sound = core::client::volumes::check_copies(*tools_.disk, keeper_->machine().offers(), alloc);
     if (!sound.ok()) keeper_->tell(Keeper::CopyRefused{});

@@ -148,7 +148,8 @@ Result<std::string> read_all(int file, std::size_t bytes_max, const std::string&
   }
 }
 
-Status replace_file(int directory, const std::string& name, std::string_view content, const Owner& owner) {
+Status replace_file(int directory, const std::string& name, std::string_view content, const Owner& owner,
+                    bool synced) {
   ASSERT(name.find('/') == std::string::npos);
   const auto fresh = "." + name.substr(0, NAME_MAX - 5) + ".new";
   ::unlinkat(directory, fresh.c_str(), 0);  // left by an agent that crashed, or created by the task
@@ -156,10 +157,17 @@ Status replace_file(int directory, const std::string& name, std::string_view con
     TRY(const auto file, create_file(directory, fresh, 0600));
     TRY(posix::write_all(file.number(), content, name));
     TRY(set_owner(file.number(), owner, name));
+    if (synced && ::fsync(file.number()) != 0) return posix::failure("sync " + name);
   }
   if (::renameat(directory, fresh.c_str(), directory, name.c_str()) != 0)
     return posix::failure("write " + name);
-  return core::ok_status();
+  return synced ? sync_directory(directory, name) : core::ok_status();
+}
+
+Status sync_directory(int directory, const std::string& shown) {
+  const Descriptor opened(::open(through(directory).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return opened.number() >= 0 && ::fsync(opened.number()) == 0 ? core::ok_status()
+                                                               : posix::failure("sync " + shown);
 }
 
 std::vector<std::string> list(int directory) { return posix::list(through(directory)); }

@@ -68,7 +68,8 @@ core::Result<Descriptor> create_file(int root, const std::string& path, unsigned
 core::Result<std::string> read_all(int file, std::size_t bytes_max, const std::string& shown);
 // Writes a new file and renames it to `name`, so an existing file of that name is never opened.
 core::Status replace_file(int directory, const std::string& name, std::string_view content,
-                          const Owner& owner);
+                          const Owner& owner, bool synced = false);
+core::Status sync_directory(int directory, const std::string& shown);
 // Names in the directory, sorted; empty if it cannot be read.
 std::vector<std::string> list(int directory);
 // Only a directory gets a set-user-id or set-group-id bit. A link gets no mode.

@@ -19,6 +19,7 @@ enum class StartStep {
   csi_plugin,    // the directories of a task that is a plugin
   closed_ports,  // while a dump is not loaded
   backups,       // waits for the last pass over a volume
+  seeds,         // writes attachments into volumes
   permission,    // Client::may_launch(): after all that may take long
   driver         // gets the image, which may name any variable, and launches the task
 };

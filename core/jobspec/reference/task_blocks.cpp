@@ -349,7 +349,8 @@ std::span<const BlockText> task_blocks() {
         {"uid", "the agent's", "The user id of the owner."},
         {"gid", "the agent's", "The group id of the files."},
         {"writable", "`false`",
-         "The task may change its copy. The changes last as long as the allocation."}}},
+         "The task may change its copy. The changes last as long as the allocation. At the destination of a "
+         "`volume_mount`, it [seeds that volume](attachments.md#seeding-a-volume) instead."}}},
       {"identity",
        "Gives the task a signed token (JWT) that proves its [identity](identities.md). The identity named "
        "`default` is for this cluster's API. In a `service`, the block describes the token with which the "

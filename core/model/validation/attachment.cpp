@@ -5,6 +5,7 @@
 
 #include "core/base/limits/attachments.h"
 #include "core/model/job/validation.h"
+#include "core/model/volume/seeding.h"
 
 namespace core::model {
 namespace {
@@ -51,6 +52,8 @@ void check_attach_blocks(const Task& task, Faults& faults) {
                       " attach blocks");
   std::set<std::string_view> variables, destinations;
   for (const auto& mount : task.volume_mounts) destinations.insert(mount.destination);
+  for (const auto& use : task.attachments)
+    if (seeded_mount(task, use) != nullptr) destinations.erase(use.destination);
   for (const auto& use : task.attachments) {
     Faults inner;
     check_attach(use, task, inner);

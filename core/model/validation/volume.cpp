@@ -6,6 +6,7 @@
 #include "core/model/job/containers.h"
 #include "core/model/job/validation.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/seeding.h"
 
 namespace core::model {
 namespace {
@@ -130,6 +131,11 @@ void check_volume_mounts(const Task& task, const TaskGroup& group, Faults& fault
     else if (mode != Propagation::isolated && task.driver == "exec")
       faults.add(which + ": the exec driver mounts volumes with propagation_mode \"private\" only");
   }
+  for (const auto& use : task.attachments)
+    if (const auto* mount = seeded_mount(task, use))
+      if (const auto volume = group.volumes.find(mount->volume);
+          volume != group.volumes.end() && (!volume->second.create || volume->second.read_only))
+        faults.add("attachment " + quoted(use.name) + " can seed only a writable volume with a create block");
   if (!task.volume_mounts.empty() && task.driver == "raw_exec")
     faults.add("task driver \"raw_exec\" for \"" + task.name +
                "\" does not support host volumes: its tasks see the node's own paths");

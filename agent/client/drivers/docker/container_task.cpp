@@ -247,7 +247,7 @@ void ContainerTask::create(CallId call, const life::Create& request) {
   add_labels(container->engine.labels, spec_, hub_.settings.extra_labels);
   // Docker drops output when its log rotates ahead of the reader, and this output may be a dump.
   if (auto& logging = container->engine.logging;
-      is_compose_run(*spec_.alloc->job) && !hub_.podman && !options_.spec.engine.logging.given())
+      is_compose_run(*spec_.alloc->job) && !hub_.podman && !logging.given())
     logging = {"json-file", {{"max-file", "1"}, {"max-size", "1000g"}}};
   const auto mount_in_etc = [&](const std::string& file, const char* target, const char* access) {
     if (!file.empty() && container->network.kind == Network::Kind::group)

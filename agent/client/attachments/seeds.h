@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MPL-2.0
+// Writes attachments into host volumes, as core/model/volume/seeding.h plans it.
+#pragma once
+
+#include "agent/client/task_start.h"
+#include "core/model/volume/seeding.h"
+
+namespace agent::client {
+
+// What seeding would do to the volume in that directory. Blocking.
+core::Result<core::model::SeedPlan> preview_seeding(const paths::Place& volume,
+                                                    const core::model::Seed& seed);
+
+// The step StartStep::seeds. It has one thread, so tasks that share a volume take turns.
+MakeStep seed_volumes(net::uv::Loop& loop);
+
+}  // namespace agent::client

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MPL-2.0
+// A writable attachment whose destination is that of a `volume_mount` seeds the volume. A later revision is a
+// three-way merge of whole files: it changes only what the tasks have left as it was.
+#pragma once
+
+#include <functional>
+
+#include "core/model/job/job.h"
+
+namespace core::model {
+
+// The file at the top of a volume that has its SeedRecord. So that is moved and backed up with the data.
+inline constexpr const char* kSeedRecordFile = ".nomad-seed";
+
+struct SeedEntry {
+  // The SHA-256 of a file, or one of these. Empty: there is nothing.
+  static constexpr const char *kFolder = "folder", *kOther = "other";
+  std::string content = {};
+  std::uint32_t mode = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Content", &SeedEntry::content);
+    visit("Mode", &SeedEntry::mode);
+  }
+  friend bool operator==(const SeedEntry&, const SeedEntry&) = default;
+};
+using SeedEntries = std::map<std::string, SeedEntry>;  // by path in the volume: ".", "./a", "./a/b"
+
+struct SeedRecord {
+  SeedEntries base;                            // as last submitted
+  std::map<std::string, std::string> applied;  // the revision, for each mount of each task
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Base", &SeedRecord::base);
+    visit("Applied", &SeedRecord::applied);
+  }
+};
+
+// An attachment without its data. Also the body of /v1/client/volume/seed.
+struct Seed {
+  std::string volume, subpath;
+  SeedEntries entries = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Volume", &Seed::volume);
+    visit("Subpath", &Seed::subpath);
+    visit("Entries", &Seed::entries);
+  }
+};
+
+// Each list is sorted, so a folder comes before what is in it.
+struct SeedPlan {
+  std::vector<std::string> write, set_mode, remove;
+  std::vector<std::string> conflicts;  // changed on both sides; they stay as the volume has them
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Write", &SeedPlan::write);
+    visit("SetMode", &SeedPlan::set_mode);
+    visit("Remove", &SeedPlan::remove);
+    visit("Conflicts", &SeedPlan::conflicts);
+  }
+};
+
+// Null if the attachment seeds no volume.
+const VolumeMount* seeded_mount(const Task& task, const Attach& use);
+// The key in SeedEntries for a file of an attachment.
+std::string seed_path(const std::string& subpath, const std::string& file);
+Seed seed_of(std::string volume, const std::string& subpath, const Attachment& files);
+
+// Gives SeedEntry::content for what the volume has now.
+using ReadSeeded = std::function<std::string(const std::string& path)>;
+// Also changes `base` to what holds once the plan is carried out. A plan that is carried out in part can be
+// made again from the old base.
+SeedPlan plan_seeding(SeedEntries& base, const Seed& seed, const ReadSeeded& read);
+
+}  // namespace core::model
