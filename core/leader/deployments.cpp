@@ -6,6 +6,8 @@
 
 #include "core/model/alloc/deployed.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/job/compose_project.h"
+#include "core/model/job/depends_on.h"
 #include "core/sched/reconcile/reschedule.h"
 
 namespace core::leader {
@@ -35,7 +37,8 @@ struct Survey {
   // By group, when the oldest allocation without a verdict was placed. Not set if one will never be healthy.
   std::map<std::string, WallTime> awaited;
   std::optional<Deployments::Failure> unfetchable;
-  WallTime held_up;  // until when new allocations may have had to wait for the end of others
+  std::set<std::string> ill;  // all groups like `hopeless`
+  WallTime held_up;           // until when new allocations may have had to wait for the end of others
 
   void await(const std::string& group, WallTime since) {
     auto& oldest = awaited.try_emplace(group, since).first->second;
@@ -67,6 +70,14 @@ std::optional<Deployments::Failure> failed_prefetch(const model::Allocation& all
                               group->second.auto_revert};
 }
 
+// A migration may fail after it has counted as healthy.
+bool is_awaited_complete(const model::Allocation& alloc) {
+  return alloc.job && is_compose_project(*alloc.job) &&
+         std::ranges::any_of(alloc.job->groups, [&](const model::TaskGroup& group) {
+           return std::ranges::count(group.depends_on, alloc.task_group + ":complete") > 0;
+         });
+}
+
 Survey survey(const model::Deployment& deployment, const model::StateView& view, WallTime now) {
   Survey out;
   const auto note = [&](const AllocPtr& alloc) {
@@ -88,7 +99,10 @@ Survey survey(const model::Deployment& deployment, const model::StateView& view,
     const bool hopeless = group->second.progress_deadline == Duration::zero() || (failed && !may_retry);
     // One that failed while a plan was updating it in place has no verdict. That says nothing about the new
     // version, so it is only rescheduled.
-    if (alloc->is_unhealthy() && hopeless && out.hopeless == nullptr) out.hopeless = &group->second;
+    if ((alloc->is_unhealthy() && hopeless) || (failed && !may_retry && is_awaited_complete(*alloc))) {
+      if (out.hopeless == nullptr) out.hopeless = &group->second;
+      out.ill.insert(alloc->task_group);
+    }
     if (alloc->is_unhealthy() || !may_retry) out.await(alloc->task_group, {});
     if (may_retry && !alloc->desired_transition.reschedule.value_or(false))
       out.again[alloc->id].reschedule = true;
@@ -107,6 +121,35 @@ std::optional<WallTime> deadline_of(const std::string& name, const DeployedGroup
   const auto awaited = allocs.awaited.find(name);
   if (awaited == allocs.awaited.end()) return std::nullopt;
   return std::max(required, awaited->second + group.progress_deadline);
+}
+
+// In a Compose project an ill service holds up only those that depend on it, so the deployment fails when the
+// others are through. A rollback does not wait.
+bool others_go_on(const model::Deployment& deployment, std::set<std::string> stuck,
+                  const model::StateView& view) {
+  const auto job = view.job(deployment.job_key());
+  if (!job || !is_compose_project(*job) ||
+      std::ranges::any_of(stuck, [&](const auto& name) { return deployment.groups.at(name).auto_revert; }))
+    return false;
+  const auto is_unplaced = [&](const std::string& name) {
+    const auto group = deployment.groups.find(name);
+    return group != deployment.groups.end() && group->second.placed_allocs == 0;
+  };
+  for (std::size_t known = 0; std::exchange(known, stuck.size()) != stuck.size();)
+    for (const auto& group : job->groups)
+      for (const auto& text : group.depends_on)
+        if (const auto awaited = model::read_dependency(text);
+            awaited && stuck.contains(awaited->group) && is_unplaced(group.name))
+          stuck.insert(group.name);
+  // The canaries of all groups are promoted together.
+  const bool may_promote = std::ranges::none_of(deployment.groups, [&](const auto& one) {
+    return stuck.contains(one.first) && one.second.awaits_promotion();
+  });
+  return std::ranges::any_of(deployment.groups, [&](const auto& one) {
+    const auto& group = one.second;
+    return !stuck.contains(one.first) &&
+           (group.awaits_promotion() ? may_promote : group.healthy_allocs < group.desired_total);
+  });
 }
 
 bool promotes_itself(const model::Deployment& deployment, const model::FindAlloc& find) {
@@ -198,7 +241,10 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     if (ask(id, at.now)) step.fail.push_back(std::move(*allocs.unfetchable));
     return;
   }
-  if (allocs.hopeless != nullptr) {
+  if (allocs.hopeless != nullptr && others_go_on(deployment, allocs.ill, at.view)) {
+    std::erase_if(allocs.again,
+                  [&](const auto& one) { return allocs.ill.contains(find(one.first)->task_group); });
+  } else if (allocs.hopeless != nullptr) {
     if (ask(id, at.now))
       step.fail.push_back({id, model::deployment::kUnhealthy, allocs.hopeless->auto_revert});
     return;

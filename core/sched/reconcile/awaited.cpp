@@ -6,7 +6,9 @@
 #include <set>
 
 #include "core/model/job/after.h"
+#include "core/model/job/compose_project.h"
 #include "core/model/job/depends_on.h"
+#include "core/model/names/member.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 
@@ -21,9 +23,18 @@ bool has_ended_well(const model::Allocation& alloc) {
   return alloc.client_status == ClientStatus::complete && ran_successfully(alloc);
 }
 
+// A deployment's verdict is final, but the check of a Compose service may pass later.
+bool has_recovered(const model::Allocation& alloc) {
+  if (!alloc.is_unhealthy() || !alloc.job || !is_compose_project(*alloc.job)) return false;
+  const auto member = model::member_of(alloc);
+  return member && !member->names.empty() && std::ranges::all_of(member->names, [](const auto& name) {
+           return name.readiness == model::Readiness::ready;
+         });
+}
+
 bool is_up(const model::Allocation& alloc) {
   if (alloc.terminal() || alloc.client_status != ClientStatus::running) return false;
-  return alloc.deployment_id->empty() || alloc.is_healthy();
+  return alloc.deployment_id->empty() || alloc.is_healthy() || has_recovered(alloc);
 }
 
 bool has_pending_eval(const model::StateView& view, const model::JobKey& job) {
