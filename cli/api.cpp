@@ -45,7 +45,9 @@ std::string encoded(std::string_view path, const Api::Parameters& parameters) {
 core::Status refusal(const net::http::Response& response) {
   if (response.status == 200 || response.status == 204) return core::ok_status();
   return Error{
-      response.status == 404 ? Errc::not_found : Errc::rejected,
+      response.status == 404   ? Errc::not_found
+      : response.status == 403 ? Errc::denied
+                               : Errc::rejected,
       "Unexpected response code: " + std::to_string(response.status) + " (" + response.body.text() + ")"};
 }
 

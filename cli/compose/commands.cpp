@@ -14,7 +14,7 @@ constexpr Flag kBuild = flag("build", "Build the images of services with `build`
 constexpr Flag kPull =
     option("pull", "policy", "Override the services' pull_policy: always, missing or never.");
 constexpr Flag kQuietBuild = flag("quiet-build", "Do not print the builder's output.");
-constexpr Flag kQuietPull = flag("quiet-pull", "Do not print the progress of pulls, as without this flag.");
+constexpr Flag kQuietPull = flag("quiet-pull", "Do not print the progress of pulls.");
 constexpr Flag kNoTty = flag("no-tty", "Short: -T. Allocate no terminal.");
 constexpr Flag kOldNoTty = flag("no-TTY", "The same as -no-tty.");
 constexpr Flag kTty = flag("tty", "Short: -t. Allocate a terminal (the default on a terminal).");
@@ -40,6 +40,9 @@ Command up_command() {
             kQuietPull,
             flag("no-deps", "Do not start or update the services that the named ones depend on."),
             flag("force-recreate", "Replace the containers even if nothing has changed."),
+            flag("renew-anon-volumes",
+                 "Short: -V. Replace the containers, and move their anonymous volumes and those of their "
+                 "images to the trash."),
             flag("no-recreate", "Only add services, and leave those that run as they are."),
             option("scale", "service=n", "Run this many containers of a service; may be repeated."),
             flag("remove-orphans", "Remove the services that the files no longer have (the default)."),
@@ -52,12 +55,13 @@ Command up_command() {
             option("exit-code-from", "service", "The same, when this service exits. End with its exit code."),
             kNoLogPrefix,
             flag("timestamps", "Begin log lines with their time."),
-            flag("yes", "Short: -y. Ask no questions, as without this flag."),
+            flag("yes", "Short: -y. Ask no questions."),
+            flag("verbose", "On a terminal too, print the plan and the evaluations."),
             unused("timeout", "seconds", kOwnGracePeriod)}),
        "Translates the project into a job with the project's name, builds and pushes its images, shows the "
        "plan, "
-       "registers the job, follows the deployment and prints the URLs. If nothing has changed, it does "
-       "nothing. "
+       "registers the job, follows the deployment and prints the URLs. If nothing has changed, it only "
+       "starts the services that have ended or were stopped. "
        "The services keep running when the command ends.\n\nWith service names, it updates only those and "
        "what "
        "they depend on.\n\nExit code 0: done; 1: an error, or the deployment has failed; 2: the cluster has "
@@ -192,7 +196,12 @@ const std::vector<ShortFlag>& short_flags() {
                                              {"run", 't', "tty"},         {"run", 'u', "user"},
                                              {"run", 'v', "volume"},      {"run", 'w', "workdir"},
                                              {"up", 'd', "detach"},       {"up", 't', "timeout"},
-                                             {"up", 'y', "yes"}};
+                                             {"up", 'y', "yes"},          {"up", 'V', "renew-anon-volumes"},
+                                             {"cp", 'a', "archive"},      {"cp", 'u', "user"},
+                                             {"images", 'q', "quiet"},    {"kill", 's', "signal"},
+                                             {"pull", 'q', "quiet"},      {"rm", 'f', "force"},
+                                             {"rm", 's', "stop"},         {"rm", 'v', "volumes"},
+                                             {"stop", 't', "timeout"}};
   return kFlags;
 }
 
@@ -230,7 +239,8 @@ Commands compose_commands() {
         "Prints the job file of a Compose project",
         {"[service...]"},
         with_project_flags({option("output", "path", "Short: -o. Write to this file.")}),
-        "Prints the job file that 'compose up' registers. It needs no cluster. Secrets and the values of env "
+        "Prints the job file that 'compose up' registers. It needs no cluster, so it has no pinned tags, and "
+        "no volumes for the VOLUMEs of images. Secrets and the values of env "
         "files are not "
         "in the text, which says where to find them.",
         {},
@@ -302,6 +312,8 @@ Commands compose_commands() {
         "'compose up' does."},
        compose::restart}};
   for (auto& one : compose::further_commands()) out.push_back(std::move(one));
+  for (auto& one : compose::lifecycle_commands()) out.push_back(std::move(one));
+  out.push_back(compose::copy_command());
   return out;
 }
 

@@ -26,11 +26,14 @@ void print_warnings(const Call& call, const std::vector<std::string>& warnings);
 // With those of project_flags() that it lacks.
 std::vector<Flag> with_project_flags(std::vector<Flag> own);
 Commands further_commands();
+Commands lifecycle_commands();
+Command copy_command();
 
 core::Result<int> config(Call& call);
 core::Result<int> convert(Call& call);
 core::Result<int> down(Call& call);
 core::Result<int> exec(Call& call);
+core::Result<int> list_images(Call& call);
 core::Result<int> list_projects(Call& call);
 core::Result<int> logs(Call& call);
 core::Result<int> port(Call& call);

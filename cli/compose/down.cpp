@@ -1,27 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// `compose down` and `compose restart`.
+// `compose down`.
 #include <algorithm>
 
-#include "cli/common/monitor.h"
-#include "cli/common/progress.h"
 #include "cli/compose/up.h"
-#include "core/compose/job/update.h"
 #include "core/compose/job/volume_removal.h"
 #include "core/model/job/depends_on.h"
 
 namespace cli::compose {
 namespace {
 
-struct ProjectVolume {
-  std::string id, name, created_by;
-  std::string why_kept;  // empty: `down -v` deletes it
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &ProjectVolume::id);
-    visit("Name", &ProjectVolume::name);
-    visit("CreatedByJob", &ProjectVolume::created_by);
-  }
-};
+using project::ProjectVolume;
 
 Names volume_sources(const core::model::Job& job) {
   Names out;
@@ -30,10 +18,13 @@ Names volume_sources(const core::model::Job& job) {
   return out;
 }
 
+bool is_among(const ProjectVolume& volume, const Names& sources) {
+  return sources.contains(volume.name) || sources.contains(volume.name.substr(0, volume.name.find('[')));
+}
+
 // The volumes that the project has created, but for those that it now uses as external ones.
 core::Result<std::vector<ProjectVolume>> own_volumes(const Call& call, const Stack& stack) {
-  TRY(auto volumes,
-      call.read<std::vector<ProjectVolume>>("Error querying volumes", "/v1/volumes", {{"type", "host"}}));
+  TRY(auto volumes, project::host_volumes(call));
   Names external;
   if (stack.files)
     for (const auto& volume : stack.files->root["volumes"].children)
@@ -50,7 +41,7 @@ core::Result<std::vector<ProjectVolume>> own_volumes(const Call& call, const Sta
 }
 
 // Goes on with the others if one cannot be deleted.
-int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes) {
+int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes, bool dry) {
   int code = 0;
   for (const auto& volume : volumes) {
     if (!volume.why_kept.empty()) {
@@ -58,8 +49,8 @@ int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes) 
                ". To delete it: nomad volume delete -type host " + volume.id);
       continue;
     }
-    call.say((call.has("dry-run") ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
-    if (call.has("dry-run")) continue;
+    call.say((dry ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
+    if (dry) continue;
     if (const auto gone = call.api.remove("/v1/volume/host/" + path_id(volume.id)); !gone.ok()) {
       call.err("Error deleting volume " + volume.name + ": " + gone.error().detail);
       code = 1;
@@ -91,57 +82,13 @@ core::Result<int> remove_services(const Call& call, const Stack& stack, core::mo
   for (const auto& name : removed)
     call.say((call.has("dry-run") ? "==> Would remove service " : "==> Removing service ") + name);
   const auto used = volume_sources(rest);
-  std::erase_if(volumes, [&](const ProjectVolume& volume) { return used.contains(volume.name); });
+  std::erase_if(volumes, [&](const ProjectVolume& volume) { return is_among(volume, used); });
   if (!call.has("dry-run") && !removed.empty()) {
-    ReadJob file;
-    file.job = std::move(rest);
-    TRY(submit(call, file, stack.job->job_modify_index));
-    TRY(poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-      TRY(const auto containers, containers_of(call, stack.name));
-      return std::none_of(containers.begin(), containers.end(), [&](const Container& container) {
-        return removed.contains(container.service) && !container.alloc.client_terminal() &&
-               container.alloc.client_status != core::model::ClientStatus::unknown;
-      });
-    }));
+    TRY(const auto now, progress_of(call, *stack.job));
+    TRY(submit_change(call, now, {}, std::move(rest)));
+    TRY(await_end(call, stack.name, removed));
   }
-  return delete_volumes(call, volumes);
-}
-
-// With the services that depend on them with `restart: true`. A dependency comes first.
-std::vector<std::string> restart_order(const Call& call, const Stack& stack) {
-  const auto all = services_of(*stack.job);
-  Names wanted = call.words.empty() ? all : Names(call.words.begin(), call.words.end());
-  if (!stack.files) return {wanted.begin(), wanted.end()};
-  const auto& services = stack.files->root["services"];
-  for (std::size_t known = 0; !call.has("no-deps") && std::exchange(known, wanted.size()) != wanted.size();)
-    for (const auto& service : services.children)
-      for (const auto& dependency : service["depends_on"].children)
-        if (dependency["restart"].is_true() && wanted.contains(dependency.key)) wanted.insert(service.key);
-  std::vector<std::string> out;
-  while (!wanted.empty()) {
-    auto next = std::find_if(wanted.begin(), wanted.end(), [&](const std::string& name) {
-      const auto& needs = services[name]["depends_on"].children;
-      return std::none_of(needs.begin(), needs.end(),
-                          [&](const auto& need) { return wanted.contains(need.key); });
-    });
-    out.push_back(wanted.extract(next == wanted.end() ? wanted.begin() : next).value());
-  }
-  return out;
-}
-
-core::Status restart_container(const Call& call, const Container& container) {
-  constexpr auto kFailing = "Error restarting container";
-  const auto id = path_id(container.alloc.id.text);
-  TRY(call.put(kFailing, "/v1/client/allocation/" + id + "/restart",
-               "{\"TaskName\":" + core::to_json(container.service) + "}"));
-  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-    TRY(const auto alloc, call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + id));
-    if (alloc.task_states.unpack()[container.service].started_at != container.task.started_at) return true;
-    if (alloc.terminal())
-      return core::Error{core::Errc::rejected,
-                         std::string(kFailing) + ": " + container.service + " has stopped"};
-    return false;
-  });
+  return delete_volumes(call, volumes, call.has("dry-run"));
 }
 
 }  // namespace
@@ -160,7 +107,7 @@ core::Result<int> down(Call& call) {
   const bool runs = stack.job && !stack.job->stop, dry = call.has("dry-run");
   if (!call.words.empty()) {
     const auto used = stack.job ? volume_sources(*stack.job) : Names();
-    std::erase_if(volumes, [&](const ProjectVolume& volume) { return !used.contains(volume.name); });
+    std::erase_if(volumes, [&](const ProjectVolume& volume) { return !is_among(volume, used); });
     if (stack.job)
       if (auto rest = without_services(*stack.job, {call.words.begin(), call.words.end()});
           !rest.groups.empty())
@@ -175,7 +122,7 @@ core::Result<int> down(Call& call) {
   }
   if (runs) call.say((dry ? "==> Would stop project " : "==> Stopping project ") + core::quoted(stack.name));
   if (stack.job && !dry) TRY(stop_job(call, stack.name));
-  const int code = delete_volumes(call, volumes);
+  const int code = delete_volumes(call, volumes, call.has("dry-run"));
   if (dry) return code;
   if (call.has("volumes") && stack.job && code == 0 && !removal.keeps_job()) TRY(purge_job(call, stack.name));
   const bool keeps_data = !call.has("volumes") && stack.job && !volume_sources(*stack.job).empty();
@@ -186,32 +133,15 @@ core::Result<int> down(Call& call) {
   return code;
 }
 
-core::Result<int> restart(Call& call) {
-  TRY(const auto stack, find_stack(call));
-  TRY(check_services(stack, call.words));
-  if (!stack.job || stack.job->stop)
-    return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
-           0;
-  TRY(const auto containers, containers_of(call, stack.name));
-  Names ended;  // groups
-  for (const auto& service : restart_order(call, stack))
-    for (const auto& container : containers) {
-      if (container.service != service || container.alloc.server_terminal()) continue;
-      call.say("==> Restarting " + service + "-" + std::to_string(container.number));
-      if (container.state() == Container::State::running)
-        TRY(restart_container(call, container));
-      else
-        ended.insert(container.alloc.task_group);
-    }
-  if (ended.empty()) return 0;
-  // Only a new version of the job starts a container that does not run.
-  ReadJob file;
-  file.job = *stack.job;
-  for (auto& group : file.job.groups)
-    if (ended.contains(group.name)) core::compose::mark_recreated(group);
-  TRY(const auto reply, submit(call, file, stack.job->job_modify_index));
-  TRY(const auto evaluation, call.evaluation("Error submitting job", reply));
-  return monitor(call.context, call.api, evaluation, {.deployment = false});
+core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services) {
+  if (!stack.files)
+    return core::invalid("Finding the anonymous volumes needs the Compose file; name it with -f");
+  if (services.empty()) return 0;
+  const core::compose::VolumeRemoval removal(stack.name, &*stack.files, nullptr,
+                                             {services.begin(), services.end()});
+  TRY(auto volumes, own_volumes(call, stack));
+  std::erase_if(volumes, [&](const ProjectVolume& volume) { return !removal.is_anonymous(volume.name); });
+  return delete_volumes(call, volumes, false);
 }
 
 }  // namespace cli::compose

@@ -4,6 +4,7 @@
 
 #include "cli/common/progress.h"
 #include "cli/compose/up.h"
+#include "cli/project/images.h"
 #include "core/base/text/integer.h"
 #include "core/base/version.h"
 
@@ -21,6 +22,29 @@ core::Result<int> build_services(Call& call) {
   TRY(project::provide_images(
       call, read, {.pull = call.has("pull"), .quiet = call.has("quiet"), .no_cache = call.has("no-cache")}));
   return 0;
+}
+
+core::Result<int> pull_images(Call& call) {
+  TRY(auto options, read_options(call));
+  options.services = call.words;
+  options.keep = call.has("include-deps") ? Keep::named_and_needed : Keep::named;
+  TRY(const auto read, core::compose::read_project(options, project::LocalFiles()));
+  TRY(const auto registered, registered_job(call, read.name));
+  project::Pinning pinning(call, read, registered, {.quiet = call.has("quiet")});
+  TRY(const auto draft, pinning.translate());
+  int code = 0;
+  for (const auto& service : read.root["services"].children) {
+    const auto& policy = service["pull_policy"].text;
+    const bool skipped = policy == "never" ||
+                         (!service["build"].is_null() && (policy != "always" || service["image"].is_null()));
+    const auto pulled = skipped ? core::ok_status() : pinning.pull(draft, service.key);
+    if (!pulled.ok()) call.err(pulled.error().detail);
+    if (!pulled.ok() && !call.has("ignore-pull-failures")) code = 1;
+    if (pulled.ok() && !call.has("quiet"))
+      call.out(" Service " + service.key + (skipped ? "  Skipped" : "  Pulled"));
+  }
+  TRY(pinning.store());
+  return code;
 }
 
 core::Result<int> scale_services(Call& call) {
@@ -81,6 +105,11 @@ Commands further_commands() {
                             flag("with-dependencies", "Also build what the named services depend on.")}),
         "A service gets its new image at its next 'compose up'."},
        build_services},
+      {{"compose images",
+        "Lists the images of a project's containers",
+        {"[service...]"},
+        with_project_flags({flag("quiet", "Short: -q. Print only their digests.")})},
+       list_images},
       {{"compose ls",
         "Lists the Compose projects of a namespace",
         {},
@@ -94,6 +123,15 @@ Commands further_commands() {
         with_project_flags({number("index", "The container's number, from 1. Default: the first that runs."),
                             option("protocol", "name", "tcp (the default) or udp.")})},
        port},
+      {{"compose pull",
+        "Looks up the tags of a project's images again",
+        {"[service...]"},
+        with_project_flags({flag("ignore-pull-failures", "End with 0 even if an image cannot be pulled."),
+                            flag("ignore-buildable", "Skip the services with `build`, as without this flag."),
+                            flag("include-deps", "Also pull for the services that these depend on."),
+                            flag("quiet", "Short: -q. Print only errors.")}),
+        "A node pulls each image. A service gets it at its next 'compose up'."},
+       pull_images},
       {{"compose scale",
         "Sets the number of containers of services",
         {"service=n..."},

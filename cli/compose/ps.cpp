@@ -8,6 +8,7 @@
 #include "cli/compose/commands.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/compose/job/images.h"
 #include "core/template/template.h"
 
 namespace cli::compose {
@@ -32,6 +33,7 @@ struct Listed {
   std::string id, name, image, project, service, state, health, status, ports, node;
   std::int64_t exit_code = 0;
   std::vector<Publisher> publishers;
+  std::string digest = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Listed::id);
@@ -47,6 +49,7 @@ struct Listed {
     visit("Ports", &Listed::ports);
     visit("Publishers", &Listed::publishers);
     visit("Node", &Listed::node);
+    visit("ImageDigest", &Listed::digest);
   }
 };
 
@@ -133,6 +136,12 @@ core::Result<Listed> describe(const Call& call, const std::string& project, cons
       if (task.name != container.service) continue;
       if (const auto config = core::from_json<ImageOption>(core::to_json(task.config)); config.ok())
         out.image = config->image;
+      if (const auto image = core::compose::recorded_image(task);
+          image && out.image == image->name + "@" + image->digest)
+        out.image = image->name;
+      out.digest = task.pushed_image.empty()
+                       ? core::compose::recorded_image(task).value_or(core::compose::ServiceImage()).digest
+                       : task.pushed_image;
       if (container.state() == Container::State::running) out.health = health_word(task, alloc);
     }
   if ((container.service == alloc.task_group || alloc.job_id.text != project) &&
@@ -224,7 +233,7 @@ core::Result<int> ps(Call& call) {
   if (stack.job) jobs.insert(jobs.begin(), stack.name);
   std::vector<Listed> all;
   for (const auto& job : jobs) {
-    TRY(const auto containers, containers_of(call, job));
+    TRY(const auto containers, containers_of(call, job, job == stack.name ? &*stack.job : nullptr));
     for (const auto& container : containers) {
       if (!states.contains(std::string(kStateWords[static_cast<std::size_t>(container.state())])) ||
           (!call.words.empty() && std::count(call.words.begin(), call.words.end(), container.service) == 0))
@@ -253,6 +262,23 @@ core::Result<int> ps(Call& call) {
   return 0;
 }
 
+core::Result<int> list_images(Call& call) {
+  TRY(const auto stack, find_stack(call));
+  TRY(check_services(stack, call.words));
+  TRY(const auto containers,
+      stack.job ? containers_of(call, stack.name, &*stack.job) : std::vector<Container>());
+  std::vector<Row> rows{{"CONTAINER", "IMAGE", "DIGEST"}};
+  Names printed{""};
+  for (const auto& container : containers) {
+    if (!call.words.empty() && std::ranges::count(call.words, container.service) == 0) continue;
+    TRY(const auto one, describe(call, stack.name, container));
+    rows.push_back({one.name, one.image, one.digest});
+    if (call.has("quiet") && printed.insert(one.digest).second) call.out(one.digest);
+  }
+  if (!call.has("quiet")) call.out(call.table(std::move(rows)));
+  return 0;
+}
+
 core::Result<int> port(Call& call) {
   const auto wanted = core::parse_integer<std::uint16_t>(call.word(1));
   if (!wanted) return call.misused(core::quoted(call.word(1)) + " is not a port number");
@@ -277,7 +303,7 @@ core::Result<int> list_projects(Call& call) {
     if (id.find_first_of("./") != std::string::npos) continue;
     TRY(const auto job, registered_job(call, id));
     if (!job || job->stop || !is_from_compose(*job)) continue;
-    TRY(const auto containers, containers_of(call, id));
+    TRY(const auto containers, containers_of(call, id, &*job));
     std::map<std::string_view, int> counts;
     for (const auto& one : containers)
       if (call.has("all") || one.state() != Container::State::exited)

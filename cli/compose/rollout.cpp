@@ -1,52 +1,19 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <algorithm>
 
-#include "cli/common/attachments.h"
-#include "cli/common/deployment_text.h"
 #include "cli/common/monitor.h"
-#include "cli/common/progress.h"
+#include "cli/compose/follower.h"
 #include "cli/compose/up.h"
 #include "cli/job/plan_text.h"
 #include "cli/job/run_wait.h"
+#include "cli/project/images.h"
 #include "core/compose/job/update.h"
-#include "core/model/alloc/task_end.h"
 
 namespace cli::compose {
 namespace {
 
-using core::model::Deployment;
-using core::model::Job;
-
-struct Planned {
-  std::optional<core::model::JobDiff> diff;
-  std::map<std::string, core::model::AllocMetric> failed;
-  std::map<std::string, std::vector<std::string>> remedies;
-  core::Index job_modify_index;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Diff", &Planned::diff);
-    visit("FailedTGAllocs", &Planned::failed);
-    visit("Remedies", &Planned::remedies);
-    visit("JobModifyIndex", &Planned::job_modify_index);
-  }
-};
-
-core::json::Writer request_for(const ReadJob& file) {
-  core::json::Writer w;
-  w.begin_object();
-  w.key("Job");
-  w.raw(core::model::job_to_api(file.job));
-  write_attachments(w, file.attached);
-  return w;
-}
-
-core::Result<Reply> plan_of(const Call& call, const ReadJob& file) {
-  auto w = request_for(file);
-  w.key("Diff");
-  w.boolean(true);
-  w.end_object();
-  return call.put("Error during plan", "/v1/job/" + path_id(file.job.id.text) + "/plan", w.take());
-}
+using project::plan_of;
+using project::Planned;
 
 // A lack of room may pass, also through the update itself. A node that does not suit will not.
 core::Status refuse_unplaceable(const core::compose::Project& project, const Planned& plan) {
@@ -67,154 +34,148 @@ core::Status refuse_unplaceable(const core::compose::Project& project, const Pla
   return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
 }
 
-// Follows a version of the job until it runs.
-class Follower {
+// The job that a command makes of one registered version.
+class Proposal {
  public:
-  Follower(const Call& call, const std::string& job, const Rollout& how)
-      : call_(call), job_(job), how_(how) {}
+  Proposal(Call& call, const Rollout& how) : call_(call), how_(how) {}
 
-  core::Result<int> follow(const std::string& evaluation) const {
-    const bool by_itself = how_.until_started || how_.deadline;
-    int code = 0;
-    if (!evaluation.empty()) code = monitor(call_.context, call_.api, evaluation, {.deployment = !by_itself});
-    if (code != 0) return code;
-    if (by_itself) TRY(poll_progress(kPollInterval, [this] { return has_arrived(); }));
-    TRY(const auto deployment, current_deployment());
-    if (!deployment || deployment->status == core::model::DeploymentStatus::successful) return 0;
-    if (deployment->active() && how_.until_started) return 0;
-    return follow_deployment(call_.context, call_.api, deployment->id.text, false);
+  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files) {
+    TRY(project_, core::compose::read_project(options, files));
+    update_.services = selected_ = project::selected_services(project_);
+    if (selected_.empty())
+      return core::invalid("no service selected: the project has none, or none of their profiles is active");
+    // As under Docker Compose, the dependencies of the named services keep their containers.
+    if (how_.recreate)
+      update_.recreated =
+          options.services.empty() ? selected_ : Names(options.services.begin(), options.services.end());
+    update_.remove_orphans = how_.remove_orphans;
+    TRY(registered_, registered_job(call_, project_.name));
+    if (registered_ && !registered_->stop) {
+      if (!is_from_compose(*registered_)) return foreign_job(project_.name);
+      TRY(running_, progress_of(call_, *registered_));
+    }
+    // The job is one, so it has to be made with the services that run and were not selected.
+    options.services.assign(selected_.begin(), selected_.end());
+    for (const auto& name : running_ ? services_of(running_->job) : Names()) {
+      if (project_.inactive.find(name) != nullptr) options.services.push_back(name);
+      if (how_.keep_running) update_.services.erase(name);
+    }
+    if (options.services.size() > selected_.size()) {
+      options.keep = core::compose::ReadOptions::Keep::named;
+      TRY(project_, core::compose::read_project(options, files));
+    }
+    pinning_.emplace(call_, project_, registered_,
+                     project::Pinning::Options{how_.dry_run, how_.asks, how_.quiet_pull});
+    return translate();
   }
 
-  core::Index version;  // the job's modify index
+  core::Status build() {
+    auto builds = how_.builds;
+    builds.services.assign(update_.services.begin(), update_.services.end());
+    // A push changes what an image's name means, so refusals come first.
+    if (std::ranges::any_of(project_.root["services"].children,
+                            [](const auto& service) { return !service["build"].is_null(); }))
+      TRY(check());
+    return builds.services.empty() ? core::ok_status() : project::provide_images(call_, project_, builds);
+  }
+
+  core::Status pin() {
+    TRY(pinning_->settle(next_, update_.services));
+    return translate();
+  }
+
+  // Prints those that are not in `said`, and adds them.
+  void warn(Names& said) const {
+    for (const auto& warning : next_.warnings)
+      if (said.insert(warning).second) print_warnings(call_, {warning});
+  }
+
+  // Stops the services for that. Returns the exit code.
+  core::Result<int> renew_volumes() const {
+    TRY(check());
+    TRY(project::check_seeds(call_, file()));
+    if (running_) TRY(stop_services(call_, running_->job, update_.recreated));
+    return delete_anonymous_volumes(call_, {project_.name, project_, registered_}, update_.recreated);
+  }
+
+  // Unset: the job is no longer at the version that was read.
+  core::Result<std::optional<RolledOut>> carry_out() {
+    RolledOut out{.project = project_.name, .services = selected_, .index = {}};
+    TRY(project::check_seeds(call_, file()));
+    TRY(auto answer, plan_of(call_, file()));
+    TRY(const auto plan, call_.shown<Planned>("Error during plan", answer.body.root()));
+    if (plan.job_modify_index != base()) return std::optional<RolledOut>();
+    std::string evaluation;
+    if (running_ && plan.diff && plan.diff->type == core::model::DiffType::none) {
+      call_.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
+      if (!plan.failed.empty() && !how_.dry_run) {
+        call_.err("Some containers are still not placed; see 'nomad why " + out.project + "'");
+        out.code = 2;
+      }
+    } else {
+      if (running_ && keep_ended(*running_, selected_, next_.job)) {
+        TRY(answer, plan_of(call_, file()));
+      }
+      if (!how_.is_brief(call_)) TRY(show_plan(answer));
+      TRY(refuse_unplaceable(project_, plan));
+      if (how_.dry_run) return std::optional(out);
+      const auto submitted = register_job(out.index);
+      if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
+      TRY(evaluation, submitted);
+    }
+    if (how_.dry_run || out.code != 0) return std::optional(out);
+    if (const auto stored = pinning_->store(); !stored.ok() && !evaluation.empty())
+      print_warnings(call_, {stored.error().detail + ". After 'down', the tags may be looked up again"});
+    TRY(out.code, follow_services(call_, out.project, selected_, how_, evaluation));
+    return std::optional(out);
+  }
 
  private:
-  core::Result<std::optional<Deployment>> current_deployment() const {
-    TRY(auto all,
-        call_.newest<Deployment>("Error querying deployments", "/v1/job/" + path_id(job_) + "/deployments"));
-    for (auto& deployment : all)
-      if (deployment.job_spec_modify_index == version) return std::optional(std::move(deployment));
-    return std::optional<Deployment>();
+  core::Index base() const { return registered_ ? registered_->job_modify_index : core::Index(); }
+  ReadJob file() const { return project::as_job_file(call_, next_); }
+  core::Status check() const { return check_placement(call_, project_, file()); }
+
+  core::Status translate() {
+    TRY(next_, pinning_->translate());
+    if (!running_) return core::ok_status();
+    TRY(merge_update(running_->job, update_, next_));
+    start_groups(*running_, selected_, next_.job);
+    return core::ok_status();
   }
 
-  core::Result<bool> has_arrived() const {
-    TRY(const auto deployment, current_deployment());
-    if (deployment && !deployment->active()) return true;
-    if (how_.deadline && call_.context.now() > *how_.deadline)
-      return core::Error{
-          core::Errc::timeout,
-          "The services are not healthy after -wait-timeout. The deployment goes on; see 'nomad why " + job_ +
-              "'"};
-    if (deployment && !how_.until_started) return false;
-    TRY(const auto containers, containers_of(call_, job_));
-    bool started = !deployment ||
-                   std::all_of(deployment->groups.begin(), deployment->groups.end(), [](const auto& group) {
-                     return group.second.placed_allocs >= group.second.desired_total;
-                   });
-    for (const auto& container : containers) {
-      if (container.has_started() || container.alloc.server_terminal()) continue;
-      if (container.alloc.modify_index >= version && (container.task.restarts > 0 || container.task.failed))
-        return core::Error{core::Errc::rejected,
-                           "Service " + core::quoted(container.service) +
-                               " does not start: " + core::model::end_of(container.task) +
-                               "\nThe cluster keeps trying; see 'nomad why " + job_ + "'"};
-      started = started && container.alloc.client_terminal();
-    }
-    return started;
-  }
-
-  const Call& call_;
-  const std::string& job_;
-  const Rollout& how_;
-};
-
-Names selected_services(const core::compose::Project& project) {
-  Names out;
-  for (const auto& service : project.root["services"].children) out.insert(service.key);
-  return out;
-}
-
-// The job that a command would make of one registered version.
-struct Proposal {
-  core::compose::Project project;
-  Names selected = {}, updated = {};
-  ReadJob file = {};
-  core::Index base = {};  // the modify index of that version
-  bool runs = false;
-};
-
-core::Result<Proposal> propose(const Call& call, core::compose::ReadOptions options,
-                               const project::LocalFiles& files, const Rollout& how) {
-  TRY(auto read, core::compose::read_project(options, files));
-  Proposal out{std::move(read)};
-  out.updated = out.selected = selected_services(out.project);
-  if (out.selected.empty())
-    return core::invalid("no service selected: the project has none, or none of their profiles is active");
-  TRY(const auto registered, registered_job(call, out.project.name));
-  if (registered) out.base = registered->job_modify_index;
-  out.runs = registered && !registered->stop;
-  if (out.runs && !is_from_compose(*registered)) return foreign_job(out.project.name);
-
-  // The job is one, so it has to be made with the services that run and were not selected.
-  options.services.assign(out.selected.begin(), out.selected.end());
-  for (const auto& name : out.runs ? services_of(*registered) : Names()) {
-    if (out.project.inactive.find(name) != nullptr) options.services.push_back(name);
-    if (how.keep_running) out.updated.erase(name);
-  }
-  if (options.services.size() > out.selected.size()) {
-    options.keep = core::compose::ReadOptions::Keep::named;
-    TRY(out.project, core::compose::read_project(options, files));
-  }
-  TRY(auto translation, project::job_of(call, out.project, true));
-  if (out.runs)
-    TRY(core::compose::merge_update(*registered, {out.updated, how.recreate, how.remove_orphans},
-                                    translation));
-  out.file = project::as_job_file(call, std::move(translation));
-  return out;
-}
-
-// Unset: the job is no longer at the proposal's base.
-core::Result<std::optional<RolledOut>> carry_out(const Call& call, const Proposal& proposal,
-                                                 const Rollout& how) {
-  std::optional<RolledOut> overtaken;
-  RolledOut out{.project = proposal.project.name, .services = proposal.selected, .index = {}};
-  TRY(const auto answer, plan_of(call, proposal.file));
-  TRY(const auto plan, call.shown<Planned>("Error during plan", answer.body.root()));
-  if (plan.job_modify_index != proposal.base) return overtaken;
-  Follower follower(call, out.project, how);
-  std::string evaluation;
-  if (proposal.runs && plan.diff && plan.diff->type == core::model::DiffType::none) {
-    call.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
-    follower.version = plan.job_modify_index;
-    if (how.dry_run) return std::optional(out);
-    if (!plan.failed.empty()) {
-      call.err("Some containers are still not placed; see 'nomad why " + out.project + "'");
-      out.code = 2;
-      return std::optional(out);
-    }
-  } else {
-    call.say("==> Plan for project " + core::quoted(out.project));
+  core::Status show_plan(const Reply& answer) const {
+    call_.say("==> Plan for project " + core::quoted(project_.name));
     TRY(auto changes, diff_text(answer.body.root().find("Diff").value, false));
-    print_coloured(call, changes.trim().add("\n\n"));
-    TRY(refuse_unplaceable(proposal.project, plan));
-    if (how.dry_run) return std::optional(out);
-    auto submitted = submit(call, proposal.file, proposal.base);
-    if (!submitted.ok())
-      if (const auto now = registered_job(call, out.project);
-          now.ok() && *now && (*now)->job_modify_index != proposal.base)
-        return overtaken;
-    TRY(const auto reply, std::move(submitted));
+    print_coloured(call_, changes.trim().add("\n\n"));
+    return core::ok_status();
+  }
+
+  bool is_overtaken() const {
+    const auto now = registered_job(call_, project_.name);
+    return now.ok() && *now && (*now)->job_modify_index != base();
+  }
+
+  // Returns the evaluation.
+  core::Result<std::string> register_job(core::Index& version) const {
+    TRY(const auto reply, submit(call_, file(), base()));
     if (const auto found = reply.body.root().find("Warnings");
         found.present && found.value.kind() == core::json::Kind::string && !found.value.string().empty())
-      call.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call.context.columns));
-    TRY(const auto registration, call.shown<Registration>("Error submitting job", reply.body.root()));
-    TRY(evaluation, call.evaluation("Error submitting job", reply));
-    follower.version = out.index = registration.version;
+      call_.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call_.context.columns));
+    TRY(const auto registration, call_.shown<Registration>("Error submitting job", reply.body.root()));
+    version = registration.version;
+    return call_.evaluation("Error submitting job", reply);
   }
-  TRY(out.code, follower.follow(evaluation));
-  if (out.code == 1 && evaluation.empty())
-    call.err("To try this version again: nomad compose up --force-recreate");
-  return std::optional(out);
-}
+
+  Call& call_;
+  const Rollout& how_;
+  core::compose::Project project_;
+  Names selected_;
+  core::compose::Update update_;
+  std::optional<core::model::Job> registered_;
+  std::optional<core::compose::Progress> running_;
+  std::optional<project::Pinning> pinning_;
+  core::compose::Translation next_;
+};
 
 }  // namespace
 
@@ -224,36 +185,26 @@ core::Status check_placement(const Call& call, const core::compose::Project& pro
   return refuse_unplaceable(project, plan);
 }
 
-core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected) {
-  auto w = request_for(file);
-  if (!file.submission.source.empty() && file.submission.size() <= core::limits::kSubmissionBytesMax) {
-    w.key("Submission");
-    core::encode(w, file.submission);
-  }
-  w.key("EnforceIndex");
-  w.boolean(true);
-  w.key("JobModifyIndex");
-  w.uint64(expected.value);
-  w.end_object();
-  return call.put("Error submitting job", "/v1/jobs", w.take());
-}
-
 core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
                                  const project::LocalFiles& files, Rollout how) {
   constexpr int kTries = 5;
-  TRY(auto proposal, propose(call, options, files, how));
-  print_warnings(call, proposal.file.warnings);
-  how.builds.services.assign(proposal.updated.begin(), proposal.updated.end());
-  // A push changes what an image's name means, so refusals come first.
-  if (std::ranges::any_of(proposal.project.root["services"].children,
-                          [](const auto& service) { return !service["build"].is_null(); }))
-    TRY(check_placement(call, proposal.project, proposal.file));
-  if (!proposal.updated.empty()) TRY(project::provide_images(call, proposal.project, how.builds));
+  Names said;
   for (int tries = 0; tries < kTries; ++tries) {
-    TRY(auto done, carry_out(call, proposal, how));
+    Proposal proposal(call, how);
+    TRY(proposal.read(options, files));
+    if (tries == 0) TRY(proposal.build());
+    TRY(proposal.pin());
+    proposal.warn(said);
+    if (!how.dry_run && std::exchange(how.renew_volumes, false)) {
+      TRY(const int code, proposal.renew_volumes());
+      if (code != 0)
+        return core::Error{core::Errc::conflict,
+                           "The services are stopped; 'nomad compose start' starts them."};
+      continue;
+    }
+    TRY(auto done, proposal.carry_out());
     if (done) return std::move(*done);
     call.say("==> The project has changed meanwhile; planning again");
-    TRY(proposal, propose(call, options, files, how));
   }
   return core::Error{core::Errc::conflict, "Others keep changing the project. Try again."};
 }

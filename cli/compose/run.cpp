@@ -12,7 +12,9 @@
 #include "cli/common/alloc_files.h"
 #include "cli/common/job_health.h"
 #include "cli/common/progress.h"
+#include "cli/compose/follower.h"
 #include "cli/compose/up.h"
+#include "cli/project/images.h"
 #include "core/base/rng.h"
 #include "core/base/text/integer.h"
 #include "core/compose/read/scalars.h"
@@ -119,23 +121,6 @@ HeldCommand hold_container(Node& service) {
   service.set_text("stop_signal", "SIGKILL");
   return out;
 }
-
-// Sends progress to stderr, so that stdout has only the command's output.
-class ProgressUi final : public Ui {
- public:
-  ProgressUi(Ui& ui, bool quiet) : ui_(ui), quiet_(quiet) {}
-  void out(std::string_view line) override {
-    if (!quiet_) ui_.err(line);
-  }
-  void err(std::string_view line) override { ui_.err(line); }
-  std::optional<std::string> ask(std::string_view question) override { return ui_.ask(question); }
-  bool raw(std::string_view bytes) override { return quiet_ || ui_.raw_err(bytes); }
-  bool raw_err(std::string_view bytes) override { return ui_.raw_err(bytes); }
-
- private:
-  Ui& ui_;
-  bool quiet_;
-};
 
 // Starts those that do not run yet. Returns the exit code.
 core::Result<int> start_dependencies(const Call& call, core::compose::ReadOptions options,
@@ -307,21 +292,28 @@ core::Result<int> run(Call& call) {
       (driver.empty() || driver == "none" || driver == "json-file" || driver == "local"))
     service.take("logging");
   const auto id = one_off_id(call, read.name);
-  TRY(auto translation,
-      project::job_of(call, read, true, core::compose::OneOff{call.word(0), id, call.has("use-aliases")}));
-  const auto file = project::as_job_file(call, std::move(translation));
-  print_warnings(call, file.warnings);
+  core::compose::OneOff one_off{call.word(0), id, call.has("use-aliases"), core::compose::local_paths(read)};
+  for (const auto& path : core::compose::local_paths(written)) one_off.own_paths.erase(path);
+  TRY(const auto registered, registered_job(call, read.name));
+  project::Pinning pinning(call, read, registered,
+                           {.quiet = call.has("quiet") || call.has("quiet-pull"), .one_off = one_off});
+  TRY(const auto draft, pinning.translate());
+  print_warnings(call, draft.warnings);
   for (const auto& mount : call.all("volume"))
     if (mount.starts_with('.') && !mount.ends_with(":ro"))
       print_warnings(call, {"-v " + mount +
                             ": what the command writes there does not come back to this machine; redirect "
                             "its output instead"});
-  TRY(check_placement(call, read, file));
+  TRY(check_placement(call, read, project::as_job_file(call, draft)));
   TRY(project::provide_images(call, read, builds));
   if (!call.has("no-deps")) {
     TRY(const int code, start_dependencies(call, options, files, builds));
     if (code != 0) return code;
   }
+  TRY(pinning.settle(draft, {call.word(0)}));
+  TRY(auto translation, pinning.translate());
+  const auto file = project::as_job_file(call, std::move(translation));
+  TRY(project::check_seeds(call, file));
   note_interruptions();
   TRY(submit(call, file, {}));
   if (call.has("detach")) {

@@ -37,14 +37,6 @@ Names services_of(const core::model::Job& job) {
   return out;
 }
 
-core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id) {
-  const auto reply = call.get("Error querying job", "/v1/job/" + path_id(id));
-  if (!reply.ok() && reply.error().code == core::Errc::not_found) return std::optional<core::model::Job>();
-  if (!reply.ok()) return reply.error();
-  TRY(auto job, core::model::job_from_api(reply->body.root()));
-  return std::optional(std::move(job));
-}
-
 core::Error foreign_job(const std::string& name) {
   return {core::Errc::conflict,
           "The job " + core::quoted(name) +
@@ -116,7 +108,8 @@ std::optional<int> Container::exit_code() const {
   return std::nullopt;
 }
 
-core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job) {
+core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job,
+                                                   const core::model::Job* registered) {
   TRY(auto allocs, allocations_of(call, job));
   std::sort(allocs.begin(), allocs.end(),
             [](const auto& a, const auto& b) { return a.create_index > b.create_index; });
@@ -124,7 +117,12 @@ core::Result<std::vector<Container>> containers_of(const Call& call, const std::
   Names newer;
   for (const auto& alloc : allocs) {
     const bool superseded = !newer.insert(alloc.name).second;
-    if (alloc.client_terminal() && (superseded || alloc.server_terminal())) continue;
+    const auto* group =
+        registered == nullptr || registered->stop ? nullptr : registered->group(alloc.task_group);
+    const bool stopped = group != nullptr && number_in(alloc.name) <= core::compose::stopped_count(*group);
+    if (alloc.client_terminal() &&
+        (superseded || (alloc.server_terminal() && !stopped) || (registered != nullptr && group == nullptr)))
+      continue;
     auto states = alloc.task_states.unpack();
     if (states.empty()) states[alloc.task_group];  // its node has not reported yet
     for (auto& [name, state] : states) out.push_back({alloc, name, number_in(alloc.name), std::move(state)});
@@ -148,6 +146,45 @@ core::Result<Container> running_container(const Call& call, const Stack& stack) 
   return core::Error{core::Errc::not_found,
                      "service " + core::quoted(call.word(0)) + " is not running" +
                          (call.has("index") ? " a container with the number " + call.text("index") : "")};
+}
+
+core::Result<core::compose::Progress> progress_of(const Call& call, core::model::Job job) {
+  core::compose::Progress out{std::move(job)};
+  TRY(auto deployments,
+      call.newest<core::model::Deployment>("Error querying deployments",
+                                           "/v1/job/" + path_id(out.job.id.text) + "/deployments"));
+  const auto own = std::ranges::find(deployments, out.job.job_modify_index,
+                                     &core::model::Deployment::job_spec_modify_index);
+  if (own != deployments.end()) out.deployment = std::move(*own);
+  TRY(out.allocs, allocations_of(call, out.job.id.text));
+  return out;
+}
+
+core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
+                                        const Names& services, core::model::Job next) {
+  keep_ended(now, services, next);
+  ReadJob file;
+  file.job = std::move(next);
+  TRY(const auto reply, submit(call, file, now.job.job_modify_index));
+  return call.evaluation("Error submitting job", reply);
+}
+
+core::Status await_end(const Call& call, const std::string& project, const Names& services) {
+  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+    TRY(const auto containers, containers_of(call, project));
+    return std::ranges::none_of(containers, [&](const Container& container) {
+      return services.contains(container.service) && !container.alloc.client_terminal() &&
+             container.alloc.client_status != core::model::ClientStatus::unknown;
+    });
+  });
+}
+
+core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services) {
+  auto next = job;
+  TRY(core::compose::stop_groups(services, next));
+  TRY(const auto now, progress_of(call, job));
+  if (core::to_json(next) != core::to_json(job)) TRY(submit_change(call, now, services, std::move(next)));
+  return await_end(call, job.id.text, services);
 }
 
 core::Status stop_job(const Call& call, const std::string& id) {

@@ -5,6 +5,8 @@
 #include <set>
 
 #include "cli/call.h"
+#include "cli/project/requests.h"
+#include "core/compose/job/stopping.h"
 #include "core/compose/read/project.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/compose_project.h"
@@ -13,8 +15,9 @@ namespace cli::compose {
 
 using Names = std::set<std::string>;
 
-// Nothing if there is no such job. Its texts are as stored, so that it can be submitted again.
-core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
+using project::registered_job;
+using project::submit;
+
 Names services_of(const core::model::Job& job);
 // The error for a job that has the project's name, and was not made of a Compose file.
 core::Error foreign_job(const std::string& name);
@@ -50,11 +53,25 @@ struct Container {
 };
 // The number of the containers of an allocation: 3 for the name "shop.web[2]".
 std::int64_t number_in(std::string_view name);
-// Sorted by service and number. Without the allocations that others have replaced.
-core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job);
+// Sorted by service and number. Without the allocations that others have replaced or that were stopped,
+// except those of the stopped services of `registered`.
+core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job,
+                                                   const core::model::Job* registered = nullptr);
 
 // Of the service that the command's first word names; with -index, that one.
 core::Result<Container> running_container(const Call& call, const Stack& stack);
+// REQUIRES: the job is as it is registered.
+core::Result<core::compose::Progress> progress_of(const Call& call, core::model::Job job);
+// Registers a change of these services, and leaves the others as they are, also those that have ended.
+// Returns the evaluation.
+core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
+                                        const Names& services, core::model::Job next);
+// Waits until their containers have ended, but for those on nodes that are down.
+core::Status await_end(const Call& call, const std::string& project, const Names& services);
+// Does both, unless they are stopped already.
+core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);
+// down.cpp: moves their anonymous volumes and those of their images to the trash. Returns the exit code.
+core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services);
 // Stops the job, and waits until its containers have ended, but for those on nodes that are down.
 core::Status stop_job(const Call& call, const std::string& id);
 core::Status purge_job(const Call& call, const std::string& id);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/compose/up.h"
 
+#include <unistd.h>
 #include <algorithm>
 
 #include "cli/common/job_urls.h"
@@ -110,8 +111,9 @@ void set_scale(core::compose::ReadOptions& options, const std::string& service, 
 
 core::Result<int> up(Call& call) {
   using Keep = core::compose::ReadOptions::Keep;
-  if (call.has("force-recreate") && call.has("no-recreate"))
-    return call.misused("-force-recreate and -no-recreate cannot be used together");
+  for (const std::string flag : {"force-recreate", "renew-anon-volumes"})
+    if (call.has(flag) && call.has("no-recreate"))
+      return call.misused("-" + flag + " and -no-recreate cannot be used together");
   if (attaches(call) && (call.has("detach") || call.has("wait")))
     return call.misused("-detach and -wait cannot be used with the flags that follow the output");
   const project::LocalFiles files;
@@ -123,7 +125,11 @@ core::Result<int> up(Call& call) {
   Rollout how;
   TRY(how.builds, read_build_flags(call, options, files));
   how.keep_running = call.has("no-recreate");
-  how.recreate = call.has("force-recreate");
+  how.renew_volumes = call.has("renew-anon-volumes");
+  how.recreate = call.has("force-recreate") || how.renew_volumes;
+  how.asks = !call.has("yes") && call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0;
+  how.quiet_pull = call.has("quiet-pull");
+  how.verbose = call.has("verbose");
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
   how.dry_run = call.has("dry-run");
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;

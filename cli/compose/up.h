@@ -15,6 +15,12 @@ struct Rollout {
   bool dry_run = false;
   bool until_started = false;  // and not until healthy
   std::optional<core::WallTime> deadline = {};
+  bool renew_volumes = false;  // the anonymous ones, and those of the images
+  bool asks = false;           // before files are lost
+  bool quiet_pull = false, verbose = false;
+
+  // Whether only a line for each service is printed.
+  bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }
 };
 
 struct RolledOut {
@@ -37,7 +43,5 @@ core::Result<project::Builds> read_build_flags(const Call& call, core::compose::
 void set_scale(core::compose::ReadOptions& options, const std::string& service, const std::string& count);
 // Plans the job. An error if it has a service that no node can run.
 core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file);
-// `expected`: the modify index of the registered job, or 0 if there is none.
-core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
 
 }  // namespace cli::compose

@@ -6,6 +6,7 @@
 
 #include "cli/image/push.h"
 #include "core/model/images/names.h"
+#include "core/model/images/user_api.h"
 
 namespace cli::image {
 namespace {
@@ -254,11 +255,12 @@ core::Result<std::string> build_and_push(Call& call, const Build& build) {
   return build.name;
 }
 
-core::Result<bool> is_pushed(const Call& call, const std::string& name) {
-  if (!core::model::pushed_name(name).ok()) return false;
-  const auto reply = call.get("Error querying image", "/v1/image", {{"name", name}});
-  if (reply.ok() || reply.error().code == core::Errc::not_found) return reply.ok();
-  return reply.error();
+core::Result<std::string> pushed_digest(const Call& call, const std::string& name) {
+  if (!core::model::pushed_name(name).ok()) return std::string();
+  const auto image =
+      call.read<core::model::ShownImage>("Error querying image", "/v1/image", {{"name", name}});
+  if (!image.ok() && image.error().code != core::Errc::not_found) return image.error();
+  return image.ok() ? image->digest : "";
 }
 
 }  // namespace cli::image

@@ -39,7 +39,7 @@ std::vector<BuildFault> check_build(const Call& call, const Build& build);
 // about the push to stderr. Returns the text for the task's `image`.
 core::Result<std::string> build_and_push(Call& call, const Build& build);
 
-// Whether the namespace of `call.api` has a pushed image of that name (for --no-build).
-core::Result<bool> is_pushed(const Call& call, const std::string& name);
+// Empty if the namespace of `call.api` has no pushed image of that name.
+core::Result<std::string> pushed_digest(const Call& call, const std::string& name);
 
 }  // namespace cli::image

@@ -9,6 +9,8 @@
 #include "cli/common/attachments.h"
 #include "cli/image/build.h"
 #include "cli/image/push.h"
+#include "cli/project/images.h"
+#include "cli/project/requests.h"
 #include "core/compose/read/print.h"
 #include "core/compose/read/scalars.h"
 
@@ -37,14 +39,6 @@ struct KnownNode {
   }
 };
 
-struct KnownVolume {
-  std::string name;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Name", &KnownVolume::name);
-  }
-};
-
 // What the token may not read stays unknown.
 core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
   auto nodes = call.read<std::vector<KnownNode>>("Error querying nodes", "/v1/nodes");
@@ -60,8 +54,10 @@ core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
       facts.nodes->push_back({node.name, std::move(node.attributes), std::move(node.meta), node.id});
     }
   }
-  if (const auto volumes = call.read<std::vector<KnownVolume>>("", "/v1/volumes", {{"type", "host"}});
-      volumes.ok()) {
+  // Volumes that are taken for absent could be replaced by empty ones.
+  const auto volumes = host_volumes(call);
+  if (!volumes.ok() && volumes.error().code != core::Errc::denied) return volumes.error();
+  if (volumes.ok()) {
     facts.volumes.emplace();
     for (const auto& volume : *volumes) facts.volumes->insert(volume.name);
   }
@@ -103,9 +99,8 @@ core::Status check_builds(const Call& call, const Project& project, const std::v
     const auto build = build_of(project, *service, builds);
     if (builds.what == Builds::Do::expect_pushed) {
       // A service with an `image` of its own may have it in a registry.
-      TRY(const bool pushed,
-          (*service)["image"].is_null() ? image::is_pushed(call, build.name) : core::Result<bool>(true));
-      if (!pushed)
+      TRY(const auto pushed, image::pushed_digest(call, build.name));
+      if (pushed.empty() && (*service)["image"].is_null())
         return core::compose::fault_at(
             written.place, path,
             "the cluster has no image " + build.name + "; leave out --no-build, or use 'nomad image push'");
@@ -123,6 +118,15 @@ core::Status check_builds(const Call& call, const Project& project, const std::v
     }
   }
   return refusals.empty() ? core::ok_status() : core::invalid(refusals);
+}
+
+core::Result<core::compose::Translation> whole_job(Call& call, const Project& project, Purpose purpose) {
+  TRY(const auto registered, registered_job(call, project.name));
+  Pinning pinning(call, project, registered, {.dry_run = purpose == Purpose::plan});
+  TRY(const auto draft, pinning.translate());
+  if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
+  TRY(pinning.settle(draft, selected_services(project)));
+  return pinning.translate();
 }
 
 }  // namespace
@@ -158,15 +162,23 @@ core::Result<core::compose::ReadOptions> process_options() {
   return out;
 }
 
+std::set<std::string> selected_services(const Project& project) {
+  std::set<std::string> out;
+  for (const auto& service : project.root["services"].children) out.insert(service.key);
+  return out;
+}
+
 std::string image_of(const Project& project, const Node& service) {
   return service["image"].text.empty() ? project.name + "-" + service.key : service["image"].text;
 }
 
 core::Result<core::compose::Translation> job_of(const Call& call, const Project& project, bool asks_cluster,
-                                                std::optional<core::compose::OneOff> one_off) {
+                                                std::optional<core::compose::OneOff> one_off,
+                                                core::compose::ProjectImages images) {
   core::compose::Facts facts;
   facts.ns = call.api.names_namespace() ? call.api.name_space() : call.text("namespace");
   facts.one_off = std::move(one_off);
+  facts.images = std::move(images);
   for (const auto& path : core::compose::local_paths(project)) {
     facts.paths.emplace(path, read_attachment(path));
     if (struct stat file{}; ::stat(path.c_str(), &file) == 0) facts.owners[path] = {file.st_uid, file.st_gid};
@@ -225,14 +237,16 @@ core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style sty
   files.remember(path == "-" ? path : core::compose::joined_path(options.working_directory, path),
                  std::move(*given.text));
   TRY(const auto project, core::compose::read_project(options, files));
-  TRY(auto translation, job_of(call, project, purpose != Purpose::check));
+  TRY(auto translation,
+      purpose == Purpose::check ? job_of(call, project, false) : whole_job(call, project, purpose));
   for (const char* ending : {".override.yml", ".override.yaml"}) {
     const auto other = std::filesystem::path(path).replace_extension().string() + ending;
     if (struct stat found{}; ::stat(other.c_str(), &found) == 0)
       translation.warnings.push_back(other + " is not read; `nomad compose up` reads it");
   }
-  if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
-  return as_job_file(call, std::move(translation));
+  auto file = as_job_file(call, std::move(translation));
+  if (purpose == Purpose::run) TRY(check_seeds(call, file));
+  return file;
 }
 
 }  // namespace cli::project

@@ -28,7 +28,8 @@ core::Result<core::compose::ReadOptions> process_options();
 // project's.
 core::Result<core::compose::Translation> job_of(const Call& call, const core::compose::Project& project,
                                                 bool asks_cluster,
-                                                std::optional<core::compose::OneOff> one_off = {});
+                                                std::optional<core::compose::OneOff> one_off = {},
+                                                core::compose::ProjectImages images = {});
 
 struct Builds {
   enum class Do : std::uint8_t {
@@ -42,9 +43,13 @@ struct Builds {
 // Builds and pushes the images of the services that have `build`. It checks all of them before it builds one.
 // Warnings are printed.
 core::Status provide_images(Call& call, const core::compose::Project& project, const Builds& builds);
+std::set<std::string> selected_services(const core::compose::Project& project);
 // The service's `image`, or the name that its build gets.
 std::string image_of(const core::compose::Project& project, const core::compose::Node& service);
 
+// Asks the nodes what the project's files would change in their volumes, and prints what is removed.
+// Errc::conflict: a file was changed on both sides.
+core::Status check_seeds(const Call& call, const ReadJob& file);
 // The job with the text that is stored with its version.
 ReadJob as_job_file(const Call& call, core::compose::Translation translation);
 

@@ -154,6 +154,16 @@ def pushed_images(results: Results) -> None:
     host.until('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
 
 
+def look_up(api: Member, node: Member, driver: str, image: str) -> Any:
+    asked = {'Image': image, 'Driver': driver, 'Refresh': True, 'NodeIDs': [one['ID'] for one in api.get('/v1/nodes') if one['Name'] == node.name]}
+
+    def result() -> Any:
+        status, answer = api.ask('/v1/images/lookup', asked)
+        assert status == 200, answer
+        return answer['Done'] and answer
+    return host.until('the lookup has ended', result)
+
+
 def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> None:
     basic = 'Basic ' + base64.b64encode(b'me:hush-hush').decode()
     guarded = Proxy(lambda asked: asked.headers['Authorization'] != basic and asked.answer(401, WWW_Authenticate='Basic realm="r"'))
@@ -161,7 +171,7 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     policies.start_podman_with(host.WORK / 'registries.conf')
     nodes.append((client(api, 2, 'podman', f'endpoint = "{policies.PODMAN}"'), 'podman'))
     for name in ('private', 'later'):
-        registry.push(name, [registry.base(), layer([entry(name)])])
+        registry.push(name, [registry.base(), layer([entry(name)])], Volumes={'/data': {}})
     code, said = api.command('registry', 'login', '-u', 'me', '-p', 'hush-hush', guarded.address)
     results.check(code == 0 and guarded.address in api.command('registry', 'list')[1], said)
     results.check(all(b'hush-hush' not in file.read_bytes() for file in (host.WORK / 's0').rglob('*') if file.is_file()),
@@ -169,6 +179,8 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     for node, driver in nodes:
         batch(api, f'login-{node.name}', 'echo fine', NO_NETWORK, on(node), image=f'{guarded.address}/private:1', driver=driver)
         results.equal(f'the pull on {node.name}', outcome(api, f'login-{node.name}'), 'fine')
+        found = look_up(api, node, driver, f'{guarded.address}/private:1')
+        results.check(found['Image']['Digest'] and found['Image']['Volumes'] == ['/data'], f'the lookup on {node.name}: {found}')
     for name in ('private', 'later'):
         submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{guarded.address}/{name}:1',
                               group=on(nodes[0][0]) + 'update { min_healthy_time = "1ms" }'))

@@ -29,7 +29,7 @@ constexpr const char* kAttachedContents = "contents";
 // Each file takes a page, and a task may mount an attachment in several places.
 constexpr const char* kAttachedOptions = "size=64m,mode=0700";
 
-bool is_mounted(const Attach& use) { return use.destination.starts_with('/'); }
+bool is_a_mount(const Attach& use) { return use.destination.starts_with('/'); }
 
 // Writes the file or folder as `name` in the directory. Folders get their mode last, because it may forbid
 // writing.
@@ -84,7 +84,7 @@ core::Result<paths::Descriptor> open_attached(const TaskDirs& dirs) {
 
 core::Status place_attachment(std::size_t number, const Attach& use, const core::model::Attachment& files,
                               int attached, const TaskDirs& dirs) {
-  if (!is_mounted(use)) return write_into_task(use, files, dirs);
+  if (!is_a_mount(use)) return write_into_task(use, files, dirs);
   if (!use.writable) return write_attached_once(attached, std::to_string(number), use, files);
   TRY(posix::make_directories(dirs.control + "/" + kAttachedWritable, 0700));
   TRY(const auto copies, paths::open_root(dirs.control + "/" + kAttachedWritable));
@@ -127,12 +127,12 @@ core::Result<std::map<std::string, std::string>> place_attachments(
 
 core::Status mount_attachments(TaskSpec& spec) {
   const auto& uses = spec.task->attachments;
-  if (std::ranges::none_of(uses, is_mounted)) return core::ok_status();
+  if (std::ranges::none_of(uses, is_a_mount)) return core::ok_status();
   if (!spec.own_root)
     return core::Error{core::Errc::unsupported,
                        "the task has no root directory of its own, so attachments cannot be mounted in it"};
   for (std::size_t i = 0; i < uses.size(); ++i)
-    if (is_mounted(uses[i]) && seeded_mount(*spec.task, uses[i]) == nullptr)
+    if (is_a_mount(uses[i]) && seeded_mount(*spec.task, uses[i]) == nullptr)
       spec.volumes.push_back({.from = spec.dirs.control + "/" +
                                       (uses[i].writable ? kAttachedWritable : kAttached) + "/" +
                                       std::to_string(i),

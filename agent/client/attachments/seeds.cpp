@@ -9,6 +9,7 @@
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
+#include "core/base/limits/attachments.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {

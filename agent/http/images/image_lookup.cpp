@@ -3,6 +3,7 @@
 #include "agent/http/images/images.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
+#include "agent/server/enrollment/authority.h"
 #include "core/model/images/names.h"
 #include "core/server/images/placing.h"
 

@@ -4,7 +4,7 @@
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/base/limits.h"
+#include "core/base/limits/attachments.h"
 
 namespace agent::http {
 namespace {

@@ -16,11 +16,6 @@ constexpr unsigned kPullRetries = 2;
 // A registry that limits its rate (Errc::busy) is left alone until the task's next start.
 bool may_pass(const Error& error) { return error.code == Errc::unavailable || error.code == Errc::rejected; }
 
-// An image that was fetched by its tag may be used by its digest. An engine removes both names together.
-bool uses(const Image& held, const std::string& name, const std::string& id) {
-  return held.id == id && (held.name == name || held.name.find('@') != std::string::npos);
-}
-
 const std::string& shown_name(const Wanted& wanted) {
   return wanted.shown.empty() ? wanted.name : wanted.shown;
 }
@@ -28,6 +23,11 @@ const std::string& shown_name(const Wanted& wanted) {
 // An engine reports no progress while it loads an image.
 bool reports_progress(const Wanted& wanted) {
   return wanted.from != From::archive && wanted.from != From::pushed;
+}
+
+// An image that was fetched by its tag may be used by its digest. An engine removes both names together.
+bool uses(const Image& held, const std::string& name, const std::string& id) {
+  return held.id == id && (held.name == name || held.name.find('@') != std::string::npos);
 }
 
 std::string announcement(const Wanted& wanted) {

@@ -35,11 +35,16 @@ constexpr std::string_view kEarlierKeys[] = {"attach",  "build",      "env_file"
 
 void draft_image(Draft& draft, Service& service) {
   const auto& image = draft.take(service["image"]);
-  service.config.text("image",
-                      is_given(image) ? literal(image.text) : draft.project.name + "-" + service.name);
+  const auto name = is_given(image) ? image.text : draft.project.name + "-" + service.name;
+  const auto* known = draft.image_of(service.name);
+  const bool pinned =
+      known != nullptr && known->name == name && !known->digest.empty() && name.find('@') == name.npos;
+  service.config.text("image", literal(pinned ? name + "@" + known->digest : name));
+  if (!draft.is_legacy(service.name))
+    service.meta[kImageMeta] = known != nullptr ? to_compact_json(*known) : "unknown";
   const auto& pull = draft.take(service["pull_policy"]);
   if (!is_given(service["build"])) {
-    service.config.flag("force_pull", pull.text == "always");
+    service.config.flag("force_pull", pull.text == "always" && known == nullptr);
     if (pull.text != "always" && pull.text != "missing" && pull.text != "if_not_present")
       draft.warn(pull,
                  "has no effect: a node pulls the image if it lacks it; `nomad image push` sends your own");

@@ -41,7 +41,7 @@ bool is_written(std::string text, const Node& node) {
 
 // Other programs' extensions mean nothing here, but a typing error in one of ours would switch it off.
 std::string_view misspelled_extension(std::string_view key) {
-  return key.starts_with("x-") ? hcl::closest(key, {"x-ingress", "x-backup"}) : "";
+  return key.starts_with("x-") ? hcl::closest(key, {"x-ingress", "x-backup", "x-image-volumes"}) : "";
 }
 
 }  // namespace
@@ -80,14 +80,34 @@ void Draft::say(const Node& node, std::string_view what, std::vector<std::string
   if (std::ranges::count(lines, line) == 0) lines.push_back(std::move(line));
 }
 
-void Draft::warn(const Node& node, std::string_view what) { say(node, what, warnings); }
+void Draft::warn(const Node& node, std::string_view what) {
+  if (!is_given(take(node))) return;
+  const auto topic = node.key + ": " + std::string(what);
+  auto known = std::ranges::find_if(warnings_, [&](const auto& one) { return one.first == topic; });
+  if (known == warnings_.end()) known = warnings_.insert(known, {topic, {}});
+  say(node, what, known->second);
+}
+
+std::vector<std::string> Draft::warnings() const {
+  std::vector<std::string> out;
+  for (const auto& [topic, lines] : warnings_)
+    out.push_back(lines.size() == 1
+                      ? lines.front()
+                      : fmt::format("{} (and {} more like it)", lines.front(), lines.size() - 1));
+  return out;
+}
+
+const ServiceImage* Draft::image_of(const std::string& service) const {
+  const auto found = facts.images.known.find(service);
+  return found == facts.images.known.end() ? nullptr : &found->second;
+}
 
 void Draft::refuse(const Node& node, std::string_view what) { say(node, what, refusals); }
 
 void Draft::refuse_rest(const Node& node) {
   for (const auto& child : node.children) {
     if (taken_.contains(&child)) continue;
-    if (child.key == "x-ingress")
+    if (child.key == "x-ingress" || child.key == "x-image-volumes")
       refuse(child, "belongs directly in a service");
     else if (child.key == "x-backup")
       refuse(child, "belongs in a volume that the project creates, or in the mount of a project folder");

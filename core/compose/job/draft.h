@@ -43,7 +43,14 @@ class Draft {
   // Below the project's directory: without that.
   std::string short_path(const std::string& path) const;
 
-  std::vector<std::string> warnings, refusals;
+  // Null if it is not known.
+  const ServiceImage* image_of(const std::string& service) const;
+  bool is_legacy(const std::string& service) const { return facts.images.legacy.contains(service); }
+  bool has_volume(const std::string& name) const { return facts.volumes && facts.volumes->contains(name); }
+  // One line for each text about a key, however many services have it.
+  std::vector<std::string> warnings() const;
+
+  std::vector<std::string> refusals;
   model::AttachmentContents attachments;
   std::map<std::string, Block> sources;  // the `attachment` blocks
 
@@ -55,6 +62,7 @@ class Draft {
 
   std::map<const Node*, std::string> paths_;
   std::set<const Node*> taken_;
+  std::vector<std::pair<std::string, std::vector<std::string>>> warnings_;  // key and text, and their lines
   std::size_t attached_bytes_ = 0;
 };
 
@@ -81,6 +89,7 @@ struct Service {
   Group& group;
   Block task, config{"config"};
   std::list<Block> parts;  // the task's blocks after `config`
+  TextMap meta;
   bool may_complete = false, restarts = false, checked = false;
 
   const Node& operator[](std::string_view key) const { return node[key]; }
@@ -95,6 +104,7 @@ struct Group {
   Block block;
   std::list<Service> services;  // the first has the network
   std::vector<Need> needs;
+  std::vector<NodeId> nodes;  // that meet them
   std::map<std::string, Block> volumes;
   std::int64_t count = 1, log_mb = 0;
   bool every_node = false, own_volumes = false, on_host = false, routed = false;
@@ -128,7 +138,7 @@ void draft_update(Draft& draft, Group& group);                    // rollout.cpp
 void draft_placement(Draft& draft, Group& group);                 // placement.cpp
 void draft_dependencies(Draft& draft, const Services& services);  // rollout.cpp
 
-// volumes.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
+// folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
 std::string project_path(const Project& project, const Node& mount);
 // container.cpp: the file that an entry of `security_opt` names; empty for other entries.
 std::string seccomp_path(const Project& project, const Node& option);

@@ -78,6 +78,9 @@ void draft_segments(Draft& draft, Group& group, const Node& service, Block& bloc
     const auto& network = draft.project.root["networks"][use.key];
     check_network(draft, network);
     auto aliases = names_of(draft, group, service);
+    const auto segment =
+        is_given(network["name"]) ? network["name"].text : draft.project.name + "_" + use.key;
+    if (!draft.is_legacy(group.name)) aliases.push_back(service.key + "." + segment);
     for (const auto& alias : draft.take(use["aliases"]).children) {
       aliases.push_back(alias.text);
       check_name(draft, alias);
@@ -85,8 +88,7 @@ void draft_segments(Draft& draft, Group& group, const Node& service, Block& bloc
     std::erase_if(aliases, [](const std::string& name) { return !model::is_cluster_name(name); });
     std::ranges::sort(aliases);
     aliases.erase(std::unique(aliases.begin(), aliases.end()), aliases.end());
-    block
-        .add("segment", is_given(network["name"]) ? network["name"].text : draft.project.name + "_" + use.key)
+    block.add("segment", segment)
         .flag("shared")
         .flag("internal", draft.take(network["internal"]).is_true())
         .list("aliases", one_off && !one_off->use_aliases ? Texts() : aliases);
@@ -164,6 +166,12 @@ void draft_ports(Draft& draft, Group& group, const Node& service, Block& block) 
   }
 }
 
+// Programs such as RabbitMQ keep their data under the host's name. It looks like one of Docker's.
+std::string lasting_hostname(const Draft& draft, const Group& group) {
+  if (group.every_node || draft.facts.one_off || draft.is_legacy(group.name)) return "";
+  return short_digest(draft.project.name).substr(1) + short_digest(group.name) + "${NOMAD_ALLOC_INDEX}";
+}
+
 void draft_names(Draft& draft, Group& group, const Node& owner, Block& block) {
   const bool templated = draft.take(owner["hostname"]).text.find("{{") != std::string::npos;
   const auto hostname = !templated                                       ? literal(owner["hostname"].text)
@@ -173,7 +181,7 @@ void draft_names(Draft& draft, Group& group, const Node& owner, Block& block) {
     draft.warn(owner["hostname"], "has no effect: of Swarm's templates, only {{.Node.Hostname}} is known");
   const auto servers = draft.texts(owner["dns"]), searches = draft.texts(owner["dns_search"]);
   const auto options = draft.texts(owner["dns_opt"]);
-  if (!group.on_host) block.text("hostname", hostname);
+  if (!group.on_host) block.text("hostname", hostname.empty() ? lasting_hostname(draft, group) : hostname);
   if (!group.on_host && servers.size() + searches.size() + options.size() > 0)
     block.add("dns").list("servers", servers).list("searches", searches).list("options", options);
   for (auto& service : group.services) {

@@ -149,6 +149,7 @@ std::string choose_driver(Draft& draft, Group& group) {
     if (driver == "oci")
       draft.warn(draft.project.root["services"],
                  "Docker and Podman run on no node, so the containers run without an engine");
+    for (const auto* node : fitting) group.nodes.push_back({node->id});
     if (group.host_path != nullptr && fitting.size() > 1) check_open_choice(draft, group);
     return driver;
   }
@@ -170,7 +171,7 @@ void draft_placement(Draft& draft, Group& group) {
   if (group.fixed_port != nullptr && group.count > 1 && !group.volumes.empty() && !group.own_volumes)
     draft.refuse(*group.fixed_port,
                  "only one instance on a node can have this port, and the service's volumes keep all on one "
-                 "node; use x-ingress, or one replica");
+                 "node; use x-ingress, one replica, or :ro for files of the project");
   const auto driver = choose_driver(draft, group);
   for (auto& service : group.services) service.task.text("driver", driver);
   std::set<std::string> written;

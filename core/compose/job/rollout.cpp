@@ -205,8 +205,7 @@ void draft_dependencies(Draft& draft, const Services& services) {
       }
     }
     // A task whose meta changes is replaced.
-    if (!restarted_with.empty())
-      service->task.map("meta", {{"compose_dependencies", short_digest(restarted_with)}});
+    if (!restarted_with.empty()) service->meta["compose_dependencies"] = short_digest(restarted_with);
   }
   for (const auto& [group, texts] : written) group->block.list("depends_on", {texts.begin(), texts.end()});
 }

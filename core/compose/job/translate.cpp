@@ -54,7 +54,7 @@ Block finish_group(Group& group) {
     out.add("ephemeral_disk").number("size", group.log_mb + kSpareDiskMb);
   for (auto& [name, volume] : group.volumes) out.add(std::move(volume));
   for (auto& service : group.services) {
-    auto& task = out.add(std::move(service.task));
+    auto& task = out.add(std::move(service.task.map("meta", service.meta)));
     task.add(std::move(service.config));
     for (auto& part : service.parts) task.add(std::move(part));
   }
@@ -110,6 +110,8 @@ std::set<std::string> local_paths(const Project& project) {
       for (const auto& use : service[kind].children)
         out.insert(project.root[kind][use["source"].text]["file"].text);
   }
+  for (const auto& service : project.inactive.children)
+    for (const auto& mount : service["volumes"].children) out.insert(drafting::project_path(project, mount));
   out.erase("");
   return out;
 }
@@ -139,7 +141,8 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   drafting::check_groups(draft, out.job, groups);
   if (!draft.refusals.empty()) return drafting::refusal(draft);
   out.attachments = std::move(draft.attachments);
-  out.warnings = std::move(draft.warnings);
+  out.warnings = draft.warnings();
+  for (auto& group : groups) out.nodes[group.name] = std::move(group.nodes);
   return out;
 }
 

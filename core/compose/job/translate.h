@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Translates a Compose project into a job. The job is made as the text of a job file and then parsed, so what
-// `compose convert` prints is what `compose up` runs.
+// `compose convert` prints is what `compose up` runs, but for the facts of the cluster.
 //
 // The job's ID is the project's name, and its meta has kProjectMeta. Each service is a task with the
 // service's name. The task is in a group of that name, unless the service uses another one's network
@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "core/compose/job/images.h"
 #include "core/compose/read/project.h"
 #include "core/model/job/attachment.h"
 #include "core/model/job/compose_project.h"
@@ -37,6 +38,7 @@ struct NodeFacts {
 struct OneOff {
   std::string service, job_id;
   bool use_aliases = false;
+  std::set<std::string> own_paths = {};  // local paths that only its flags mount; these seed no volume
 };
 
 struct Facts {
@@ -48,16 +50,18 @@ struct Facts {
   std::optional<std::vector<NodeFacts>> nodes;
   std::optional<std::set<std::string>> volumes;  // the names of the namespace's host volumes
   std::optional<OneOff> one_off;
+  ProjectImages images;
 };
 
 // The absolute paths on the user's machine that the translation needs to know.
 std::set<std::string> local_paths(const Project& project);
 
 struct Translation {
-  std::string text;                       // the job file
-  model::Job job;                         // parsed from `text`, not canonicalized
-  model::AttachmentContents attachments;  // to be submitted with the job
-  std::vector<std::string> warnings;      // "compose.yaml:12: services.web.mac_address: ..."
+  std::string text;                                  // the job file
+  model::Job job;                                    // parsed from `text`, not canonicalized
+  model::AttachmentContents attachments;             // to be submitted with the job
+  std::vector<std::string> warnings;                 // "compose.yaml:12: services.web.mac_address: ..."
+  std::map<std::string, std::vector<NodeId>> nodes;  // that suit each group; empty if they are not known
 };
 
 // Errc::invalid with a line for each refusal, in the form of the warnings.

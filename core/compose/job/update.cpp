@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/text/integer.h"
+#include "core/compose/job/progress.h"
 #include "core/compose/job/volume_transfer.h"
 #include "core/model/job/depends_on.h"
 
@@ -35,30 +36,33 @@ void mark_recreated(model::TaskGroup& group) {
   count = std::to_string(parse_integer<std::uint32_t>(count).value_or(0) + 1);
 }
 
+void drop_missing_dependencies(model::Job& job) {
+  for (auto& group : job.groups)
+    std::erase_if(group.depends_on, [&](const std::string& text) {
+      const auto awaited = model::read_dependency(text);
+      return awaited && job.group(awaited->group) == nullptr;
+    });
+}
+
 Status merge_update(const model::Job& registered, const Update& update, Translation& next) {
   TRY(check_volume_transfers(registered, next.job));
   std::set<std::string> attached;
-  const auto is_updated = [&](const model::Task& task) { return update.services.contains(task.name); };
   for (auto& group : next.job.groups) {
     const auto* old = registered.group(group.name);
-    if (old != nullptr && std::ranges::none_of(group.tasks, is_updated)) {
+    if (old != nullptr && !has_service(group, update.services)) {
       group = *old;
       next.text.clear();
       continue;
     }
     if (old != nullptr && old->meta.contains(kRecreatedMeta))
       group.meta[kRecreatedMeta] = old->meta.at(kRecreatedMeta);
-    if (old != nullptr && update.recreate) mark_recreated(group);
+    if (old != nullptr && has_service(group, update.recreated)) mark_recreated(group);
     for (const auto& task : group.tasks)
       for (const auto& attach : task.attachments) attached.insert(attach.name);
   }
   std::erase_if(next.attachments, [&](const auto& content) { return !attached.contains(content.first); });
   if (!update.remove_orphans) TRY(keep_orphans(registered, next));
-  for (auto& group : next.job.groups)
-    std::erase_if(group.depends_on, [&](const std::string& text) {
-      const auto awaited = model::read_dependency(text);
-      return awaited && next.job.group(awaited->group) == nullptr;
-    });
+  drop_missing_dependencies(next.job);
   return ok_status();
 }
 

@@ -12,10 +12,11 @@ namespace core::compose {
 // ended.
 inline constexpr const char* kRecreatedMeta = "compose_recreated";
 void mark_recreated(model::TaskGroup& group);
+void drop_missing_dependencies(model::Job& job);
 
 struct Update {
   std::set<std::string> services;  // all others stay as they are registered
-  bool recreate = false;
+  std::set<std::string> recreated = {};
   bool remove_orphans = true;  // the registered services that `next` lacks
 };
 

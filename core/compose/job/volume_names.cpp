@@ -32,6 +32,11 @@ std::string anonymous_volume_name(const std::string& project, const std::string&
   return volume_name(project + "_" + service + "_" + name_of_path(target));
 }
 
+std::string image_volume_name(const std::string& project, const std::string& service,
+                              std::string_view target) {
+  return volume_name(project + "_" + service + ".image_" + name_of_path(target));
+}
+
 std::string folder_volume_name(const std::string& project, std::string_view folder) {
   return volume_name(project + "_dir_" + name_of_path(folder));
 }

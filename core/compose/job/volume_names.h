@@ -11,6 +11,9 @@ namespace core::compose {
 // Replicas add their index: "NAME[1]".
 std::string anonymous_volume_name(const std::string& project, const std::string& service,
                                   std::string_view target);
+// Likewise for a VOLUME of the service's image. With an empty `target`, how all such names begin.
+std::string image_volume_name(const std::string& project, const std::string& service,
+                              std::string_view target);
 // `folder` is relative to the project's directory.
 std::string folder_volume_name(const std::string& project, std::string_view folder);
 // The empty volume that keeps a service on the node whose paths it mounts.

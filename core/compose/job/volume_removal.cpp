@@ -20,7 +20,13 @@ VolumeRemoval::VolumeRemoval(std::string project, const Project* files, const mo
       const bool selected =
           named.empty() ? !is_inactive(service.key) : std::ranges::count(named, service.key) > 0;
       add_mounts(*files, service, selected ? selected_ : others_);
+      if (!selected) continue;
+      image_prefixes_.insert(image_volume_name(project_, service.key, ""));
+      for (const auto& mount : service["volumes"].children)
+        if (mount["type"].text == "volume" && mount["source"].text.empty())
+          anonymous_.insert(anonymous_volume_name(project_, service.key, mount["target"].text));
     }
+  for (const auto& volume : files->root["volumes"].children) declared_.insert(volume["name"].text);
   if (job == nullptr) return;
   for (const auto& group : job->groups)
     for (const auto& task : group.tasks)
@@ -41,9 +47,16 @@ void VolumeRemoval::add_mounts(const Project& files, const Node& service, std::s
   }
 }
 
+bool VolumeRemoval::is_anonymous(const std::string& volume) const {
+  return !declared_.contains(volume) && (anonymous_.contains(volume.substr(0, volume.find('['))) ||
+                                         std::ranges::any_of(image_prefixes_, [&](const std::string& prefix) {
+                                           return volume.starts_with(prefix);
+                                         }));
+}
+
 std::string VolumeRemoval::why_kept(const std::string& volume) const {
   const auto name = volume.substr(0, volume.find('['));
-  if (selected_.contains(name) && !in_use_.contains(name)) return {};
+  if ((selected_.contains(volume) || is_anonymous(volume)) && !in_use_.contains(name)) return {};
   if (looks_like_folder_volume(project_, name)) return "it stands for a folder of the project";
   if (looks_like_pin_volume(name)) return "it keeps a service on the node that has its files";
   if (others_.contains(name) || in_use_.contains(name))

@@ -6,24 +6,13 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/compose/job/draft.h"
+#include "core/compose/job/folders.h"
 #include "core/compose/job/volume_names.h"
 #include "core/container/policy.h"
 #include "core/model/settings/cluster_level.h"
 
 namespace core::compose::drafting {
 namespace {
-
-bool is_below(const std::string& path, const std::string& above) {
-  return above == "/" || (path + "/").starts_with(above + "/");
-}
-
-// Git keeps no empty folders, so people put such files into them.
-bool holds_nothing(const model::Attachment& content) {
-  return std::ranges::all_of(content, [](const model::AttachedFile& file) {
-    const auto name = file.path.substr(file.path.rfind('/') + 1);
-    return file.folder || name == ".gitkeep" || name == ".keep" || name == ".gitignore";
-  });
-}
 
 // The path of the node that a named volume stands for; empty if it is not one that binds a path.
 std::string bound_device(const Node& volume) {
@@ -78,11 +67,21 @@ void draft_backup(Draft& draft, const Node& asked, Block& create) {
 
 class Mounts {
  public:
-  Mounts(Draft& draft, Service& service) : draft_(draft), service_(service), group_(service.group) {}
+  Mounts(Draft& draft, Service& service)
+      : draft_(draft),
+        service_(service),
+        group_(service.group),
+        folders_(draft, draft.is_legacy(service.name)) {}
 
   void run() {
     add_all(service_.node, false);
     auto tmpfs = draft_.texts(service_["tmpfs"]);
+    for (const auto& text : tmpfs) targets_.insert(volume_target(text.substr(0, text.find(':'))));
+    for (const auto& [entry, path] : nested_)
+      if (targets_.insert(entry.target).second) add_folder_volume(entry, path, path);
+    // As in Docker, a volume of `volumes_from` hides that of the own image.
+    for (auto one = visited_.rbegin(); one != visited_.rend(); ++one)
+      add_image_volumes(*one->first, one->second);
     service_.config.list("volumes", binds_).list("tmpfs", tmpfs);
   }
 
@@ -96,7 +95,8 @@ class Mounts {
 
   // The service's own mounts come first, and win.
   void add_all(const Node& service, bool read_only) {
-    if (!visited_.insert(&service).second) return;
+    if (std::ranges::any_of(visited_, [&](const auto& one) { return one.first == &service; })) return;
+    visited_.emplace_back(&service, read_only);
     for (const auto& mount : service["volumes"].children) {
       auto target = draft_.take(mount["target"]).text;
       while (target.size() > 1 && target.ends_with('/')) target.pop_back();
@@ -144,9 +144,9 @@ class Mounts {
   }
 
   // Null if the group has the volume already.
-  Block* declare(const std::string& name) {
+  Block* declare(const std::string& name, const std::string& source = "") {
     const auto [at, fresh] = group_.volumes.try_emplace(name, "volume", name);
-    return fresh ? &at->second.text("type", "host").text("source", name) : nullptr;
+    return fresh ? &at->second.text("type", "host").text("source", source.empty() ? name : source) : nullptr;
   }
 
   void mount_volume(const Entry& entry, const std::string& name, const std::string& subpath, bool populate) {
@@ -209,12 +209,75 @@ class Mounts {
         .map("options", draft_.text_map(volume["driver_opts"]));
   }
 
+  // ---- volumes of one instance
+
+  bool is_declared(const std::string& name) const {
+    return std::ranges::any_of(draft_.project.root["volumes"].children,
+                               [&](const Node& volume) { return volume["name"].text == name; });
+  }
+
+  bool is_lent(const Node& service) const {
+    for (const auto* all : {&draft_.project.root["services"], &draft_.project.inactive})
+      for (const auto& other : all->children)
+        for (const auto& from : other["volumes_from"].children)
+          if (from.text.substr(0, from.text.find(':')) == service.key) return true;
+    return false;
+  }
+
+  // The first instance has "NAME[0]" whatever the count is, and `volumes_from` shares that one.
+  void add_indexed(const Entry& entry, const std::string& name, bool populate) {
+    const bool global = entry.service["deploy"]["mode"].text.starts_with("global") ||
+                        (group_.every_node && &entry.service == &service_.node);
+    const bool own =
+        !global && &entry.service == &service_.node && (group_.count > 1 || !is_lent(entry.service));
+    const auto label = is_declared(name) ? name + ".anonymous" : name;
+    group_.own_volumes = group_.own_volumes || own;
+    if (auto* declared = declare(label, own || global ? name : name + "[0]"))
+      create(declared->flag("per_alloc", own), "0755");
+    mount_volume(entry, label, "", populate);
+  }
+
+  // Release 0.4 gave the volume of a single instance no index.
   void add_anonymous(const Entry& entry) {
     const auto name = anonymous_volume_name(draft_.project.name, entry.service.key, entry.target);
+    const auto of_image = image_volume_name(draft_.project.name, entry.service.key, entry.target);
+    const bool copies = !draft_.take(entry.mount["volume"]["nocopy"]).is_true();
+    const bool indexed = draft_.has_volume(name + "[0]");
+    if (!indexed && draft_.has_volume(of_image + "[0]")) return add_indexed(entry, of_image, copies);
+    const bool plain = draft_.has_volume(name) && !(indexed && is_declared(name));
+    if (!plain && draft_.facts.volumes && !draft_.is_legacy(service_.name))
+      return add_indexed(entry, name, copies);
     const bool own = group_.count > 1 && &entry.service == &service_.node;
+    if (own && plain && !indexed)
+      draft_.warn(entry.mount,
+                  "the replicas start empty; the data of the single instance stays in the volume " + name);
     group_.own_volumes = group_.own_volumes || own;
     if (auto* declared = declare(name)) create(declared->flag("per_alloc", own), "0755");
-    mount_volume(entry, name, "", !draft_.take(entry.mount["volume"]["nocopy"]).is_true());
+    mount_volume(entry, name, "", copies);
+  }
+
+  void add_image_volumes(const Node& service, bool read_only) {
+    const auto& wanted = draft_.take(service["x-image-volumes"]);
+    if (wanted.text != "true" && wanted.text != "false") draft_.refuse(wanted, "must be true or false");
+    const auto* image = draft_.image_of(service.key);
+    if (image == nullptr || wanted.text == "false" || draft_.is_legacy(service_.name) ||
+        (draft_.facts.one_off && &service == &service_.node))
+      return;
+    for (const auto& path : image->volumes) {
+      const Entry entry{service, service, volume_target(path), read_only};
+      if (entry.target.empty() || !targets_.insert(entry.target).second) continue;
+      // The file may have had an anonymous volume there.
+      const auto earlier = anonymous_volume_name(draft_.project.name, service.key, entry.target);
+      const auto name = draft_.has_volume(earlier + "[0]")
+                            ? earlier
+                            : image_volume_name(draft_.project.name, service.key, entry.target);
+      if (!draft_.has_volume(name) && !draft_.has_volume(name + "[0]"))
+        draft_.warn(
+            service[is_given(service["image"]) ? "image" : "build"],
+            "its VOLUME " + entry.target + " becomes the host volume " + name +
+                ", which keeps each instance on its node; set `x-image-volumes: false` if it holds no data");
+      add_indexed(entry, name, true);
+    }
   }
 
   void add_tmpfs(const Entry& entry) {
@@ -229,38 +292,6 @@ class Mounts {
 
   // ---- paths of the project
 
-  std::string folder_volume(const std::string& path) const {
-    return folder_volume_name(draft_.project.name, draft_.short_path(path));
-  }
-  bool has_volume(const std::string& path) const {
-    return draft_.facts.volumes && draft_.facts.volumes->contains(folder_volume(path));
-  }
-  // Null if there is nothing at the path.
-  const Result<model::Attachment>* content_at(const std::string& path) const {
-    const auto found = draft_.facts.paths.find(path);
-    const bool absent = found == draft_.facts.paths.end() ||
-                        (!found->second.ok() && found->second.error().code == Errc::not_found);
-    return absent ? nullptr : &found->second;
-  }
-  bool is_empty(const std::string& path) const {
-    const auto* content = content_at(path);
-    return content == nullptr || (content->ok() && holds_nothing(**content));
-  }
-
-  // The folder whose volume holds the path: the path itself, or one above it that is mounted too. A volume
-  // that exists comes first, so that an edit of the project hides no data.
-  std::string volume_root(const std::string& path) const {
-    for (auto above = path; above.find('/') != std::string::npos; above.erase(above.rfind('/')))
-      if (has_volume(above) && (above == path || is_empty(path))) return above;
-    if (!is_empty(path)) return "";
-    auto root = path;
-    each_mount([&](const Node&, const Node& mount) {
-      const auto other = project_path(draft_.project, mount);
-      if (!other.empty() && is_below(root, other) && is_empty(other)) root = other;
-    });
-    return root;
-  }
-
   template <class Visit>
   void each_mount(const Visit& visit) const {
     for (const auto& service : draft_.project.root["services"].children)
@@ -273,18 +304,39 @@ class Mounts {
     if (!draft_.take(bind["propagation"]).text.ends_with("private"))
       draft_.refuse(bind["propagation"],
                     "needs a path of the node; write an absolute path outside the project");
-    const auto root = volume_root(path);
-    if (root.empty()) return add_upload(entry, path);
-    const auto name = folder_volume(root), shown = draft_.short_path(path);
-    if (!is_empty(path))
+    const auto root = folders_.root_of(path);
+    root.empty() ? add_upload(entry, path) : add_folder_volume(entry, path, root);
+    // A read-only mount must have the mount point already.
+    for (const auto& inner : folders_.roots_below(path))
+      if (!entry.read_only || (folders_.content_at(inner) != nullptr && !folders_.is_empty(path)))
+        nested_.emplace_back(
+            Entry{entry.mount, entry.service, entry.target + inner.substr(path.size()), entry.read_only},
+            inner);
+  }
+
+  void add_folder_volume(const Entry& entry, const std::string& path, const std::string& root) {
+    const auto name = folders_.volume_of(root), shown = draft_.short_path(path);
+    const auto* content = folders_.content_at(path);
+    if (folders_.is_empty(path)) {
+      if (content == nullptr && !draft_.has_volume(name) &&
+          shown.find('.', shown.rfind('/') + 2) != std::string::npos)
+        draft_.warn(entry.mount, shown + " does not exist, so the service gets an empty directory there");
+    } else if (folders_.seeds(path) && (content->ok() || !draft_.has_volume(name))) {
+      attach(entry, path, literal(entry.target), true);
+      if (!draft_.has_volume(name) && !entry.read_only)
+        draft_.warn(entry.mount,
+                    "is writable, so it seeds a host volume, which keeps the service on one node; add :ro if "
+                    "the service only reads it");
+    } else {
       draft_.warn(entry.mount, "the files in " + shown + " are not uploaded: the host volume " + name +
-                                   " is mounted, as before");
-    else if (content_at(path) == nullptr && !has_volume(root) &&
-             shown.find('.', shown.rfind('/') + 2) != std::string::npos)
-      draft_.warn(entry.mount, shown + " does not exist, so the service gets an empty directory there");
+                                   " is mounted, as before" +
+                                   (content->ok() ? "" : "; " + content->error().detail));
+    }
     if (auto* declared = declare(name)) {
       // Users make the folder beforehand to give it to the container's user, whom only the image may know.
-      auto& created = create(*declared, content_at(root) == nullptr ? "0755" : "0777");
+      const bool prepared =
+          folders_.content_at(root) != nullptr && (folders_.is_empty(root) || !folders_.seeds(root));
+      auto& created = create(*declared, prepared ? "0777" : "0755");
       bool first = true;
       each_mount([&](const Node&, const Node& mount) {
         if (mount["x-backup"].is_null() || project_path(draft_.project, mount) != root || !first) return;
@@ -292,30 +344,24 @@ class Mounts {
         draft_backup(draft_, mount["x-backup"], created);
       });
     }
-    mount_volume(entry, name, path == root ? "" : path.substr(root.size() + 1), false);
+    mount_volume(entry, name, folders_.subpath_of(path, root), false);
+  }
+
+  void attach(const Entry& entry, const std::string& path, const std::string& destination, bool writable) {
+    const auto name = draft_.attach_path(path, entry.mount);
+    if (name.empty()) return;
+    auto& block = service_.add("attach", name).text("destination", destination).flag("writable", writable);
+    if (const auto owner = draft_.facts.owners.find(path); owner != draft_.facts.owners.end())
+      block.number("uid", owner->second.first).number("gid", owner->second.second);
+    give_to_user(service_, block);
   }
 
   void add_upload(const Entry& entry, const std::string& path) {
-    const auto name = draft_.attach_path(path, entry.mount);
-    if (name.empty()) return;
-    auto& attach =
-        service_.add("attach", name).text("destination", entry.target).flag("writable", !entry.read_only);
-    if (const auto owner = draft_.facts.owners.find(path); owner != draft_.facts.owners.end())
-      attach.number("uid", owner->second.first).number("gid", owner->second.second);
-    give_to_user(service_, attach);
-    each_mount([&](const Node& service, const Node& mount) {
-      const auto other = project_path(draft_.project, mount);
-      if (!entry.read_only && &service != &service_.node && !other.empty() && !is_empty(other) &&
-          (is_below(path, other) || is_below(other, path)))
-        draft_.warn(entry.mount, "the service " + service.key +
-                                     " gets a copy of its own, and does not see what this one writes; share "
-                                     "a named volume for that");
-    });
-    if (!entry.read_only)
-      draft_.warn(entry.mount,
-                  draft_.short_path(path) +
-                      " is uploaded, and what the service writes there is lost when it is updated or "
-                      "moved; add :ro, or keep data in a named volume");
+    attach(entry, path, entry.target, !entry.read_only);
+    if (!entry.read_only && !draft_.facts.one_off)
+      draft_.warn(entry.mount, draft_.short_path(path) +
+                                   " is only uploaded, as by release 0.4: what the service writes there ends "
+                                   "with its container; `nomad compose cp` saves it");
   }
 
   // ---- paths of the node
@@ -421,23 +467,14 @@ class Mounts {
   Draft& draft_;
   Service& service_;
   Group& group_;
+  Folders folders_;
+  std::vector<std::pair<Entry, std::string>> nested_;  // volumes below mounted folders, with their paths
   Texts binds_;
   std::set<std::string> targets_;
-  std::set<const Node*> visited_;
+  std::vector<std::pair<const Node*, bool>> visited_;  // services, and whether they are mounted read-only
 };
 
 }  // namespace
-
-std::string project_path(const Project& project, const Node& mount) {
-  const auto& source = mount["source"];
-  const bool ours =
-      source.relative ||
-      (project.directory != "/" && is_below(source.text, project.directory) && source.source != Source::file);
-  if (mount["type"].text != "bind" || !ours) return "";
-  auto path = source.text;
-  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-  return path;
-}
 
 void draft_volumes(Draft& draft, Service& service) { Mounts(draft, service).run(); }
 

@@ -8,6 +8,9 @@
 #include "core/compose/job/volume_transfer.h"
 #include "core/compose/read/read.h"
 #include "core/container/options.h"
+#include "core/compose/job/stopping.h"
+#include "core/model/volume/seeding.h"
+#include "core/model/job/resources/csi.h"
 
 using namespace core;
 using Catch::Contains;
@@ -114,7 +117,7 @@ networks: {back: {internal: true}})")
   CHECK(network.reserved_ports[0].host_ip == "127.0.0.1");
   CHECK(model::host_ports_text(network.reserved_ports[1]) == "5000-5009/udp");
   CHECK(network.dynamic_ports.at(0).publish);
-  CHECK(network.segments == std::vector<model::Segment>{{"shop_back", true, true, {"front", "web"}}});
+  CHECK(network.segments == std::vector<model::Segment>{{"shop_back", true, true, {"front", "web", "web.shop_back"}}});
 }
 
 TEST_CASE("a mount becomes a volume, an upload or a path of the node", "[compose][job]") {
@@ -137,9 +140,9 @@ volumes: {db: {}})");
 TEST_CASE("a folder that has a volume keeps it when it gets files", "[compose][job]") {
   Shop shop;
   shop.facts.paths.emplace("/shop/data", model::Attachment{{.folder = true}, {.path = "new"}});
-  CHECK(shop.web("volumes: [./data:/data]").volumes.empty());
+  CHECK(shop.web("volumes: [./data:/data:ro]").volumes.empty());
   shop.facts.volumes = std::set<std::string>{"shop_dir_data"};
-  CHECK(shop.web("volumes: [./data:/data]").volumes.contains("shop_dir_data"));
+  CHECK(shop.web("volumes: [./data:/data:ro]").volumes.contains("shop_dir_data"));
 }
 
 TEST_CASE("what cannot work is refused with its line and a way out", "[compose][job]") {
@@ -309,4 +312,53 @@ TEST_CASE("a default node shows its time zone, and takes :z", "[compose][job]") 
   CHECK(shop.web("volumes: [/etc/localtime:/etc/localtime:ro, rows:/data:z]\nvolumes: {rows: }")
             .volumes.size() == 1);
   CHECK_THAT(shop.refusal("volumes: [/etc/localtime:/etc/localtime]"), Contains("is a path of the node"));
+}
+
+TEST_CASE("a writable folder seeds a volume, which the mounts above and below it show", "[compose][job]") {
+  Shop shop;
+  const model::Attachment files{{.folder = true}, {.path = "file"}};
+  for (const char* path : {"/shop/site", "/shop/site/data", "/shop/site/data/sub"}) shop.facts.paths.emplace(path, files);
+  const auto task = shop.web("volumes: [./site:/site:ro, ./site/data/sub:/sub:ro]\n  app: {image: app, profiles: [off], volumes: [./site/data:/data]}").tasks[0];
+  Texts seeded;
+  for (const auto& use : task.attachments)
+    if (const auto* mount = seeded_mount(task, use)) seeded.push_back(mount->destination + " " + mount->subpath);
+  REQUIRE(seeded == Texts{"/sub sub", "/site/data "});
+  CHECK(task.volume_mounts[0].volume == task.volume_mounts[1].volume);
+  CHECK(task.volume_mounts[1].read_only);
+}
+
+TEST_CASE("the first instance keeps its own volumes through edits of the file", "[compose][job]") {
+  Shop shop;
+  shop.facts.images.known["web"] = {"nginx", "sha256:12", "", {"data/", "/run"}};
+  shop.facts.volumes = std::set<std::string>{"shop_web.image_data[0]"};
+  for (const std::string more : {"", "scale: 3", "volumes: [/data]", "\n  other: {image: x, volumes_from: [web]}"}) {
+    const auto web = shop.web("tmpfs: /run\n    " + more);
+    REQUIRE(web.volumes.size() == 1);
+    CHECK(volume_source_of(web.volumes.begin()->second, "shop.web[0]") == "shop_web.image_data[0]");
+    CHECK(options_in(web).image == "nginx@sha256:12");
+  }
+  CHECK(shop.web("x-image-volumes: false").volumes.empty());
+}
+
+TEST_CASE("an anonymous volume is not the named one that has its name", "[compose][job]") {
+  Shop shop;
+  shop.facts.volumes.emplace();
+  CHECK(shop.web("volumes: [/data, web_data:/other]\nvolumes: {web_data: }").volumes.size() == 2);
+}
+
+TEST_CASE("a stopped service starts again with its count", "[compose][job]") {
+  auto job = Shop().made(GENERATE("scale: 3", "deploy: {mode: global}")).job;
+  canonicalize(job, "global");
+  auto next = job;
+  REQUIRE(compose::stop_groups({"web"}, next).ok());
+  canonicalize(next, "global");
+  CHECK((next.groups[0].count == 0 && !next.groups[0].every_node));
+  compose::start_groups({next}, {"web"}, next);
+  CHECK(to_json(next) == to_json(job));
+}
+
+TEST_CASE("a warning appears once for all services", "[compose][job]") {
+  const auto warnings = Shop().made("domainname: a\n  db: {image: db, domainname: b}").warnings;
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0], Contains("and 1 more"));
 }

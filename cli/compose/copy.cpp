@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MPL-2.0
+// `compose cp`. The same two scripts run on this machine and in the container, connected by `exec`.
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+
+#include <unistd.h>
+
+#include "cli/alloc/remote_command.h"
+#include "cli/common/alloc_files.h"
+#include "cli/compose/commands.h"
+#include "cli/compose/stack.h"
+
+namespace cli::compose {
+namespace {
+
+// $1: the source. Prints a line with its kind, mode and owner, and then its content.
+constexpr const char* kSendScript = R"sh(set -e
+facts=$(stat -Lc '%a %u:%g' "$1")
+if [ ! -d "$1" ]; then exec <"$1"; echo "file $facts"; exec cat; fi
+echo "folder $facts"
+exec tar -C "$1" -cf - .)sh";
+
+// $1: the target; $2: the source's name; $3: set if owners are kept; $4: options of tar. A file is written in
+// place, because it may be a mount.
+constexpr const char* kReceiveScript = R"sh(set -e
+read -r kind mode owner
+to=$1
+[ ! -d "$to" ] || to=$to/$2
+if [ -e "$to" ]; then mode=$(stat -Lc %a "$to"); else mode=${mode#"${mode%???}"}; fi
+if [ "$kind" = folder ]; then
+  [ -d "$to" ] || mkdir "$to"
+  tar -C "$to" --numeric-owner $4 -xf -
+else
+  cat >"$to"
+  [ -z "$3" ] || [ "$(id -u)" != 0 ] || chown -- "$owner" "$to"
+fi
+[ "$(stat -Lc %a "$to")" = "$mode" ] || chmod -- "$mode" "$to")sh";
+
+struct CopyEnd {
+  std::string service;  // empty: this machine
+  std::string path;     // begins with "/" or "./"
+};
+
+CopyEnd copy_end(const std::string& word) {
+  const auto colon = word.find(':');
+  if (colon == std::string::npos || word.find('/') < colon)
+    return {"", word.starts_with('/') ? word : "./" + word};
+  return {word.substr(0, colon), (word[colon + 1] == '/' ? "" : "/") + word.substr(colon + 1)};
+}
+
+std::string shell_line(const std::vector<std::string>& words) {
+  std::string out = "exec";
+  for (const auto& word : words) {
+    out += " '";
+    for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
+    out += "'";
+  }
+  return out;
+}
+
+// The local script takes the place of this process's input or output.
+core::Status copy_with(const Call& call, const Container& container, const CopyEnd& from, const CopyEnd& to) {
+  const bool uploads = from.service.empty(), owners = call.has("archive");
+  const auto name =
+      std::filesystem::path(from.path.substr(0, from.path.find_last_not_of('/') + 1)).filename().string();
+  const std::vector<std::string> send{"sh", "-c", kSendScript, "cp", from.path},
+      receive{"sh",
+              "-c",
+              kReceiveScript,
+              "cp",
+              to.path,
+              name == ".." ? "." : name,
+              owners ? "1" : "",
+              owners    ? ""
+              : uploads ? "-o"
+                        : "-o --no-same-permissions"};
+  const RemoteCommand remote{.path = "/v1/client/allocation/" + path_id(container.alloc.id.text) + "/exec",
+                             .parameters = {{"task", container.service},
+                                            {"tty", "false"},
+                                            {"user", call.has("user") ? call.text("user") : "0"},
+                                            {"command", core::to_json(uploads ? receive : send)}},
+                             .input = uploads};
+  auto* const local = ::popen(shell_line(uploads ? send : receive).c_str(), uploads ? "re" : "we");
+  if (local == nullptr) return core::Error{core::Errc::io, "cannot start a shell"};
+  const int stream = uploads ? STDIN_FILENO : STDOUT_FILENO, saved = ::dup(stream);
+  ::dup2(::fileno(local), stream);
+  int code = 0;
+  const auto ran = on_node(call.api, container.alloc.node_id, [&](const Api& agent) -> core::Status {
+    TRY(code, run_remotely(agent, remote, call.context.ui));
+    return core::ok_status();
+  });
+  std::fflush(stdout);
+  saved < 0 ? ::close(stream) : ::dup2(saved, stream);
+  ::close(saved);
+  const int local_code = ::pclose(local);
+  if (!ran.ok()) return core::within("Error copying", ran.error());
+  if (code == 0 && local_code == 0) return core::ok_status();
+  return core::Error{core::Errc::io, code == 126 || code == 127
+                                         ? "Error copying: the image needs sh, stat, cat and tar"
+                                         : "Error copying " + from.path};
+}
+
+core::Result<int> copy_files(Call& call) {
+  const auto from = copy_end(call.word(0)), to = copy_end(call.word(1));
+  if (from.service.empty() == to.service.empty())
+    return call.misused("Exactly one of the two must be SERVICE:PATH");
+  if (call.word(0) == "-" || call.word(1) == "-")
+    return call.misused("For an archive in a pipe, run tar with 'nomad compose exec -T'");
+  TRY(const auto stack, find_stack(call));
+  call.words = {from.service + to.service};
+  TRY(const auto first, running_container(call, stack));
+  TRY(const auto all,
+      to.service.empty() || call.has("index") ? std::vector{first} : containers_of(call, stack.name));
+  std::signal(SIGPIPE, SIG_IGN);
+  for (const auto& one : all)
+    if (one.service == first.service && one.state() == Container::State::running)
+      TRY(copy_with(call, one, from, to));
+  return 0;
+}
+
+}  // namespace
+
+Command copy_command() {
+  return {
+      {"compose cp",
+       "Copies a file or a folder to or from the containers of a service",
+       {"source", "target"},
+       with_project_flags(
+           {flag("archive", "Short: -a. Keep the owners; on this machine that needs root."),
+            number("index", "The container's number, from 1. Default: from the first, and to all."),
+            option("user", "user", "Short: -u. The user in the container. Default: root.")}),
+       "One of the two is SERVICE:PATH. If the target is a folder, the source is copied into it; FOLDER/. "
+       "copies a folder's content. The container must run, and its image needs sh, stat, cat and tar."},
+      copy_files};
+}
+
+}  // namespace cli::compose

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/compose/follower.h"
+
+#include <algorithm>
+
+#include "cli/common/deployment_text.h"
+#include "cli/common/monitor.h"
+#include "cli/common/progress.h"
+#include "core/model/alloc/task_end.h"
+
+namespace cli::compose {
+namespace {
+
+using core::compose::Stage;
+using core::model::DeploymentStatus;
+
+class Follower {
+ public:
+  Follower(const Call& call, core::model::Job job, const Names& services, const Rollout& how)
+      : call_(call), now_{std::move(job)}, services_(services), how_(how) {}
+
+  core::Result<int> follow(const std::string& evaluation) {
+    const bool whole = std::ranges::all_of(
+        now_.job.groups, [&](const auto& group) { return group.count == 0 || is_own(group); });
+    if (!evaluation.empty() && whole && !how_.is_brief(call_) && !how_.until_started && !how_.deadline)
+      return monitor(call_.context, call_.api, evaluation, {});
+    if (const int code = evaluation.empty() ? 0 : follow_evaluation(evaluation); code != 0) return code;
+    TRY(poll_progress(kPollInterval, [this] { return has_arrived(); }));
+    if (arrived_ || !now_.deployment || now_.deployment->status == DeploymentStatus::successful) return 0;
+    return follow_deployment(call_.context, call_.api, now_.deployment->id.text, false);
+  }
+
+ private:
+  bool is_own(const core::model::TaskGroup& group) const {
+    return core::compose::has_service(group, services_);
+  }
+
+  // In brief, it is shown only if something could not be placed.
+  int follow_evaluation(const std::string& id) const {
+    ProgressUi silent(call_.context.ui, true);
+    const Context unseen{.ui = silent, .env = call_.context.env, .now = call_.context.now};
+    if (how_.is_brief(call_))
+      if (const int code = monitor(unseen, call_.api, id, {.deployment = false}); code != 2) return code;
+    return monitor(call_.context, call_.api, id, {.deployment = false});
+  }
+
+  void show(const core::model::TaskGroup& group, Stage stage) {
+    if (std::exchange(shown_[group.name], stage) == stage) return;
+    for (const auto& task : group.tasks)
+      call_.out(fmt::format(" Service {}  {}", task.name, stage_word(stage)));
+  }
+
+  core::Status check_starts() const {
+    TRY(const auto containers, containers_of(call_, now_.job.id.text));
+    for (const auto& one : containers)
+      if (services_.contains(one.service) && !one.has_started() && !one.alloc.server_terminal() &&
+          one.alloc.job_version == now_.job.version && (one.task.restarts > 0 || one.task.failed))
+        return core::Error{core::Errc::rejected, "Service " + core::quoted(one.service) +
+                                                     " does not start: " + core::model::end_of(one.task) +
+                                                     "\nThe cluster keeps trying; see 'nomad why " +
+                                                     now_.job.id.text + "'"};
+    return core::ok_status();
+  }
+
+  core::Result<bool> has_arrived() {
+    TRY(now_, progress_of(call_, now_.job));
+    bool others_ready = true;
+    arrived_ = true;
+    for (const auto& group : now_.job.groups) {
+      const auto stage = now_.stage(group);
+      if (is_own(group)) show(group, stage);
+      (is_own(group) ? arrived_ : others_ready) &=
+          is_ready(stage) || (how_.until_started && stage == Stage::started);
+    }
+    if (now_.deployment && !now_.deployment->active()) return true;
+    if (how_.until_started || !now_.deployment) TRY(check_starts());
+    // If all is ready, the deployment is about to succeed, which makes the version one to revert to.
+    if (!now_.deployment ? !is_starting() : arrived_ && (how_.until_started || !others_ready)) return true;
+    if (how_.deadline && call_.context.now() > *how_.deadline)
+      return core::Error{
+          core::Errc::timeout,
+          "The services are not healthy after -wait-timeout. The deployment goes on; see 'nomad why " +
+              now_.job.id.text + "'"};
+    return false;
+  }
+
+  bool is_starting() const {
+    return std::ranges::any_of(now_.allocs, [&](const core::model::Allocation& alloc) {
+      return services_.contains(alloc.task_group) && !alloc.terminal() && !alloc.task_states.started();
+    });
+  }
+
+  const Call& call_;
+  core::compose::Progress now_;
+  const Names& services_;
+  const Rollout& how_;
+  std::map<std::string, std::optional<Stage>> shown_;
+  bool arrived_ = false;
+};
+
+}  // namespace
+
+core::Result<int> follow_services(const Call& call, const std::string& project, const Names& services,
+                                  const Rollout& how, const std::string& evaluation) {
+  TRY(auto job, registered_job(call, project));
+  if (!job || job->stop) return core::Error{core::Errc::conflict, "The project was stopped meanwhile"};
+  return Follower(call, std::move(*job), services, how).follow(evaluation);
+}
+
+}  // namespace cli::compose

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MPL-2.0
+// `compose stop`, `start`, `restart`, `kill` and `rm`. They act on the registered job, and apply no change of
+// the files.
+#include <algorithm>
+
+#include "cli/common/progress.h"
+#include "cli/compose/follower.h"
+#include "core/base/text/ascii.h"
+#include "core/compose/job/update.h"
+#include "core/model/job/depends_on.h"
+
+namespace cli::compose {
+namespace {
+
+using Act = core::Result<int> (*)(const Call& call, const Stack& stack, const Names& services);
+
+// Acts on the named services, or on all. `IdleCode` is the exit code if the project is down.
+template <Act act, int IdleCode = 0, Profiles Active = Profiles::selected>
+core::Result<int> on_services(Call& call) {
+  TRY(const auto stack, find_stack(call, Active));
+  TRY(check_services(stack, call.words));
+  if (!stack.job || stack.job->stop)
+    return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
+           IdleCode;
+  auto services = services_of(*stack.job);
+  std::erase_if(services, [&](const std::string& name) {
+    return call.words.empty() ? stack.files && stack.files->inactive.find(name) != nullptr
+                              : std::ranges::count(call.words, name) == 0;
+  });
+  return act(call, stack, services);
+}
+
+// With the services that depend on them with `restart: true`. A dependency comes first.
+std::vector<std::string> restart_order(const Call& call, const Stack& stack, Names wanted) {
+  if (!stack.files) return {wanted.begin(), wanted.end()};
+  const auto& services = stack.files->root["services"];
+  for (std::size_t known = 0; !call.has("no-deps") && std::exchange(known, wanted.size()) != wanted.size();)
+    for (const auto& service : services.children)
+      for (const auto& dependency : service["depends_on"].children)
+        if (dependency["restart"].is_true() && wanted.contains(dependency.key)) wanted.insert(service.key);
+  std::vector<std::string> out;
+  while (!wanted.empty()) {
+    auto next = std::find_if(wanted.begin(), wanted.end(), [&](const std::string& name) {
+      const auto& needs = services[name]["depends_on"].children;
+      return std::none_of(needs.begin(), needs.end(),
+                          [&](const auto& need) { return wanted.contains(need.key); });
+    });
+    out.push_back(wanted.extract(next == wanted.end() ? wanted.begin() : next).value());
+  }
+  return out;
+}
+
+core::Status restart_container(const Call& call, const Container& container) {
+  constexpr auto kFailing = "Error restarting container";
+  const auto id = path_id(container.alloc.id.text);
+  TRY(call.put(kFailing, "/v1/client/allocation/" + id + "/restart",
+               "{\"TaskName\":" + core::to_json(container.service) + "}"));
+  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+    TRY(const auto alloc, call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + id));
+    if (alloc.task_states.unpack()[container.service].started_at != container.task.started_at) return true;
+    if (alloc.terminal())
+      return core::Error{core::Errc::rejected,
+                         std::string(kFailing) + ": " + container.service + " has stopped"};
+    return false;
+  });
+}
+
+// Only a new version of the job starts a container that does not run.
+core::Result<int> start_again(const Call& call, const core::compose::Progress& now, const Names& services,
+                              core::model::Job next) {
+  start_groups(now, services, next);
+  if (core::to_json(next) == core::to_json(now.job)) return 0;
+  TRY(const auto evaluation, submit_change(call, now, services, std::move(next)));
+  return follow_services(call, now.job.id.text, services, {.until_started = true}, evaluation);
+}
+
+core::Result<int> start_named(const Call& call, const Stack& stack, const Names& named) {
+  for (const auto& name : call.words)
+    if (!named.contains(name))
+      return core::Error{core::Errc::not_found,
+                         "service " + core::quoted(name) + " has no container to start"};
+  auto services = named;
+  for (std::size_t known = 0; std::exchange(known, services.size()) != services.size();)
+    for (const auto& group : stack.job->groups)
+      for (const auto& text : group.depends_on)
+        if (const auto awaited = core::model::read_dependency(text);
+            awaited && core::compose::has_service(group, services))
+          services.insert(awaited->group);
+  TRY(const auto now, progress_of(call, *stack.job));
+  return start_again(call, now, services, now.job);
+}
+
+core::Result<int> stop_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(stop_services(call, *stack.job, services));
+  for (const auto& name : services) call.say("==> Stopped " + name);
+  return 0;
+}
+
+core::Result<int> restart_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(const auto containers, containers_of(call, stack.name));
+  auto next = *stack.job;
+  Names idle;
+  for (const auto& service : restart_order(call, stack, services)) {
+    if (std::ranges::count(containers, service, &Container::service) == 0) idle.insert(service);
+    for (const auto& container : containers) {
+      if (container.service != service || container.alloc.server_terminal()) continue;
+      call.say("==> Restarting " + service + "-" + std::to_string(container.number));
+      if (container.state() == Container::State::running)
+        TRY(restart_container(call, container));
+      else
+        idle.insert(service);
+    }
+  }
+  for (auto& group : next.groups)
+    if (core::compose::has_service(group, idle)) core::compose::mark_recreated(group);
+  TRY(const auto now, progress_of(call, *stack.job));
+  return start_again(call, now, idle, std::move(next));
+}
+
+// As under Docker, SIGKILL overrides the restart policy.
+core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& services) {
+  auto signal = call.has("signal") ? call.text("signal") : "9";
+  const auto word = core::ascii::lower(signal);
+  const bool stops = word == "9" || word == "kill" || word == "sigkill";
+  signal = stops ? "SIGKILL" : word.starts_with("sig") ? signal : "SIG" + signal;
+  if (auto trial = *stack.job; stops) TRY(core::compose::stop_groups(services, trial));
+  TRY(const auto containers, containers_of(call, stack.name));
+  for (const auto& one : containers)
+    if (services.contains(one.service) && one.state() == Container::State::running)
+      TRY(call.put(
+          "Error signalling container", "/v1/client/allocation/" + path_id(one.alloc.id.text) + "/signal",
+          core::to_json(std::map<std::string, std::string>{{"Signal", signal}, {"Task", one.service}})));
+  return stops ? stop_named(call, stack, services) : 0;
+}
+
+core::Result<int> remove_named(const Call& call, const Stack& stack, const Names& services) {
+  if (call.has("volumes") && !stack.files) return call.misused("-volumes needs the Compose file");
+  TRY(const auto now, progress_of(call, *stack.job));
+  auto next = now.job;
+  if (call.has("stop")) TRY(core::compose::stop_groups(services, next));
+  const auto removed = remove_stopped(now, services, next);
+  if (removed.empty()) return call.say("No stopped containers"), 0;
+  if (!call.has("force"))
+    if (const auto code = unless_confirmed(call.context, fmt::format("Remove {}?", fmt::join(removed, ", ")),
+                                           "Nothing was removed"))
+      return *code;
+  if (next.groups.empty())
+    TRY(stop_job(call, stack.name));
+  else
+    TRY(submit_change(call, now, {}, std::move(next)));
+  TRY(await_end(call, stack.name, removed));
+  for (const auto& name : removed) call.say("==> Removed " + name);
+  return call.has("volumes") ? delete_anonymous_volumes(call, stack, removed) : 0;
+}
+
+}  // namespace
+
+core::Result<int> restart(Call& call) { return on_services<restart_named, 0, Profiles::all>(call); }
+
+Commands lifecycle_commands() {
+  return {
+      {{"compose kill",
+        "Sends a signal to the containers of services",
+        {"[service...]"},
+        with_project_flags({option("signal", "name",
+                                   "Short: -s. Default: SIGKILL, after which the services stay stopped.")})},
+       on_services<kill_named>},
+      {{"compose rm",
+        "Removes the services that are stopped or have ended",
+        {"[service...]"},
+        with_project_flags(
+            {flag("force", "Short: -f. Do not ask."), flag("stop", "Short: -s. Also remove those that run."),
+             flag("volumes",
+                  "Short: -v. Move their anonymous volumes, and those of their images, to the trash.")})},
+       on_services<remove_named>},
+      {{"compose start",
+        "Starts the services that are stopped or have ended",
+        {"[service...]"},
+        with_project_flags({}),
+        "Also starts what they depend on. It does not apply changes of the files; 'compose up' does."},
+       on_services<start_named, 1>},
+      {{"compose stop",
+        "Stops services, and keeps them in the project",
+        {"[service...]"},
+        with_project_flags({unused("timeout", "seconds", "each service has its stop_grace_period")}),
+        "Their volumes keep their data. Files outside of volumes end with the container."},
+       on_services<stop_named>}};
+}
+
+}  // namespace cli::compose

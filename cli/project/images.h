@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// Has nodes look up the images of a project, and keeps its pins (core/compose/job/images.h) in a variable.
+#pragma once
+
+#include "cli/project/project.h"
+
+namespace cli::project {
+
+class Pinning {
+ public:
+  using Services = std::set<std::string>;
+  struct Options {
+    bool dry_run = false;  // an image that cannot be found is only a warning
+    bool asks = false;     // before a legacy container loses files
+    bool quiet = false;
+    std::optional<core::compose::OneOff> one_off = {};
+  };
+  // The references must outlive the object.
+  Pinning(const Call& call, const core::compose::Project& project,
+          const std::optional<core::model::Job>& registered, Options options);
+
+  // With the images that are known so far.
+  core::Result<core::compose::Translation> translate() const;
+  // Finds the images of these services. `draft` is from translate(), as it would be submitted. A legacy
+  // service stays one unless that replaces it.
+  core::Status settle(const core::compose::Translation& draft, const Services& services);
+  // Asks the registry for the service's image, which it gets at its next `up`.
+  core::Status pull(const core::compose::Translation& draft, const std::string& service);
+  // Stores the pins that these two have changed.
+  core::Status store() const;
+
+ private:
+  using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: the nodes cannot say
+  Found find(const core::compose::Translation& draft, const std::string& service, bool refresh);
+  core::Status settle_one(const core::compose::Translation& draft, const std::string& service);
+  core::Status confirm_losses() const;
+
+  const Call& call_;
+  const core::compose::Project& project_;
+  const core::model::Job* registered_;
+  Options options_;
+  core::compose::ProjectImages images_;
+  core::Result<core::compose::ServiceImages> stored_;
+  core::compose::ServiceImages pins_;
+  std::set<std::string> refreshed_;  // names of images
+};
+
+}  // namespace cli::project

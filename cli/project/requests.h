@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// The requests about a project's job and volumes.
+#pragma once
+
+#include "cli/call.h"
+#include "cli/common/job_file.h"
+#include "core/api/diff.h"
+#include "core/model/alloc/alloc.h"
+
+namespace cli::project {
+
+// Nothing if there is no such job. Its texts are as stored, so that it can be submitted again.
+core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
+
+struct Planned {
+  std::optional<core::model::JobDiff> diff;
+  std::map<std::string, core::model::AllocMetric> failed;
+  std::map<std::string, std::vector<std::string>> remedies;
+  core::Index job_modify_index;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Diff", &Planned::diff);
+    visit("FailedTGAllocs", &Planned::failed);
+    visit("Remedies", &Planned::remedies);
+    visit("JobModifyIndex", &Planned::job_modify_index);
+  }
+};
+
+// The reply has a Planned.
+core::Result<Reply> plan_of(const Call& call, const ReadJob& file);
+// `expected`: the modify index of the registered job, or 0 if there is none.
+core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
+
+struct ProjectVolume {
+  std::string id, name, node, created_by;
+  std::string why_kept;  // empty: `down -v` deletes it
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &ProjectVolume::id);
+    visit("Name", &ProjectVolume::name);
+    visit("NodeID", &ProjectVolume::node);
+    visit("CreatedByJob", &ProjectVolume::created_by);
+  }
+};
+// Of the whole namespace.
+core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call);
+
+}  // namespace cli::project

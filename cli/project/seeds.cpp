@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+// Compares the project's writable files with the volumes that they seed.
+#include "cli/project/project.h"
+#include "cli/project/requests.h"
+#include "core/model/volume/seeding.h"
+
+namespace cli::project {
+namespace {
+
+constexpr std::size_t kSeedPathsShown = 10;
+
+class SeedCheck {
+ public:
+  SeedCheck(const Call& call, const ReadJob& file) : call_(call), file_(file) {}
+
+  core::Status add(const core::model::Task& task, const core::model::Attach& use) {
+    const auto* mount = seeded_mount(task, use);
+    if (mount == nullptr || !file_.attached.contains(use.name) || !seen_.insert(use.name).second)
+      return core::ok_status();
+    TRY(const auto volumes, host_volumes(call_));
+    const auto seed = core::model::seed_of(mount->volume, mount->subpath, file_.attached.at(use.name));
+    const auto list = [&](const std::vector<std::string>& paths) {
+      const auto scope = core::model::seed_path(seed.subpath, "").size();
+      std::string out;
+      for (std::size_t i = 0; i < std::min(paths.size(), kSeedPathsShown); ++i)
+        out += fmt::format("\n  {0}{1} ({2}:{3}{1})", use.name,
+                           paths[i].substr(std::min(scope, paths[i].size())), task.name, use.destination);
+      return paths.size() > kSeedPathsShown
+                 ? fmt::format("{}\n  and {} more", out, paths.size() - kSeedPathsShown)
+                 : out;
+    };
+    for (const auto& volume : volumes) {
+      if (volume.name != seed.volume) continue;
+      const auto plan = preview(seed, volume.node);
+      if (!plan.ok())
+        call_.err("Warning: " + plan.error().detail + ". Files that a service has changed stay as they are");
+      if (plan.ok()) conflicts += list(plan->conflicts), removals += list(plan->remove);
+    }
+    return core::ok_status();
+  }
+
+  std::string conflicts, removals;
+
+ private:
+  core::Result<core::model::SeedPlan> preview(const core::model::Seed& seed, const std::string& node) const {
+    const auto failing = "cannot compare the files of volume " + seed.volume;
+    TRY(const auto reply,
+        call_.put(failing, "/v1/client/volume/seed", core::to_json(seed), {{"node_id", node}}));
+    return call_.shown<core::model::SeedPlan>(failing, reply.body.root());
+  }
+
+  const Call& call_;
+  const ReadJob& file_;
+  std::set<std::string> seen_;
+};
+
+}  // namespace
+
+core::Status check_seeds(const Call& call, const ReadJob& file) {
+  SeedCheck check(call, file);
+  for (const auto& group : file.job.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& use : task.attachments) TRY(check.add(task, use));
+  if (!check.conflicts.empty())
+    return core::Error{
+        core::Errc::conflict,
+        "These files were changed both here and by a service:" + check.conflicts +
+            "\nTo keep the service's version, remove yours, or run: nomad compose cp SERVICE:PATH FILE"
+            "\nTo keep yours, or one that you have merged, run: nomad compose cp FILE SERVICE:PATH\nNothing "
+            "was changed."};
+  if (!check.removals.empty())
+    call.err(
+        "Warning: the project no longer has these files, so they are removed from their volumes. 'nomad job "
+        "revert' brings them back:" +
+        check.removals);
+  return core::ok_status();
+}
+
+}  // namespace cli::project

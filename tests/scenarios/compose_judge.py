@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Random sequences of commands, edits, moved tags and crashes, on Docker Compose and on us. COMPOSE_SEEDS=1-100 chooses them.
+
+At each start a container adds a line to a journal: its image, its settings, and how many starts each of its volumes has seen.
+Anonymous volumes outlast a plain `down`, `rm` and a lower count here (docs/compose.md), so no sequence has those."""
+import concurrent.futures
+import functools
+import json
+import os
+import random
+import subprocess
+from typing import Any
+
+import host
+import programs
+import registry
+from compose_commands import shop_on
+from containers import NEEDS, node
+from scenario import Results, Scenario
+
+STEPS = 8
+SCRIPT = """line="$1 image=$RELEASE edition=$EDITION"
+for place in /image /anonymous /named /folder; do
+  [ ! -d $place ] || { echo >>$place/starts; line="$line $place=$(wc -l <$place/starts)"; }
+done
+echo "$line" >>/journal/lines
+[ "$1" = migrate ] || exec tail -f /dev/null "/idle/$2/$1"
+"""
+
+
+def draw(seed: int) -> tuple[dict[str, Any], list[str]]:
+    """The services and the steps."""
+    rng = random.Random(seed)
+    needs = {'db': {'condition': 'service_started'}, 'migrate': {'condition': 'service_completed_successfully'}}
+    services = {'db': {'restart': 'always', 'volumes': rng.sample(['named:/named', './folder:/folder', '/anonymous'], 2)},
+                'migrate': {'volumes': []},
+                'web': {'restart': 'always', 'volumes': rng.sample(['/anonymous'], rng.randrange(2)),
+                        'depends_on': {name: how for name, how in needs.items() if rng.random() < .5}}}
+    forms = ['up -d', 'up -d {}', 'edit {};up -d', 'edit {0};up -d {0}', 'edit web;up -d --no-deps web', 'up -d --force-recreate {}',
+             'up -d --no-deps --force-recreate -V {}', 'tag;restart {}', 'tag;pull {}', 'tag;pull;up -d {}', 'tag;up -d --pull always {}',
+             'stop {}', 'stop {0};start {0}', 'kill {}', 'rm -fsv {}', 'crash db', 'crash web', 'scale;up -d web', 'down -v;up -d']
+    return services, ['up -d', *(step for form in rng.choices(forms, k=STEPS) for step in form.format(rng.choice(list(services))).split(';'))]
+
+
+class Side:
+    """One program with its own project, folder and repository."""
+
+    def __init__(self, name: str, program: list[str], services: dict[str, Any]) -> None:
+        self.name, self.program, self.release, self.folder = name, program, 0, host.WORK / name
+        host.shell(f'mkdir -p {self.folder}/folder {self.folder}.journal; echo >{self.folder}/folder/starts')
+        self.journal = host.write(f'{name}.journal/lines')
+        common = {'image': self.move_tag(), 'stop_signal': 'SIGKILL'}
+        self.services = {key: {**common, **own, 'command': ['sh', '/script', key, name], 'environment': {'EDITION': 0},
+                               'volumes': [*own['volumes'], f'{self.journal.parent}:/journal']} for key, own in services.items()}
+
+    def move_tag(self) -> str:
+        self.release += 1
+        own = registry.layer([registry.entry('script', SCRIPT), registry.entry('image/'), registry.entry('image/starts', '\n')])
+        return registry.push(self.name, [registry.base(), own], Env=[f'RELEASE={self.release}', f'SIDE={self.name}'], Volumes={'/image': {}})
+
+    def compose(self, words: str) -> subprocess.CompletedProcess[str]:
+        (self.folder / 'compose.yaml').write_text(json.dumps({'services': self.services, 'volumes': {'named': {}}}))
+        return subprocess.run([*self.program, *words.split()], cwd=self.folder, capture_output=True, text=True, timeout=180, stdin=subprocess.DEVNULL)
+
+    def idle(self, service: str = '') -> set[str]:
+        return set(host.shell(f'pgrep -f "^tail .*/idle/{self.name}/{service}" || true').split())
+
+    def running(self) -> list[str]:
+        return sorted(one['Service'] for one in map(json.loads, self.compose('ps --format json').stdout.splitlines()))
+
+    def crash(self, service: str) -> None:
+        killed = self.idle(service)
+        for pid in killed:
+            os.kill(int(pid), 9)
+        host.until(f'{service} is back', lambda: len(self.idle(service) - killed) == len(killed)
+                   and not self.compose('ps -q --status restarting').stdout.strip())
+
+    def take(self, step: str) -> tuple[dict[str, Any], str]:
+        """What can be seen after the step, and its errors."""
+        verb, _, service = step.partition(' ')
+        done = subprocess.CompletedProcess(step, 0, '', '')
+        if verb == 'edit':
+            self.services[service]['environment']['EDITION'] += 1
+        elif verb == 'scale':
+            self.services['web']['scale'] = 2
+        elif verb == 'tag':
+            self.move_tag()
+        elif verb == 'crash':
+            self.crash(service)
+        else:
+            done = self.compose(step)
+        host.until(f'{self.name} is at rest after {step}', lambda: len(self.running()) == len(self.idle()))
+        return {'code': done.returncode, 'running': self.running(), 'starts': sorted(self.journal.read_text().splitlines())}, done.stderr
+
+
+class Judge:
+    def __init__(self) -> None:
+        self.runs = 0
+
+    def difference(self, services: dict[str, Any], steps: list[str]) -> tuple[list[str], str] | None:
+        """The steps up to the first difference, and what that is."""
+        self.runs += 1
+        sides = [Side(f'docker{self.runs}', [programs.path('docker-compose')], services), Side(f'ours{self.runs}', [programs.OURS, 'compose'], services)]
+        try:
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                for count, step in enumerate(steps, 1):
+                    (wanted, theirs), (seen, ours) = pool.map(Side.take, sides, [step] * 2)
+                    if keys := [key for key in wanted if wanted[key] != seen[key]]:
+                        return steps[:count], f'{keys[0]}: Docker has {wanted[keys[0]]} ({theirs[-200:]!r}), we have {seen[keys[0]]} ({ours[-300:]!r})'
+            return None
+        finally:
+            for side in sides:
+                side.compose('down -v')
+
+    def shrunk(self, services: dict[str, Any], found: tuple[list[str], str]) -> tuple[list[str], str]:
+        for place in reversed(range(1, len(found[0]) - 1)):
+            if place < len(found[0]) - 1:
+                found = self.difference(services, found[0][:place] + found[0][place + 1:]) or found
+        return found
+
+
+def compare(engine: str, seeds: str, results: Results) -> None:
+    registry.start()
+    host.start_docker()
+    shop = shop_on(results, node(engine, 'volumes { enabled = true }', name='node'), {})
+    os.environ.update(DOCKER_HOST=host.DOCKER, NOMAD_ADDR=shop.api.url, HOME=str(host.WORK))
+    first, _, last = os.environ.get('COMPOSE_SEEDS', seeds).partition('-')
+    judge = Judge()
+    for seed in range(int(first), int(last or first) + 1):
+        services, steps = draw(seed)
+        found = judge.difference(services, steps)
+        if found and not last:  # of several seeds, none is shrunk
+            found = judge.shrunk(services, found)
+        results.check(not found, f'seed {seed}: {services}: {found}')
+
+
+JUDGE_NEEDS = [*NEEDS, 'dockerd', 'docker-compose']
+SCENARIOS = [Scenario('compose-judge', JUDGE_NEEDS, functools.partial(compare, 'builtin', '1-2')),
+             Scenario('compose-judge-docker', JUDGE_NEEDS, functools.partial(compare, 'docker', '3-3'))]

@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: MPL-2.0
+"""What a Compose service keeps, and what an ill one holds up."""
+import functools
+import json
+from typing import Any
+
+import host
+import programs
+import registry
+from compose_commands import Shop, shop_on
+from containers import NEEDS, node
+from scenario import Results, Scenario
+
+IMAGE = f'{registry.ADDRESS}/store:1'
+IDLE = {'image': IMAGE, 'command': ['sleep', '1000'], 'stop_signal': 'SIGKILL', 'restart': 'always'}
+
+
+def release(name: str) -> None:
+    registry.push('store', [registry.base()], Env=[f'RELEASE={name}'], Volumes={'/store': {}})
+
+
+def project(**services: dict[str, Any]) -> None:
+    host.write('shop/compose.yaml', json.dumps({'services': {name: {**IDLE, **own} for name, own in services.items()}}))
+
+
+def inside(shop: Shop, service: str, script: str) -> str:
+    return ' '.join(shop.out('exec', service, 'sh', '-c', script).split())
+
+
+def locally(script: str) -> str:
+    return ' '.join(host.shell(f'cd {host.WORK}/shop; {script}').split())
+
+
+def begin(results: Results, engine: str = 'builtin') -> Shop:
+    registry.start()
+    release('one')
+    if engine == 'docker':
+        host.start_docker()
+    return shop_on(results, node(engine, name='node'), {})
+
+
+def folders(engine: str, results: Results) -> None:
+    shop = begin(results, engine)
+    locally('mkdir -p data/sub empty; for name in data/rows data/conf data/gone data/sub/page state; do echo old >$name; done')
+    project(app={'volumes': ['./data:/data', './empty:/empty', './state:/state'], 'user': '70'}, proxy={'volumes': ['./data/sub:/www:ro']})
+    shop.out('up')
+    inside(shop, 'app', 'for name in data/rows data/sub/page state empty/own; do echo app >>$name; done')
+    results.equal('the nested mount', inside(shop, 'proxy', 'cat /www/page'), 'old app')
+
+    locally('echo owner >data/conf; rm data/gone; echo owner >empty/late')
+    done = shop.run('up')
+    results.check(done.returncode == 0 and './data/gone' in done.stderr, f'the removal is not named: {done}')
+    results.equal('the merged files', inside(shop, 'app', 'cat data/rows data/conf state empty/*; ls data'), 'old app owner old app owner app conf rows sub')
+
+    version = shop.version()
+    locally('echo owner >>data/rows; echo owner >>state')
+    done = shop.run('up')
+    results.check(done.returncode == 1 and './data/rows (app:/data/rows)' in done.stderr and shop.version() == version, f'a conflict: {done}')
+    shop.out('cp', 'app:/data/rows', 'data')
+    shop.out('cp', 'state', 'app:/state')
+    shop.out('up')
+    results.equal('both ways out', inside(shop, 'app', 'cat data/rows state'), 'old app old owner')
+
+    shop.out('cp', 'app:/data', 'saved')
+    shop.out('cp', 'saved/.', 'proxy:/tmp')
+    results.equal('a copied folder', inside(shop, 'proxy', 'cat /tmp/sub/page; stat -c %a /tmp'), 'old app 1777')
+    results.equal('a missing source', (shop.run('cp', 'app:/none', 'state').returncode, locally('cat state')), (1, 'old owner'))
+
+    shop.out('down', '-v')
+    locally('rm -r data state')
+    shop.out('up')
+    results.equal('in a checkout without the files', inside(shop, 'app', 'cat data/rows state'), 'old app old owner')
+
+
+def identity(results: Results) -> None:
+    shop = begin(results)
+    project(app={}, cache={'x-image-volumes': False})
+    results.check('x-image-volumes' in shop.run('up').stderr, 'up does not name the volume of the image')
+    results.equal('the volumes', shop.volumes(), ['shop_app.image_store[0]'])
+    name = inside(shop, 'app', 'hostname | tee /store/name')
+    host.until('the resolver of Docker answers', lambda: 'Name:' in shop.run('exec', 'app', 'nslookup', '-type=a', 'cache.shop_default', '127.0.0.11').stdout)
+    state = functools.partial(inside, shop, 'app', 'echo $RELEASE; hostname; cat /store/name')
+
+    release('two')
+    shop.out('up', '--pull', 'always')
+    results.equal('after a pull', state(), f'two {name} {name}')
+    results.equal('job revert', shop.api.command('job', 'revert', 'shop', '0')[0], 0)
+    results.check('nothing to do' in shop.out('up'), 'up undoes the revert')
+    results.equal('after a revert', state(), f'one {name} {name}')
+    shop.out('down')
+    shop.api.command('job', 'stop', '-purge', 'shop')
+    shop.out('up')
+    results.equal('after the job was collected', state(), f'one {name} {name}')
+    results.check(f'{IMAGE}  sha256:' in shop.out('images', 'app'), 'images shows no digest')
+
+    project(app={'command': ['sh', '-c', 'trap "sleep 33; touch /store/clean; exit" TERM; sleep 1000 & wait'], 'stop_signal': 'SIGTERM', 'stop_grace_period': '2m'})
+    shop.out('up')
+    shop.out('stop')
+    results.equal('a stopped service', shop.out('ps', '-a', '--format', '{{.Service}} {{.State}}'), 'app exited\n')
+    shop.out('start')
+    results.equal('after a long stop', inside(shop, 'app', 'ls /store'), 'clean name')
+
+
+def illness(results: Results) -> None:
+    shop = begin(results)
+    ill = {'healthcheck': {'test': 'test -e /store/well', 'interval': '1s', 'retries': 2}}
+    waiting = {'depends_on': {'stats': {'condition': 'service_healthy'}}}
+    for edition, words, code in (('1', [], 1), ('2', ['web'], 0)):
+        project(stats=ill, report=waiting, web={'scale': 2, 'environment': {'EDITION': edition}})
+        results.equal(f'up {words}', shop.run('up', *words).returncode, code)
+        results.equal('the second replica', shop.out('exec', '--index', '2', 'web', 'sh', '-c', 'echo $EDITION').strip(), edition)
+    host.until('the deployment has failed', lambda: shop.api.get('/v1/job/shop/deployment')['Status'] == 'failed')
+    results.check('shop-report-1' not in shop.ids(), 'the dependent has not waited')
+    inside(shop, 'stats', 'touch /store/well')
+    host.until('the dependent starts', lambda: 'report' in shop.out('ps', '--status', 'running'))
+    shop.out('up')
+
+    project(migrate={'restart': 'no', 'command': ['sh', '-c', 'test -e /store/tried && exit; touch /store/tried; sleep 5; exit 3']},
+            api={'depends_on': {'migrate': {'condition': 'service_completed_successfully'}}})
+    results.equal('up with a migration that fails once', [shop.run('up', '-d').returncode for _ in range(2)], [1, 0])
+
+
+def looks_up(shop: Shop) -> bool:
+    status, answer = shop.api.ask('/v1/images/lookup', {'Image': IMAGE, 'Driver': 'docker'})
+    return status == 200 and answer['NodeID'] != ''
+
+
+def upgrade(results: Results) -> None:
+    ours, programs.OURS = programs.OURS, programs.path('last-release')
+    shop = begin(results)
+    locally('mkdir data; echo old >data/rows')
+    project(app={'volumes': ['./data:/data', '/cache']})
+    shop.out('up')
+    inside(shop, 'app', 'echo kept | tee /store/file /cache/file')
+    before, shop.api.program = shop.ids(), ours
+    for agent in ('old', 'new'):
+        if agent == 'new':
+            shop.api.stop()
+            shop.api.start()
+            host.until('the cluster is upgraded', lambda: looks_up(shop) and shop.run('exec', 'app', 'true').returncode == 0)
+        done = shop.run('up')
+        results.check(done.returncode == 0 and 'compose cp' in done.stderr and shop.ids() == before, f'an unchanged up on the {agent} agent: {done}')
+    shop.out('cp', '-a', 'app:/store', 'saved')
+    done = shop.run('up', '--force-recreate')
+    results.check(done.returncode == 0 and all(f'cp -a app:{path} ' in done.stderr for path in ('/store', '/data')), f'the replacement: {done}')
+    shop.out('cp', '-a', 'saved/.', 'app:/store')
+    shop.out('up', '--force-recreate')
+    results.equal('the files', inside(shop, 'app', 'cat /store/file /cache/file /data/rows'), 'kept kept old')
+
+
+SCENARIOS = [Scenario('compose-folders', NEEDS, functools.partial(folders, 'builtin')),
+             Scenario('compose-folders-docker', [*NEEDS, 'dockerd'], functools.partial(folders, 'docker')),
+             Scenario('compose-identity', NEEDS, identity), Scenario('compose-illness', NEEDS, illness),
+             Scenario('compose-of-0.4', [*NEEDS, 'last-release'], upgrade)]
