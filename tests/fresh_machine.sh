@@ -22,7 +22,7 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 trap 'exit 1' INT TERM
 machine=$work/machine
 
-unshare --mount mmdebstrap --quiet --variant=minbase --include=git,make "$suite" "$machine"
+unshare --mount mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io --include=git,make "$suite" "$machine"
 cat /etc/hosts >"$machine/etc/hosts"
 # No init runs there, so packages must not start their services.
 cat >"$machine/usr/sbin/policy-rc.d" <<'POLICY'

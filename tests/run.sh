@@ -3,20 +3,33 @@
 # Runs each test program given, shows what it prints, and adds up their last lines into one:
 # "N passed, N failed". Lines "skipped: reason" and "failed: test" are shown again before it.
 # A program may be followed by its arguments, in the same word: "build/quick/sim --seeds 4".
+# Those before the word --beside only compute. They run at low priority beside the later ones, which mostly wait.
 # NAME: only the test cases that match. REQUIRE_PROGRAMS: each skip fails unless allowed_skips.txt lists it.
 passed=0
 failed=0
 out=$(mktemp)
 notes=$(mktemp)
-trap 'rm -f "$out" "$notes"' EXIT
+beside=$(mktemp)
+trap 'rm -f "$out" "$notes" "$beside"' EXIT
 run() {
   case $1 in
+  --beside) wait "$computing"; code=$?; cat "$beside"; return $code ;;
   */integration | */integration-*) tests/shards.sh 3 "$1" ${NAME:+"$NAME"} ;; # they mostly wait
   */quick/test-core | */quick/test-store) tests/shards.sh "$(nproc)" "$1" ${NAME:+"$NAME"} ;;
   */test-*) ${EMULATOR:-} "$1" ${NAME:+"$NAME"} ;;
   *) $1 ;;
   esac
 }
+case " $* " in *" --beside "*)
+  # A command in the background would ignore Ctrl-C.
+  printf '%s\n' "$@" | sed '/^--beside$/,$d' |
+    env --default-signal=INT -u REQUIRE_PROGRAMS nice -n 19 xargs -d '\n' "$0" >"$beside" 2>&1 &
+  computing=$!
+  while [ "$1" != --beside ]; do shift; done
+  shift
+  set -- "$@" --beside
+  ;;
+esac
 for program in "$@"; do
   echo "== $(date +%T) $program"
   case $program in

@@ -37,6 +37,12 @@ class Skips(WithFolder):
         self.assertEqual(self.run_skipping(listed, in_ci=True), (0, '1 passed, 0 failed'))
         self.assertEqual(self.run_skipping(listed + ' and more', in_ci=True), (1, '1 passed, 1 failed'))
 
+    def test_a_program_beside_the_others_counts_like_them(self):
+        self.run_skipping('any reason', in_ci=True)
+        done = subprocess.run([ROOT / 'tests/run.sh', self.folder / 'program', 'false', '--beside', 'echo 2 passed, 0 failed'],
+                              env={**os.environ, 'REQUIRE_PROGRAMS': '1'}, capture_output=True, text=True)
+        self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, '3 passed, 2 failed'))
+
 
 class Libraries(WithFolder):
     def check(self, *flags):

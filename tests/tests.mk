@@ -117,7 +117,8 @@ MAIN_SCENARIOS := compose-data five-hosts volume-move volume-backups
 TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(call integration_name,jobs)
 test-programs: program $(TEST_PROGRAMS) $(OUT)/sim
 test: test-programs | $(filter demo,$(MAKECMDGOALS))
-	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) $(call seeds,3,4,10,3) \
+	@$(WITH_PROGRAM) tests/run.sh $(OUT)/test-core $(call seeds,3,4,10,3) --beside \
+	  $(filter-out $(OUT)/test-core,$(TEST_PROGRAMS)) \
 	  $(SURFACE) 'tests/scenarios/run.py $(MAIN_SCENARIOS)' tests/selftest.py
 
 # The integration tests only drive the program, so they need no optimization.
@@ -130,7 +131,7 @@ test-all: test-all-programs
 	@$(MAKE) --no-print-directory run-test-all
 simulator: $(OUT)/sim
 run-test-all: | test-deps
-	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) $(INTEGRATION) \
+	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) --beside $(INTEGRATION) \
 	  $(SURFACE) tests/scenarios/run.py tests/install.sh tests/web/pages.sh
 
 scenarios: $(PROGRAM) | released

@@ -13,6 +13,8 @@ find ${FILES:-core store net agent cli tests} -name '*.cpp' | LC_ALL=C sort |
     # shellcheck disable=SC2046  # no file here has a space in its name
     .make/group_source.sh $(echo "$sources" | tr : ' ') >"$units/$(echo "$object" | tr / _).cpp"
   done
+# Huge pages, as for the compilers (.make/flags.mk).
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
 key=$({ clang-tidy --version; cat .clang-tidy; } | grep -v 'Host CPU' | sha256sum)
 # shellcheck disable=SC2046  # one flag a line
 find "$units" -name '*.cpp' -print0 | xargs -0 -P "$(nproc)" -I FILE tests/lint/cached.sh "$key" FILE \
