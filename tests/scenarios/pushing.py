@@ -154,11 +154,11 @@ def pushed_images(results: Results) -> None:
     host.until('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
 
 
-def look_up(api: Member, node: Member, driver: str, image: str) -> Any:
+def look_up(api: Member, token: dict[str, str], node: Member, driver: str, image: str) -> Any:
     asked = {'Image': image, 'Driver': driver, 'Refresh': True, 'NodeIDs': [one['ID'] for one in api.get('/v1/nodes') if one['Name'] == node.name]}
 
     def result() -> Any:
-        status, answer = api.ask('/v1/images/lookup', asked)
+        status, answer = host.http(f'{api.url}/v1/images/lookup', asked, None, token)
         assert status == 200, answer
         return answer['Done'] and answer
     return host.until('the lookup has ended', result)
@@ -176,10 +176,13 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     results.check(code == 0 and guarded.address in api.command('registry', 'list')[1], said)
     results.check(all(b'hush-hush' not in file.read_bytes() for file in (host.WORK / 's0').rglob('*') if file.is_file()),
                   'a server has stored the password as it is')
+    api.ask('/v1/acl/policy/deploy', {'Name': 'deploy', 'Rules': 'namespace "default" { capabilities = ["submit-job"] }'})
+    deployer = {'X-Nomad-Token': api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['deploy']})[1]['SecretID']}
+    results.equal('a lookup past the servers', host.http(f'{nodes[0][0].url}/v1/client/images/lookup', {'Image': 'x'}, None, deployer)[0], 403)
     for node, driver in nodes:
         batch(api, f'login-{node.name}', 'echo fine', NO_NETWORK, on(node), image=f'{guarded.address}/private:1', driver=driver)
         results.equal(f'the pull on {node.name}', outcome(api, f'login-{node.name}'), 'fine')
-        found = look_up(api, node, driver, f'{guarded.address}/private:1')
+        found = look_up(api, deployer, node, driver, f'{guarded.address}/private:1')
         results.check(found['Image']['Digest'] and found['Image']['Volumes'] == ['/data'], f'the lookup on {node.name}: {found}')
     for name in ('private', 'later'):
         submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{guarded.address}/{name}:1',

@@ -12,8 +12,8 @@ namespace {
 
 using core::model::ImageFacts;
 
-// Askers that go away leave their lookups behind.
-constexpr std::size_t kLookupsKept = 64;
+// For each namespace. Askers that go away leave their lookups behind.
+constexpr std::ptrdiff_t kLookupsKept = 64;
 
 core::Result<ImageFacts> facts_of_pushed(const Supplied& image) {
   TRY(const auto blobs, paths::open_root(image.directory));
@@ -65,8 +65,9 @@ core::model::ImageLookupState ImageLookups::poll(const std::string& ns, const co
   if (const auto known = std::ranges::find(lookups_, key, &Lookup::key); known != lookups_.end()) {
     lookups_.splice(lookups_.end(), lookups_, known);
   } else {
-    if (lookups_.size() == kLookupsKept) lookups_.pop_front();
-    lookups_.push_back({key});
+    if (std::ranges::count(lookups_, ns, &Lookup::ns) == kLookupsKept)
+      lookups_.erase(std::ranges::find(lookups_, ns, &Lookup::ns));
+    lookups_.push_back({ns, key});
     const auto outlets = outlets_of(lookups_.back());
     auto work = begin_lookup(ns, asked, driver, pushed, outlets);
     if (work.ok())

@@ -23,7 +23,7 @@ class ImageLookups {
 
  private:
   struct Lookup {
-    std::string key;
+    std::string ns, key;
     core::model::ImageLookupState state = {};
     std::unique_ptr<SetupStep> work = {};
   };

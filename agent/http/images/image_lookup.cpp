@@ -12,6 +12,11 @@ namespace {
 
 using core::model::ImageLookup;
 
+void answer_lookup(const Call& call, OwnNode& own) {
+  const auto asked = body_as<ImageLookup>(call);
+  asked.ok() ? call.ok(core::to_json(own.node.look_up_image(call.ns(), *asked))) : call.fail(asked.error());
+}
+
 void pass_lookup_on(const Call& call, const core::NodeId& node, const ImageLookup& asked) {
   auto request = call.request();
   const auto query = "node_id=" + net::http::percent_encode(node.text) +
@@ -21,7 +26,8 @@ void pass_lookup_on(const Call& call, const core::NodeId& node, const ImageLooku
   request.query = net::http::Query(query);
   request.body = core::to_json(asked);
   request.headers.remove("Content-Length");
-  look_up_node_image(call.with_request(std::move(request)).known_as(call.asker().identity, call.right()));
+  with_node(call.with_request(std::move(request)).known_as(call.asker().identity, call.right()),
+            answer_lookup);
 }
 
 // The node gets the namespace's login, as it would for a job of the asker.
@@ -36,13 +42,6 @@ void pass_lookup_with_login(const Call& call, const core::NodeId& node, ImageLoo
         asked.login = {login->items["username"], login->items["password"]};
         pass_lookup_on(call, node, asked);
       });
-}
-
-core::Status answer_lookup(const Call& call, OwnNode& own) {
-  TRY(const auto ns, one_namespace(call));
-  TRY(const auto asked, body_as<ImageLookup>(call));
-  call.ok(core::to_json(own.node.look_up_image(ns, asked)));
-  return core::ok_status();
 }
 
 }  // namespace
@@ -61,10 +60,13 @@ core::Status look_up_image(const Call& call) {
   return core::ok_status();
 }
 
-void look_up_node_image(const Call& asked) {
-  with_node(asked, [](const Call& call, OwnNode& own) {
-    if (const auto answered = answer_lookup(call, own); !answered.ok()) call.fail(answered.error());
-  });
+// Only the servers know whether the namespace may use this node. Their requests have a proof, unless they are
+// anonymous.
+void look_up_node_image(const Call& call) {
+  const auto& asker = call.asker();
+  if (!asker.free() && !asker.identity->proof && !asker.token.empty())
+    return call.fail(403, "Permission denied: use /v1/images/lookup");
+  with_node(call, answer_lookup);
 }
 
 }  // namespace agent::http
