@@ -42,6 +42,7 @@ class SeededVolume {
     const auto [above, name] = paths::split_last(path);
     TRY(const auto parent, paths::make_directory(root_, above, {0755, owner.uid, owner.gid}));
     if (const auto old = owner_of(path)) owner = {owner.mode, old->uid, old->gid};
+    if (!file.folder && file.path.empty() && owner_of(path)) return overwrite(path, file.data, owner);
     if (!file.folder) return paths::replace_file(parent.number(), name, file.data, owner, true);
     ::unlinkat(parent.number(), name.c_str(), 0);
     TRY(paths::make_directory(parent.number(), name, owner));
@@ -78,6 +79,15 @@ class SeededVolume {
   }
 
  private:
+  // Running tasks have mounted this very file, and would go on writing to a replaced one.
+  core::Status overwrite(const std::string& path, const std::string& data, const paths::Owner& owner) const {
+    TRY(const auto file, paths::open_file(root_, path, O_WRONLY));
+    TRY(paths::set_owner(file.number(), owner, path));
+    TRY(posix::write_all(file.number(), data, path));
+    const bool whole = ::ftruncate(file.number(), std::ssize(data)) == 0 && ::fsync(file.number()) == 0;
+    return whole ? core::ok_status() : posix::failure("write " + path);
+  }
+
   core::Result<std::string> read(const std::string& path, std::size_t most) const {
     TRY(const auto file, paths::open_file(root_, path, O_RDONLY));
     return paths::read_all(file.number(), most, path);
@@ -85,7 +95,9 @@ class SeededVolume {
 
   std::string content(const std::string& path) const {
     if (paths::find_directory(root_, path).ok()) return SeedEntry::kFolder;
-    const auto data = read(path, core::limits::kAttachedBytesMax);
+    const auto most = std::min(unread_, core::limits::kAttachedBytesMax);
+    const auto data = read(path, most);
+    unread_ -= data.ok() ? data->size() : data.error().code == core::Errc::not_found ? 0 : most;
     if (data.ok()) return core::hex(core::sha256(*data));
     return data.error().code == core::Errc::not_found ? "" : SeedEntry::kOther;
   }
@@ -103,9 +115,11 @@ class SeededVolume {
   }
 
   int root_;
+  // A task can list any number of large files in the record. Those beyond this count as changed.
+  mutable std::size_t unread_ = 32 * core::limits::kAttachedBytesMax;
 };
 
-// Returns the conflicts. A task that starts again with its old revision must not undo that of another task.
+// Returns the conflicts.
 core::Result<std::vector<std::string>> seed_volume(const TaskSpec& spec, const core::model::Attach& use,
                                                    core::model::Attachment files) {
   const auto& mount = *core::model::seeded_mount(*spec.task, use);
@@ -115,13 +129,6 @@ core::Result<std::vector<std::string>> seed_volume(const TaskSpec& spec, const c
   TRY(const auto root, paths::find_directory(place->second));
   const SeededVolume volume(root.number());
   auto record = volume.record();
-  const auto user =
-      spec.alloc->job_id.text + "/" + spec.alloc->task_group + "/" + spec.id.task + ":" + mount.subpath;
-  if (const auto known = record.applied.find(user);
-      known != record.applied.end() && known->second == use.revision)
-    return std::vector<std::string>();
-  if (!spec.alloc->job->ends()) record.applied[user] = use.revision;
-
   for (auto& file : files) file.mode = attached_mode(use, file);
   const auto before = record.base;
   const auto plan = volume.plan(record, core::model::seed_of("", mount.subpath, files));
@@ -138,8 +145,10 @@ core::Result<std::vector<std::string>> seed_volume(const TaskSpec& spec, const c
   return plan.conflicts;
 }
 
-// Returns remarks for the task's events.
+// Returns remarks for the task's events. It acts once for each allocation, so that the restart of an older
+// version does not undo a newer one.
 core::Result<std::vector<std::string>> seed_all_volumes(const TaskSpec& spec) {
+  if (posix::exists(spec.dirs.control + "/seeded")) return std::vector<std::string>();
   TRY(auto contents, kept_attachments(spec.dirs));
   std::vector<std::string> remarks;
   for (const auto& use : spec.task->attachments) {
@@ -151,6 +160,7 @@ core::Result<std::vector<std::string>> seed_all_volumes(const TaskSpec& spec) {
           fmt::format("The volume at {} keeps its own version of {} changed file(s), such as {}",
                       use.destination, conflicts->size(), conflicts->front()));
   }
+  TRY(posix::replace_file(spec.dirs.control, "seeded", "", false));
   return remarks;
 }
 

@@ -27,12 +27,10 @@ struct SeedEntry {
 using SeedEntries = std::map<std::string, SeedEntry>;  // by path in the volume: ".", "./a", "./a/b"
 
 struct SeedRecord {
-  SeedEntries base;                            // as last submitted
-  std::map<std::string, std::string> applied;  // the revision, for each mount of each task
+  SeedEntries base;  // as last submitted
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Base", &SeedRecord::base);
-    visit("Applied", &SeedRecord::applied);
   }
 };
 
