@@ -5,6 +5,8 @@
 #include <filesystem>
 
 #include <unistd.h>
+#include <cstdlib>
+#include <cstring>
 
 #include "cli/alloc/remote_command.h"
 #include "cli/common/alloc_files.h"
@@ -37,9 +39,21 @@ else
 fi
 [ "$(stat -Lc %a "$to")" = "$mode" ] || chmod -- "$mode" "$to")sh";
 
+// A download goes into a new folder first. So it follows no link that an earlier one has brought, and
+// replaces nothing if it breaks off. $1: the download; $2: the target.
+constexpr const char* kPlaceScript = R"sh(
+[ -d "$1" ] && [ -d "$2" ] && [ ! -L "$2" ] || exec mv -T "$1" "$2"
+exec find "$1" -mindepth 1 -maxdepth 1 -exec cp -a --remove-destination -t "$2" {} +)sh";
+
 struct CopyEnd {
   std::string service;  // empty: this machine
   std::string path;     // begins with "/" or "./"
+
+  std::string name() const {
+    const auto last =
+        std::filesystem::path(path.substr(0, path.find_last_not_of('/') + 1)).filename().string();
+    return last.empty() || last == ".." ? "." : last;
+  }
 };
 
 CopyEnd copy_end(const std::string& word) {
@@ -62,19 +76,10 @@ std::string shell_line(const std::vector<std::string>& words) {
 // The local script takes the place of this process's input or output.
 core::Status copy_with(const Call& call, const Container& container, const CopyEnd& from, const CopyEnd& to) {
   const bool uploads = from.service.empty(), owners = call.has("archive");
-  const auto name =
-      std::filesystem::path(from.path.substr(0, from.path.find_last_not_of('/') + 1)).filename().string();
   const std::vector<std::string> send{"sh", "-c", kSendScript, "cp", from.path},
-      receive{"sh",
-              "-c",
-              kReceiveScript,
-              "cp",
-              to.path,
-              name == ".." ? "." : name,
-              owners ? "1" : "",
-              owners    ? ""
-              : uploads ? "-o"
-                        : "-o --no-same-permissions"};
+      receive{
+          "sh",    "-c",        kReceiveScript,    "cp",
+          to.path, from.name(), owners ? "1" : "", owners ? "" : uploads ? "-o" : "-o --no-same-permissions"};
   const RemoteCommand remote{.path = "/v1/client/allocation/" + path_id(container.alloc.id.text) + "/exec",
                              .parameters = {{"task", container.service},
                                             {"tty", "false"},
@@ -101,6 +106,22 @@ core::Status copy_with(const Call& call, const Container& container, const CopyE
                                          : "Error copying " + from.path};
 }
 
+core::Status download_copy(const Call& call, const Container& container, const CopyEnd& from,
+                           std::string to) {
+  std::error_code problem;
+  while (to.size() > 1 && to.ends_with('/')) to.pop_back();
+  if (std::filesystem::is_directory(to, problem)) to += "/" + from.name();
+  auto staging = to.substr(0, to.rfind('/')) + "/.nomad-cp-XXXXXX";
+  if (::mkdtemp(staging.data()) == nullptr)
+    return core::Error{core::Errc::io, "Error copying to " + to + ": " + std::strerror(errno)};
+  auto copied = copy_with(call, container, from, {"", staging + "/copy"});
+  if (copied.ok() &&
+      std::system(shell_line({"sh", "-c", kPlaceScript, "cp", staging + "/copy", to}).c_str()) != 0)
+    copied = core::Error{core::Errc::io, "Error copying to " + to};
+  std::filesystem::remove_all(staging, problem);
+  return copied;
+}
+
 core::Result<int> copy_files(Call& call) {
   const auto from = copy_end(call.word(0)), to = copy_end(call.word(1));
   if (from.service.empty() == to.service.empty())
@@ -115,7 +136,7 @@ core::Result<int> copy_files(Call& call) {
   std::signal(SIGPIPE, SIG_IGN);
   for (const auto& one : all)
     if (one.service == first.service && one.state() == Container::State::running)
-      TRY(copy_with(call, one, from, to));
+      TRY(to.service.empty() ? download_copy(call, one, from, to.path) : copy_with(call, one, from, to));
   return 0;
 }
 
