@@ -131,7 +131,8 @@ int unknown(const Context& context, const std::vector<std::string>& arguments) {
 // Hints for errors that most new users run into.
 std::string hint(const core::Error& error, const Api& api) {
   const auto says = [&](std::string_view part) { return error.detail.find(part) != std::string::npos; };
-  if (!api.address().empty() && says("connection refused") && !says("Unexpected response code"))
+  if (!api.address().empty() && says("connection refused") && error.code != core::Errc::rejected &&
+      !says("Unexpected response code"))
     return "\nIs an agent running at " + api.address() +
            "? Start one with 'nomad agent -dev', or name another with -address or NOMAD_ADDR.";
   if (says("certificate signed by unknown authority"))

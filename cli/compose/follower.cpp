@@ -22,12 +22,16 @@ class Follower {
   core::Result<int> follow(const std::string& evaluation) {
     const bool whole = std::ranges::all_of(
         now_.job.groups, [&](const auto& group) { return group.count == 0 || is_own(group); });
-    if (!evaluation.empty() && whole && !how_.is_brief(call_) && !how_.until_started && !how_.deadline)
-      return monitor(call_.context, call_.api, evaluation, {});
+    monitored_ =
+        !evaluation.empty() && whole && !how_.is_brief(call_) && !how_.until_started && !how_.deadline;
     if (const int code = evaluation.empty() ? 0 : follow_evaluation(evaluation); code != 0) return code;
     TRY(poll_progress(kPollInterval, [this] { return has_arrived(); }));
-    if (arrived_ || !now_.deployment || now_.deployment->status == DeploymentStatus::successful) return 0;
-    return follow_deployment(call_.context, call_.api, now_.deployment->id.text, false);
+    if (arrived_) return 0;
+    if (now_.deployment && now_.deployment->status != DeploymentStatus::successful)
+      return follow_deployment(call_.context, call_.api, now_.deployment->id.text, false);
+    if (failed_.empty()) return 0;
+    call_.err("Service " + core::quoted(failed_) + " has failed; see 'nomad compose logs " + failed_ + "'");
+    return 1;
   }
 
  private:
@@ -41,11 +45,11 @@ class Follower {
     const Context unseen{.ui = silent, .env = call_.context.env, .now = call_.context.now};
     if (how_.is_brief(call_))
       if (const int code = monitor(unseen, call_.api, id, {.deployment = false}); code != 2) return code;
-    return monitor(call_.context, call_.api, id, {.deployment = false});
+    return monitor(call_.context, call_.api, id, {.deployment = monitored_});
   }
 
   void show(const core::model::TaskGroup& group, Stage stage) {
-    if (std::exchange(shown_[group.name], stage) == stage) return;
+    if (monitored_ || std::exchange(shown_[group.name], stage) == stage) return;
     for (const auto& task : group.tasks)
       call_.out(fmt::format(" Service {}  {}", task.name, stage_word(stage)));
   }
@@ -64,18 +68,21 @@ class Follower {
 
   core::Result<bool> has_arrived() {
     TRY(now_, progress_of(call_, now_.job));
-    bool others_ready = true;
+    bool others_ready = true, migrating = false;
     arrived_ = true;
     for (const auto& group : now_.job.groups) {
       const auto stage = now_.stage(group);
       if (is_own(group)) show(group, stage);
+      if (is_own(group) && stage == Stage::failed) failed_ = group.name;
+      migrating |= is_own(group) && stage != Stage::failed && now_.is_awaited_by(group, services_);
       (is_own(group) ? arrived_ : others_ready) &=
           is_ready(stage) || (how_.until_started && stage == Stage::started);
     }
-    if (now_.deployment && !now_.deployment->active()) return true;
+    if (now_.deployment && !now_.deployment->active() && !migrating) return true;
     if (how_.until_started || !now_.deployment) TRY(check_starts());
     // If all is ready, the deployment is about to succeed, which makes the version one to revert to.
-    if (!now_.deployment ? !is_starting() : arrived_ && (how_.until_started || !others_ready)) return true;
+    if (!migrating && (!now_.deployment ? !is_starting() : arrived_ && (how_.until_started || !others_ready)))
+      return true;
     if (how_.deadline && call_.context.now() > *how_.deadline)
       return core::Error{
           core::Errc::timeout,
@@ -95,7 +102,9 @@ class Follower {
   const Names& services_;
   const Rollout& how_;
   std::map<std::string, std::optional<Stage>> shown_;
+  std::string failed_;
   bool arrived_ = false;
+  bool monitored_ = false;  // the deployment is shown as for any job
 };
 
 }  // namespace

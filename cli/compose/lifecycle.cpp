@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose stop`, `start`, `restart`, `kill` and `rm`. They act on the registered job, and apply no change of
 // the files.
+#include <unistd.h>
 #include <algorithm>
 
 #include "cli/common/progress.h"
@@ -28,6 +29,21 @@ core::Result<int> on_services(Call& call) {
                               : std::ranges::count(call.words, name) == 0;
   });
   return act(call, stack, services);
+}
+
+core::Status confirm_unsaved(const Call& call, const Stack& stack, const Names& services) {
+  auto legacy = core::compose::images_in(&*stack.job).legacy;
+  std::erase_if(legacy, [&](const std::string& name) { return !services.contains(name); });
+  if (legacy.empty()) return core::ok_status();
+  print_warnings(
+      call,
+      {fmt::format("these services are as release 0.4 made them, and lose what they have written to the "
+                   "VOLUMEs of their images and to uploaded files: {}. 'nomad compose cp' saves such files",
+                   fmt::join(legacy, ", "))});
+  if (call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0 &&
+      unless_confirmed(call.context, "Go on?", "Cancelled"))
+    return core::Error{core::Errc::rejected, "Nothing was changed."};
+  return core::ok_status();
 }
 
 // With the services that depend on them with `restart: true`. A dependency comes first.
@@ -91,12 +107,15 @@ core::Result<int> start_named(const Call& call, const Stack& stack, const Names&
 }
 
 core::Result<int> stop_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(confirm_unsaved(call, stack, services));
   TRY(stop_services(call, *stack.job, services));
+  TRY(await_end(call, stack.name, services));
   for (const auto& name : services) call.say("==> Stopped " + name);
   return 0;
 }
 
 core::Result<int> restart_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(confirm_unsaved(call, stack, services));
   TRY(const auto containers, containers_of(call, stack.name));
   auto next = *stack.job;
   Names idle;
@@ -117,20 +136,25 @@ core::Result<int> restart_named(const Call& call, const Stack& stack, const Name
   return start_again(call, now, idle, std::move(next));
 }
 
-// As under Docker, SIGKILL overrides the restart policy.
+// As under Docker, SIGKILL overrides the restart policy. So the stop is registered first.
 core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& services) {
   auto signal = call.has("signal") ? call.text("signal") : "9";
   const auto word = core::ascii::lower(signal);
   const bool stops = word == "9" || word == "kill" || word == "sigkill";
   signal = stops ? "SIGKILL" : word.starts_with("sig") ? signal : "SIG" + signal;
-  if (auto trial = *stack.job; stops) TRY(core::compose::stop_groups(services, trial));
+  if (stops) TRY(confirm_unsaved(call, stack, services));
   TRY(const auto containers, containers_of(call, stack.name));
-  for (const auto& one : containers)
-    if (services.contains(one.service) && one.state() == Container::State::running)
-      TRY(call.put(
-          "Error signalling container", "/v1/client/allocation/" + path_id(one.alloc.id.text) + "/signal",
-          core::to_json(std::map<std::string, std::string>{{"Signal", signal}, {"Task", one.service}})));
-  return stops ? stop_named(call, stack, services) : 0;
+  if (stops) TRY(stop_services(call, *stack.job, services));
+  for (const auto& one : containers) {
+    if (!services.contains(one.service) || one.state() != Container::State::running) continue;
+    const auto sent = call.put(
+        "Error signalling container", "/v1/client/allocation/" + path_id(one.alloc.id.text) + "/signal",
+        core::to_json(std::map<std::string, std::string>{{"Signal", signal}, {"Task", one.service}}));
+    // The stop may have ended it already.
+    if (!sent.ok() && (!stops || sent.error().code == core::Errc::denied)) return sent.error();
+  }
+  if (stops) TRY(await_end(call, stack.name, services));
+  return 0;
 }
 
 core::Result<int> remove_named(const Call& call, const Stack& stack, const Names& services) {

@@ -80,8 +80,12 @@ class Proposal {
   }
 
   core::Status pin() {
-    TRY(pinning_->settle(next_, update_.services));
-    return translate();
+    // A pin also replaces the dependents with `restart: true`, which may be legacy ones.
+    for (bool again = true; again;) {
+      TRY(again, pinning_->settle(next_, update_.services));
+      TRY(translate());
+    }
+    return pinning_->confirm_losses(update_.services);
   }
 
   // Prints those that are not in `said`, and adds them.
@@ -94,14 +98,18 @@ class Proposal {
   core::Result<int> renew_volumes() const {
     TRY(check());
     TRY(project::check_seeds(call_, file()));
+    TRY(const auto stack, find_stack(call_));  // with the volumes of all services
     if (running_) TRY(stop_services(call_, running_->job, update_.recreated));
-    return delete_anonymous_volumes(call_, {project_.name, project_, registered_}, update_.recreated);
+    if (running_) TRY(await_end(call_, project_.name, update_.recreated));
+    return delete_anonymous_volumes(call_, stack, update_.recreated);
   }
 
   // Unset: the job is no longer at the version that was read.
   core::Result<std::optional<RolledOut>> carry_out() {
     RolledOut out{.project = project_.name, .services = selected_, .index = {}};
-    TRY(project::check_seeds(call_, file()));
+    TRY(const auto outdated, project::check_seeds(call_, file()));
+    for (auto& group : next_.job.groups)
+      if (core::compose::has_service(group, outdated)) core::compose::mark_recreated(group);
     TRY(auto answer, plan_of(call_, file()));
     TRY(const auto plan, call_.shown<Planned>("Error during plan", answer.body.root()));
     if (plan.job_modify_index != base()) return std::optional<RolledOut>();

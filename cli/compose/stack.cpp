@@ -162,6 +162,7 @@ core::Result<core::compose::Progress> progress_of(const Call& call, core::model:
 
 core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
                                         const Names& services, core::model::Job next) {
+  TRY(hold_dependents(now, next));
   keep_ended(now, services, next);
   ReadJob file;
   file.job = std::move(next);
@@ -184,7 +185,7 @@ core::Status stop_services(const Call& call, const core::model::Job& job, const 
   TRY(core::compose::stop_groups(services, next));
   TRY(const auto now, progress_of(call, job));
   if (core::to_json(next) != core::to_json(job)) TRY(submit_change(call, now, services, std::move(next)));
-  return await_end(call, job.id.text, services);
+  return core::ok_status();
 }
 
 core::Status stop_job(const Call& call, const std::string& id) {

@@ -68,7 +68,7 @@ core::Result<std::string> submit_change(const Call& call, const core::compose::P
                                         const Names& services, core::model::Job next);
 // Waits until their containers have ended, but for those on nodes that are down.
 core::Status await_end(const Call& call, const std::string& project, const Names& services);
-// Does both, unless they are stopped already.
+// Registers that they are stopped, unless they are. Call await_end() next.
 core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);
 // down.cpp: moves their anonymous volumes and those of their images to the trash. Returns the exit code.
 core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services);

@@ -31,6 +31,14 @@ struct StoredPins {
   }
 };
 
+struct PlannedUpdates {
+  std::map<std::string, core::model::DesiredUpdates> groups;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("DesiredTGUpdates", &PlannedUpdates::groups);
+  }
+};
+
 std::string pins_path(const std::string& project) { return "/v1/var/compose/" + project + "/images"; }
 
 // A token that may not read variables has only the job's pins.
@@ -96,11 +104,11 @@ core::Result<ImageLookupState> look_up(const Call& call, core::model::ImageLooku
 // The groups that get new containers.
 core::Result<std::set<std::string>> replaced_groups(const Call& call, const Translation& draft) {
   TRY(const auto reply, plan_of(call, as_job_file(call, draft)));
-  TRY(const auto plan, call.shown<Planned>("Error during plan", reply.body.root()));
+  TRY(const auto plan,
+      call.shown<PlannedUpdates>("Error during plan", reply.body.root().find("Annotations").value));
   std::set<std::string> out;
-  for (const auto& group : plan.diff.value_or(core::model::JobDiff()).groups)
-    if (group.updates.contains("create/destroy update") || group.updates.contains("canary"))
-      out.insert(group.name);
+  for (const auto& [group, updates] : plan.groups)
+    if (updates.destructive + updates.canary > 0) out.insert(group);
   return out;
 }
 
@@ -124,7 +132,8 @@ core::Result<Translation> Pinning::translate() const {
 Pinning::Found Pinning::find(const Translation& draft, const std::string& service, bool refresh) {
   const auto& written = project_.root["services"][service];
   const auto fault = [&](const std::string& why) {
-    return core::compose::fault_at(written.place, "services." + service + ".image", why);
+    return core::Error{core::Errc::rejected,
+                       core::compose::fault_at(written.place, "services." + service + ".image", why).detail};
   };
   ServiceImage image{image_of(project_, written)};
   TRY(image.pushed, image::pushed_digest(call_, image.name));
@@ -176,23 +185,26 @@ core::Status Pinning::settle_one(const Translation& draft, const std::string& se
   return core::ok_status();
 }
 
-core::Status Pinning::settle(const Translation& draft, const Services& services) {
+core::Result<bool> Pinning::settle(const Translation& draft, const Services& services) {
   const auto legacy = images_.legacy;
   std::set<std::string> replaced;
   if (!legacy.empty() && !options_.one_off) {
     TRY(replaced, replaced_groups(call_, draft));
   }
-  Services unpinned;
   for (const auto& group : draft.job.groups) {
     if (!core::compose::has_service(group, services)) continue;
     for (const auto& task : group.tasks) {
       const bool pulled = !options_.one_off && pins_.contains(task.name) && pins_.at(task.name).pending;
       if (!legacy.contains(task.name) || replaced.contains(group.name) || pulled)
         TRY(settle_one(draft, task.name));
-      if (images_.legacy.contains(task.name)) unpinned.insert(task.name);
     }
   }
-  if (options_.one_off) return core::ok_status();
+  return !images_.legacy.empty() && images_.legacy.size() < legacy.size();
+}
+
+core::Status Pinning::confirm_losses(const Services& services) const {
+  auto unpinned = images_.legacy;
+  std::erase_if(unpinned, [&](const std::string& name) { return !services.contains(name); });
   if (!unpinned.empty())
     call_.err(
         fitted(fmt::format("Warning: as in release 0.4, these services have no pinned image, and lose what "
@@ -200,10 +212,6 @@ core::Status Pinning::settle(const Translation& draft, const Services& services)
                            "cluster is upgraded, run 'nomad compose up --force-recreate'.",
                            fmt::join(unpinned, ", ")),
                call_.context.columns));
-  return confirm_losses();
-}
-
-core::Status Pinning::confirm_losses() const {
   std::string commands;
   if (registered_ == nullptr || registered_->stop) return core::ok_status();
   for (const auto& group : registered_->groups)

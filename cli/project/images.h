@@ -23,7 +23,10 @@ class Pinning {
   core::Result<core::compose::Translation> translate() const;
   // Finds the images of these services. `draft` is from translate(), as it would be submitted. A legacy
   // service stays one unless that replaces it.
-  core::Status settle(const core::compose::Translation& draft, const Services& services);
+  // Returns whether that may be so for more of them now.
+  core::Result<bool> settle(const core::compose::Translation& draft, const Services& services);
+  // Warns of the files that these services lose, or will lose, for lack of a volume.
+  core::Status confirm_losses(const Services& services) const;
   // Asks the registry for the service's image, which it gets at its next `up`.
   core::Status pull(const core::compose::Translation& draft, const std::string& service);
   // Stores the pins that these two have changed.
@@ -33,7 +36,6 @@ class Pinning {
   using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: the nodes cannot say
   Found find(const core::compose::Translation& draft, const std::string& service, bool refresh);
   core::Status settle_one(const core::compose::Translation& draft, const std::string& service);
-  core::Status confirm_losses() const;
 
   const Call& call_;
   const core::compose::Project& project_;

@@ -126,6 +126,7 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
   TRY(const auto draft, pinning.translate());
   if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
   TRY(pinning.settle(draft, selected_services(project)));
+  TRY(pinning.confirm_losses(selected_services(project)));
   return pinning.translate();
 }
 

@@ -23,8 +23,7 @@ class SeedCheck {
       const auto scope = core::model::seed_path(seed.subpath, "").size();
       std::string out;
       for (std::size_t i = 0; i < std::min(paths.size(), kSeedPathsShown); ++i)
-        out += fmt::format("\n  {0}{1} ({2}:{3}{1})", use.name,
-                           paths[i].substr(std::min(scope, paths[i].size())), task.name, use.destination);
+        out += "\n  " + task.name + ":" + use.destination + paths[i].substr(std::min(scope, paths[i].size()));
       return paths.size() > kSeedPathsShown
                  ? fmt::format("{}\n  and {} more", out, paths.size() - kSeedPathsShown)
                  : out;
@@ -34,12 +33,16 @@ class SeedCheck {
       const auto plan = preview(seed, volume.node);
       if (!plan.ok())
         call_.err("Warning: " + plan.error().detail + ". Files that a service has changed stay as they are");
-      if (plan.ok()) conflicts += list(plan->conflicts), removals += list(plan->remove);
+      if (!plan.ok()) continue;
+      conflicts += list(plan->conflicts);
+      removals += list(plan->remove);
+      if (!plan->write.empty() || !plan->remove.empty()) outdated.insert(task.name);
     }
     return core::ok_status();
   }
 
   std::string conflicts, removals;
+  std::set<std::string> outdated;
 
  private:
   core::Result<core::model::SeedPlan> preview(const core::model::Seed& seed, const std::string& node) const {
@@ -56,11 +59,12 @@ class SeedCheck {
 
 }  // namespace
 
-core::Status check_seeds(const Call& call, const ReadJob& file) {
+core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob& file) {
   SeedCheck check(call, file);
   for (const auto& group : file.job.groups)
     for (const auto& task : group.tasks)
-      for (const auto& use : task.attachments) TRY(check.add(task, use));
+      for (const auto& use : task.attachments)
+        if (group.count != 0) TRY(check.add(task, use));
   if (!check.conflicts.empty())
     return core::Error{
         core::Errc::conflict,
@@ -73,7 +77,7 @@ core::Status check_seeds(const Call& call, const ReadJob& file) {
         "Warning: the project no longer has these files, so they are removed from their volumes. 'nomad job "
         "revert' brings them back:" +
         check.removals);
-  return core::ok_status();
+  return check.outdated;
 }
 
 }  // namespace cli::project

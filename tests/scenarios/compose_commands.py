@@ -111,7 +111,7 @@ def endings(results: Results, shop: Shop) -> None:
     shop.out('down')
     shop.out('down', 'web')
     results.equal('the job after down of a stopped service', shop.api.get('/v1/job/shop')['Stop'], True)
-    results.equal('what down leaves', (shop.ids(), shop.volumes()), ({}, ['shop_data']))
+    results.equal('what down leaves', (shop.ids(), sorted(shop.volumes())), ({}, ['shop_data', 'shop_web.image_data[0]']))
     done = shop.run('up', '--exit-code-from', 'test', 'test')
     results.check(done.returncode == 5 and done.stdout.count('test-1  | started') == 4, f'--exit-code-from: {done}')
     results.equal('the containers after the test', shop.ids(), {})

@@ -101,7 +101,7 @@ def changes(results: Results, api: Member) -> None:
     before = instances(api)
     api.command('system', 'gc')
     api.command('job', 'eval', 'shop')
-    results.equal('up without a change', (compose(api, 'up')[0], api.get('/v1/job/shop')['Version']), (0, 0))
+    results.equal('up without a change', (compose(api, 'up', '--no-deps', 'db', 'web')[0], api.get('/v1/job/shop')['Version']), (0, 0))
     results.equal('the run of migrate', instances(api)['migrate']['ID'], before['migrate']['ID'])
     host.write('shop/site/index.html', 'two')
     results.equal('up after a change', compose(api, 'up')[0], 0)

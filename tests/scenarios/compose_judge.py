@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Random sequences of commands, edits, moved tags and crashes, on Docker Compose and on us. COMPOSE_SEEDS=1-100 chooses them.
+"""Random sequences of commands, edits, moved tags and crashes, on Docker Compose and on us. COMPOSE_SEEDS=4-9 chooses them.
 
 At each start a container adds a line to a journal: its image, its settings, and how many starts each of its volumes has seen.
 Anonymous volumes outlast a plain `down`, `rm` and a lower count here (docs/compose.md), so no sequence has those."""

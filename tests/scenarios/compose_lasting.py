@@ -49,22 +49,29 @@ def folders(engine: str, results: Results) -> None:
 
     locally('echo owner >data/conf; rm data/gone; echo owner >empty/late')
     done = shop.run('up')
-    results.check(done.returncode == 0 and './data/gone' in done.stderr, f'the removal is not named: {done}')
+    results.check(done.returncode == 0 and 'app:/data/gone' in done.stderr, f'the removal is not named: {done}')
     results.equal('the merged files', inside(shop, 'app', 'cat data/rows data/conf state empty/*; ls data'), 'old app owner old app owner app conf rows sub')
 
     version = shop.version()
     locally('echo owner >>data/rows; echo owner >>state')
     done = shop.run('up')
-    results.check(done.returncode == 1 and './data/rows (app:/data/rows)' in done.stderr and shop.version() == version, f'a conflict: {done}')
+    results.check(done.returncode == 1 and 'app:/data/rows' in done.stderr and shop.version() == version, f'a conflict: {done}')
     shop.out('cp', 'app:/data/rows', 'data')
     shop.out('cp', 'state', 'app:/state')
     shop.out('up')
     results.equal('both ways out', inside(shop, 'app', 'cat data/rows state'), 'old app old owner')
 
     shop.out('cp', 'app:/data', 'saved')
+    shop.out('cp', 'app:/data/.', 'saved')
     shop.out('cp', 'saved/.', 'proxy:/tmp')
     results.equal('a copied folder', inside(shop, 'proxy', 'cat /tmp/sub/page; stat -c %a /tmp'), 'old app 1777')
     results.equal('a missing source', (shop.run('cp', 'app:/none', 'state').returncode, locally('cat state')), (1, 'old owner'))
+
+    locally('echo branch >data/conf; echo branch >state')
+    shop.out('run', '--rm', 'app', 'true')
+    results.equal('after a run on another branch', inside(shop, 'app', 'cat data/conf state'), 'branch branch')
+    locally('echo owner >data/conf; printf "old\\nowner\\n" >state')
+    shop.out('up')
 
     shop.out('down', '-v')
     locally('rm -r data state')
@@ -99,6 +106,10 @@ def identity(results: Results) -> None:
     results.equal('a stopped service', shop.out('ps', '-a', '--format', '{{.Service}} {{.State}}'), 'app exited\n')
     shop.out('start')
     results.equal('after a long stop', inside(shop, 'app', 'ls /store'), 'clean name')
+    inside(shop, 'app', 'rm /store/clean')
+    shop.out('kill')
+    shop.out('start')
+    results.equal('after kill', inside(shop, 'app', 'ls /store'), 'name')
 
 
 def illness(results: Results) -> None:
@@ -117,7 +128,12 @@ def illness(results: Results) -> None:
 
     project(migrate={'restart': 'no', 'command': ['sh', '-c', 'test -e /store/tried && exit; touch /store/tried; sleep 5; exit 3']},
             api={'depends_on': {'migrate': {'condition': 'service_completed_successfully'}}})
-    results.equal('up with a migration that fails once', [shop.run('up', '-d').returncode for _ in range(2)], [1, 0])
+    results.equal('up with a migration that fails', shop.run('up', '-d').returncode, 1)
+    shop.out('rm', '-f', 'migrate')
+    results.equal('the dependents after its removal', shop.api.get('/v1/job/shop')['TaskGroups'][0]['Count'], 0)
+    shop.out('up')
+    host.shell(f'rm {host.WORK}/node/host_volumes/*/tried')
+    results.equal('a failure beside a running dependent', shop.run('up').returncode, 1)
 
 
 def looks_up(shop: Shop) -> bool:

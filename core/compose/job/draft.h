@@ -138,6 +138,8 @@ void draft_update(Draft& draft, Group& group);                    // rollout.cpp
 void draft_placement(Draft& draft, Group& group);                 // placement.cpp
 void draft_dependencies(Draft& draft, const Services& services);  // rollout.cpp
 
+// backups.cpp: adds an `x-backup`, which may be null, to the `create` block of a volume.
+void draft_backup(Draft& draft, const Node& asked, Block& create);
 // folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
 std::string project_path(const Project& project, const Node& mount);
 // container.cpp: the file that an entry of `security_opt` names; empty for other entries.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/compose/job/volume_names.h"
+#include "core/compose/read/scalars.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -60,6 +61,12 @@ bool Folders::is_empty(const std::string& path) const {
   return content == nullptr || (content->ok() && holds_nothing(**content));
 }
 
+bool Folders::has_entry(const std::string& folder, const std::string& path) const {
+  const auto* content = content_at(folder);
+  return content != nullptr && content->ok() &&
+         std::ranges::count(**content, path.substr(folder.size() + 1), &model::AttachedFile::path) > 0;
+}
+
 std::string Folders::file_volume(const std::string& path) const {
   return folder_volume_name(draft_.project.name, draft_.short_path(path) + ".file");
 }
@@ -67,8 +74,9 @@ std::string Folders::file_volume(const std::string& path) const {
 // Another checkout of the project may lack the file.
 bool Folders::is_file(const std::string& path) const {
   const auto* content = content_at(path);
-  return seeds(path) && (content != nullptr && content->ok() ? !(*content)->front().folder
-                                                             : draft_.has_volume(file_volume(path)));
+  return !legacy_ && (seeds(path) || content == nullptr) &&
+         (content != nullptr && content->ok() ? !(*content)->front().folder
+                                              : draft_.has_volume(file_volume(path)));
 }
 
 std::string Folders::volume_of(const std::string& root) const {
@@ -81,7 +89,7 @@ std::string Folders::subpath_of(const std::string& path, const std::string& root
 
 // A volume that exists comes first, so that an edit of the project hides no data.
 std::string Folders::root_of(const std::string& path) const {
-  const bool written = seeds(path) && uses_.at(path).written;
+  const bool written = is_written(path);
   // Nothing would create the subpath of a read-only mount that has no files.
   const bool shares = written || (seeds(path) && !is_empty(path));
   std::string root = written || is_empty(path) ? path : "";
@@ -100,11 +108,18 @@ std::string Folders::root_of(const std::string& path) const {
 }
 
 std::vector<std::string> Folders::roots_below(const std::string& path) const {
-  std::vector<std::string> out;
+  if (!seeds(path)) return {};
+  std::set<std::string> out;
   for (const auto& [other, use] : uses_)
-    if (seeds(path) && use.written && other != path && is_below(other, path) && root_of(other) == other)
-      out.push_back(other);
-  return out;
+    if (use.written) out.insert(other);
+  for (const auto& name : draft_.facts.volumes.value_or(std::set<std::string>()))
+    if (const auto folder = folder_of_volume(draft_.project.name, name); !folder.empty())
+      out.insert(joined_path(draft_.project.directory,
+                             folder.ends_with(".file") ? folder.substr(0, folder.rfind('.')) : folder));
+  std::erase_if(out, [&](const std::string& other) {
+    return other == path || !is_below(other, path) || root_of(other) != other;
+  });
+  return {out.begin(), out.end()};
 }
 
 }  // namespace core::compose::drafting

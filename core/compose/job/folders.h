@@ -18,8 +18,11 @@ class Folders {
   // Null if there is nothing at the path.
   const Result<model::Attachment>* content_at(const std::string& path) const;
   bool is_empty(const std::string& path) const;
+  bool has_entry(const std::string& folder, const std::string& path) const;
   // Whether the files at the path are written into its volume.
   bool seeds(const std::string& path) const { return !legacy_ && uses_.contains(path); }
+
+  bool is_written(const std::string& path) const { return seeds(path) && uses_.at(path).written; }
 
   // The path whose volume holds this one: the path itself, or a folder above it. Empty if it is only
   // uploaded.
@@ -27,7 +30,7 @@ class Folders {
   std::string volume_of(const std::string& root) const;
   // Where the path is in that volume.
   std::string subpath_of(const std::string& path, const std::string& root) const;
-  // The mounted paths below this one that have volumes of their own.
+  // The paths below this one that have volumes of their own, also from earlier versions of the file.
   std::vector<std::string> roots_below(const std::string& path) const;
 
  private:

@@ -54,6 +54,14 @@ bool Progress::any_ended(const model::TaskGroup& group) const {
   return std::ranges::any_of(instances(group), has_exited);
 }
 
+bool Progress::is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const {
+  return !std::ranges::all_of(instances(group), has_exited) &&
+         std::ranges::any_of(job.groups, [&](const model::TaskGroup& other) {
+           return has_service(other, services) &&
+                  std::ranges::count(other.depends_on, group.name + ":complete") > 0;
+         });
+}
+
 Stage Progress::stage(const model::TaskGroup& group) const {
   if (group.count == 0) return Stage::stopped;
   const auto all = instances(group);

@@ -21,6 +21,8 @@ struct Progress {
   std::optional<model::Deployment> deployment = {};  // of the job's version
 
   Stage stage(const model::TaskGroup& group) const;
+  // Whether it still runs, and one of the services waits for its completion.
+  bool is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const;
   // Of the instances of the job's version, and false if there are none.
   bool all_ended(const model::TaskGroup& group) const;
   bool any_ended(const model::TaskGroup& group) const;

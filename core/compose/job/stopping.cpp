@@ -5,6 +5,7 @@
 
 #include "core/base/text/integer.h"
 #include "core/compose/job/update.h"
+#include "core/model/job/depends_on.h"
 
 namespace core::compose {
 namespace {
@@ -76,6 +77,30 @@ bool keep_ended(const Progress& now, const std::set<std::string>& services, mode
     any = true;
   }
   return any;
+}
+
+Status hold_dependents(const Progress& now, model::Job& next) {
+  for (auto& group : next.groups) {
+    const auto* old = now.job.group(group.name);
+    if (old == nullptr || group.count == 0 || now.stage(*old) != Stage::waiting) continue;
+    for (const auto& text : old->depends_on) {
+      const auto name = model::read_dependency(text).value_or(model::Dependency()).group;
+      const auto *before = now.job.group(name), *after = next.group(name);
+      if (before == nullptr || before->count == 0 || now.stage(*before) == Stage::exited ||
+          (after != nullptr && after->count != 0))
+        continue;
+      if (std::ranges::any_of(now.allocs, [&](const auto& alloc) {
+            return alloc.task_group == group.name && !alloc.terminal();
+          }))
+        return Error{
+            Errc::conflict,
+            "The update of " + group.name + " waits for " + name +
+                ", and would begin without it. Stop both, or take the update back with 'nomad job revert'."};
+      stop_group(group);
+      return hold_dependents(now, next);
+    }
+  }
+  return ok_status();
 }
 
 std::set<std::string> remove_stopped(const Progress& now, const std::set<std::string>& services,

@@ -19,6 +19,9 @@ void start_groups(const Progress& now, const std::set<std::string>& services, mo
 // Each version of a job runs its ended groups again. This stops them instead, except those of `services`.
 // Returns whether there were any.
 bool keep_ended(const Progress& now, const std::set<std::string>& services, model::Job& next);
+// A group that waits for one which `next` stops or removes would start. This stops it too. Errc::conflict if
+// an older version of it runs.
+Status hold_dependents(const Progress& now, model::Job& next);
 // Removes those that are stopped or have ended, and returns their names.
 std::set<std::string> remove_stopped(const Progress& now, const std::set<std::string>& services,
                                      model::Job& next);

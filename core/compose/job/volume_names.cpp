@@ -2,6 +2,7 @@
 #include "core/compose/job/volume_names.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/limits.h"
 #include "core/compose/job/draft.h"
@@ -39,6 +40,22 @@ std::string image_volume_name(const std::string& project, const std::string& ser
 
 std::string folder_volume_name(const std::string& project, std::string_view folder) {
   return volume_name(project + "_dir_" + name_of_path(folder));
+}
+
+// Each dash may stand for a slash; the digest tells which do.
+std::string folder_of_volume(const std::string& project, const std::string& name) {
+  const auto prefix = project + "_dir_";
+  if (!name.starts_with(prefix)) return "";
+  auto flat = name.substr(prefix.size());
+  flat = flat.substr(0, flat.rfind('-'));
+  const auto dashes = std::min<std::ptrdiff_t>(std::ranges::count(flat, '-'), 8);
+  for (unsigned choice = 0; choice < 1U << dashes; ++choice) {
+    auto folder = flat;
+    for (unsigned bits = choice; auto& c : folder)
+      if (c == '-' && std::exchange(bits, bits / 2) % 2 == 1) c = '/';
+    if (folder_volume_name(project, folder) == name) return folder;
+  }
+  return "";
 }
 
 std::string pin_volume_name(const std::string& project, const std::string& service) {

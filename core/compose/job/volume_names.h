@@ -16,6 +16,8 @@ std::string image_volume_name(const std::string& project, const std::string& ser
                               std::string_view target);
 // `folder` is relative to the project's directory.
 std::string folder_volume_name(const std::string& project, std::string_view folder);
+// The reverse. Empty if it is no such name, or has lost letters of the folder.
+std::string folder_of_volume(const std::string& project, const std::string& name);
 // The empty volume that keeps a service on the node whose paths it mounts.
 std::string pin_volume_name(const std::string& project, const std::string& service);
 

@@ -36,35 +36,6 @@ bool is_local_device(const Node& volume) {
          !type.starts_with("smb") && type != "cifs" && type != "ceph";
 }
 
-void draft_backup(Draft& draft, const Node& asked, Block& create) {
-  if (asked.is_null()) return;
-  if (!draft.take(asked).is_map())
-    return draft.refuse(asked, "must be a map with `to`, and such keys as `every` and `keep`");
-  auto& backup = create.add("backup");
-  for (const auto& member : asked.children) {
-    const auto& key = member.key;
-    Texts words;
-    for (const auto& word : member.children) words.push_back(word.text);
-    const auto has_variable = [](const Node& text) { return text.source != Source::file; };
-    if (key.ends_with("command") &&
-        (has_variable(member) || std::ranges::any_of(member.children, has_variable)))
-      draft.warn(member,
-                 "the value of a variable becomes part of the job's text; write $$NAME to use the service's "
-                 "environment");
-    if (key == "every")
-      backup.time(key, draft.time(member, 24h));
-    else if (key == "keep")
-      backup.number(key, member.integer());
-    else if (key == "command" || key == "restore_command")
-      backup.text(key, member.text).list(key, words);
-    else if (key == "to" || key == "task" || key == "quiesce" || key == "credentials")
-      backup.text(key, member.text);
-    else
-      draft.refuse(member,
-                   "is not one of every, keep, to, command, restore_command, task, quiesce and credentials");
-  }
-}
-
 class Mounts {
  public:
   Mounts(Draft& draft, Service& service)
@@ -212,6 +183,9 @@ class Mounts {
   // ---- volumes of one instance
 
   bool is_declared(const std::string& name) const {
+    for (const auto& service : draft_.project.inactive.children)
+      for (const auto& mount : service["volumes"].children)
+        if (draft_.project.name + "_" + mount["source"].text == name) return true;
     return std::ranges::any_of(draft_.project.root["volumes"].children,
                                [&](const Node& volume) { return volume["name"].text == name; });
   }
@@ -230,6 +204,10 @@ class Mounts {
                         (group_.every_node && &entry.service == &service_.node);
     const bool own =
         !global && &entry.service == &service_.node && (group_.count > 1 || !is_lent(entry.service));
+    if (const auto other = global ? name + "[0]" : name;
+        draft_.has_volume(other) && !is_declared(other) && !draft_.has_volume(global ? name : name + "[0]"))
+      draft_.warn(entry.mount, "in another deploy.mode " + entry.target +
+                                   " starts empty; its data stays in the volume " + other);
     const auto label = is_declared(name) ? name + ".anonymous" : name;
     group_.own_volumes = group_.own_volumes || own;
     if (auto* declared = declare(label, own || global ? name : name + "[0]"))
@@ -266,11 +244,14 @@ class Mounts {
     for (const auto& path : image->volumes) {
       const Entry entry{service, service, volume_target(path), read_only};
       if (entry.target.empty() || !targets_.insert(entry.target).second) continue;
+      const auto name = image_volume_name(draft_.project.name, service.key, entry.target);
       // The file may have had an anonymous volume there.
       const auto earlier = anonymous_volume_name(draft_.project.name, service.key, entry.target);
-      const auto name = draft_.has_volume(earlier + "[0]")
-                            ? earlier
-                            : image_volume_name(draft_.project.name, service.key, entry.target);
+      if (draft_.has_volume(earlier + "[0]") ||
+          (draft_.has_volume(earlier) && !is_declared(earlier) && !draft_.has_volume(name + "[0]"))) {
+        add_anonymous(entry);
+        continue;
+      }
       if (!draft_.has_volume(name) && !draft_.has_volume(name + "[0]"))
         draft_.warn(
             service[is_given(service["image"]) ? "image" : "build"],
@@ -306,18 +287,33 @@ class Mounts {
                     "needs a path of the node; write an absolute path outside the project");
     const auto root = folders_.root_of(path);
     root.empty() ? add_upload(entry, path) : add_folder_volume(entry, path, root);
-    // A read-only mount must have the mount point already.
-    for (const auto& inner : folders_.roots_below(path))
-      if (!entry.read_only || (folders_.content_at(inner) != nullptr && !folders_.is_empty(path)))
-        nested_.emplace_back(
-            Entry{entry.mount, entry.service, entry.target + inner.substr(path.size()), entry.read_only},
-            inner);
+    for (const auto& inner : folders_.roots_below(path)) {
+      const auto shown = draft_.short_path(inner), volume = folders_.volume_of(inner);
+      // A read-only mount must have the mount point already.
+      if (entry.read_only && !(has_upload(path) && folders_.has_entry(path, inner))) {
+        draft_.warn(entry.mount, "does not show " + shown + ", which is in the volume " + volume +
+                                     "; create it here, or mount it by itself");
+        continue;
+      }
+      if (!folders_.seeds(inner))
+        draft_.warn(entry.mount, shown + " is the volume " + volume +
+                                     " of an earlier mount; your files there are not uploaded");
+      nested_.emplace_back(
+          Entry{entry.mount, entry.service, entry.target + inner.substr(path.size()), entry.read_only},
+          inner);
+    }
+  }
+
+  // Empty folders count if they are mount points.
+  bool has_upload(const std::string& path) const {
+    return !folders_.is_empty(path) || (folders_.content_at(path) != nullptr && !folders_.is_written(path) &&
+                                        !folders_.roots_below(path).empty());
   }
 
   void add_folder_volume(const Entry& entry, const std::string& path, const std::string& root) {
     const auto name = folders_.volume_of(root), shown = draft_.short_path(path);
     const auto* content = folders_.content_at(path);
-    if (folders_.is_empty(path)) {
+    if (!has_upload(path)) {
       if (content == nullptr && !draft_.has_volume(name) &&
           shown.find('.', shown.rfind('/') + 2) != std::string::npos)
         draft_.warn(entry.mount, shown + " does not exist, so the service gets an empty directory there");

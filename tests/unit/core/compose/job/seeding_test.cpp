@@ -17,7 +17,8 @@ TEST_CASE("seeding overwrites no write of a task, and drops no change in silence
         const auto plan = plan_seeding(base, seed, [&](const std::string&) { return present; });
         const auto after = !plan.write.empty() ? wanted : !plan.remove.empty() ? "" : present;
         CHECK((present == before || after == present));
-        CHECK((wanted == before || after == wanted || !plan.conflicts.empty() || (wanted.empty() && present != before)));
+        CHECK((wanted == before || after == wanted || !plan.conflicts.empty() ||
+               (wanted.empty() && present != before)));
         CHECK(base.contains("./ab"));
 
         const auto again = plan_seeding(base, seed, [&](const std::string&) { return std::string(after); });

@@ -3,14 +3,14 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/compose/job/stopping.h"
 #include "core/compose/job/update.h"
 #include "core/compose/job/volume_removal.h"
 #include "core/compose/job/volume_transfer.h"
 #include "core/compose/read/read.h"
 #include "core/container/options.h"
-#include "core/compose/job/stopping.h"
-#include "core/model/volume/seeding.h"
 #include "core/model/job/resources/csi.h"
+#include "core/model/volume/seeding.h"
 
 using namespace core;
 using Catch::Contains;
@@ -117,7 +117,8 @@ networks: {back: {internal: true}})")
   CHECK(network.reserved_ports[0].host_ip == "127.0.0.1");
   CHECK(model::host_ports_text(network.reserved_ports[1]) == "5000-5009/udp");
   CHECK(network.dynamic_ports.at(0).publish);
-  CHECK(network.segments == std::vector<model::Segment>{{"shop_back", true, true, {"front", "web", "web.shop_back"}}});
+  CHECK(network.segments ==
+        std::vector<model::Segment>{{"shop_back", true, true, {"front", "web", "web.shop_back"}}});
 }
 
 TEST_CASE("a mount becomes a volume, an upload or a path of the node", "[compose][job]") {
@@ -316,12 +317,17 @@ TEST_CASE("a default node shows its time zone, and takes :z", "[compose][job]") 
 
 TEST_CASE("a writable folder seeds a volume, which the mounts above and below it show", "[compose][job]") {
   Shop shop;
-  const model::Attachment files{{.folder = true}, {.path = "file"}};
-  for (const char* path : {"/shop/site", "/shop/site/data", "/shop/site/data/sub"}) shop.facts.paths.emplace(path, files);
-  const auto task = shop.web("volumes: [./site:/site:ro, ./site/data/sub:/sub:ro]\n  app: {image: app, profiles: [off], volumes: [./site/data:/data]}").tasks[0];
+  const model::Attachment files{{.folder = true}, {.path = "data", .folder = true}, {.path = "file"}};
+  for (const char* path : {"/shop/site", "/shop/site/data", "/shop/site/data/sub"})
+    shop.facts.paths.emplace(path, files);
+  const auto task = shop.web(
+                            "volumes: [./site:/site:ro, ./site/data/sub:/sub:ro]\n  app: {image: app, "
+                            "profiles: [off], volumes: [./site/data:/data]}")
+                        .tasks[0];
   Texts seeded;
   for (const auto& use : task.attachments)
-    if (const auto* mount = seeded_mount(task, use)) seeded.push_back(mount->destination + " " + mount->subpath);
+    if (const auto* mount = seeded_mount(task, use))
+      seeded.push_back(mount->destination + " " + mount->subpath);
   REQUIRE(seeded == Texts{"/sub sub", "/site/data "});
   CHECK(task.volume_mounts[0].volume == task.volume_mounts[1].volume);
   CHECK(task.volume_mounts[1].read_only);
@@ -331,7 +337,8 @@ TEST_CASE("the first instance keeps its own volumes through edits of the file", 
   Shop shop;
   shop.facts.images.known["web"] = {"nginx", "sha256:12", "", {"data/", "/run"}};
   shop.facts.volumes = std::set<std::string>{"shop_web.image_data[0]"};
-  for (const std::string more : {"", "scale: 3", "volumes: [/data]", "\n  other: {image: x, volumes_from: [web]}"}) {
+  for (const std::string more :
+       {"", "scale: 3", "volumes: [/data]", "\n  other: {image: x, volumes_from: [web]}"}) {
     const auto web = shop.web("tmpfs: /run\n    " + more);
     REQUIRE(web.volumes.size() == 1);
     CHECK(volume_source_of(web.volumes.begin()->second, "shop.web[0]") == "shop_web.image_data[0]");
@@ -361,4 +368,12 @@ TEST_CASE("a warning appears once for all services", "[compose][job]") {
   const auto warnings = Shop().made("domainname: a\n  db: {image: db, domainname: b}").warnings;
   REQUIRE(warnings.size() == 1);
   CHECK_THAT(warnings[0], Contains("and 1 more"));
+}
+
+TEST_CASE("the mount of a parent shows the volume of an earlier mount", "[compose][job]") {
+  Shop shop;
+  const auto name = shop.web("volumes: [./my-data/db:/db]").volumes.begin()->first;
+  shop.facts.volumes = std::set{name};
+  const auto mount = shop.web("volumes: [./my-data:/all]").tasks[0].volume_mounts.at(1);
+  CHECK((mount.volume == name && mount.destination == "/all/db"));
 }
