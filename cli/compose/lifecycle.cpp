@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose stop`, `start`, `restart`, `kill` and `rm`. They act on the registered job, and apply no change of
 // the files.
+#include <fmt/format.h>
 #include <unistd.h>
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/project/images.h"
 
+#include <fmt/format.h>
 #include <algorithm>
 
 #include "cli/common/progress.h"

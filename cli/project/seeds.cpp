@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Compares the project's writable files with the volumes that they seed.
+#include <fmt/format.h>
 #include "cli/project/project.h"
 #include "cli/project/requests.h"
 #include "core/model/volume/seeding.h"

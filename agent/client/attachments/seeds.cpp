@@ -2,6 +2,7 @@
 #include "agent/client/attachments/seeds.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
