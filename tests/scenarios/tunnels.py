@@ -160,7 +160,7 @@ def blocked(results: Results) -> None:
     tasks = run_sites(a, 'ab')
     await_all_pairs(tasks)
     host.shell('nft add rule ip router faults udp dport 4649 drop')
-    host.until('there is a problem', lambda: [one for one in a.get('/v1/problems') or [] if one['Cause'] == 'unreachable'], 40)
+    host.until('both nodes have the problem', lambda: [one['Cause'] for one in a.get('/v1/problems') or []].count('unreachable') == 2, 60)
     for command in ('doctor', 'why', 'why a', 'why sites'):
         said = ' '.join(a.run(f'nomad {command}')[1].split())
         results.check(all(f'{one.name} ({one.ip}, UDP port 4649)' in said for one in (a, b)), f'{command} says: {said}')
