@@ -7,8 +7,10 @@ import pathlib
 import pty
 import random
 import re
+import signal
 import socket
 import subprocess
+import termios
 from typing import Any
 
 import host
@@ -100,6 +102,33 @@ def on_terminal(api: Member, *words: str) -> str:
     return f'{os.read(ours, 4096).decode()} {done.returncode}'
 
 
+def terminals(results: Results, api: Member, alloc: str) -> None:
+    def with_input(typed: bytes, *words: str) -> tuple[int, bytes]:
+        done = subprocess.run([api.program, 'alloc', 'exec', '-t', alloc, *words], env={'NOMAD_ADDR': api.url}, input=typed,
+                              capture_output=True, timeout=60)
+        return done.returncode, done.stdout
+    said = on_terminal(api, 'alloc', 'exec', alloc, 'tty')
+    results.check(bool(re.search(r'/dev/pts/\d\s+0$', said)), f'alloc exec on a terminal says {said!r}')
+    results.equal('input and its end before the terminal is there', with_input(b'a\nb\n', 'wc', '-l')[1].split(), [b'a', b'b', b'2'])
+    code, printed = with_input(b'', 'sh', '-c', 'seq 20000; exit 5')
+    results.check((code, printed) == (5, b''.join(b'%d\r\n' % line for line in range(1, 20001))),
+                  f'output on a terminal up to the last moment ends with {code} and {printed[-200:]!r}')
+    code, printed = with_input(b'', '/nope')
+    results.check(code != 0 and b'/nope' in printed, f'a missing command on a terminal ends with {code} and {printed!r}')
+
+    ours, theirs = pty.openpty()
+    script = 'until [ "$(stty size)" = "31 91" ]; do echo waiting; sleep 0.1; done 2>/dev/null; exit 6'
+    with subprocess.Popen([api.program, 'alloc', 'exec', alloc, 'sh', '-c', script], env={'NOMAD_ADDR': api.url},
+                          stdin=theirs, stdout=theirs, stderr=theirs) as session:
+        try:
+            os.read(ours, 1)
+            termios.tcsetwinsize(ours, (31, 91))
+            session.send_signal(signal.SIGWINCH)
+            results.equal('the end of a command that waits for a new size of its terminal', session.wait(60), 6)
+        finally:
+            session.kill()
+
+
 def serving(results: Results, api: Member) -> None:
     submit(api, container('web', 'trap "echo hup" HUP; trap exit TERM; echo page >/local/index.html; httpd -f -h /local & while :; do wait; done',
                           'ports = ["http"]', group='network {\nport "http" { to = 80 }\n}'))
@@ -110,10 +139,7 @@ def serving(results: Results, api: Member) -> None:
     results.equal('what another container gets', outcome(api, 'visitor'), 'page')
     code, said = api.command('alloc', 'exec', '-i=false', web['ID'], 'sh', '-c', 'echo $NOMAD_JOB_NAME; grep -c Seccomp:.2 /proc/self/status; exit 3')
     results.equal('alloc exec', (code, said), (3, 'web\n1\n'))
-    said = on_terminal(api, 'alloc', 'exec', web['ID'], 'tty')
-    results.check(bool(re.search(r'/dev/pts/\d\s+0$', said)), f'alloc exec on a terminal says {said!r}')
-    typed = subprocess.run([api.program, 'alloc', 'exec', '-t', web['ID'], 'wc', '-l'], env={'NOMAD_ADDR': api.url}, input=b'a\nb\n', capture_output=True, timeout=60)
-    results.equal('input and its end before the terminal is there', typed.stdout.split(), [b'a', b'b', b'2'])
+    terminals(results, api, web['ID'])
     api.command('alloc', 'signal', '-s', 'HUP', web['ID'])
     host.until('the signal has arrived', lambda: 'hup' in api.logs(web, 't'))
     host.until('it uses memory', lambda: api.get(f'/v1/client/allocation/{web["ID"]}/stats')['ResourceUsage']['MemoryStats']['Usage'] > 0)

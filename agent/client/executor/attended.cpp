@@ -8,7 +8,6 @@
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -82,9 +81,17 @@ int bury(int child) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
+// SIGCHLD also comes for a child that is only stopped, and for other children.
+bool has_ended(int child, int signals) {
+  signalfd_siginfo heard{};
+  std::ignore = ::read(signals, &heard, sizeof heard);
+  siginfo_t end{};
+  return ::waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | WNOHANG | WNOWAIT) != 0 || end.si_pid != 0;
+}
+
 int cut_short(const Attended& command, int signals) {
   core::oci::Interruptions ending;
-  if (command.of_runtime) ending.begin(command.child, true, boot_time());
+  if (command.in_container) ending.begin(command.child, command.relays, boot_time());
   while (const auto due = ending.next_deadline()) {
     pollfd ended{signals, POLLIN, 0};
     ::poll(&ended, 1, std::max(0, static_cast<int>((*due - boot_time()) / std::chrono::milliseconds(1))));
@@ -121,15 +128,6 @@ void take_terminal(int terminal) {
   for (int fd = 0; fd < 3; ++fd) ::dup2(terminal, fd);
 }
 
-void pass_input_through(int terminal) {
-  termios mode{};
-  if (::tcgetattr(terminal, &mode) != 0) return;
-  const auto output = mode.c_oflag;  // runc leaves line ends to this terminal
-  ::cfmakeraw(&mode);
-  mode.c_oflag = output;
-  ::tcsetattr(terminal, TCSANOW, &mode);
-}
-
 int open_life(std::int32_t pid) { return static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)); }
 
 int attend(const Attended& command) {
@@ -152,7 +150,7 @@ int attend(const Attended& command) {
     if (n < 0 && errno != EINTR) return code ? *code : bury(command.child);
     if (n == 0) return *code;
     if (n < 0) continue;
-    if (ready[0].revents != 0) code = bury(command.child);
+    if (ready[0].revents != 0 && has_ended(command.child, signals.number())) code = bury(command.child);
     if (ready[1].revents != 0 && !hear(command.terminal)) wanted = false;
     if ((!wanted || ready[2].revents != 0) && !code) code = cut_short(command, signals.number());
     if (ready[3].revents != 0 && !in.read()) in.add(kEndOfInput);

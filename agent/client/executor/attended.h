@@ -25,9 +25,6 @@ struct TerminalPair {
 core::Result<TerminalPair> open_terminal(std::uint32_t user);
 // Makes it the controlling terminal of the calling process, which must lead its session.
 void take_terminal(int terminal);
-// For a command that relays to a terminal of its own: what is typed, also before it has started, reaches that
-// one unchanged and without an echo.
-void pass_input_through(int terminal);
 
 // Returns a descriptor (pidfd) that becomes readable when the process ends; -1 if it has ended or the kernel
 // has no pidfds.
@@ -35,9 +32,10 @@ int open_life(std::int32_t pid);
 
 struct Attended {
   int child = 0;
-  int task = -1;            // from open_life()
-  int terminal = -1;        // our side of the terminal
-  bool of_runtime = false;  // the child is an OCI runtime
+  int task = -1;              // from open_life()
+  int terminal = -1;          // our side of the terminal
+  bool in_container = false;  // the command runs in a container
+  bool relays = false;        // the child is the OCI runtime, and not the command
 };
 // Waits for the command and returns its exit code, or 128 plus the signal that ended it. REQUIRES: SIGCHLD is
 // blocked.

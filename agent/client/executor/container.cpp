@@ -177,6 +177,38 @@ core::Error runtime_failure(const ContainerLaunch& container) {
               why};
 }
 
+// Leaves the runtime to be reaped.
+bool runtime_succeeds(int runtime) {
+  const Descriptor life(open_life(runtime));
+  if (pollfd end{life.number(), POLLIN, 0}; end.fd >= 0 && ::poll(&end, 1, kRuntimeTimeoutMs) == 0)
+    signal_process(runtime, SIGKILL);
+  siginfo_t end{};
+  while (::waitid(P_PID, static_cast<id_t>(runtime), &end, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
+  }
+  return end.si_code == CLD_EXITED && end.si_status == 0;
+}
+
+std::optional<int> read_pid_file(const std::string& path) {
+  const auto text = posix::read_file(path);
+  const auto pid = text.ok() ? core::parse_integer<int>(text->substr(0, text->find('\n'))) : std::nullopt;
+  return pid.value_or(0) > 1 ? pid : std::nullopt;
+}
+
+core::Result<Descriptor> listen_for_terminal_at(const std::string& path) {
+  Descriptor listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  if (::bind(listener.number(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
+      ::listen(listener.number(), 1) != 0)
+    return posix::failure("listen for a terminal");
+  return listener;
+}
+
+void remove_exec_files(const RuntimeExec& exec) {
+  for (const char* ending : {".console", ".pid"}) ::unlink((exec.files + ending).c_str());
+}
+
 }  // namespace
 
 core::Error become_runtime(const ContainerLaunch& container) {
@@ -205,15 +237,9 @@ core::Error become_runtime(const ContainerLaunch& container) {
 }
 
 core::Result<int> await_runtime(const ContainerLaunch& container, int runtime) {
-  const Descriptor life(open_life(runtime));
-  if (pollfd end{life.number(), POLLIN, 0}; end.fd >= 0 && ::poll(&end, 1, kRuntimeTimeoutMs) == 0)
-    signal_process(runtime, SIGKILL);
-  int status = 0;
-  while (::waitpid(runtime, &status, 0) < 0 && errno == EINTR) {
-  }
-  const auto text = posix::read_file(container.bundle + "/pid");
-  const auto pid = text.ok() ? core::parse_integer<int>(text->substr(0, text->find('\n'))) : std::nullopt;
-  if (status != 0 || pid.value_or(0) <= 1) return runtime_failure(container);
+  const auto pid = runtime_succeeds(runtime) ? read_pid_file(container.bundle + "/pid") : std::nullopt;
+  ::waitpid(runtime, nullptr, 0);
+  if (!pid) return runtime_failure(container);
   if (!container.filter_cache.empty())  // runc leaves no such file
     (void)!::link((container.states + "/" + container.id + "/seccomp.bpf").c_str(),
                   container.filter_cache.c_str());
@@ -230,25 +256,37 @@ core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool term
   TRY(const auto users, changes.user.empty() ? core::oci::UserFiles{} : running_user_files(bundle));
   TRY(const auto text,
       core::oci::exec_process(config, {words.begin() + kBundle + 2, words.end()}, terminal, changes, users));
-  Descriptor process(::memfd_create("process.json", MFD_CLOEXEC));
-  TRY(posix::write_all(process.number(), text, "process.json"));
   words.resize(kBundle);
-  words.insert(
-      words.end(),
-      {"exec", "--process", "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(process.number()),
-       bundle.substr(bundle.rfind('/') + 1)});
-  return RuntimeExec{std::move(process), std::move(words)};
+  RuntimeExec out{std::move(words), Descriptor(::memfd_create("process.json", MFD_CLOEXEC))};
+  TRY(posix::write_all(out.process.number(), text, "process.json"));
+  const auto self = std::to_string(::getpid());
+  out.words.insert(out.words.end(),
+                   {"exec", "--process", "/proc/" + self + "/fd/" + std::to_string(out.process.number())});
+  if (terminal) {
+    out.files = bundle + "/exec-" + self;
+    remove_exec_files(out);  // of a killed process with the same pid
+    TRY(out.console, listen_for_terminal_at(out.files + ".console"));
+    out.words.insert(out.words.end(), {"--detach", "--console-socket", out.files + ".console", "--pid-file",
+                                       out.files + ".pid"});
+  }
+  out.words.push_back(bundle.substr(bundle.rfind('/') + 1));
+  return out;
+}
+
+RunningCommand adopt_command(const RuntimeExec& exec, int runtime) {
+  const auto pid = runtime_succeeds(runtime) ? read_pid_file(exec.files + ".pid") : std::nullopt;
+  remove_exec_files(exec);
+  if (pid)
+    ::waitpid(runtime, nullptr, 0);
+  else
+    (void)!::write(STDERR_FILENO, "\r", 1);  // its error message has not gone through a terminal
+  auto terminal = receive_terminal(exec.console.number());
+  if (terminal.ok()) ::fcntl(terminal->number(), F_SETFL, O_NONBLOCK);
+  return {pid.value_or(runtime), terminal.ok() ? std::move(*terminal) : Descriptor(-1)};
 }
 
 core::Result<Descriptor> listen_for_terminal(const ContainerLaunch& container) {
-  Descriptor listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  (container.bundle + "/console").copy(address.sun_path, sizeof address.sun_path - 1);
-  if (::bind(listener.number(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      ::listen(listener.number(), 1) != 0)
-    return posix::failure("listen for a terminal");
-  return listener;
+  return listen_for_terminal_at(container.bundle + "/console");
 }
 
 core::Result<Descriptor> receive_terminal(int listener) {

@@ -235,15 +235,14 @@ int run_inside(int argc, char** argv) {
   ::sigaddset(&child_ends, SIGCHLD);
   ::sigprocmask(SIG_BLOCK, &child_ends, nullptr);
   std::optional<TerminalPair> terminal;
-  if (how == kTerminal) {
+  if (how == kTerminal && !of_runtime) {
     auto made = open_terminal(rights->user.uid);
     if (!made.ok()) fail(made.error());
     terminal.emplace(std::move(*made));
-    if (of_runtime) pass_input_through(terminal->command.number());
   }
   if (attended) ::fcntl(kTalk, F_SETFD, FD_CLOEXEC);
   std::vector<std::string> words(argv + 4, argv + argc);
-  auto exec = of_runtime ? runtime_exec(words, how == kTerminal) : RuntimeExec{Descriptor(-1), words};
+  auto exec = of_runtime ? runtime_exec(words, how == kTerminal) : RuntimeExec{words};
   if (!exec.ok()) fail(exec.error());
   std::vector<char*> command;
   for (auto& word : exec->words) command.push_back(word.data());
@@ -253,10 +252,14 @@ int run_inside(int argc, char** argv) {
   if (child == 0) execute_inside(*rights, command.data(), terminal ? terminal->command.number() : -1);
   if (!attended) return wait_for(child, *seconds);
   if (terminal) terminal->command = Descriptor(-1);
-  const int code = attend({.child = child,
+  const auto running = exec->console.number() >= 0
+                           ? adopt_command(*exec, child)
+                           : RunningCommand{child, terminal ? std::move(terminal->ours) : Descriptor(-1)};
+  const int code = attend({.child = running.child,
                            .task = life.number(),
-                           .terminal = terminal ? terminal->ours.number() : -1,
-                           .of_runtime = of_runtime});
+                           .terminal = running.terminal.number(),
+                           .in_container = of_runtime,
+                           .relays = running.child == child});
   if (of_runtime) end_children();
   return code;
 }
