@@ -22,7 +22,7 @@ services:
     image: REGISTRY/app:1
     container_name: shop_db
     command: [sh, -c, 'touch /data/ready; exec httpd -f -p 5432 -h /data']
-    healthcheck: {test: 'test -e /data/ready -a -n "${PASSWORD}"', interval: 30s}
+    healthcheck: {test: 'test -e /data/ready -a -n "${PASSWORD}" && wget -qO- http://127.0.0.1:5432/seed', interval: 30s}
     volumes: [data:/data]
     networks: [back]
   migrate:
@@ -76,9 +76,15 @@ def listens(address: str, port: int) -> bool:
         return client.connect_ex((address, port)) == 0
 
 
+def published_page() -> Any:
+    """Waits until web listens, which is the last thing that its command does."""
+    return host.until('web answers', lambda: (answer := host.http(f'http://{host.ADDRESS}:8080/'))[0] and answer)[1]
+
+
 def first_start(results: Results, api: Member) -> None:
     code, said = compose(api, 'up')
     assert code == 0, said
+    results.equal('the published page', published_page(), 'one')
     results.equal('what migrate had done before web began', inside(api, 'web', 'cat /tmp/seen'), 'seed')
     results.equal("the command's words", inside(api, 'web', 'cat /tmp/words'), 'shell hunter2')
     results.equal('the environment and the secret', inside(api, 'web', 'echo $URL; cat /run/secrets/key'), 'db://hunter2\nopen sesame')
@@ -86,10 +92,9 @@ def first_start(results: Results, api: Member) -> None:
     results.check('hunter2' not in stored and 'sesame' not in stored, 'a secret is in the text of the job')
     results.equal('a folder below a mounted one', inside(api, 'web', 'echo a >/inner/f; cat /state/inner/f'), 'a')
     results.equal('the container name', inside(api, 'web', 'wget -qO- http://shop_db:5432/seed'), 'seed')
-    results.check('root' in inside(api, 'web', 'wget -qO- http://127.0.0.1:81/passwd'), 'beside does not share the network of web')
+    host.until('beside answers in the network of web', lambda: 'root' in inside(api, 'web', 'wget -qO- http://127.0.0.1:81/passwd'))
     address = inside(api, 'db', 'hostname -i')
     results.equal('another network', inside(api, 'everywhere', f'nc -w 1 {address} 5432 </dev/null 2>/dev/null && echo open || echo closed'), 'closed')
-    results.equal('the published page', host.http(f'http://{host.ADDRESS}:8080/')[1], 'one')
     results.equal('a port on loopback', (listens('127.0.0.1', 8081), listens(host.ADDRESS, 8081)), (True, False))
     limit = 'cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true'
     results.equal('the memory limit of web', inside(api, 'web', limit), str(48 << 20))
@@ -105,7 +110,7 @@ def changes(results: Results, api: Member) -> None:
     results.equal('the run of migrate', instances(api)['migrate']['ID'], before['migrate']['ID'])
     host.write('shop/site/index.html', 'two')
     results.equal('up after a change', compose(api, 'up')[0], 0)
-    results.equal('the new page', host.http(f'http://{host.ADDRESS}:8080/')[1], 'two')
+    results.equal('the new page', published_page(), 'two')
     results.equal('the instance of db', instances(api)['db']['ID'], before['db']['ID'])
     results.equal('what two migrations have left', inside(api, 'web', 'cat /tmp/seen'), 'seedseed')
 
