@@ -29,13 +29,19 @@ volumes: {{rows: , old: }}
 """
 
 
+def lives(shop: Shop, service: str) -> str:
+    return shop.run('exec', service, 'busybox', 'cat', '/rows/lives').stdout
+
+
 def rename(results: Results, shop: Shop) -> None:
+    host.until('db has set its trap', lambda: 'up db' in lives(shop, 'db'))
     host.write('shop/compose.yaml', PROJECT.format(database='pg'))
     up = host.start('up', shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', 'up')
     host.until('pg waits for db', lambda: any('it holds volume shop_rows' in one['ClientDescription'] for one in shop.api.allocations('shop')))
     shop.out('exec', 'web', 'sh', '-c', ': >/rows/may-end')
     results.equal('the exit code of up', up.wait(120), 0)
-    results.equal('the writers', shop.out('exec', 'pg', 'busybox', 'cat', '/rows/lives'), 'up db\ndown db\nup pg\n')
+    host.until('pg has written', lambda: 'up pg' in lives(shop, 'pg'))
+    results.equal('the writers', lives(shop, 'pg'), 'up db\ndown db\nup pg\n')
 
 
 def delete_volumes(results: Results, shop: Shop) -> None:

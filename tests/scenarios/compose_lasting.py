@@ -100,8 +100,10 @@ def identity(results: Results) -> None:
     results.equal('after the job was collected', state(), f'one {name} {name}')
     results.check(f'{IMAGE}  sha256:' in shop.out('images', 'app'), 'images shows no digest')
 
-    project(app={'command': ['sh', '-c', 'trap "sleep 33; touch /store/clean; exit" TERM; sleep 1000 & wait'], 'stop_signal': 'SIGTERM', 'stop_grace_period': '2m'})
+    project(app={'command': ['sh', '-c', 'trap "sleep 33; touch /store/clean; exit" TERM; touch /tmp/trapped; sleep 1000 & wait'],
+                 'stop_signal': 'SIGTERM', 'stop_grace_period': '2m'})
     shop.out('up')
+    host.until('app has set its trap', lambda: 'trapped' in inside(shop, 'app', 'ls /tmp'))
     shop.out('stop')
     results.equal('a stopped service', shop.out('ps', '-a', '--format', '{{.Service}} {{.State}}'), 'app exited\n')
     shop.out('start')
