@@ -42,7 +42,7 @@ def lines(api: Agent, *words: str) -> list[str]:
 def kept(results: Results) -> None:
     fleet = Fleet(1, 0, token=str(uuid.uuid4()))
     api, node = fleet.api, client(fleet, 'c', 'disk_budget = "1MB"', 'acl { enabled = true }\n')
-    first = run(api, 'first', 'seq 9; sleep 1; seq 10 12')
+    first = run(api, 'first', 'seq 9; until grep -q 9 $NOMAD_ALLOC_DIR/logs/t.stdout.0; do sleep 0.05; done; sleep 1; seq 10 12')
     node.ask('/v1/client/gc')
     results.check(not (host.WORK / 'c/alloc' / first).exists(), 'the directory is still there')
     results.equal('alloc logs after the removal', api.command('alloc', 'logs', first)[1].split()[-1:], ['12'])
