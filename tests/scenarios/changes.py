@@ -1,17 +1,30 @@
 # SPDX-License-Identifier: MPL-2.0
 """The logs of a whole job, and changes without a gap."""
+import datetime
 import itertools
+import json
 import os
 import re
 import signal
+import statistics
+import time
 
 import host
-from fleet import Fleet, health, job, running, site, submit
+from fleet import Fleet, Member, health, job, running, site, submit
 from scenario import Results, Scenario
 
 BATCH = 'type = "batch"\n'
 ONCE = 'restart { attempts = 0 }\nreschedule { attempts = 0 }'
 QUICK = 'update { min_healthy_time = "0s" }'
+
+
+def promptly(api: Member, *words: str) -> str:
+    """The output of a run that takes less than a second. A node that is silent for longer loses its place in the order of lines."""
+    def attempt() -> str:
+        began = time.monotonic()
+        said = api.command(*words)[1]
+        return said if time.monotonic() - began < 0.9 else ''
+    return str(host.until(f'{words} is prompt and prints something', attempt))
 
 
 def job_logs(results: Results) -> None:
@@ -26,8 +39,13 @@ def job_logs(results: Results) -> None:
     results.equal('-grep', sorted(printed('-grep', 'hel+o')), ['hello 0', 'hello 1'])
     results.equal('-stderr', printed('-stderr'), ['oops', 'oops'])
     results.equal('-n', len(printed('-n=3', '-stdout')), 6)
-    results.check(0 < len(recent := printed('-since=2s')) < 30 and 'oops' not in recent, f'-since gives {recent}')
-    times = [float(line.split()[1]) for line in printed('-grep=tick')]
+    recent = re.findall(r'\| (.*)', promptly(api, 'job', 'logs', '-since=2s', 'talk'))
+    results.check(0 < len(recent) <= 30 and 'oops' not in recent, f'-since gives {recent}')
+    ticks = [json.loads(line) for line in promptly(api, 'job', 'logs', '-json', '-grep=tick', 'talk').splitlines()]
+    times = [datetime.datetime.fromisoformat(tick['Time']).timestamp() for tick in ticks]
+    # A task may be held up between its look at the clock and its write.
+    delay = statistics.median(abs(at - float(tick['Text'].split()[1])) for at, tick in zip(times, ticks, strict=True))
+    results.check(delay < 0.5, f'the times of lines are off by {delay} s')
     results.check(all(later > earlier - 0.5 for earlier, later in itertools.pairwise(times)), f'lines are out of order: {times}')
 
     follower = fleet.follow('job', 'logs', '-f', '-grep=hello', '-since=1h', 'talk')
@@ -60,6 +78,11 @@ def batches(results: Results) -> None:
     results.equal('the health of a queue', health(api, 'queue'), 'healthy')
 
 
+def await_stops(api: Member, name: str) -> None:
+    """A deployment does not wait for the end of the instances that it replaces."""
+    host.until(f'the old instances of {name} have ended', lambda: all(one['DesiredStatus'] == 'run' for one in running(api, name)))
+
+
 def gapless(results: Results) -> None:
     api = Fleet(1, 2).api
     gate = host.write('gate')
@@ -76,6 +99,7 @@ def gapless(results: Results) -> None:
 
     host.shell(f'mkdir {host.WORK}/files; cd {host.WORK}/files; echo one >one; echo two >two')
     host.start('files', '/bin/busybox', 'httpd', '-f', '-vv', '-p', '7001', '-h', 'files')
+    host.until('the files are served', lambda: host.http('http://127.0.0.1:7001/one')[0] == 200)
 
     def version(file: str) -> str:
         return job('app', f'cat local/{file}; exec sleep 1000', top=QUICK, task=f'artifact {{ source = "http://127.0.0.1:7001/{file}" }}')
@@ -84,6 +108,7 @@ def gapless(results: Results) -> None:
     code, said = submit(api, version('missing'), '-verbose=false')
     results.check(code != 0 and '404' in said and len(api.allocations('app')) == 1, f'an update that cannot be fetched: {code} {said}')
     results.equal('a good update', submit(api, version('two'), '-verbose=false')[0], 0)
+    await_stops(api, 'app')
     results.equal('its output', host.until('it prints', lambda: api.logs(running(api, 'app')[0], 't')), 'two\n')
     results.equal('its downloads', (host.WORK / 'files.log').read_text().count('url:/two'), 1)
 
@@ -94,6 +119,7 @@ def gapless(results: Results) -> None:
     host.until('the canary is promoted', lambda: api.command('job', 'promote', '-detach', 'careful')[0] == 0)
     host.until('it is deployed', lambda: health(api, 'careful') == 'healthy')
     results.equal('job revert -now', api.command('job', 'revert', '-now', 'careful', '0')[0], 0)
+    await_stops(api, 'careful')
     results.equal('what runs then', [one['JobVersion'] for one in running(api, 'careful')], [2])
 
 
