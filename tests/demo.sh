@@ -57,6 +57,7 @@ status_of() { "$nomad" job inspect -t "{{.Status}}" "$1"; }
 alloc_of() { "$nomad" alloc status -t "{{range .}}{{if eq .JobID \"$1\"}}{{.ID}}{{end}}{{end}}" | cut -c 1-8; }
 visitor_read() { "$nomad" compose logs --tail 1 visitor | grep -q "$1"; }
 own() { "$nomad" node status -self -t "$1"; }
+in_network() { [ "$(own '{{index .Attributes "network.cluster"}}')" = true ]; }
 dead() { [ "$(status_of "$1")" = dead ]; }
 ready() { [ "$("$nomad" node status -t '{{range .}}{{.Status}}{{end}}')" = ready ]; }
 
@@ -83,6 +84,7 @@ if [ -z "$no_containers" ]; then
   say "Its image goes to the cluster without a registry. Then the file runs as it is."
   "$here/pack_busybox.sh" "$work/shell.tar"
   show image push "$work/shell.tar"
+  await "the node is in the cluster network" in_network
   show compose up
   await "the visitor reads hello" visitor_read hello
   show compose logs --tail 1 visitor
