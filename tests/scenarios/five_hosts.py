@@ -122,6 +122,7 @@ def set_up() -> list[Machine]:
 
 def check_privacy(results: Results, ca: acme.Authority, machines: list[Machine]) -> None:
     admin = machines[0]
+    until('the worker has made its table', lambda: ca.get(admin.ip, f'https://{SHOP}/orders') == (200, ''))
     capture = host.start('tcpdump', 'tcpdump', '-Z', 'root', '-i', 'any', '-U', '-B', '32768', '-w', 'capture')
     until('the capture runs', lambda: 'listening' in (host.WORK / 'tcpdump.log').read_text())
     results.equal('an order', ca.get(admin.ip, f'https://{SHOP}/order')[0], 200)
