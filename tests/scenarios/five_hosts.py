@@ -74,9 +74,9 @@ def running(admin: Machine, group: str) -> list[Any]:
             if one['TaskGroup'] == group and (one['ClientStatus'], one['DesiredStatus']) == ('running', 'run')]
 
 
-def probe(targets: list[tuple[str, int]]) -> str:
+def probe(targets: list[tuple[str, int]], seconds: int = 2) -> str:
     """A command that prints the targets that accept a connection."""
-    program = (f'import socket\nfor target in {targets}:\n  try: socket.create_connection(target, 2); print("reached", target)\n'
+    program = (f'import socket\nfor target in {targets}:\n  try: socket.create_connection(target, {seconds}); print("reached", target)\n'
                '  except OSError: pass\nprint("tried")')
     return f"python3 -c '{program.replace(chr(39), chr(34))}'"
 
@@ -141,8 +141,9 @@ def check_privacy(results: Results, ca: acme.Authority, machines: list[Machine])
     hosts = [(machine.ip, port) for machine in machines[:4] for port in (5432, 6379, 8080)]
     results.equal('what an outside host reaches', outsider.ok(probe([*inside, *hosts, (admin.ip, 443)])), f"reached ('{admin.ip}', 443)\ntried\n")
     admin.ok('nomad namespace apply other')
-    for namespace, reached in (('default', len(inside)), ('other', 0)):
-        admin.write('probe.hcl', f'job "probe" {{\ntype = "batch"\nnamespace = {json.dumps(namespace)}\n{tunnels.group("probe", probe(inside))}}}')
+    # Other nodes drop the packets of a new group until they know its address.
+    for namespace, reached, seconds in (('default', len(inside), 30), ('other', 0, 2)):
+        admin.write('probe.hcl', f'job "probe" {{\ntype = "batch"\nnamespace = {json.dumps(namespace)}\n{tunnels.group("probe", probe(inside, seconds))}}}')
         said = admin.ok('nomad job run -wait probe.hcl')
         results.check('tried' in said and said.count('reached') == reached, f'from the namespace {namespace}: {said}')
 
