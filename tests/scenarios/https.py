@@ -65,6 +65,7 @@ def routes(results: Results) -> None:
     def page(url: str, headers: dict[str, str] | None = None) -> tuple[int, str]:
         return ca.get(one.ip, url, headers)
     host.until('both hosts have certificates', lambda: ca.serial(one.ip, 'shop.example.com') and ca.serial(one.ip, 'tags.example.com'))
+    host.until('the proxy has the routes of the last job', lambda: page('http://odd/page')[0] not in (0, 404))
     results.equal('the pages', {page('https://shop.example.com/page') for _ in range(8)}, {(200, 'shop-0\n'), (200, 'shop-1\n')})
     results.equal('plain HTTP', page('http://shop.example.com/page'), (301, 'https://shop.example.com/page'))
     results.equal('a path', page('https://shop.example.com/v1/page'), (200, 'api-0\n'))
