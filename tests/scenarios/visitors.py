@@ -168,7 +168,7 @@ def changes(results: Results) -> None:
     run(one, 'shop', group='constraint {\nattribute = "${node.unique.name}"\nvalue = "one"\n}')
 
     def proxies() -> set[str]:
-        host.until('both proxies are ready', lambda: one.get('/v1/job/proxy/health?namespace=nomad-ingress')['Health'] == 'healthy'
+        host.until('both proxies are ready', lambda: (one.get('/v1/job/proxy/health?namespace=nomad-ingress') or {}).get('Health') == 'healthy'
                    and all(curl(machine.ip, 'http://shop/').startswith('200') for machine in (one, two)))
         return {alloc['ID'] for alloc in one.get('/v1/job/proxy/allocations?namespace=nomad-ingress') if alloc['ClientStatus'] == 'running'}
     before, settings = proxies(), one.get('/v1/ingress')['Settings']
