@@ -33,6 +33,7 @@ def lost_files(results: Results) -> None:
     run(a, 'shop', group('web', 'a'), group('db', 'b', 'allow {\ngroup = "web"\nports = [8080]\n}'))
     web, db = Instance(a, 'shop', 'web'), Instance(a, 'shop', 'db')
     host.until('web reaches db', lambda: web.get(f'{db.ip}:8080') == db.id)
+    host.until('db reaches web', lambda: db.get(f'{web.ip}:8080') == web.id)
     state = state_dir(b)
     a.crash()
     for lost in (['wireguard.key'], ['peers.json', 'cluster_names']):
