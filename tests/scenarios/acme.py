@@ -64,7 +64,7 @@ class Authority:
     def serial(self, address: str, name: str) -> str:
         """Of the certificate that the proxy there serves; empty if it is not valid."""
         try:
-            with socket.create_connection((address, 443), 5) as plain, self.trust.wrap_socket(plain, server_hostname=name) as tls:
+            with socket.create_connection((address, 443), 30) as plain, self.trust.wrap_socket(plain, server_hostname=name) as tls:
                 return str((tls.getpeercert() or {})['serialNumber'])
         except OSError:
             return ''
