@@ -3,6 +3,7 @@
 import json
 
 import host
+from cluster import tolerate_pauses
 from machines import Machine, join_command, plug_in_switch, recovery_key
 from scenario import Results, Scenario
 
@@ -58,6 +59,7 @@ def rotation(results: Results) -> None:
     plug_in_switch()
     one, two, gone, client = Machine('one', 1), Machine('two', 2), Machine('gone', 3), Machine('client', 4)
     printed = one.set_up('nomad cluster init -no-client')
+    tolerate_pauses(one)
     for server in (two, gone):
         server.set_up(join_command(printed, 'server').replace('join', 'join -no-client', 1))
     client.set_up(join_command(printed, 'client'))

@@ -29,6 +29,11 @@ def voters(admin: Machine) -> list[str]:
     return sorted(one['Node'].removesuffix('.global') for one in servers if one['Voter'])
 
 
+def tolerate_pauses(admin: Machine) -> None:
+    """By default a server is unhealthy after 200 ms of silence, for `doctor` and `cluster remove` too."""
+    admin.ok('nomad operator autopilot set-config -last-contact-threshold=5s')
+
+
 def findings(admin: Machine) -> dict[str, str]:
     """The worst verdict of each check."""
     return {one['Check']: one['Verdict'] for one in reversed(json.loads(admin.run('nomad doctor -json')[1])['Findings'])}
@@ -43,6 +48,7 @@ def five_hosts(results: Results) -> None:
     one, two, three, four, five = machines = [Machine(name, n) for n, name in enumerate(('one', 'two', 'three', 'four', 'five'), 1)]
     began = time.monotonic()
     printed = one.set_up(f'nomad cluster init -backup-to {BACKUPS}')
+    tolerate_pauses(one)
     for machine in machines[1:]:
         machine.set_up(join_command(printed, 'server' if machine in (two, three) else 'client'))
     one.ok(f'nomad var put nomad/jobs/page word=hush; nomad job run -detach {JOBS}/page.nomad')

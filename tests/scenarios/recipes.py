@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 import host
 import programs
+from cluster import tolerate_pauses
 from machines import Machine, join_command, plug_in_switch, recovery_key
 from scenario import Results, Scenario
 
@@ -175,6 +176,7 @@ def lost_server(results: Results) -> None:
     machines = {name: Machine(name, number) for number, name in enumerate(('one', 'two', 'three', 'four'), 1)}
     one, two, four = machines['one'], machines['two'], machines['four']
     printed = one.set_up('nomad cluster init')
+    tolerate_pauses(one)
     for name in ('two', 'three'):
         machines[name].set_up(join_command(printed, 'server'))
     one.ok('nomad var put -out none kept word=hush')

@@ -4,7 +4,7 @@ import signal
 
 import host
 import programs
-from cluster import voters
+from cluster import tolerate_pauses, voters
 from machines import Machine, join_command, plug_in_switch
 from scenario import Results, Scenario
 
@@ -94,6 +94,7 @@ def leader(results: Results) -> None:
     plug_in_switch()
     one, two = Machine('one', 1), Machine('two', 2)
     join = join_command(one.set_up('nomad cluster init'), 'server')
+    tolerate_pauses(one)
     two.set_up(join)
     two.ok(f'nomad context set -token {one.token()}')
     one.write('slow.hcl', SLOW)
@@ -161,6 +162,7 @@ def last_release(results: Results) -> None:
     one, two, three = Machine('one', 1), Machine('two', 2), Machine('three', 3)
     host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("release-0.3")} {host.WORK}/old/nomad')
     printed = one.set_up(f'PATH={host.WORK}/old:$PATH; nomad cluster init')
+    tolerate_pauses(one)
     two.set_up(join_command(printed, 'server'))
     three.set_up(join_command(printed, 'client'))
     two.ok(f'nomad context set -token {one.token()}')
