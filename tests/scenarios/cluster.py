@@ -190,7 +190,7 @@ def renewal(results: Results) -> None:
     one, two = Machine('one', 1), Machine('two', 2)
     printed = one.set_up('nomad cluster init')
     one.crash()
-    one.write('/etc/nomad.d/short.hcl', f'tls {{ certificate_ttl = "6s" }}\nsnapshot_schedule {{\nevery = "1s"\nkeep = 2\npath = "{BACKUPS}/all"\n}}\n'
+    one.write('/etc/nomad.d/short.hcl', f'tls {{ certificate_ttl = "20s" }}\nsnapshot_schedule {{\nevery = "1s"\nkeep = 2\npath = "{BACKUPS}/all"\n}}\n'
               'telemetry {\ncollection_interval = "200ms"\nprometheus_metrics = true\ndisable_hostname = true\n}')
     one.set_up('nomad cluster init')
     host.until('the server is back', lambda: one.get('/v1/nodes'))

@@ -119,7 +119,7 @@ def expired(results: Results) -> None:
     one, two, three = Machine('one', 1), Machine('two', 2), Machine('three', 3)
     printed = one.set_up('nomad cluster init')
     one.crash()
-    one.write('/etc/nomad.d/short.hcl', 'tls { certificate_ttl = "8s" }')
+    one.write('/etc/nomad.d/short.hcl', 'tls { certificate_ttl = "20s" }')
     one.set_up('nomad cluster init')
     host.until('the server is back', lambda: one.get('/v1/nodes'))
     three.set_up(join_command(one.ok('nomad cluster ticket -node-pool edge'), 'client'))

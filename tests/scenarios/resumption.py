@@ -90,7 +90,7 @@ def refusals(results: Results) -> None:
     (server,), client, authority = cluster(1)
 
     # `openssl ca` can end a certificate at any second.
-    end = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=10)
+    end = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=20)
     server.write('ca.cnf', '[ca]\ndefault_ca=own\n[own]\ndatabase=index\nnew_certs_dir=.\nrand_serial=yes\ndefault_md=sha256\n'
                            'policy=any\n[any]\ncommonName=supplied\n')
     server.ok(f"""touch index; openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=client.global.nomad \
