@@ -146,6 +146,7 @@ def healthy(leader: Member) -> dict[str, bool]:
 
 def one_of_three(results: Results) -> None:
     config = SERVER.format(count=3, address=host.ADDRESS).replace('server {', 'server {\nsnapshot_every = 20\ntrailing_logs = 1', 1)
+    config += '\nautopilot { cleanup_dead_servers = false }'  # a stopped server stays a voter
     servers = [Member(f's{i}', 5000 + 10 * i, config, '') for i in range(3)]
     leader = host.until('one server leads', lambda: next(filter(leads, servers), None))
     slow, other = (one for one in servers if one is not leader)
