@@ -136,10 +136,11 @@ def refusals(results: Results) -> None:
     for number in (signal.SIGINT, signal.SIGKILL):
         stuck = host.start('two', *two.words('exec ' + join_command(printed, 'server').replace('join', 'join -foreground -name stuck', 1)))
         host.until('its agent runs', lambda: two.run('curl -sk https://localhost:4646/v1/cluster')[0] == 0)
+        agent = int(host.shell(f'cat /proc/{stuck.pid}/task/{stuck.pid}/children'))
         stuck.send_signal(number)
         stuck.wait()
         results.equal(f'whether files are left after {number.name}', bool(two.files()), number == signal.SIGKILL)
-    host.until('its agent has ended', lambda: two.run('curl -sk https://localhost:4646/v1/cluster')[0] != 0)
+    host.until('its agent has ended', lambda: not host.shell(f'cat /proc/{agent}/cmdline 2>/dev/null || true'))
     two.ok('iptables -F')
     two.run('nomad cluster init -foreground -port 0')
     results.equal('the files after the next command', two.ok('find /etc/nomad.d /var/lib/nomad -type f 2>/dev/null || true'), '')
