@@ -103,9 +103,14 @@ def mixed_releases(results: Results) -> None:
         said = follower.run('nomad cluster ticket -node-pool edge')[1]
         results.check(('NodePool' if follower is one else 'needs release 0.4') in said, f'a ticket with a pool: {said}')
         results.equal('the tickets after the refusal', follower.get('/v1/cluster/tickets'), tickets)
+
+    def handed_over() -> bool:
+        leader = one.get('/v1/status/leader') or ''
+        if leader.startswith(one.ip):
+            one.run('nomad operator raft transfer-leadership')  # it is given up after a second
+        return leader.startswith(two.ip)
     enroll(two, three, old)
-    one.ok('nomad operator raft transfer-leadership')
-    host.until('the new release leads', lambda: (one.get('/v1/status/leader') or '').startswith(two.ip))
+    host.until('the new release leads', handed_over)
     enroll(one, four, '')
 
     one.crash()
