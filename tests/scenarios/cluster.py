@@ -64,6 +64,7 @@ def five_hosts(results: Results) -> None:
     three.ok('iptables -A INPUT -p tcp --syn --dport 4648 -j REJECT')
     results.equal('the verdict on a closed port', findings(one)['ports'], 'failure')
     three.ok('iptables -F')
+    host.until('both allocations are reported', lambda: len(running(one)) == 2)
     processes, allocations = page_processes(), running(one)
 
     # The first server loses its disk, and joins again.

@@ -95,6 +95,7 @@ def mixed_releases(results: Results) -> None:
 
     def enroll(follower: Machine, client: Machine, release: str) -> None:
         client.set_up(release + follower.ok('nomad cluster ticket -uses 1'))  # a ticket names its own server first
+        host.until(f'{follower.name} logs the admission', lambda: logged(follower.name, f'name={client.name} role=client'))
         results.check(logged(follower.name, f'name={client.name} role=client') == 1, f'{follower.name} has not admitted {client.name}')
         follower.ok(f'nomad alert silence {client.name}')
         silence = follower.get('/v1/alerts')['Silences'][0]

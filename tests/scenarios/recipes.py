@@ -134,7 +134,7 @@ def look_up_service(reader: Reader) -> None:
     one = reader.machines['one']
     one.write('web.nomad', WEB_JOB)
     one.ok('nomad job run web.nomad')
-    instance = one.get('/v1/service/web')[0]
+    instance = host.until('the service is registered', lambda: one.get('/v1/service/web'))[0]
     by_address, by_record = re.findall(r'^    \$ (dig .*)$', section('services.md', 'DNS'), re.M)[:2]
     reader.results.equal(by_address, one.ok(by_address).strip(), instance['Address'])
     reader.results.equal(by_record, one.ok(by_record).split()[:3], ['1', '1', str(instance['Port'])])
@@ -330,6 +330,7 @@ def lose_majority(*more: str) -> tuple[dict[str, Machine], str]:
     fill(one, 3)
     two.ok(f'nomad context set -token {one.token()}')
     host.until('both servers vote', lambda: voters(two) == 2)
+    host.until('two has the variable and its key', lambda: 'hush' in two.run('nomad var get kept')[1])
     one.crash()
     return machines, recovery_key(printed)
 

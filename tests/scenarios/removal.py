@@ -102,7 +102,7 @@ def leader(results: Results) -> None:
     host.until('the job runs', lambda: sleeps(7002) == 2)
     host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
     command = host.start('remove', *one.words('exec nomad cluster remove one'))
-    host.until('the drain has begun', lambda: any(node['Drain'] for node in two.get('/v1/nodes')))
+    host.until('the drain has begun', lambda: any(node['SchedulingEligibility'] == 'ineligible' for node in two.get('/v1/nodes') or []))
     command.send_signal(signal.SIGKILL)
     host.until('the next leader has finished the removal', lambda: nodes(two) == {'two': 'ready'})
     results.equal('the voters', voters(two), ['two'])
