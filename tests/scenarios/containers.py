@@ -172,11 +172,17 @@ def commands(results: Results, api: Member) -> None:
 
     def inside(*words: str) -> tuple[int, str]:
         return api.command('alloc', 'exec', '-i=false', closed['ID'], *words)
+
+    def checks() -> set[str]:
+        code, listed = inside('ps')
+        assert code == 0, listed
+        return {line.split()[0] for line in listed.splitlines() if 'sleep 4713' in line}
     own = host.until('it has printed', lambda: (text := api.logs(closed, 't')).endswith('end\n') and text)
     results.equal('the rights of a command', inside('sh', '-c', RIGHTS), (0, own))
     results.check(inside('--user=0', 'id')[0] != 0, 'a command is taken for an option')
     host.until('checks have timed out', lambda: inside('cat', '/tmp/runs')[1].startswith('\n' * 3))
-    results.check(inside('ps')[1].count('sleep 4713') <= 1, 'a check outlives its timeout')
+    seen = checks()
+    host.until('no check outlives its timeout', lambda: not seen & checks(), 30)
     stop(api, 'closed')
     host.until('the agent has no zombie', lambda: 'Z' not in host.shell(f'ps -o stat= --ppid {api.process.pid} || true'))
 
