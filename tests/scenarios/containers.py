@@ -42,6 +42,7 @@ plugin "docker" {{
   }}
 }}"""
 ONCE = 'restart { attempts = 0 }\nreschedule {\nattempts = 0\nunlimited = false\n}\n'
+PATIENT = 'kill_timeout = "30s"'
 
 
 def node(engine: str, settings: str = '', client: str = '', name: str = '') -> Member:
@@ -198,7 +199,7 @@ def endings(results: Results, api: Member) -> None:
     for name, (*_, wanted) in cases.items():
         results.check(bool(re.search(wanted, said := outcome(api, name))), f'{name}: {said}')
     holder.close()
-    submit(api, container('app', '', image=f'{registry.ADDRESS}/app:1'))
+    submit(api, container('app', '', image=f'{registry.ADDRESS}/app:1', task=PATIENT))
     app = api.wait('app', 'running')[0]
     host.until('it has printed', lambda: 'entrypoint' in api.logs(app, 't'))
     stop(api, 'app')
@@ -377,7 +378,7 @@ def servers(results: Results) -> None:
                   Env=[f'PATH={postgres}:/bin', 'PGDATA=/data'], Cmd=['sh', '-c', 'initdb -N && exec postgres -p 80'])}
     api = node('builtin')
     for name, image in images.items():
-        submit(api, container(name, '', 'ports = ["p"]', image, memory=256, group='network {\nport "p" { to = 80 }\n}'))
+        submit(api, container(name, '', 'ports = ["p"]', image, memory=256, task=PATIENT, group='network {\nport "p" { to = 80 }\n}'))
     url = f'http://{host.ADDRESS}:{port_of(api, "nginx")}/'
     host.until('nginx answers', lambda: host.http(url) == (200, 'nginx'))
     host.until('it has logged that', lambda: 'GET /' in api.logs(running(api, 'nginx')[0], 't'))

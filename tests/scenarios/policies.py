@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import host
 import registry
-from containers import IMAGE, NEEDS, ONCE, container, events, outcome, push_tools, stop
+from containers import IMAGE, NEEDS, ONCE, PATIENT, container, events, outcome, push_tools, stop
 from fleet import Member, job, submit
 from scenario import Results, Scenario
 
@@ -83,7 +83,7 @@ def in_containers(drivers: list[str], cases: list[Case]) -> dict[str, tuple[str,
 
 def stop_signal(results: Results, api: Member, driver: str, number: int, image: str) -> None:
     name = f'{driver}-stop-{number}'
-    submit(api, container(name, f'trap "echo stopped; exit" {number}; echo up; sleep 1000 & wait', 'network_mode = "none"', image, driver))
+    submit(api, container(name, f'trap "echo stopped; exit" {number}; echo up; sleep 1000 & wait', 'network_mode = "none"', image, driver, task=PATIENT))
     started = api.wait(name, 'running')[0]
     host.until('it has printed', lambda: 'up' in api.logs(started, 't'))
     stop(api, name)

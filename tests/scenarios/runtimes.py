@@ -7,7 +7,7 @@ import tarfile
 
 import host
 import registry
-from containers import NEEDS, batch, container, events, node, outcome, stop, use_crun
+from containers import NEEDS, PATIENT, batch, container, events, node, outcome, stop, use_crun
 from fleet import Member, submit
 from registry import entry, layer
 from scenario import Results, Scenario
@@ -49,7 +49,7 @@ def files(results: Results, api: Member) -> None:
 def ends(results: Results, api: Member) -> None:
     batch(api, 'hungry', 'tail /dev/zero; echo after')
     batch(api, 'profile', 'id', 'security_opt = ["apparmor=absent"]')
-    submit(api, container('init', 'trap "echo halt; exit" 37; echo ready; sleep 1000 & wait', 'entrypoint = []', image=ODD))
+    submit(api, container('init', 'trap "echo halt; exit" 37; echo ready; sleep 1000 & wait', 'entrypoint = []', image=ODD, task=PATIENT))
     init = api.wait('init', 'running')[0]
     host.until('it is ready', lambda: 'ready' in api.logs(init, 't'))
     stop(api, 'init')
