@@ -145,7 +145,10 @@ def pushed_images(results: Results) -> None:
     lost = nodes.pop(holders(api, 'shop/web:1')[0])
     lost.stop()
     host.until('the copy is replaced', lambda: holders(api, 'shop/web:1') == sorted(nodes))
+    host.until('those of the earlier images are replaced', lambda: all(
+        copy['NodeName'] != lost.name for image in api.get('/v1/images?namespace=*') for copy in image['Copies']))
     lost.start()
+    host.until('the node is back', lambda: [one['Status'] for one in api.get('/v1/nodes')] == ['ready'] * 3)
     host.until('the node that is back has removed its copy', lambda: not blobs(lost))
     api.command('job', 'stop', '-detach', '-purge', 'shop')
     code, said = api.command('cluster', 'remove', min(nodes))
