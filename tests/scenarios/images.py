@@ -159,7 +159,7 @@ def images(results: Results) -> None:
     registry.start()
     store, mirror = host.WORK / 'builtin/client/images', Proxy()
     host.shell(f'mkdir -p {store}; mount -t tmpfs -o size=100m,mode=700 tmpfs {store}')
-    api = node('builtin', f'registry_mirrors = ["http://{mirror.address}"]\nregistry_certs_dir = "{host.WORK}/certs"',
+    api = node('builtin', f'registry_mirrors = ["http://{mirror.address}"]\nregistry_certs_dir = "{host.WORK}/certs"\ngc {{ image_delay = "1h" }}',
                'artifact { decompression_size_limit = "20MB" }\ngc_disk_usage_threshold = 100')
     submit(api, container('bystander', 'trap exit TERM; sleep 1000 & wait', image=push('bystander', [registry.base()])))
     api.wait('bystander', 'running')
