@@ -67,6 +67,7 @@ def receivers(results: Results) -> None:
     manager = 'http://127.0.0.1:9093/api/v2/alerts'
     host.start('alertmanager', programs.path('prometheus-alertmanager'), '--cluster.listen-address=', f'--storage.path={host.WORK}/am',
                '--config.file', host.write('am.yml', 'route: {receiver: none}\nreceivers: [{name: none}]\n'))
+    host.until('Alertmanager answers', lambda: host.http(manager)[0] == 200)
     hooks = Receiver()
     blocks = (hooks.block('chat', 'format = "slack"') + hooks.block('phone', 'format = "ntfy"\nauthorization = "Bearer tk_1"') +
               f'alert "manager" {{\nwebhook = "{manager}"\nformat = "alertmanager"\nhold = "0s"\n}}')
