@@ -74,6 +74,8 @@ def unkind(results: Results) -> None:
         results.equal('the dropped messages', agent.get('/v1/alerts')['Rules'][0]['Dropped'], 1)
         results.check('webhook_refuses' in [one['Cause'] for one in agent.get('/v1/problems')], 'the refusal is no problem')
 
+        submit(agent, job('pair', top='update { max_parallel = 0 }', memory=5000))
+        agent.wait('pair', 'running')  # without a ready instance the alert would be critical from the start
         submit(agent, job('pair', top='update { max_parallel = 0 }', group='count = 2', memory=5000))
         host.until('the job that lacks an instance is announced', lambda: chat.has('job pair'))
         submit(agent, job('pair', top='update { max_parallel = 0 }', group='count = 2', memory=NOWHERE))
