@@ -134,8 +134,11 @@ def machines(results: Results) -> None:
     results.equal('the conditions of sound machines', machine_conditions(api), {})
     host.shell(f'cd {host.WORK}; mount -o remount,size=$(($(du -sm s1 | cut -f1) + 150))m s1; fallocate -l 140M s1/ballast;'
                'mkdir c0/many; cd c0/many; seq 4800 | xargs touch')
-    restart(cluster.servers[2], '+5m')
+    # A client takes the time from the server that it talks to, so both report to another one first.
+    cluster.servers[2].stop()
     restart(cluster.clients[1], '-30')
+    host.until('both clients have a condition', lambda: machine_conditions(api).keys() >= {'c0', 'c1'})
+    restart(cluster.servers[2], '+5m')
     wanted = {'s1': ['disk_full'], 's2': ['clock_wrong'], 'c0': ['inodes_full'], 'c1': ['clock_wrong']}
     host.until(f'the conditions are {wanted}', lambda: machine_conditions(api) == wanted)
     host.shell(f'cd {host.WORK}; rm -r s1/ballast c0/many')
