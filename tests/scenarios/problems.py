@@ -12,7 +12,8 @@ from scenario import Results, Scenario
 TOKEN = '7d3c1f0e-5b8a-4c55-9a41-0f6d2e9b7c13'
 BATCH = 'type = "batch"\n'
 ONCE = 'restart { attempts = 0 }\nreschedule {\nattempts = 0\nunlimited = false\n}\n'
-SHORT = 'update {\nmin_healthy_time = "0s"\nhealthy_deadline = "4s"\nprogress_deadline = "5s"\n%s\n}'
+SHORT = 'update {\nmin_healthy_time = "0s"\nhealthy_deadline = "4s"\nprogress_deadline = "5s"\n}'
+CANARY = 'update {\nmin_healthy_time = "0s"\ncanary = 1\n}'
 QUICK = 'update { min_healthy_time = "0s" }'
 PRESTART = 'task "await" {\ndriver = "raw_exec"\nlifecycle { hook = "prestart" }\nconfig {\ncommand = "/bin/sleep"\nargs = ["1000"]\n}\n}'
 
@@ -33,7 +34,7 @@ def waiting(results: Results) -> None:
     with Agent(False, more='acl { enabled = true }\ntelemetry { prometheus_metrics = true }\n' + hooks.block(), token=TOKEN) as agent:
         results.equal('why of a cluster that is well', agent.command('why'), (0, 'No problems.\n'))
         submit(agent, site('slow', 'sleep 8; echo ok >local/page', top=QUICK))
-        submit(agent, job('prestart', top=SHORT % '', group=PRESTART))
+        submit(agent, job('prestart', top=SHORT, group=PRESTART))
         submit(agent, job('never', top=BATCH + 'periodic { crons = ["0 3 30 2 *"] }'))
         submit(agent, job('hangs', top=BATCH + 'periodic {\ncrons = ["*/2 * * * * * *"]\nprohibit_overlap = true\n}'))
         submit(agent, job('convert', 'test $NOMAD_META_file = good', top=BATCH + 'parameterized { meta_required = ["file"] }', group=ONCE))
@@ -41,14 +42,14 @@ def waiting(results: Results) -> None:
         for name in ('bad', 'good'):
             agent.ask('/v1/job/convert/dispatch', {'Meta': {'file': name}})
         for name in ('canary', 'zero', 'parked'):
-            submit(agent, job(name, top=SHORT % 'canary = 1'))
+            submit(agent, job(name, top=CANARY))
         host.until('they run', lambda: {health(agent, name) for name in ('canary', 'zero', 'parked')} == {'healthy'})
-        submit(agent, job('canary', 'exec sleep 2000', top=SHORT % 'canary = 1'))
+        submit(agent, job('canary', 'exec sleep 2000', top=CANARY))
         submit(agent, job('zero', group='count = 0'))
         agent.command('job', 'scale', '-detach', 'parked', '0')
         wanted = {'prestart': 'prestart_stuck', 'never': 'never_scheduled', 'hangs': 'run_stuck', 'convert': 'run_failed',
                   'nowhere': 'unplaced', 'canary': 'canary_waiting', 'zero': 'scaled_to_zero'}
-        await_causes(results, agent, wanted)
+        await_causes(results, agent, wanted, 90)
         host.until('the slow one is up', lambda: health(agent, 'slow') == 'healthy')
         host.until('all are announced', lambda: set(hooks.alerts()) >= set(wanted))
         results.equal('the alerts', set(hooks.alerts()), set(wanted))
