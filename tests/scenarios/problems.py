@@ -109,7 +109,7 @@ def machines(results: Results) -> None:
     host.until('three vote', lambda: voters() == 3)
     submit(fleet.api, job('web', top=QUICK))
     node = host.until('it runs', lambda: running(fleet.api, 'web'))[0]['NodeID']
-    results.check('Server s1.global: healthy' in fleet.api.command('why', 's1')[1], 'why of a server that is well')
+    host.until('why calls a server healthy', lambda: 'Server s1.global: healthy' in fleet.api.command('why', 's1')[1])
     results.equal('the list of a cluster that is well', causes(fleet.api), {})
 
     victim = fleet.servers[2]
