@@ -37,7 +37,7 @@ def lease(results: Results) -> None:
     only_on(cluster, 'c0')
     script = f'trap "" INT; exec 9>{host.WORK}/lock; flock -n 9 && echo alone >>{lives} || echo twice >>{lives}; exec sleep 7001'
     for name, text in [('billing', script), ('moved', script.replace('/lock', '/lock2').replace('7001', '7002'))]:
-        submit(api, job(name, text, group=LEASE % 5, task='kill_timeout = "3s"'))
+        submit(api, job(name, text, group=LEASE % 15, task='kill_timeout = "3s"'))
     host.until('the tasks run', lambda: running(api, 'billing') and running(api, 'moved') and named('7001'))
     before = named('7001')
     first.stop()
