@@ -33,10 +33,11 @@ udp.bind(('', 8080))
 while True:
     udp.sendto(me, udp.recvfrom(9)[1])
 """
-# Asks until its input ends, and prints the number of answers and the failures.
+# Prints an empty line, asks until its input ends, and prints the number of answers and the failures.
 LOAD = r"""
 import json, select, sys, urllib.request
 good, bad = 0, []
+print(flush=True)
 while not select.select([sys.stdin], [], [], 0.02)[0]:
     try:
         good += len(urllib.request.urlopen(sys.argv[1], timeout=20).read()) == 36
@@ -141,6 +142,7 @@ class Instance:
     def __init__(self, admin: Machine, job: str, name: str) -> None:
         self.id = running(admin, job, name)[0]['ID']
         pid = host.shell(f'pgrep -n -f "^/usr/bin/python3 .*{self.id}"').strip()
+        host.until(f'{name} listens', lambda: ':1F90 ' in host.shell(f'cat /proc/{pid}/net/udp'))  # UDP port 8080 is its last
         self.enter = ['nsenter', '-t', pid, '--net', '--mount', '--root', '--wd', 'env', '-i', 'PATH=/usr/bin:/bin:/usr/sbin']
         self.ip = re.findall(r'inet ([\d.]+)', self.run('ip', '-4', 'address', 'show', 'scope', 'global'))[0]
 
@@ -157,7 +159,17 @@ class Instance:
         return self.run('timeout', '2', 'getent', 'ahostsv4', name).split(' ')[0]
 
     def load(self, place: str) -> subprocess.Popen[bytes]:
-        return subprocess.Popen([*self.enter, 'python3', '-c', LOAD, f'http://{place}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        return start_load(place, *self.enter, 'python3')
+
+    def await_answers(self, place: str, allocations: list[Any]) -> None:
+        for one in allocations:
+            host.until(f'{one["ID"]} answers at {place}', lambda: self.get(place) == one['ID'])  # noqa: B023
+
+
+def start_load(place: str, *python: str) -> subprocess.Popen[bytes]:
+    load = subprocess.Popen([*python, '-c', LOAD, f'http://{place}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    assert load.stdout and load.stdout.readline() == b'\n'
+    return load
 
 
 def lost(results: Results, during: str, *loads: subprocess.Popen[bytes]) -> None:
@@ -185,6 +197,8 @@ def names(results: Results) -> None:
     results.equal('a group by UDP', web.datagram('db'), db.id)
     results.equal('a group that asks itself', [db.get('db:8080'), db.datagram('db')], [db.id] * 2)
     results.equal('a group of another job', web.address_of('g'), '')
+    for asker in (web, db):
+        asker.await_answers('api:8080', running(a, 'api', 'g'))
     results.equal('the instances that answer', {web.get('api:8080') for _ in range(24)}, {one['ID'] for one in running(a, 'api', 'g')})
     address = web.address_of('api')
     results.equal('the address on another node, and by DNS', [db.address_of('api'), db.address_of('api.default.internal')], [address] * 2)
@@ -197,7 +211,7 @@ def names(results: Results) -> None:
     results.check(web.datagram('api') not in ('', first), 'datagrams still go to an instance that has ended')
     lost(results, 'an update', *loads)
 
-    outside = subprocess.Popen(['env', '-i', '/usr/bin/python3', '-c', LOAD, f'http://{a.ip}'], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    outside = start_load(a.ip, 'env', '-i', '/usr/bin/python3')
     loads = web.load('db:8080'), web.load('db:8080/slow'), outside
     closed = f'nft -f {host.write("closed.nft", CLOSED)}'
     rejecting = f'nft -f {host.write("rejecting.nft", CLOSED.replace("policy drop; }", "reject with icmpx admin-prohibited; }"))}'
@@ -221,7 +235,9 @@ def names(results: Results) -> None:
 
     a.ok('nomad job stop -purge shop')
     run(a, 'client', group('c', 'a'))
-    load = Instance(a, 'client', 'c').load(f'{address}:8080')
+    client = Instance(a, 'client', 'c')
+    client.await_answers(f'{address}:8080', running(a, 'api', 'g'))
+    load = client.load(f'{address}:8080')
     node = next(one['ID'] for one in a.get('/v1/nodes') if one['Name'] == 'b')
     a.ok(f'nomad node drain -enable -yes {node}')
     lost(results, 'a drain', load)
