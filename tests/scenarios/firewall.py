@@ -64,8 +64,8 @@ def reaches(place: str, space: str = 'beside', seconds: float = 0.7) -> bool:
     return inside(space, 'curl', '-s', '--noproxy', '*', '-m', str(seconds), f'http://{place}/') == 'page'
 
 
-def published() -> bool:
-    return reaches(f'{host.ADDRESS}:8080')
+def published(seconds: float = 0.7) -> bool:
+    return reaches(f'{host.ADDRESS}:8080', seconds=seconds)
 
 
 def resolves(space: str) -> bool:
@@ -147,12 +147,12 @@ def upgrade(results: Results) -> None:
     restart(api)
     host.until('doctor names the package', lambda: 'lacks nft (Debian package nftables)' in api.command('doctor')[1])
     host.until('the job is not healthy', lambda: health(api, 'web') not in ('healthy', 'None'))
-    results.check(published(), 'the port of the running task is closed')
+    results.check(published(30), 'the port of the running task is closed')
 
     host.shell(f'umount {hidden}')
     host.until('the old rules are gone', lambda: 'CNI-DN' not in host.shell('iptables -t nat -S'))
     host.until('the job is healthy', lambda: health(api, 'web') == 'healthy')
-    results.equal('the published and the unpublished port', (published(), reaches(FIRST_TASK)), (True, False))
+    results.equal('the published and the unpublished port', (published(30), reaches(FIRST_TASK)), (True, False))
     host.shell('nft flush ruleset')
     host.until('the port is back', published, 15)
     results.equal('what runs', [(one['ID'], one['TaskStates']['t']['Restarts']) for one in running(api, 'web')], [(before, 0)])

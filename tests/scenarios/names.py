@@ -13,6 +13,7 @@ from machines import SWITCH, Machine, join_command, plug_in_switch
 from scenario import Results, Scenario
 from tunnels import NEEDS, await_nodes
 
+PATIENT = 30  # seconds for a request that must succeed. The defaults suit a wait, and a request that must fail.
 # Answers with its allocation on TCP ports 8080 and 8081, and on UDP port 8080. `/slow` takes four seconds.
 APP = r"""
 import http.server, os, socket, sys, threading, time
@@ -72,7 +73,7 @@ DATAGRAM = r"""
 import socket, sys
 udp = socket.socket(type=socket.SOCK_DGRAM)
 udp.bind((sys.argv[2], 7000))
-udp.settimeout(1)
+udp.settimeout(int(sys.argv[3]))
 udp.sendto(b'?', (sys.argv[1], 8080))
 print(udp.recv(99).decode())
 """
@@ -149,14 +150,14 @@ class Instance:
     def run(self, *words: str) -> str:
         return subprocess.run([*self.enter, *words], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True).stdout.strip()
 
-    def get(self, place: str) -> str:
-        return self.run('curl', '-sf', '-m', '2', place)
+    def get(self, place: str, seconds: int = 2) -> str:
+        return self.run('curl', '-sf', '-m', str(seconds), place)
 
-    def datagram(self, name: str, source: str = '') -> str:
-        return self.run('python3', '-c', DATAGRAM, name, source)
+    def datagram(self, name: str, source: str = '', seconds: int = 1) -> str:
+        return self.run('python3', '-c', DATAGRAM, name, source, str(seconds))
 
-    def address_of(self, name: str) -> str:
-        return self.run('timeout', '2', 'getent', 'ahostsv4', name).split(' ')[0]
+    def address_of(self, name: str, seconds: int = 2) -> str:
+        return self.run('timeout', str(seconds), 'getent', 'ahostsv4', name).split(' ')[0]
 
     def load(self, place: str) -> subprocess.Popen[bytes]:
         return start_load(place, *self.enter, 'python3')
@@ -193,22 +194,22 @@ def names(results: Results) -> None:
     run(a, 'shop', group('web', 'a', published), group('db', 'b'))
     run(a, 'api', group('g', service='api', count=2))
     web, db = Instance(a, 'shop', 'web'), Instance(a, 'shop', 'db')
-    results.equal('a group by its name, on two ports', [web.get('db:8080'), web.get('DB:8081')], [db.id] * 2)
-    results.equal('a group by UDP', web.datagram('db'), db.id)
-    results.equal('a group that asks itself', [db.get('db:8080'), db.datagram('db')], [db.id] * 2)
+    results.equal('a group by its name, on two ports', [web.get('db:8080', PATIENT), web.get('DB:8081', PATIENT)], [db.id] * 2)
+    results.equal('a group by UDP', web.datagram('db', seconds=PATIENT), db.id)
+    results.equal('a group that asks itself', [db.get('db:8080', PATIENT), db.datagram('db', seconds=PATIENT)], [db.id] * 2)
     results.equal('a group of another job', web.address_of('g'), '')
     for asker in (web, db):
         asker.await_answers('api:8080', running(a, 'api', 'g'))
-    results.equal('the instances that answer', {web.get('api:8080') for _ in range(24)}, {one['ID'] for one in running(a, 'api', 'g')})
-    address = web.address_of('api')
-    results.equal('the address on another node, and by DNS', [db.address_of('api'), db.address_of('api.default.internal')], [address] * 2)
+    results.equal('the instances that answer', {web.get('api:8080', PATIENT) for _ in range(24)}, {one['ID'] for one in running(a, 'api', 'g')})
+    address = web.address_of('api', PATIENT)
+    results.equal('the address on another node, and by DNS', [db.address_of(one, PATIENT) for one in ('api', 'api.default.internal')], [address] * 2)
     results.check(all(one['Port'] == 8080 and one['Address'] != a.ip for one in a.get('/v1/service/api')), 'the registered places')
-    results.check(len(web.get('api.service.nomad:8080')) == 36, 'a name under .nomad leads to no instance')
+    results.check(len(web.get('api.service.nomad:8080', PATIENT)) == 36, 'a name under .nomad leads to no instance')
 
     loads = web.load(f'{address}:8080'), web.load('api:8080/slow'), db.load('api:8080')
-    first = web.datagram('api')
+    first = web.datagram('api', seconds=PATIENT)
     run(a, 'api', group('g', service='api', count=2, warm_up=3))
-    results.check(web.datagram('api') not in ('', first), 'datagrams still go to an instance that has ended')
+    results.check(web.datagram('api', seconds=PATIENT) not in ('', first), 'datagrams still go to an instance that has ended')
     lost(results, 'an update', *loads)
 
     outside = start_load(a.ip, 'env', '-i', '/usr/bin/python3')
@@ -226,7 +227,7 @@ def names(results: Results) -> None:
     loads = web.load('db:8080'), db.load('api:8080'), db.load('web:8080/slow')
     a.crash()
     b.crash()
-    results.equal('a name without agents', web.get('db:8080'), db.id)
+    results.equal('a name without agents', web.get('db:8080', PATIENT), db.id)
     b.set_up(join)
     host.until('b answers DNS without a server', lambda: db.address_of('api.default.internal') == address)
     a.set_up('nomad cluster init')
@@ -255,12 +256,12 @@ def private(results: Results) -> None:
     run(a, 'crm', group('app', 'a'), namespace='other')
     web, db, api, cache, worker, old = (Instance(a, 'shop', name) for name in ('web', 'db', 'api', 'cache', 'worker', 'old'))
     app = Instance(a, 'crm', 'app')
-    results.equal('an allowed group, on its port and on another', [web.get('db:8080'), web.get('db:8081')], [db.id, ''])
+    results.equal('an allowed group, on its port and on another', [web.get('db:8080', PATIENT), web.get('db:8081')], [db.id, ''])
     results.equal('a group that is not allowed', api.get('db:8080'), '')
-    results.equal('another namespace', [app.get(f'{one.ip}:8080') for one in (web, db, api)], ['', '', api.id])
-    results.equal('a service of another namespace', [app.address_of('api'), app.get('api.default.internal:8080')], ['', api.id])
-    results.equal('a segment', [worker.get('my_cache:8080'), web.address_of('cache'), web.get(f'{cache.ip}:8080')], [cache.id, '', ''])
-    results.equal('a group on the bridge', [old.get(f'{api.ip}:8080'), old.get(f'{web.ip}:8080'), old.get(a.ip)], ['', '', web.id])
+    results.equal('another namespace', [app.get(f'{web.ip}:8080'), app.get(f'{db.ip}:8080'), app.get(f'{api.ip}:8080', PATIENT)], ['', '', api.id])
+    results.equal('a service of another namespace', [app.address_of('api'), app.get('api.default.internal:8080', PATIENT)], ['', api.id])
+    results.equal('a segment', [worker.get('my_cache:8080', PATIENT), web.address_of('cache'), web.get(f'{cache.ip}:8080')], [cache.id, '', ''])
+    results.equal('a group on the bridge', [old.get(f'{api.ip}:8080'), old.get(f'{web.ip}:8080'), old.get(a.ip, PATIENT)], ['', '', web.id])
 
     host.start('site', 'python3', '-m', 'http.server', '-d', host.write('index.html', 'site').parent, '7100')
     host.until('the outside answers a group', lambda: web.get('10.8.0.254:7100') == 'site')
@@ -270,13 +271,13 @@ def private(results: Results) -> None:
     run(a, 'claim', group('g', 'a', 'port "agent" { static = 4646 }', mode='host').replace('{ to = 8080 }', '{}'))
     results.equal("the agent's port that a job names", web.run('curl', '-skm2', '-o/dev/null', '-w%{http_code}', f'https://{a.ip}:4646'), '000')
     a.ok('nomad job stop -purge claim')
-    results.equal("the node's own port, and a published one", [web.get(f'{a.ip}:7200'), app.get(a.ip)], ['', web.id])
+    results.equal("the node's own port, and a published one", [web.get(f'{a.ip}:7200'), app.get(a.ip, PATIENT)], ['', web.id])
 
-    def from_outside(place: str) -> str:
-        return host.shell(f'curl --noproxy "*" -sf -m 1 {place} || true')
+    def from_outside(place: str, seconds: int = 1) -> str:
+        return host.shell(f'curl --noproxy "*" -sf -m {seconds} {place} || true')
     host.shell(f'ip route add {web.ip} via {a.ip}')
     number = a.get(f'/v1/allocation/{web.id}')['AllocatedResources']['Shared']['Networks'][0]['DynamicPorts'][0]['Value']
-    results.equal('an outside host', [from_outside(one) for one in (a.ip, f'{a.ip}:81', f'{a.ip}:{number}', f'{web.ip}:8080')],
+    results.equal('an outside host', [from_outside(a.ip, PATIENT), *map(from_outside, (f'{a.ip}:81', f'{a.ip}:{number}', f'{web.ip}:8080'))],
                   [web.id, '', '', ''])
     results.equal('a port on 127.0.0.1', a.ok('curl -sf 127.0.0.1:81'), web.id)
     results.check(a.run(f'setpriv --reuid 65534 curl -sf -m 2 {web.ip}:8080')[0] != 0, 'a user of the node reaches a group')
@@ -286,7 +287,7 @@ def private(results: Results) -> None:
     app.run('ip', 'address', 'add', f'{web.ip}/32', 'dev', 'eth0')
     app.datagram(db.ip, web.ip)
     app.run('ip', 'address', 'delete', f'{web.ip}/32', 'dev', 'eth0')
-    results.equal('the answer to web itself', web.datagram(db.ip), db.id)
+    results.equal('the answer to web itself', web.datagram(db.ip, seconds=PATIENT), db.id)
     results.check('packets 1 ' in b.ok('nft list table ip watch'), 'a datagram with the address of another group arrives')
 
     def why(words: str) -> str:
