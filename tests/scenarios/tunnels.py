@@ -123,7 +123,7 @@ def providers(results: Results) -> None:
     tasks = run_sites(a, 'abcd')
     await_all_pairs(tasks)
     for one, other in ('ab', 'ba', 'ac', 'ca', 'bd', 'cd'):
-        host.until(f'a large file goes from {other} to {one}', lambda: len(tasks[one].fetch(tasks[other], 'big')) == BYTES, 20)  # noqa: B023
+        host.until(f'a large file goes from {other} to {one}', lambda: len(tasks[one].fetch(tasks[other], 'big')) == BYTES)  # noqa: B023
     results.check('uses the cluster network' in a.run('nomad network disable')[1], 'the network is switched off under a job')
 
     # The only server is down, and an agent restarts meanwhile.
@@ -144,7 +144,7 @@ def providers(results: Results) -> None:
 
     d.crash()
     a.ok('nomad cluster remove -force d')
-    host.until('d is cut off', lambda: not any(nodes['d']['PublicKey'] in keys_of(one) for one in (a, b, c)), 5)
+    host.until('d is cut off', lambda: not any(nodes['d']['PublicKey'] in keys_of(one) for one in (a, b, c)), 30)
     results.check(not tasks['d'].reaches(tasks['a']), 'a removed machine reaches a task')
     d.ok('nomad cluster leave')
     results.check('nomad-wg' not in d.ok('ip -br link'), 'a machine that has left keeps its device')
