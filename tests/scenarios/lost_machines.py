@@ -61,7 +61,8 @@ def tools() -> pathlib.Path:
 
 
 def psql(address: str, statement: str) -> str:
-    return f'PGCONNECT_TIMEOUT=2 {tools()}/psql -h {address} -U postgres -Atc {shlex.quote(statement)}'
+    """psql has no limit of its own for the answer of a machine that is lost during the statement."""
+    return f'PGCONNECT_TIMEOUT=2 timeout 15 {tools()}/psql -h {address} -U postgres -Atc {shlex.quote(statement)}'
 
 
 def production(network: str = '', **backup: str) -> tuple[Machine, Machine, str]:
