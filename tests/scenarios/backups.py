@@ -138,10 +138,19 @@ def quiet(results: Results) -> None:
     succeeds(api, 'volume', 'backup', '-detach', 'rows')
     host.until('the task is paused', is_any_frozen)
     node.stop()
+    reap_restic()
     goes_on(api)
     node.start()
     host.until('the backup is done', lambda: len(state(api, 'rows')['Backups']) == 2)
     goes_on(api)
+
+
+def reap_restic() -> None:
+    """The scenario is process 1, and inherits the restic that ends with its agent. The lock of a zombie does not count as stale."""
+    for process in pathlib.Path('/proc').glob('[0-9]*'):
+        with contextlib.suppress(OSError):
+            if (process / 'comm').read_text() == 'restic\n':
+                os.waitpid(int(process.name), 0)
 
 
 def is_any_frozen() -> bool:
