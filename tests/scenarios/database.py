@@ -44,9 +44,9 @@ class Refused(OSError):
 class Session:
     """As much of PostgreSQL's protocol as statements need where no password is asked for."""
 
-    def __init__(self, address: str, port: int) -> None:
-        self.socket = socket.create_connection((address, port), timeout=0.2)
-        self.socket.settimeout(3)
+    def __init__(self, address: str, port: int, connect_seconds: float = 0.2, answer_seconds: float = 3) -> None:
+        self.socket = socket.create_connection((address, port), timeout=connect_seconds)
+        self.socket.settimeout(answer_seconds)
         self.stream = self.socket.makefile('rb')
         hello = struct.pack('!i', 3 << 16) + b'user\0postgres\0\0'
         self.exchange(struct.pack('!i', len(hello) + 4) + hello)
@@ -114,7 +114,8 @@ class Database:
         self.ended.set()
         self.writer.join()
         assert self.answers_on
-        return len(set(self.acknowledged) - {int(row) for row in Session(self.answers_on.ip, self.port).ask('SELECT n FROM t')})
+        session = Session(self.answers_on.ip, self.port, connect_seconds=30, answer_seconds=30)
+        return len(set(self.acknowledged) - {int(row) for row in session.ask('SELECT n FROM t')})
 
 
 def cut_power(machine: Machine) -> None:
