@@ -40,7 +40,7 @@ def restore(results: Results) -> None:
     results.equal('var put', api.command('var', 'put', 'kept', 'word=hush')[0], 0)
     submit(api, mover('c0'))
     submit(api, wiki(1))
-    host.until('both jobs run', lambda: running(api, 'mover') and running(api, 'wiki') and pages() == '1')
+    host.until('both jobs run', lambda: running(api, 'mover') and running(api, 'wiki') and diary() == ['up c0'] and pages() == '1')
     results.equal('save', api.command('operator', 'snapshot', 'save', 'backup')[0], 0)
     old = running(api, 'mover')[0]['ID']
     submit(api, mover('c1'))
