@@ -73,6 +73,11 @@ def folder(api: Member, name: str) -> pathlib.Path:
     return pathlib.Path(api.get(f'/v1/volume/host/{volume["ID"]}')['HostPath'])
 
 
+def await_offer(api: Member, name: str) -> None:
+    """`volume create` and `register` may end before the servers have the node's new list of volumes, which a move needs."""
+    host.until(f'{name} is ready', lambda: [one['State'] for one in api.get(f'/v1/volumes?type=host&prefix={name}') or []] == ['ready'])
+
+
 def copies() -> list[str]:
     """The node of each directory of a volume."""
     return sorted(path.parts[-3] for path in host.WORK.glob('*/host_volumes/*-*'))
@@ -147,6 +152,7 @@ def kinds(results: Results) -> None:
     plant(host.WORK / 'mine/tree')
     source = next(node['ID'] for node in api.get('/v1/nodes') if node['Name'] == 'c0')
     succeeds(api, 'volume', 'register', host.write('mine.hcl', f'type = "host"\nname = "mine"\nnode_id = "{source}"\nhost_path = "{host.WORK}/mine"'))
+    await_offer(api, 'mine')
     cluster.clients[1].process.send_signal(signal.SIGSTOP)
     succeeds(api, 'volume', 'move', '-detach', 'mine')
     results.check('is under way' in api.command('volume', 'delete', '-type', 'host', 'mine')[1], 'a volume is deleted during its move')
@@ -219,6 +225,7 @@ def disks_of_last_release(results: Results) -> None:
         results.check((tree / 'file').read_bytes() == content and (tree / 'link').is_symlink(), f'the files have not reached {node}')
     succeeds(api, 'node', 'eligibility', '-disable', 'c1')
     succeeds(api, 'volume', 'create', host.write('rows.hcl', SPECIFICATION.format(name='rows')))
+    await_offer(api, 'rows')
     succeeds(api, 'node', 'eligibility', '-enable', 'c1')
     code, said = api.command('volume', 'move', 'rows', 'c1')
     results.check(code == 1 and 'older than release 0.4' in said, f'a move to release 0.3 ends with {code}: {said}')
