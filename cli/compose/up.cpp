@@ -13,6 +13,8 @@
 namespace cli::compose {
 namespace {
 
+constexpr core::Duration kLastLinesAwaited = std::chrono::seconds(10);
+
 bool aborts(const Call& call) {
   return call.has("abort-on-container-exit") || call.has("abort-on-container-failure") ||
          call.has("exit-code-from");
@@ -68,19 +70,21 @@ class Attached {
     return out;
   }
 
-  // The stream goes on up to the heartbeat after the exit, so that the last lines are printed.
+  // The stream goes on after the exit, until the node has sent the container's last line or seems not to.
   bool take(const core::logs::Line& line) {
     if (!printer_.take(line)) return false;
+    if (line.event == core::logs::kEnded) ended_.insert(line.alloc);
     if (!aborts(call_) || (exited_ && !line.alloc.empty())) return true;
-    if (exited_) return false;
+    if (exited_)
+      return !ended_.contains(exited_->alloc.id.text) && call_.context.now() - looked_ < kLastLinesAwaited;
     if (call_.context.now() - looked_ < kPollInterval) return true;
-    looked_ = call_.context.now();
     status_ = look();
     return status_.ok();
   }
 
   core::Status look() {
     TRY(auto containers, containers_of(call_, done_.project));
+    looked_ = call_.context.now();
     for (auto& container : containers) {
       if (container.state() != Container::State::exited || !done_.services.contains(container.service))
         continue;
@@ -98,6 +102,7 @@ class Attached {
   core::WallTime looked_;
   core::Status status_ = core::ok_status();
   std::optional<Container> exited_;
+  Names ended_;  // the allocations whose lines have all come
 };
 
 }  // namespace
