@@ -51,6 +51,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     core::WallTime newest = {};  // of its lines
     bool paused = false, named = false;
     bool other = false;  // the servers know no allocation of the job there
+    bool late = false;   // it was found after the request had begun
     std::uint64_t attempt = 0;
     std::shared_ptr<const void> proof = {};
   };
@@ -122,7 +123,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
             {.text = limit + ", so logs of removed allocations may be missing; -node asks a certain node",
              .event = core::logs::kGone});
       if (others || known_.size() <= core::limits::kLogNodesMax)
-        feeds_.push_back({.node = id, .name = name, .other = others});
+        feeds_.push_back({.node = id, .name = name, .other = others, .late = ticked_});
       else
         send({.text = limit, .event = core::logs::kNoAnswer, .node = name});
     }
@@ -147,10 +148,11 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         with_parameter(with_parameter(call_.request(), "node", std::nullopt), "node_id", feed.node);
     if (feed.other)
       request = with_parameter(with_parameter(std::move(request), "follow", std::nullopt), "kept", "only");
+    const bool later = feed.late || feed.attempt > 1;
     // The logs that a node had kept when the request began have been asked for.
-    if (!feed.other && ticked_ && !feed.newest.set() && request_.from_index == 0)
+    if (!feed.other && later && !feed.newest.set() && request_.from_index == 0)
       request = with_parameter(std::move(request), "kept", "false");
-    if (ticked_)
+    if (later)
       request = with_parameter(
           std::move(request), "tail",
           feed.attempt > 1 && !feed.newest.set() ? call_.request().query.get("tail") : std::nullopt);
