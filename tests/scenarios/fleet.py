@@ -104,11 +104,12 @@ class Member(Agent):
 
 class Fleet:
     """Only the first client has Docker. `more` is for the servers, and `settings` for their block `server`. With a
-    token there is access control."""
+    token there is access control. A silent node is down after some seconds, or with `patient` after a minute."""
 
-    def __init__(self, servers: int, clients: int, more: str = '', token: str = '', settings: str = '') -> None:
+    def __init__(self, servers: int, clients: int, more: str = '', token: str = '', settings: str = '', patient: bool = False) -> None:
         acl = 'acl { enabled = true }\n' if token else ''
         block = SERVER.format(count=servers, address=host.ADDRESS).replace('server {', 'server {\n' + settings, 1)
+        block = block.replace('"5s"', '"1m"') if patient else block
         self.servers = [Member(f's{i}', 5000 + 10 * i, acl + more + '\n' + block, token) for i in range(servers)]
         self.api = self.servers[0]
         host.until('there is a leader', lambda: self.api.get('/v1/status/leader'))

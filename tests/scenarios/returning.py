@@ -15,7 +15,7 @@ BATCH = 'type = "batch"'
 
 
 def dead_job(results: Results) -> None:
-    cluster = Fleet(1, 1)
+    cluster = Fleet(1, 1, patient=True)
     api, client = cluster.api, cluster.clients[0]
 
     def traces() -> Any:
@@ -34,12 +34,15 @@ def dead_job(results: Results) -> None:
 
 
 def slow_engine(results: Results) -> None:
-    """The engine answers nothing until the node is ready."""
-    awake = threading.Event()
+    """The engine answers nothing until the node is ready, and after that is slow to say how it is set up."""
+    awake, informs, asked = threading.Event(), threading.Event(), []
 
     class Engine(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             awake.wait()
+            if self.path.endswith('/info'):
+                asked.append(self.path)
+                informs.wait()
             body = json.dumps({'Version': '20.10.24', 'ApiVersion': '1.41', 'Os': 'linux'} if self.path.endswith('/version') else {}).encode()
             self.send_response(200)
             self.send_header('Content-Length', str(len(body)))
@@ -61,7 +64,11 @@ def slow_engine(results: Results) -> None:
         return bool(api.get('/v1/nodes')[0]['Drivers']['docker']['Healthy'])
     results.check(not healthy(), 'an engine that does not answer is healthy')
     awake.set()
-    host.until('the engine is found sooner than one that was absent', healthy, 25)
+    host.until('the engine is asked sooner than one that was absent', lambda: asked, 25)
+    host.until('it is asked again', lambda: len(asked) > 1)
+    results.check(not healthy(), 'an engine is healthy before it has said whether it remaps users')
+    informs.set()
+    host.until('the engine is found', healthy, 25)
 
 
 SCENARIOS = [Scenario('dead-job-stays-dead', [], dead_job), Scenario('slow-engine', [], slow_engine)]

@@ -109,11 +109,15 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
     const auto answer = version();
     const auto said =
         answer.ok() ? core::from_json<EngineVersion>(*answer) : core::Result<EngineVersion>(answer.error());
-    if (!said.ok()) {
-      out.info.health_description = said.error().detail;
-      out.timed_out = said.error().code == core::Errc::timeout;
+    const auto unusable = [&](const core::Error& why) {
+      out.info.health_description = why.detail;
+      out.timed_out = why.code == core::Errc::timeout;
       return out;
-    }
+    };
+    if (!said.ok()) return unusable(said.error());
+    // A healthy engine is not asked again, and this answer says whether it remaps users.
+    const auto details = info();
+    if (!details.ok() && details.error().code == core::Errc::timeout) return unusable(details.error());
     out.api_version = known_to_both(said->api);
     out.info.detected = out.info.healthy = true;
     out.info.health_description = "Healthy";
@@ -122,8 +126,8 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
     attributes[driver + ".engine"] = driver.substr(driver.find('.') + 1);
     attributes[driver + ".version"] = said->version;
     attributes[driver + ".os_type"] = said->os;
-    if (const auto more = info(); more.ok())
-      if (const auto known = core::from_json<EngineInfo>(*more); known.ok() && !known->runtimes.empty()) {
+    if (details.ok())
+      if (const auto known = core::from_json<EngineInfo>(*details); known.ok() && !known->runtimes.empty()) {
         std::string names;
         for (const auto& [name, unused] : known->runtimes) names += (names.empty() ? "" : ",") + name;
         attributes[driver + ".runtimes"] = names;
