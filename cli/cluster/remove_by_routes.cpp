@@ -16,6 +16,8 @@ using core::server::RemovalStep;
 constexpr core::Duration kRouteStepInterval = std::chrono::milliseconds(200);
 // Servers of 0.3 look for revocations once a second. Until then a running machine can add itself again.
 constexpr int kRoundsUntilRefused = 8;
+// A leader gives up a transfer when its successor is a second late.
+constexpr int kTransfersTried = 5;
 
 // The status is 429 while a server is unhealthy.
 core::Result<std::vector<core::server::ServerHealth>> raft_servers(const Api& api) {
@@ -89,6 +91,7 @@ core::Status remove_by_routes(const Api& api, const core::model::MachineIds& mac
   auto stage = core::model::RemovalStage::draining;
   bool certified = !machine.member.empty();
   int rounds_left = certified ? kRoundsUntilRefused : 0;
+  int transfers_left = kTransfersTried;
   return poll_progress(kRouteStepInterval, [&]() -> core::Result<bool> {
     RemovalFacts facts{.certified = certified};
     TRY(facts.node, node_by_routes(api, machine.node));
@@ -112,8 +115,9 @@ core::Status remove_by_routes(const Api& api, const core::model::MachineIds& mac
         TRY(const auto servers, raft_servers(api));
         const auto next = std::ranges::find_if(
             servers, [](const auto& server) { return server.voter && server.healthy && !server.leader; });
-        if (next != servers.end())
-          TRY(api.put("/v1/operator/raft/transfer-leadership", "", {{"id", next->id.text}}));
+        if (next == servers.end()) break;
+        const auto handed = api.put("/v1/operator/raft/transfer-leadership", "", {{"id", next->id.text}});
+        if (!handed.ok() && --transfers_left == 0) return handed.error();
         break;
       }
       case RemovalStep::take_vote: {
