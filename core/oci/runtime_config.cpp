@@ -285,7 +285,8 @@ std::string hosts_file(const container::Network& network, const std::string& ip,
 }
 
 Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal,
-                                 const container::ExecChanges& changes, const UserFiles& users) {
+                                 const container::ExecChanges& changes, const UserFiles& users,
+                                 ConsoleSize size) {
   using Members = std::map<std::string, json::Raw>;
   TRY(auto all, from_json<Members>(config, {.bytes = config.size()}));
   TRY(auto process, from_json<Members>(all["process"].text, {.bytes = config.size()}));
@@ -309,6 +310,11 @@ Result<std::string> exec_process(std::string_view config, const Texts& command, 
   process["env"] = {to_json(env)};
   process["args"] = {to_json(command)};
   process["terminal"] = {to_json(terminal)};
+  if (size.rows > 0 && size.columns > 0) {
+    json::Writer w;
+    JsonMembers(w).add("height", std::uint32_t{size.rows}).add("width", std::uint32_t{size.columns});
+    process["consoleSize"] = {w.take()};
+  }
   return to_json(process);
 }
 

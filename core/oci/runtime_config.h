@@ -64,9 +64,13 @@ std::string config_json(const RuntimeConfig& config, const User& user);
 std::string hosts_file(const container::Network& network, const std::string& ip, const std::string& gateway,
                        const std::string& of_node);
 
+struct ConsoleSize {
+  std::uint16_t rows = 0, columns = 0;  // 0: not known
+};
 // The process.json for a further command in the container that has this config.json: the same user, rights,
 // limits, directory and environment, but for `changes`. `users` are the container's.
 Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal,
-                                 const container::ExecChanges& changes = {}, const UserFiles& users = {});
+                                 const container::ExecChanges& changes = {}, const UserFiles& users = {},
+                                 ConsoleSize size = {});
 
 }  // namespace core::oci

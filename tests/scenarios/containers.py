@@ -7,6 +7,7 @@ import pathlib
 import pty
 import random
 import re
+import select
 import signal
 import socket
 import subprocess
@@ -118,11 +119,12 @@ def terminals(results: Results, api: Member, alloc: str) -> None:
     results.check(code != 0 and b'/nope' in printed, f'a missing command on a terminal ends with {code} and {printed!r}')
 
     ours, theirs = pty.openpty()
-    script = 'until [ "$(stty size)" = "31 91" ]; do echo waiting; sleep 0.1; done 2>/dev/null; exit 6'
+    termios.tcsetwinsize(ours, (30, 90))
+    script = 'for size in "30 90" "31 91"; do until [ "$(stty size)" = "$size" ]; do sleep 0.1; done; echo ok; done 2>/dev/null; exit 6'
     with subprocess.Popen([api.program, 'alloc', 'exec', alloc, 'sh', '-c', script], env={'NOMAD_ADDR': api.url},
                           stdin=theirs, stdout=theirs, stderr=theirs) as session:
         try:
-            os.read(ours, 1)
+            results.check(bool(select.select([ours], [], [], 60)[0]), 'a command does not get the size of its terminal')
             termios.tcsetwinsize(ours, (31, 91))
             session.send_signal(signal.SIGWINCH)
             results.equal('the end of a command that waits for a new size of its terminal', session.wait(60), 6)

@@ -26,7 +26,8 @@ namespace {
 
 constexpr std::size_t kCarriedMax = 64 * 1024;
 constexpr int kLastOutputMs = 200;  // for the terminal's remaining output after the command has ended
-constexpr char kEndOfInput = 4;     // ^D
+constexpr int kFirstSizeMs = 200;
+constexpr char kEndOfInput = 4;  // ^D
 
 // Copies bytes from one descriptor to another.
 class Carrying {
@@ -81,7 +82,7 @@ int bury(int child) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-// SIGCHLD also comes for a child that is only stopped, and for other children.
+// SIGCHLD also comes for a runtime that has detached, and for the orphans that it has left.
 bool has_ended(int child, int signals) {
   signalfd_siginfo heard{};
   std::ignore = ::read(signals, &heard, sizeof heard);
@@ -110,6 +111,13 @@ int open_signals() {
 }
 
 }  // namespace
+
+TerminalSize first_terminal_size() {
+  TerminalSize size;
+  if (pollfd talk{kTalk, POLLIN, 0}; ::poll(&talk, 1, kFirstSizeMs) > 0)
+    std::ignore = ::read(kTalk, &size, sizeof size);
+  return size;
+}
 
 core::Result<TerminalPair> open_terminal(std::uint32_t user) {
   posix::Descriptor ours(::open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK));

@@ -17,6 +17,8 @@ inline constexpr int kTalk = 3;
 struct TerminalSize {
   std::uint16_t rows = 0, columns = 0;
 };
+// Waits a moment for the session's first size. A client without a terminal of its own sends none.
+TerminalSize first_terminal_size();
 
 struct TerminalPair {
   posix::Descriptor ours, command;

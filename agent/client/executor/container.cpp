@@ -177,10 +177,11 @@ core::Error runtime_failure(const ContainerLaunch& container) {
               why};
 }
 
-// Leaves the runtime to be reaped.
-bool runtime_succeeds(int runtime) {
+// Kills the runtime if it hangs, or when the other end of `wanted` is closed. Leaves it to be reaped.
+bool runtime_succeeds(int runtime, int wanted = -1) {
   const Descriptor life(open_life(runtime));
-  if (pollfd end{life.number(), POLLIN, 0}; end.fd >= 0 && ::poll(&end, 1, kRuntimeTimeoutMs) == 0)
+  if (pollfd ends[] = {{life.number(), POLLIN, 0}, {wanted, 0, 0}};
+      life.number() >= 0 && ::poll(ends, std::size(ends), kRuntimeTimeoutMs) >= 0 && ends[0].revents == 0)
     signal_process(runtime, SIGKILL);
   siginfo_t end{};
   while (::waitid(P_PID, static_cast<id_t>(runtime), &end, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
@@ -254,8 +255,9 @@ core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool term
   TRY(const auto config, posix::read_file(bundle + "/config.json"));
   TRY(const auto changes, core::from_json<core::container::ExecChanges>(words[kBundle + 1]));
   TRY(const auto users, changes.user.empty() ? core::oci::UserFiles{} : running_user_files(bundle));
-  TRY(const auto text,
-      core::oci::exec_process(config, {words.begin() + kBundle + 2, words.end()}, terminal, changes, users));
+  const auto size = terminal ? first_terminal_size() : TerminalSize{};
+  TRY(const auto text, core::oci::exec_process(config, {words.begin() + kBundle + 2, words.end()}, terminal,
+                                               changes, users, {size.rows, size.columns}));
   words.resize(kBundle);
   RuntimeExec out{std::move(words), Descriptor(::memfd_create("process.json", MFD_CLOEXEC))};
   TRY(posix::write_all(out.process.number(), text, "process.json"));
@@ -274,7 +276,7 @@ core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool term
 }
 
 RunningCommand adopt_command(const RuntimeExec& exec, int runtime) {
-  const auto pid = runtime_succeeds(runtime) ? read_pid_file(exec.files + ".pid") : std::nullopt;
+  const auto pid = runtime_succeeds(runtime, kTalk) ? read_pid_file(exec.files + ".pid") : std::nullopt;
   remove_exec_files(exec);
   if (pid)
     ::waitpid(runtime, nullptr, 0);
@@ -290,7 +292,7 @@ core::Result<Descriptor> listen_for_terminal(const ContainerLaunch& container) {
 }
 
 core::Result<Descriptor> receive_terminal(int listener) {
-  const Descriptor connection(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
+  const Descriptor connection(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
   int terminal = -1;
   if (!receive_descriptors(connection.number(), {&terminal, 1}))
     return core::Error{core::Errc::io, "the OCI runtime did not provide a terminal"};

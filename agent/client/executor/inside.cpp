@@ -234,6 +234,9 @@ int run_inside(int argc, char** argv) {
   ::sigemptyset(&child_ends);
   ::sigaddset(&child_ends, SIGCHLD);
   ::sigprocmask(SIG_BLOCK, &child_ends, nullptr);
+  struct sigaction only_ends {};
+  only_ends.sa_flags = SA_NOCLDSTOP;
+  ::sigaction(SIGCHLD, &only_ends, nullptr);
   std::optional<TerminalPair> terminal;
   if (how == kTerminal && !of_runtime) {
     auto made = open_terminal(rights->user.uid);

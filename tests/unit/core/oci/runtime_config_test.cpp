@@ -143,6 +143,9 @@ TEST_CASE("a further command has the settings of the container's first process",
         "TERM=xterm", R"("noNewPrivileges":true)", R"("hard":18446744073709551615)"})
     CHECK_THAT(process, Contains(part));
   CHECK_THAT(exec_process(config, {"id"}, false).value(), !Contains("TERM"));
+  CHECK_THAT(process, !Contains("consoleSize"));
+  CHECK_THAT(exec_process(config, {"id"}, true, {}, {}, {.rows = 30, .columns = 90}).value(),
+             Contains(R"("consoleSize":{"height":30,"width":90})"));
   CHECK_FALSE(exec_process("{}", {"id"}, false).ok());
 
   const UserFiles users{"pg:x:70:71::/home/pg:/bin/sh\n", ""};
