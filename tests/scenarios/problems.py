@@ -13,7 +13,7 @@ TOKEN = '7d3c1f0e-5b8a-4c55-9a41-0f6d2e9b7c13'
 BATCH = 'type = "batch"\n'
 ONCE = 'restart { attempts = 0 }\nreschedule {\nattempts = 0\nunlimited = false\n}\n'
 SHORT = 'update {\nmin_healthy_time = "0s"\nhealthy_deadline = "4s"\nprogress_deadline = "5s"\n}'
-CANARY = 'update {\nmin_healthy_time = "0s"\ncanary = 1\n}'
+CANARY = 'update {\nmin_healthy_time = "0s"\nhealthy_deadline = "15s"\nprogress_deadline = "16s"\ncanary = 1\n}'
 QUICK = 'update { min_healthy_time = "0s" }'
 PRESTART = 'task "await" {\ndriver = "raw_exec"\nlifecycle { hook = "prestart" }\nconfig {\ncommand = "/bin/sleep"\nargs = ["1000"]\n}\n}'
 

@@ -75,8 +75,8 @@ class Task:
         return subprocess.run(['nsenter', '-t', self.pid, '-n', 'curl', '--noproxy', '*', '-s', '-m', str(seconds),
                                f'http://{other.ip}:8080/{path}'], stdout=subprocess.PIPE).stdout
 
-    def reaches(self, other: 'Task', seconds: int = 2) -> bool:
-        return self.fetch(other, seconds=seconds) == b'hello\n'
+    def reaches(self, other: 'Task') -> bool:
+        return self.fetch(other) == b'hello\n'
 
 
 def run_sites(admin: Machine, names: str) -> dict[str, Task]:
@@ -134,7 +134,7 @@ def providers(results: Results) -> None:
     end = time.monotonic() + 3
     lost = 0
     while time.monotonic() < end:
-        lost += sum(not tasks[one].reaches(tasks[other], 10) for one, other in ('ab', 'bc', 'ca', 'db'))
+        lost += sum(not tasks[one].reaches(tasks[other]) for one, other in ('ab', 'bc', 'ca', 'db'))
     results.equal('the requests that are lost without agents', lost, 0)
     b.ok('ip link delete $(ip -br link | grep -o "^nomad-wg[0-9a-f]*")')
     host.until('b has made its tunnels again without a server', lambda: tasks['b'].reaches(tasks['a']), 20)
@@ -175,7 +175,7 @@ def blocked(results: Results) -> None:
     await_nodes(a, 3)
     subnets = {name: one['Subnet'] for name, one in network(a).items()}
     a.ok('nomad operator snapshot restore before.snap')
-    results.check(tasks['a'].reaches(tasks['b'], 10), 'a restore interrupts the traffic')
+    results.check(tasks['a'].reaches(tasks['b']), 'a restore interrupts the traffic')
     await_nodes(a, 3)
     results.equal('the subnets after a restore', {name: one['Subnet'] for name, one in network(a).items()}, subnets)
 
