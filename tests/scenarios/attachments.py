@@ -64,7 +64,7 @@ def check_hidden(results: Results, api: Member, secret: str, more: str) -> None:
 
 
 def versions(results: Results) -> None:
-    cluster = Fleet(1, 1)
+    cluster = Fleet(1, 1, patient=True)
     api, node = cluster.api, cluster.clients[0]
     first = write_project('fir$t-pass"word', 'one')
     fleet.submit(api, shop())

@@ -124,7 +124,7 @@ def files(results: Results) -> None:
 
 
 def quiet(results: Results) -> None:
-    cluster = Fleet(1, 1)
+    cluster = Fleet(1, 1, patient=True)
     api, node = cluster.api, cluster.clients[0]
     create(api, 'rows', quiesce='stop')
     run_writer(api)

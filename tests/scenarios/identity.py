@@ -16,7 +16,7 @@ def logged(name: str, text: str) -> int:
 
 
 def cloned_client(results: Results) -> None:
-    cluster = fleet.Fleet(1, 1)
+    cluster = fleet.Fleet(1, 1, patient=True)
     api, original = cluster.api, cluster.clients[0]
     node = api.get('/v1/nodes')[0]['ID']
     starts = host.write('starts')

@@ -124,7 +124,7 @@ def leased_containers(results: Results, engine: str) -> None:
 def full_disk(results: Results) -> None:
     """The task takes every block that becomes free."""
     host.shell(f'mkdir {host.WORK}/c0; mount -t tmpfs -o size=400m,mode=755 tmpfs {host.WORK}/c0')
-    cluster = Fleet(1, 1)
+    cluster = Fleet(1, 1, patient=True)
     api, client = cluster.api, cluster.clients[0]
     node = api.get('/v1/nodes')[0]['ID']
 

@@ -76,7 +76,7 @@ def hidden_faults(results: Results) -> None:
 
 
 def faults_end(results: Results) -> None:
-    cluster = Fleet(1, 1)
+    cluster = Fleet(1, 1, patient=True)
     api, client = cluster.api, cluster.clients[0]
     submit(api, job('hungry', f'[ -e local/ran ] && exec sleep 1000; touch local/ran; {LOSES_A_CHILD}', driver='exec'))
     submit(api, job('stuck', 'exec sleep 7101'))
