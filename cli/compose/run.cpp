@@ -152,6 +152,10 @@ class OneOffRun {
   core::Result<int> follow() {
     TRY(await([&] { return container_->state() == Container::State::exited; }));
     if (interrupted_by != 0) return 128 + interrupted_by;
+    for (const auto& event : container_->task.events)
+      if (event.type == core::logs::kOutputLost)
+        return core::Error{core::Errc::io, event.display_message + ". The container has ended: " +
+                                               core::model::end_of(container_->task)};
     if (const auto code = container_->exit_code()) return *code;
     return did_not_run("");
   }

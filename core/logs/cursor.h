@@ -12,6 +12,9 @@
 
 namespace core::logs {
 
+// The type of the task's event that says that some output may never have reached the log.
+inline constexpr const char* kOutputLost = "Output Lost";
+
 class Cursor {
  public:
   // Returns the offset to ask for. It is that of the last byte read, so that the answer shows where it is.

@@ -8,7 +8,7 @@ import subprocess
 import host
 import programs
 from compose_commands import Shop, shop_on
-from containers import node
+from containers import events, node, stop
 from scenario import Results, Scenario
 
 # Like PostgreSQL, it notices each orphan that it inherits.
@@ -35,7 +35,8 @@ services:
     ports: ['7000-7001:80-81']
     volumes: [./watcher:/watcher:ro, /etc/localtime:/zone:ro]
   web: {<<: *idle, image: web, build: ., environment: [EDITION]}
-  tool: {<<: *idle, command: [sh, -c, 'exit 0'], depends_on: [db], profiles: [tool], logging: {driver: none}}
+  tool: {<<: *idle, command: [sh, -c, 'exit 0'], depends_on: [db], profiles: [tool], logging: {driver: none},
+         volumes: [./watcher:/watcher:ro]}
   api: {<<: *idle, environment: [EDITION]}
 """
 # Like a builder of buildx, it keeps an image to itself without --load.
@@ -69,6 +70,9 @@ def orphans_and_output(results: Results, shop: Shop) -> None:
     before = shop.ids()
     lines = shop.out('run', '--rm', 'tool', 'busybox', 'seq', '1500000').split()
     results.check(lines == [str(number + 1) for number in range(1500000)], f'run has printed {len(lines)} lines')
+    dump = begin(shop, 'run', '--rm', '--no-deps', '--quiet', '--interactive=false', 'tool', 'busybox', 'cat', '/watcher')
+    results.equal('the exit code of a binary dump', dump.wait(120), 0)
+    results.check((host.WORK / 'shop/watcher').read_bytes() in (host.WORK / 'run.log').read_bytes(), 'run has changed binary output')
     shop.out('up', '--remove-orphans=false')
     results.equal('the containers with the orphan', shop.ids(), before)
 
@@ -81,6 +85,20 @@ def interrupted(results: Results, shop: Shop) -> None:
     command.send_signal(signal.SIGKILL)
     host.until('the command has ended', lambda: sleepers() == 0)
     results.equal('what it has left', shop.out('exec', 'db', 'busybox', 'ls', '/local'), '')
+
+
+def restarted_agent(results: Results, shop: Shop, engine: str) -> None:
+    api = shop.api
+    script = 'echo before; until [ -e /local/go ]; do sleep 0.1; done; while :; do echo after; sleep 0.1; done'
+    job = shop.out('run', '-d', '--no-deps', 'api', 'sh', '-c', script).split()[-1]
+    alloc = api.wait(job, 'running')[0]
+    host.until('it has printed', lambda: 'before' in api.logs(alloc, 'api'))
+    api.stop()
+    api.start()
+    host.write(f'node/alloc/{alloc["ID"]}/api/local/go')
+    host.until('its output goes on', lambda: api.logs(alloc, 'api').startswith('before\nafter\n'))
+    stop(api, job)
+    results.equal('whether a gap in the output is reported', 'Output may be missing' in events(api, job), engine == 'docker')
 
 
 def short_commands(results: Results, shop: Shop) -> None:
@@ -106,6 +124,8 @@ def days(engine: str, results: Results) -> None:
     shop.out('up')
     for part in (two_users, orphans_and_output, interrupted, short_commands):
         part(results, shop)
+    host.write('shop/compose.yaml', PROJECT)
+    restarted_agent(results, shop, engine)
 
 
 SCENARIOS = [Scenario('compose-days', ['runc', 'seccomp.json'], functools.partial(days, 'builtin')),

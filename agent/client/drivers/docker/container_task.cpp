@@ -15,6 +15,7 @@
 #include "agent/client/posix.h"
 #include "agent/client/templates/place.h"
 #include "core/container/docker_request.h"
+#include "core/logs/cursor.h"
 #include "core/model/job/compose_project.h"
 
 namespace agent::client::docker {
@@ -136,7 +137,7 @@ void ContainerTask::carry_out(Container::Output& out) {
   if (!out.calls.cancelled.empty()) cancel_call();
   if (const auto& held = out.uses_image)
     image_ = hub_.images.hold({held->image, held->image_name, held->fetched});
-  if (out.began_to_run) follow_logs(*running());
+  if (out.began_to_run && !logs_) follow_logs(*running());
   if (out.began_to_run) guard_.on_running(*running());
   if (out.ended_unseen && !logs_) follow_logs(*out.ended_unseen);
   const bool ended = machine_.machine().finished() && !out.to_client.empty();
@@ -245,10 +246,7 @@ void ContainerTask::create(CallId call, const life::Create& request) {
   auto container = container_spec(spec_, options_, hub_.settings, pins);
   if (!container.ok()) return reply(call, container.error());
   add_labels(container->engine.labels, spec_, hub_.settings.extra_labels);
-  // Docker drops output when its log rotates ahead of the reader, and this output may be a dump.
-  if (auto& logging = container->engine.logging;
-      is_compose_run(*spec_.alloc->job) && !hub_.podman && !logging.given())
-    logging = {"json-file", {{"max-file", "1"}, {"max-size", "1000g"}}};
+  if (auto& logging = container->engine.logging; attaches() && !logging.given()) logging.type = "none";
   const auto mount_in_etc = [&](const std::string& file, const char* target, const char* access) {
     if (!file.empty() && container->network.kind == Network::Kind::group)
       container->mounts.push_back(
@@ -287,8 +285,13 @@ void ContainerTask::begin(CallId call, const life::Start& request) {
                .target = "/containers/" + id + "/start",
                .timeout = std::chrono::minutes(5)});
   };
-  held_start_ = spec_.await_launch(go);
-  if (!held_start_) go();
+  const auto launch = [this, call, go](const core::Status& attached) {
+    if (!attached.ok()) return reply(call, attached.error());
+    held_start_ = spec_.await_launch(go);
+    if (!held_start_) go();
+  };
+  if (!attaches()) return launch(core::ok_status());
+  open_logs(request.id, options_.spec.process.terminal, call_lifetime_.guard(launch));
 }
 
 void ContainerTask::begin(CallId call, const life::Inspect& request) {
@@ -302,6 +305,9 @@ void ContainerTask::begin(CallId call, const life::Inspect& request) {
 }
 
 void ContainerTask::begin(CallId call, const life::Wait& request) {
+  // A second wait means that the container has outlasted a restart of the engine.
+  if (std::exchange(waited_, true) && attaches() && running() && logs_ && logs_->has_ended())
+    follow_logs(*running());
   ask(call, {.method = Method::post,
              .target = "/containers/" + request.id + "/wait?condition=not-running",
              .timeout = {}});
@@ -325,22 +331,41 @@ void ContainerTask::begin(CallId call, const life::ReadExit&) {
            : reply(call, Error{Errc::not_found, "the container's exit status was not recorded"});
 }
 
+bool ContainerTask::keeps_logs() const {
+  const auto& limits = spec_.task->log_config;
+  return hub_.settings.collect_logs && options_.spec.engine.logging.type != "none" &&
+         !(limits && limits->disabled.value_or(false));
+}
+
+// The output of `compose run` may be a dump, which Docker's log would damage.
+bool ContainerTask::attaches() const {
+  return keeps_logs() && !hub_.podman && is_compose_run(*spec_.alloc->job);
+}
+
 void ContainerTask::follow_logs(const life::Inspection& found) {
+  if (!keeps_logs()) return;
+  if (!attaches()) return open_logs(found.id, found.config.terminal);
+  tell_client(
+      cc::TaskRemark{spec_.id, core::logs::kOutputLost,
+                     "Output may be missing, because the agent or the container engine has restarted"});
+  if (found.state.running) open_logs(found.id, found.config.terminal, [](const core::Status&) {});
+}
+
+void ContainerTask::open_logs(const std::string& id, bool terminal,
+                              std::function<void(const core::Status&)> on_attached) {
   const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
-  if (!hub_.settings.collect_logs || options_.spec.engine.logging.type == "none" ||
-      limits.disabled.value_or(false))
-    return;
   logs_.emplace(
       hub_.loop, hub_.engine, hub_.files,
       LogStream::Options{
-          .container = found.id,
+          .container = id,
           .directory = spec_.dirs.place(spec_.dirs.logs),
           .task = spec_.task->name,
           .limits = {static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_file_size_mb, 1)) << 20,
                      static_cast<std::uint32_t>(std::max<std::int64_t>(limits.max_files, 1))},
-          .terminal = found.config.terminal,
+          .terminal = terminal,
           .goes_on = attached_,
-          .control_dir = spec_.dirs.control},
+          .control_dir = spec_.dirs.control,
+          .on_attached = std::move(on_attached)},
       hub_.log);
 }
 

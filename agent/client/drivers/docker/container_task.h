@@ -82,7 +82,11 @@ class ContainerTask final : public RunningTask {
   void reply(CallId call, core::Result<life::Response> response);
   void cancel_call();
   core::Status add_hosts();
+  bool keeps_logs() const;
+  bool attaches() const;
   void follow_logs(const life::Inspection& found);
+  void open_logs(const std::string& id, bool terminal,
+                 std::function<void(const core::Status&)> on_attached = {});
   void release_pins();
   void send_signal(const std::string& id, const std::string& name);
   void tell_client(core::client::Input input);
@@ -94,7 +98,7 @@ class ContainerTask final : public RunningTask {
   Tell tell_;
   LeaseGuard guard_;
   std::unique_ptr<SetupStep> held_start_;
-  bool attached_ = false;
+  bool attached_ = false, waited_ = false;
   Images::Held image_;
   std::unique_ptr<SetupStep> pull_;
   std::optional<Engine::Call> call_;

@@ -24,6 +24,16 @@ void LogFiles::take(core::ByteView bytes) {
   flush(err_);
 }
 
+void LogFiles::take_attached(core::ByteView bytes, core::WallTime now) {
+  told_before_.reset();  // nothing comes twice
+  if (terminal_)
+    add({false, now, bytes});
+  else
+    attached_.feed(bytes, [&](const LogFrames::Piece& piece) { add({piece.is_stderr, now, piece.text}); });
+  flush(out_);
+  flush(err_);
+}
+
 void LogFiles::add(const LogFrames::Piece& piece) {
   if (piece.at.set() && told_before_ && piece.at <= *told_before_) return;
   auto& one = piece.is_stderr ? err_ : out_;

@@ -16,6 +16,8 @@ class LogFiles {
                                      const std::string& control_dir = {});
 
   void take(core::ByteView bytes);
+  // Instead of take(), for an attached stream: that has no times.
+  void take_attached(core::ByteView bytes, core::WallTime now);
   // The next output will start again at since().
   // `complete`: the stream was not cut off.
   void begin_again(bool complete = false);
@@ -29,14 +31,18 @@ class LogFiles {
     core::WallTime dated = {};
   };
   LogFiles(One out, One err, bool terminal)
-      : out_(std::move(out)), err_(std::move(err)), terminal_(terminal), frames_(terminal) {}
+      : out_(std::move(out)),
+        err_(std::move(err)),
+        terminal_(terminal),
+        frames_(terminal),
+        attached_(false, false) {}
   void add(const LogFrames::Piece& piece);
   void flush(One& one);
 
   One out_, err_;
   std::optional<core::WallTime> written_, told_before_;  // the second: skip output up to this time
   bool terminal_;
-  LogFrames frames_;
+  LogFrames frames_, attached_;
 };
 
 }  // namespace agent::client::docker

@@ -30,11 +30,12 @@ void LogStream::open() {
   const auto opened = [this](core::Result<std::shared_ptr<LogFiles>> files) {
     if (!files.ok()) {
       LOG(log_, warn, "cannot store a task's output", {"task", options_.task}, {"error", files.error()});
+      if (options_.on_attached) options_.on_attached(files.error());
       return end();
     }
     files_ = std::move(*files);
     since_ = files_->since();
-    connect();
+    options_.on_attached ? attach() : connect();
   };
   const auto submitted = worker_.submit(
       [options = options_]() -> core::Result<std::shared_ptr<LogFiles>> {
@@ -59,6 +60,27 @@ void LogStream::connect() {
       });
 }
 
+void LogStream::attach() {
+  attaching_ =
+      engine_.talk({.method = net::http::Method::post,
+                    .target = "/containers/" + options_.container + "/attach?stream=1&stdout=1&stderr=1"},
+                   [this](core::Result<net::http::Switched> begun) {
+                     options_.on_attached(begun.ok() ? core::ok_status() : core::Status(begun.error()));
+                     if (!begun.ok()) return end();
+                     attached_.emplace(std::move(begun->stream));
+                     attached_->read([this](core::ByteView piece) { on_piece(piece); },
+                                     [this](const core::Status&) { on_end(core::ok_status()); });
+                     if (!begun->leftover.empty()) on_piece(begun->leftover);
+                   });
+}
+
+void LogStream::set_paused(bool paused) {
+  if (paused == paused_ || (!call_ && !attached_)) return;
+  paused_ = paused;
+  if (attached_) return paused ? attached_->pause() : attached_->resume();
+  paused ? engine_.pause(*call_) : engine_.resume(*call_);
+}
+
 void LogStream::on_piece(core::ByteView piece) {
   progressed_ = true;
   unwritten_ += piece.size();
@@ -66,20 +88,17 @@ void LogStream::on_piece(core::ByteView piece) {
   const auto written = [this, size](const core::Result<std::optional<core::WallTime>>& since) {
     since_ = since.ok() ? *since : since_;
     unwritten_ -= size;
-    if (!paused_ || unwritten_ > kUnwrittenFine || !call_) return;
-    paused_ = false;
-    engine_.resume(*call_);
+    if (unwritten_ <= kUnwrittenFine) set_paused(false);
   };
   const auto submitted = worker_.submit(
-      [files = files_, bytes = core::Bytes(piece)]() -> core::Result<std::optional<core::WallTime>> {
-        files->take(bytes);
+      [files = files_, bytes = core::Bytes(piece), attached = attached_.has_value(),
+       now = loop_.wall()]() -> core::Result<std::optional<core::WallTime>> {
+        attached ? files->take_attached(bytes, now) : files->take(bytes);
         return files->since();
       },
       lifetime_.guard(written));
   if (!submitted.ok()) unwritten_ -= size;  // lost, as with a full disk
-  if (unwritten_ < kUnwrittenMax || paused_ || !call_) return;
-  paused_ = true;
-  engine_.pause(*call_);
+  if (unwritten_ >= kUnwrittenMax) set_paused(true);
 }
 
 // The stream ends when the container ends, and when the engine is shut down.
@@ -99,6 +118,7 @@ void LogStream::on_end(const core::Status& status) {
       },
       lifetime_.guard([this](const core::Status&) {
         if (over_ || call_) return;
+        if (attached_) return end();
         if (done_) return last_read_ ? end() : connect();
         retry_.emplace(loop_, [this] { connect(); });
         retry_->arm(loop_.now() + kAgain);
@@ -115,7 +135,7 @@ void LogStream::end() {
 void LogStream::finish(std::function<void()> done) {
   done_ = std::move(done);
   if (over_) return end();
-  if (!files_ || call_ || unwritten_ > 0) return;  // still being written
+  if (!files_ || call_ || attaching_ || unwritten_ > 0) return;  // still being written
   retry_.reset();
   connect();
 }

@@ -2,6 +2,10 @@
 // Copies a container's output to the task's log files. The engine stores the output, so after a restart the
 // agent continues where it stopped. If the disk is slow, reading from the engine pauses; the task does not
 // block.
+//
+// An attached stream bypasses the engine's log, which replaces bytes that are not UTF-8, and drops what it
+// has not stored ten seconds after the exit. It gets only what is written while it is attached, and a slow
+// disk blocks the task.
 #pragma once
 
 #include <functional>
@@ -28,6 +32,7 @@ class LogStream {
     RotatingLog::Limits limits;
     bool terminal = false, goes_on = false;
     std::string control_dir = {};
+    std::function<void(const core::Status&)> on_attached = {};  // set: attach instead of reading the log
   };
 
   // `files` must have a single thread.
@@ -37,12 +42,15 @@ class LogStream {
 
   // Call when the container has ended. `done` is called when all its output is written or cannot be read.
   void finish(std::function<void()> done);
+  bool has_ended() const { return over_; }
   // Whether output has arrived since the last call, and more may come.
   bool take_progress() { return std::exchange(progressed_, false) && !over_; }
 
  private:
   void open();
   void connect();
+  void attach();
+  void set_paused(bool paused);
   void on_piece(core::ByteView piece);
   void on_end(const core::Status& status);
   void end();
@@ -55,6 +63,8 @@ class LogStream {
   std::shared_ptr<LogFiles> files_;  // shared with jobs that run on the worker
   std::optional<core::WallTime> since_;
   std::optional<Engine::Call> call_;
+  std::unique_ptr<net::http::Switching> attaching_;
+  std::optional<net::uv::Stream> attached_;
   std::size_t unwritten_ = 0;
   bool paused_ = false, over_ = false, progressed_ = false;
   bool last_read_ = false;  // the stream began after the container had ended
