@@ -14,6 +14,7 @@ import containers
 import host
 import programs
 import registry
+from agent import last_events
 from machines import SWITCH, Machine, join_command, plug_in_switch
 from pushing import archive
 from registry import entry, with_parents
@@ -52,6 +53,12 @@ def database_node(admin: Machine) -> str:
                     if one['TaskGroup'] == 'db' and one['ClientStatus'] == 'running'))
 
 
+def ingress_state(admin: Machine) -> str:
+    """For a failure: the agents log neither why an order waits nor why it has failed."""
+    tasks = {f'{one["Name"]} on {one["NodeName"]}': last_events(one) for one in admin.get('/v1/allocations?namespace=nomad-ingress') or []}
+    return f'{" ".join(admin.run("nomad ingress status")[1].split())}; {tasks}'
+
+
 def tutorial(results: Results) -> None:
     plug_in_switch()
     machines = {name: Machine(name, n) for n, name in enumerate(('one', 'two', 'three'), 1)}
@@ -84,7 +91,7 @@ def tutorial(results: Results) -> None:
             said = machine.ok(f'{BUILDER}; {command}')
         with open(host.WORK / 'typed.log', 'a') as log:
             log.write(f'{name}$ {command.splitlines()[0]}  # {time.monotonic() - began:.1f} s\n{said}\n')
-        assert shown in said, f'{name}$ {command} prints {said}'
+        assert shown in said, f'{name}$ {command} prints {said}; {ingress_state(admin)}'
         results.passed += 1
         if 'nomad ' in command:
             ours.append(command)
