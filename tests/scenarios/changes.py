@@ -40,7 +40,7 @@ def job_logs(results: Results) -> None:
     results.equal('-stderr', printed('-stderr'), ['oops', 'oops'])
     results.equal('-n', len(printed('-n=3', '-stdout')), 6)
     recent = re.findall(r'\| (.*)', promptly(api, 'job', 'logs', '-since=2s', 'talk'))
-    results.check(0 < len(recent) <= 30 and 'oops' not in recent, f'-since gives {recent}')
+    results.check(0 < len(recent) < 30 and 'oops' not in recent, f'-since gives {recent}')
     ticks = [json.loads(line) for line in promptly(api, 'job', 'logs', '-json', '-grep=tick', 'talk').splitlines()]
     times = [datetime.datetime.fromisoformat(tick['Time']).timestamp() for tick in ticks]
     # A task may be held up between its look at the clock and its write.

@@ -49,7 +49,7 @@ def waiting(results: Results) -> None:
         agent.command('job', 'scale', '-detach', 'parked', '0')
         wanted = {'prestart': 'prestart_stuck', 'never': 'never_scheduled', 'hangs': 'run_stuck', 'convert': 'run_failed',
                   'nowhere': 'unplaced', 'canary': 'canary_waiting', 'zero': 'scaled_to_zero'}
-        await_causes(results, agent, wanted, 90)
+        await_causes(results, agent, wanted)
         host.until('the slow one is up', lambda: health(agent, 'slow') == 'healthy')
         host.until('all are announced', lambda: set(hooks.alerts()) >= set(wanted))
         results.equal('the alerts', set(hooks.alerts()), set(wanted))

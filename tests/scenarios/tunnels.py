@@ -123,7 +123,7 @@ def providers(results: Results) -> None:
     tasks = run_sites(a, 'abcd')
     await_all_pairs(tasks)
     for one, other in ('ab', 'ba', 'ac', 'ca', 'bd', 'cd'):
-        host.until(f'a large file goes from {other} to {one}', lambda: len(tasks[one].fetch(tasks[other], 'big')) == BYTES)  # noqa: B023
+        host.until(f'a large file goes from {other} to {one}', lambda: len(tasks[one].fetch(tasks[other], 'big')) == BYTES, 20)  # noqa: B023
     results.check('uses the cluster network' in a.run('nomad network disable')[1], 'the network is switched off under a job')
 
     # The only server is down, and an agent restarts meanwhile.
@@ -144,7 +144,7 @@ def providers(results: Results) -> None:
 
     d.crash()
     a.ok('nomad cluster remove -force d')
-    host.until('d is cut off', lambda: not any(nodes['d']['PublicKey'] in keys_of(one) for one in (a, b, c)), 30)
+    host.until('d is cut off', lambda: not any(nodes['d']['PublicKey'] in keys_of(one) for one in (a, b, c)), 5)
     results.check(not tasks['d'].reaches(tasks['a']), 'a removed machine reaches a task')
     d.ok('nomad cluster leave')
     results.check('nomad-wg' not in d.ok('ip -br link'), 'a machine that has left keeps its device')
@@ -160,7 +160,11 @@ def blocked(results: Results) -> None:
     tasks = run_sites(a, 'ab')
     await_all_pairs(tasks)
     host.shell('nft add rule ip router faults udp dport 4649 drop')
-    host.until('both nodes have the problem', lambda: [one['Cause'] for one in a.get('/v1/problems') or []].count('unreachable') == 2, 60)
+
+    def unreachable() -> int:
+        return [one['Cause'] for one in a.get('/v1/problems') or []].count('unreachable')
+    host.until('there is a problem', unreachable, 40)
+    host.until('both nodes have it', lambda: unreachable() == 2, 20)
     for command in ('doctor', 'why', 'why a', 'why sites'):
         said = ' '.join(a.run(f'nomad {command}')[1].split())
         results.check(all(f'{one.name} ({one.ip}, UDP port 4649)' in said for one in (a, b)), f'{command} says: {said}')
