@@ -129,6 +129,8 @@ core::server::AgentFacts machine_facts();
 // The text of nomad.service, with @BIN@, @SYSCONF@ and @DOC@ to fill in, and of the package's nomad.hcl.
 std::string_view packaged_unit();
 std::string_view packaged_configuration();
+// The text of nomad-tasks.service.
+std::string_view packaged_tasks_unit();
 
 // Renders an address template with the addresses of this host.
 core::Result<std::string> render_addresses(const std::string& text);

@@ -26,6 +26,7 @@ fill() {
 
 put 755 "$binary" "$to/bin/nomad"
 fill "$here/nomad.service" "$to/lib/systemd/system/nomad.service"
+put 644 "$here/nomad-tasks.service" "$to/lib/systemd/system/nomad-tasks.service"
 put 644 "$here/completions/nomad.bash" "$to/share/bash-completion/completions/nomad"
 put 644 "$here/completions/_nomad" "$to/share/zsh/$zsh/_nomad"
 put 644 "$here/completions/nomad.fish" "$to/share/fish/vendor_completions.d/nomad.fish"

@@ -30,6 +30,7 @@ constexpr int kAgentEndPolls = 1200;
 constexpr std::size_t kLastLines = 8;
 constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
 constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
+constexpr const char* kTasksUnitPath = "/etc/systemd/system/nomad-tasks.service";
 constexpr const char* kDropInPath = "/etc/systemd/system/nomad.service.d/cluster.conf";
 
 volatile std::sig_atomic_t caught_signal = 0;
@@ -170,6 +171,7 @@ class Service final : public Launcher {
     TRY(const auto unit, run_program({"systemctl", "show", "-p", "LoadState", "-p", "ExecStart", "nomad"}));
     if (unit.find("LoadState=not-found") != std::string::npos) {
       TRY(write_whole(kUnitPath, std::string(kOwnUnitMark) + unit_text(command), 0644));
+      TRY(write_whole(kTasksUnitPath, std::string(kOwnUnitMark).append(agent::packaged_tasks_unit()), 0644));
     } else if (unit.find("argv[]=" + command + " ;") == std::string::npos) {
       std::error_code ignored;
       std::filesystem::create_directories(std::filesystem::path(kDropInPath).parent_path(), ignored);
@@ -189,8 +191,9 @@ class Service final : public Launcher {
   }
   void undo() override {
     (void)run_program({"systemctl", "disable", "--now", "nomad"});
+    (void)run_program({"systemctl", "stop", "nomad-tasks"});
     (void)run_program({"systemctl", "reset-failed", "nomad"});
-    for (const char* path : {kUnitPath, kDropInPath})
+    for (const char* path : {kUnitPath, kTasksUnitPath, kDropInPath})
       if (const auto text = read_file(path); text.ok() && text->starts_with(kOwnUnitMark)) ::unlink(path);
     ::rmdir(std::filesystem::path(kDropInPath).parent_path().c_str());
     (void)run_program({"systemctl", "daemon-reload"});
