@@ -1,18 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: MPL-2.0
 # Runs in the machine after each of its starts: one part a start. "ok NAME" or "FAILED NAME: ..." for each check.
-ok() { if [ "$2" = "$3" ]; then echo "ok $1"; else echo "FAILED $1: expected '$2', got '$3'"; fi; }
-# Waits until COMMAND prints VALUE, at most 40 s; then the check is made.
-becomes() {  # NAME VALUE COMMAND...
-  local name=$1 value=$2 got
-  shift 2
-  for _ in $(seq 80); do
-    got=$("$@" 2>&1)
-    [ "$got" != "$value" ] || break
-    sleep 0.5
-  done
-  ok "$name" "$value" "$got"
-}
+. ./lib.sh
 get() { curl -sS -m 5 "localhost:4646/v1/$1" 2>/dev/null; }
 node() { get nodes | jq -r ".[0]$1"; }
 running() { get "job/$1/allocations" | jq '[.[] | select(.ClientStatus == "running")] | length'; }
@@ -144,9 +133,7 @@ one_file() {
 }
 
 export HOME=/root
-part=$(cat /var/part 2>/dev/null || echo 1)
-echo $((part + 1)) >/var/part
-sync /var/part
+part=$(count_start)
 inside() { nomad alloc exec -i=false -job "${JOB:-boxed}" busybox "$@"; }
 profile() { cat "/proc/$(pgrep httpd)/attr/current"; }
 container() {

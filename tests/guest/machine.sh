@@ -3,16 +3,20 @@
 # machine.sh make FOLDER PACKAGE...   makes a Debian machine with these packages: FOLDER/{disk,kernel,initrd}
 # machine.sh run FOLDER FILE...       starts a copy of it, which runs the first FILE after each of its starts, as root and
 #                                     with the others beside it, and prints what that prints. The machine ends by itself.
+# RELEASE: the code name of the Debian release to make.
 set -eu
-release=bookworm
+release=${RELEASE:-bookworm}
 words="root=/dev/vda rw console=ttyS0 no_timer_check quiet panic=1"  # on a busy host, the check of the timer would panic
 system=systemd,systemd-sysv,dbus,udev,kmod,iproute2,procps,curl,jq,netbase
+# A hook of mmdebstrap, whose apt knows the packages of the machine's release.
+download_kernel='cd "$1" && export APT_CONFIG=$MMDEBSTRAP_APT_CONFIG &&
+  apt-get -qq download $(apt-cache depends linux-image-cloud-amd64 | grep -om 1 "linux-image-[0-9].*")'
 
 fill_tree() {  # of files and packages
   local tree=$1
   shift
   unshare --mount --propagation private mmdebstrap --quiet --mode=root --variant=minbase --format=directory --dpkgopt=force-unsafe-io \
-    --include="$system,$(printf '%s\n' "$@" | paste -sd,)" "$release" "$tree"
+    --customize-hook="$download_kernel" --include="$system,$(printf '%s\n' "$@" | paste -sd,)" "$release" "$tree"
   rm -rf "$tree"/usr/share/{doc,locale}/* "$tree"/var/lib/apt/lists/* "$tree"/var/cache/apt/*
   echo guest >"$tree/etc/hostname"
   printf '127.0.0.1 localhost\n127.0.1.1 guest\n' >"$tree/etc/hosts"
@@ -39,20 +43,21 @@ END
 
 # The kernel's package is only unpacked, and its initrd made here: one that knows this machine's disk and no other.
 add_kernel() {
-  local folder=$1 tree=$1/tree work=$1/work package version
+  local folder=$1 tree=$1/tree work=$1/work modules version
   mkdir -p "$work/initrd"/{bin,dev,proc,sys,modules,new}
-  package=$(apt-cache depends linux-image-cloud-amd64 | awk '$1 == "Depends:" { print $2; exit }')
-  (cd "$work" && apt-get -qq download "$package" && dpkg-deb -x "$package"_*.deb .)
-  version=$(ls "$work/lib/modules")
+  dpkg-deb -x "$tree"/linux-image-*.deb "$work"
+  rm "$tree"/linux-image-*.deb
+  modules=$(find "$work" -path '*/lib/modules')  # below /usr from Debian 13 on
+  version=$(ls "$modules")
   mv "$work/boot/vmlinuz-$version" "$folder/kernel"
   mkdir -p "$tree/usr/lib/modules"
-  mv "$work/lib/modules/$version" "$tree/usr/lib/modules/"
+  mv "$modules/$version" "$tree/usr/lib/modules/"
   chroot "$tree" depmod "$version"
   cp /bin/busybox "$work/initrd/bin/"
   for module in virtio_pci virtio_blk crc32c_generic ext4; do chroot "$tree" modprobe -S "$version" --show-depends "$module" || true; done |
     awk '$1 == "insmod" && !seen[$2]++ { print $2 }' | while read -r file; do
-      cp "$tree$file" "$work/initrd/modules/"
-      echo "/modules/${file##*/}" >>"$work/initrd/order"
+      xz -dcf "$tree$file" >"$work/initrd/modules/$(basename "$file" .xz)"
+      echo "/modules/$(basename "$file" .xz)" >>"$work/initrd/order"
     done
   cat >"$work/initrd/init" <<'END'
 #!/bin/busybox sh

@@ -25,21 +25,27 @@ new=$(agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
-needed=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
-needed="$needed crun golang-github-containers-common nftables apparmor busybox-static"
-made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
-if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
-  tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||
-    { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
-  echo "$made_of" >"$folder/machine/made-of"
-fi
-
+needed_by_old=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
-tests/guest/machine.sh run "$folder/machine" tests/guest/checks.sh "$packages"/{old,new}.deb tests/guest/jobs tests/demo/pack_busybox.sh | tr -d '\r' | tee "$out"
-passed=$(grep -c '^ok ' "$out")
-failed=$(grep -c '^FAILED ' "$out")
-grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $folder/machine/console"; failed=$((failed + 1)); }
+passed=0
+failed=0
+
+try_on() {  # RELEASE CHECKS [PACKAGES]
+  local machine=$folder/$1 needed="${3:-} crun golang-github-containers-common nftables apparmor busybox-static" made_of
+  made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
+  if [ "$(cat "$machine/made-of" 2>/dev/null)" != "$made_of" ]; then
+    RELEASE=$1 tests/guest/machine.sh make "$machine" $needed >"$folder/make.log" 2>&1 ||
+      { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
+    echo "$made_of" >"$machine/made-of"
+  fi
+  tests/guest/machine.sh run "$machine" tests/guest/{"$2",lib.sh,jobs} "$packages"/{old,new}.deb tests/demo/pack_busybox.sh | tr -d '\r' | tee "$out"
+  passed=$((passed + $(grep -c '^ok ' "$out")))
+  failed=$((failed + $(grep -c '^FAILED ' "$out")))
+  grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
+}
+try_on bookworm checks.sh "$needed_by_old"
+try_on trixie signal_checks.sh
 tests/guest/network.sh "$binary" | tee "$out" | grep -v ' passed, '
 passed=$((passed + $(grep -c '^ok ' "$out")))
 failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
