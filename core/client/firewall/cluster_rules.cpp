@@ -107,9 +107,21 @@ class ClusterWriter {
            from_node_ + " goto refuse", "drop"});
   }
 
+  // nft 1.0.2 refuses numgen in a concatenation, so each position in the lists of backends has its own map.
+  void write_picks(const std::set<std::size_t>& counts) {
+    Texts choices;
+    for (std::size_t i = 0; i < *counts.rbegin(); ++i) {
+      declare("map", fmt::format("backends_{}", i), "type ipv4_addr : ipv4_addr");
+      chain(fmt::format("to_backend_{}", i), "", {fmt::format("dnat ip to ip daddr map @backends_{}", i)});
+      choices.push_back(fmt::format("{0} : goto to_backend_{0}", i));
+      if (counts.contains(i + 1))
+        chain(fmt::format("pick_{}", i + 1), "",
+              {fmt::format("numgen random mod {} vmap {{ {} }}", i + 1, fmt::join(choices, ", "))});
+    }
+  }
+
   void write_names() {
     auto& names = declare("map", "names", "type ipv4_addr : verdict");
-    auto& backends = declare("map", "backends", "typeof ip daddr . numgen random mod 2 : ip daddr");
     auto& idle = declare("set", "idle_names", "type ipv4_addr");
     std::set<std::size_t> counts;
     for (std::size_t count = 1; count <= kUsualBackends; ++count) counts.insert(count);
@@ -122,13 +134,11 @@ class ClusterWriter {
       counts.insert(list.size());
       names[text] = fmt::format("goto pick_{}", list.size());
       for (std::size_t i = 0; i < list.size(); ++i) {
-        backends[fmt::format("{} . {}", text, i)] = ipv4_text(list[i]);
+        out_.elements[fmt::format("backends_{}", i)][text] = ipv4_text(list[i]);
         out_.translations.emplace(address, list[i]);
       }
     }
-    for (const auto count : counts)
-      chain(fmt::format("pick_{}", count), "",
-            {fmt::format("dnat ip to ip daddr . numgen random mod {} map @backends", count)});
+    write_picks(counts);
     Texts rules{from_group_ + " ip daddr vmap @names"};
     if (rules_.dns_port != 0)
       rules.push_back(fmt::format("{0} ip daddr {1} {2} th dport 53 dnat ip to {1}:{3}", from_group_, own_,
