@@ -49,7 +49,7 @@ Result<Ipv4Range> network_range(std::string_view text) {
   const auto range = Ipv4Range::parse(text);
   if (!range)
     return invalid(core::quoted(text) +
-                   " is not an IPv4 range that begins with its first address, such as 10.224.0.0/11");
+                   " is not an IPv4 range that begins with its first address, such as 10.64.0.0/12");
   if (range->prefix < limits::kNetworkPrefixMin || range->prefix > limits::kNetworkPrefixMax)
     return invalid(fmt::format("the range {} must have a size from /{} to /{}", range->text(),
                                limits::kNetworkPrefixMin, limits::kNetworkPrefixMax));

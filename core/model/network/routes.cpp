@@ -20,11 +20,11 @@ Status check_routes(const Ipv4Range& range, const HostRoutes& routes) {
   return ok_status();
 }
 
-// Providers number their private networks from the low end of 10.0.0.0/8.
+// Hosts behind the default route cannot be seen, and other programs may add their routes later. So these
+// ranges avoid the defaults that docs/reference/wireguard.md lists. No /11 is left between those.
 std::vector<Ipv4Range> usual_ranges() {
   std::vector<Ipv4Range> out;
-  for (const char* text :
-       {"10.224.0.0/11", "10.160.0.0/11", "10.96.0.0/11", "10.32.0.0/11", "100.96.0.0/11", "100.64.0.0/11"})
+  for (const char* text : {"10.64.0.0/12", "10.80.0.0/13", "10.56.0.0/13", "198.18.0.0/15"})
     out.push_back(network_range(text).value());
   return out;
 }

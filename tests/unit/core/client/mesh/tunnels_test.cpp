@@ -69,12 +69,17 @@ struct TunnelScene : PeerScene {
 
 TEST_CASE("a range is checked for its form, its size and the routes of the host") {
   const auto usual = choose_range("", {{"0.0.0.0/0", "eth0"}, {"0.0.0.0/1", "vpn"}}).value();
-  CHECK(usual.text() == "10.224.0.0/11");
-  CHECK(subnet_count(usual) >= 5000);
-  CHECK(service_range(usual).text() == "10.254.0.0/15");
-  CHECK(subnet_at(usual, subnet_count(usual) - 1).text() == "10.253.255.0/24");
-  CHECK(choose_range("", {{"10.244.1.0/24", "cni0"}})->text() == "10.160.0.0/11");
-  CHECK(choose_range("", {{"10.0.0.0/8", "eth1"}})->text() == "100.96.0.0/11");
+  CHECK(usual.text() == "10.64.0.0/12");
+  CHECK(subnet_count(usual) == 3840);
+  CHECK(subnet_count(network_range("10.224.0.0/11").value()) >= 5000);
+  CHECK(service_range(usual).text() == "10.79.0.0/16");
+  CHECK(subnet_at(usual, subnet_count(usual) - 1).text() == "10.78.255.0/24");
+  CHECK(choose_range("", {{"10.70.1.0/24", "eth1"}})->text() == "10.80.0.0/13");
+  CHECK(choose_range("", {{"10.0.0.0/8", "eth1"}})->text() == "198.18.0.0/15");
+  const HostRoutes defaults_of_others{{"10.0.0.0/11"},   {"10.32.0.0/12"},  {"10.88.0.0/13"},
+                                      {"10.96.0.0/11"},  {"10.128.0.0/9"},  {"100.64.0.0/10"},
+                                      {"172.16.0.0/12"}, {"192.168.0.0/16"}};
+  for (const auto& range : usual_ranges()) CHECK(check_routes(range, defaults_of_others).ok());
   CHECK(choose_range("10.8.0.0/16", {{"10.8.3.0/24", "eth0"}}).error().detail ==
         "the range 10.8.0.0/16 overlaps the route to 10.8.3.0/24 on eth0");
   CHECK(choose_range("10.8.0.0/16", {{"10.8.0.0/16", "nomad-wg123456"}}).ok());
