@@ -83,7 +83,7 @@ core::Status print_server_state(const std::string& data_dir, const Out& out) {
   TRY(const auto lock, lock_server(env, directory));
   TRY(auto db, store::state::open_reader(directory + "/state.db"));
   TRY(const auto version, db.user_version());
-  if (version != store::state::kSchemaVersion)
+  if (!store::state::has_current_tables(version))
     return Error{Errc::unsupported, db.path() + ": schema version " + std::to_string(version) + ", where " +
                                         std::to_string(store::state::kSchemaVersion) + " is expected"};
   return write_state(db, out);

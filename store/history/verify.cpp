@@ -21,7 +21,7 @@ Result<Stored> stored_after(const Archive& archive, Index after, const std::stri
   TRY(auto db, state::open_reader(path));
   TRY(const auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto version, db.user_version());
-  if (version != state::kSchemaVersion && checkpoint != checkpoints.end())
+  if (!state::has_current_tables(version) && checkpoint != checkpoints.end())
     return Stored{checkpoint->last.index, std::nullopt};
   TRY(const auto meta, state::read_meta(db));
   TRY(const auto digest, state::digest_of(db));

@@ -371,12 +371,12 @@ Result<StateMachine> StateMachine::open(const std::string& path, bool outline, R
   TRY(const auto version, db.user_version());
   TRY(migrate(db));
   auto state = std::make_unique<State>(std::move(db));
-  state->migrated = version != 0 && version != kSchemaVersion;
+  state->migrated = version != 0 && !has_current_tables(version);
   if (recent) {
     TRY(state->alloc_file, AllocFile::open(path, *recent));
     state->alloc_file->serve(state->cluster);
   }
-  if (outline && version == kSchemaVersion)
+  if (outline && has_current_tables(version))
     TRY(state->load_outline());
   else
     TRY(load_rows(state->db, state->cluster, state->books));

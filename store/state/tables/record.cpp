@@ -4,6 +4,7 @@
 #include "core/server/stored_records.h"
 #include "store/state/tables/procedures_view.h"
 #include "store/state/tables/rows.h"
+#include "store/state/tables/schema.h"
 
 namespace store::state {
 
@@ -12,8 +13,10 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
     TRY(rows.remove(kRecordTable, "kind = ?1 AND name = ?2", {core::to_word(key.kind), key.name}));
   if (!mark.now) return core::ok_status();
   const auto& record = *mark.now;
-  if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5)
+  if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5) {
     TRY(add_procedures_view(rows.db()));
+    TRY(rows.db().set_user_version(kLevel5SchemaVersion));
+  }
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),
                                  .name = record.name,
                                  .doc = record.doc.text,

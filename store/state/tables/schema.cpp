@@ -423,11 +423,11 @@ constexpr std::array<Migration, kSchemaVersion - 1> kMigrations = {
 
 Status migrate(Connection& db) {
   TRY(const auto found, db.user_version());
-  if (found == kSchemaVersion) return update_views(db);
+  if (has_current_tables(found)) return update_views(db);
   if (found < 0 || found > kSchemaVersion)
     return Error{Errc::unsupported, db.path() + ": schema version " + std::to_string(found) +
                                         " is not known; this release reads up to " +
-                                        std::to_string(kSchemaVersion)};
+                                        std::to_string(kLevel5SchemaVersion)};
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::write));
   if (found == 0) {
     TRY(create(db));

@@ -2,6 +2,7 @@
 // A database made now and one that came through every release have the same schema.
 #include <catch2/catch.hpp>
 
+#include "core/model/settings/cluster_level.h"
 #include "store/state/tables/row_digest.h"
 #include "store/state/tables/schema.h"
 #include "tests/unit/store/state/reading.h"
@@ -47,6 +48,16 @@ TEST_CASE("a database through all migrations has the schema of a new one", "[sta
   CHECK(schema_of(path) != fresh);
   REQUIRE(store::state::StateMachine::open(path).ok());
   CHECK(schema_of(path) == fresh);
+}
+
+TEST_CASE("a database keeps the version of release 0.4 until the feature level rises", "[state][schema]") {
+  const auto [level, version] = GENERATE(std::pair(core::kLevel4, 15), std::pair(core::kLevel5, 16));
+  const test::TempDir directory;
+  const auto path = directory / "state.db";
+  test::Scene(path).done(core::model::RecordsChanged{
+      .only_if = {}, .records = {core::model::level_record(level)}, .removed = {}});
+  CHECK_FALSE(store::state::StateMachine::open(path).value().migrated());
+  CHECK(test::opened_reader(path).user_version().value() == version);
 }
 
 TEST_CASE("a new database proves its rows", "[state][schema]") {
