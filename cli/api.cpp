@@ -8,6 +8,7 @@
 #include "cli/contexts.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
+#include "core/model/log/stripped_job.h"
 #include "net/http/client/client.h"
 #include "net/tls/certificates.h"
 
@@ -220,6 +221,7 @@ net::http::Outgoing Api::request(Method method, std::string_view path, Parameter
   net::http::Outgoing out{
       .method = method, .target = encoded(path, parameters), .tls = tls_, .timeout = timeout_};
   out.headers.add("Accept", "application/json");
+  out.headers.add(core::model::kLevelHeader, to_string(core::kOwnLevel));
   if (!token_.empty()) out.headers.add("X-Nomad-Token", token_);
   if (!basic_.empty()) out.headers.add("Authorization", "Basic " + core::to_base64(basic_));
   return out;

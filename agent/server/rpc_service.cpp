@@ -20,6 +20,7 @@
 #include "core/server/rpc/cluster_identity.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/data_source.h"
+#include "core/server/rpc/job_sender.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
@@ -98,6 +99,9 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && acl_.enforced())
     if (const auto known = authenticate(drain->node, drain->secret_id); !known.ok())
       return done(known.error());
+  if (const auto* job = command->get_if<cs::RegisterJob>())
+    if (const auto whole = cs::check_job_sender(*job, body, *driver_.view()); !whole.ok())
+      return done(whole.error());
   // With ACLs, client agents pass requests on whole, and what a node says of who asked is not believed.
   core::model::Origin origin;
   if (!acl_.enforced()) origin.address = core::model::origin_in(body).address;

@@ -11,6 +11,7 @@
 #include "core/model/log/payload.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/command_wire.h"
+#include "core/server/rpc/job_sender.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 
@@ -58,6 +59,7 @@ void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done)
 void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command command,
                                  net::uv::Done<cs::Answer> done) {
   auto [method, body] = cs::to_wire(command);
+  if (method == cs::kMethodOf<cs::RegisterJob>) body = cs::with_own_level(std::move(body));
   call(method, core::model::with_origin(std::move(body), origin), false,
        [done = std::move(done)](core::Result<core::Bytes> answer) {
          done(net::rpc::decoded<cs::Answer>(answer));

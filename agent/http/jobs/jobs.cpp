@@ -5,6 +5,7 @@
 #include "agent/http/computations.h"
 #include "agent/http/jobs/attachments.h"
 #include "agent/http/jobs/job_answers.h"
+#include "agent/http/jobs/older_command.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/feature_level.h"
@@ -178,6 +179,16 @@ core::Result<Registration> registration(const Call& call) {
   return Registration{std::move(command), std::move(sent.warnings), std::move(attached)};
 }
 
+void submit_registration(const Call& call, const std::shared_ptr<Registration>& sent) {
+  if (!core::model::has_attachments(sent->command.job))
+    return submit_job(call, std::move(sent->command), std::move(sent->warnings));
+  with_attachments(call, std::move(sent->command.job), sent->attached, [call, sent](auto settled) {
+    sent->command.job = std::move(settled.job);
+    sent->command.attachments = std::move(settled.added);
+    submit_job(call, std::move(sent->command), std::move(sent->warnings));
+  });
+}
+
 }  // namespace
 
 std::string eval_answer_with(const Answer& answer, std::vector<std::string> warnings) {
@@ -230,16 +241,10 @@ core::Status register_job(const Call& call) {
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;
-  call.authorize(
-      call.right(), ns, [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
-        if (!core::model::has_attachments(sent->command.job))
-          return submit_job(known, std::move(sent->command), std::move(sent->warnings));
-        with_attachments(known, std::move(sent->command.job), sent->attached, [known, sent](auto settled) {
-          sent->command.job = std::move(settled.job);
-          sent->command.attachments = std::move(settled.added);
-          submit_job(known, std::move(sent->command), std::move(sent->warnings));
-        });
-      });
+  call.authorize(call.right(), ns,
+                 [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
+                   unless_stripped(known, sent->command, [known, sent] { submit_registration(known, sent); });
+                 });
   return core::ok_status();
 }
 

@@ -37,6 +37,12 @@ FeatureLevel level_among(Marks... marks) {
 
 class LevelWalk {
  public:
+  // Leaves out new values of old members, which a program of any release passes on.
+  static LevelWalk of_members_only() {
+    LevelWalk out;
+    out.with_values_ = false;
+    return out;
+  }
   NeededLevel take() { return std::move(needed_); }
 
   void need(FeatureLevel level, std::string_view feature) {
@@ -53,7 +59,7 @@ class LevelWalk {
         if (is_member_used(object.*member, kUsual.*member)) need(level_among(marks...), name);
       walk(object.*member);
     });
-    values(object);
+    if (with_values_) values(object);
   }
 
  private:
@@ -117,6 +123,7 @@ class LevelWalk {
   }
 
   NeededLevel needed_;
+  bool with_values_ = true;
 };
 
 }  // namespace core::model

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/log/stripped_job.h"
+
+#include <fmt/format.h>
+
+#include "core/model/log/level_walk.h"
+
+namespace core::model {
+namespace {
+
+NeededLevel newest_member(const Job& job) {
+  auto walk = LevelWalk::of_members_only();
+  walk.members(job);
+  return walk.take();
+}
+
+// Releases 0.2 to 0.4 cannot be told apart, and a file that 0.4 submits may leave out what 0.4 knows. But
+// whoever only starts or scales the stored version means to remove nothing.
+FeatureLevel removable_level(const Job& stored, const Job& sent, const JobSender& sender) {
+  if (sender.level) return *sender.level;
+  const bool read_back = sender.enforces_index && sent.job_modify_index == stored.job_modify_index;
+  return read_back && (stored.stop || sender.scales) ? kLevel2 : kLevel4;
+}
+
+}  // namespace
+
+Status check_not_stripped(const Job& stored, const Job& sent, const JobSender& sender) {
+  const auto removable = removable_level(stored, sent, sender);
+  if (removable >= kOwnLevel) return Unit{};
+  const auto newest = newest_member(stored);
+  if (newest.level <= removable || newest.level <= newest_member(sent).level) return Unit{};
+  return Error{Errc::rejected,
+               fmt::format("job {} would lose its field {}, which needs release {}: upgrade the nomad "
+                           "command and the agent that it asks",
+                           core::quoted(stored.id.text), newest.feature, release_of(newest.level))};
+}
+
+}  // namespace core::model
