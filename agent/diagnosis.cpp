@@ -13,6 +13,7 @@
 #include "agent/client/networks/firewall.h"
 #include "agent/client/networks/program.h"
 #include "agent/config/addresses.h"
+#include "agent/program_trials.h"
 #include "agent/run.h"
 #include "agent/server/keys/keyring_file.h"
 #include "core/base/text/ascii.h"
@@ -69,6 +70,7 @@ core::server::AgentFacts facts_of(const config::Config& config) {
   if (out.client) {
     out.cgroups = cgroup_fault();
     out.packages = missing_packages();
+    out.unusable = unusable_programs();
   }
   return out;
 }

@@ -42,7 +42,7 @@ Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $size
 Depends: libc6 (>= 2.34)
-Recommends: ca-certificates, nftables, wireguard-go, restic, git, libmimalloc2.0, crun | runc, golang-github-containers-common, apparmor, tini
+Recommends: ca-certificates, nftables (>= 1.0.2), wireguard-go, restic (>= 0.14), btrfs-progs, git, libmimalloc2.0, crun | runc, golang-github-containers-common, apparmor, tini
 Replaces: nomad (<< 1.10.1)
 Section: admin
 Priority: optional

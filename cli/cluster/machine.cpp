@@ -64,6 +64,14 @@ core::Result<std::string> only_address(const Call& call) {
   return found.empty() ? "127.0.0.1" : found.front();
 }
 
+void warn_of_programs(const Call& call) {
+  const auto facts = agent::machine_facts();
+  if (!facts.packages.empty())
+    call.err(fmt::format("Warning: some tasks need programs that are missing: apt install {}",
+                         fmt::join(facts.packages, " ")));
+  for (const auto& fault : facts.unusable) call.err("Warning: " + fault);
+}
+
 core::Status check_free(const Machine& machine, bool server) {
   net::uv::Loop loop;
   std::vector<int> ports{machine.port};
@@ -196,6 +204,7 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
   if (const auto missing = out.client ? agent::missing_wireguard() : ""; !missing.empty())
     call.err("Warning: " + missing +
              ". Until then, tasks here cannot reach other machines in the cluster network.");
+  if (out.client) warn_of_programs(call);
   return out;
 }
 

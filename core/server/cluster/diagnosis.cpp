@@ -145,6 +145,9 @@ Findings examine_machine(const AgentFacts& facts) {
     out.push_back({"packages", Verdict::warning,
                    here + "containers, bridge networks or Git artifacts need programs that are missing",
                    fmt::format("apt install {}", fmt::join(facts.packages, " "))});
+  for (const auto& fault : facts.unusable)
+    out.push_back({"packages", Verdict::warning, here + fault,
+                   "Install a version that works; one in /usr/local/bin comes first."});
   for (const auto& port : facts.closed_ports)
     out.push_back({"ports", Verdict::failure, facts.name + " does not reach " + port,
                    "Between servers, open the RPC port for TCP and the gossip port for TCP and UDP."});
@@ -187,7 +190,7 @@ Findings examine_cluster(const ClusterFacts& given) {
     passes("servers", fmt::format("{} voting; {} may fail", cluster.voters, (cluster.voters - 1) / 2));
   if (std::ranges::any_of(cluster.agents, [](const AskedAgent& agent) { return agent.facts.client; })) {
     passes("cgroups", "tasks get their limits");
-    passes("packages", "nftables and git are there");
+    passes("packages", "nftables and git work");
   }
   if (cluster.voters > 1) passes("ports", "the servers reach each other");
   if (!cluster.agents.empty()) passes("releases", cluster.agents.front().facts.release);

@@ -29,6 +29,7 @@ struct AgentFacts {
   std::vector<std::string> packages;      // the packages that a client lacks
   std::vector<std::string> closed_ports;  // of other servers, each with its error
   std::vector<std::string> duplicates;    // from the leader: recent_duplicates()
+  std::vector<std::string> unusable;      // a sentence for each program of a client that fails its trial
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &AgentFacts::name);
@@ -48,6 +49,7 @@ struct AgentFacts {
     visit("MissingPackages", &AgentFacts::packages);
     visit("ClosedPorts", &AgentFacts::closed_ports);
     visit("Duplicates", &AgentFacts::duplicates);
+    visit("UnusablePrograms", &AgentFacts::unusable);
   }
 };
 
