@@ -288,6 +288,17 @@ def three_servers(results: Results) -> None:
     check_recovered(results, two, 'worker')
 
 
+def check_old_command(results: Results, machine: Machine) -> None:
+    """The command of the last release starts a job only if it knows all of its fields."""
+    for more, refused in (('', False), ('grpc = true', True)):
+        routed = WEB_JOB.replace('provider = "nomad"', f'provider = "nomad"\ningress {{\nhost = "a.example.com"\n{more}\n}}')
+        machine.write('routed.nomad', routed.replace('job "web" {', 'job "routed" {\ndatacenters = ["nowhere"]'))
+        host.until('the job is accepted', lambda: machine.run('nomad job run -detach routed.nomad')[0] == 0)
+        machine.ok('nomad job stop -detach routed')
+        code, said = machine.run(f'{programs.path("last-release")} job start -detach routed')
+        results.equal(f'the old command says {said}', (code != 0, 'would lose its field GRPC' in said), (refused, refused))
+
+
 def going_back(results: Results) -> None:
     """The server is also a client. The other client stays on this release at first."""
     machines = bare_machines('one', 'two')
@@ -307,6 +318,12 @@ def going_back(results: Results) -> None:
         stop_agent(machine)
         start_agent(machine)
     check_recovered(results, one, 'one', 'two')
+    check_old_command(results, one)
+    stop_agent(one)
+    said = one.run(f'timeout 20 {programs.path("last-release")} agent -config /etc/nomad.d')[1]
+    results.check('schema version 16 is not known' in said, f'the old server says of the new data: {said}')
+    start_agent(one)
+    check_recovered(results, one)
 
     results.check('#no-majority-of-servers) from step 2' in section('operating/upgrading.md', 'Going back'), 'the recipe is another')
     install(programs.path('last-release'))
