@@ -11,6 +11,7 @@
 #include "cli/cluster/restore_images.h"
 #include "cli/contexts.h"
 #include "cli/network/switching.h"
+#include "core/model/settings/scheduler_config.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 
@@ -77,6 +78,23 @@ core::Status make_first_token(const Machine& machine, const Installation& instal
   return made.ok() ? core::ok_status() : core::within("Error creating the first token", made.error());
 }
 
+struct SchedulerReply {
+  core::model::SchedulerConfig config;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("SchedulerConfig", &SchedulerReply::config);
+  }
+};
+
+// Further machines are added so that one may fail. Bin packing would leave them empty.
+core::Status choose_spreading(const Api& api) {
+  constexpr const char* kPath = "/v1/operator/scheduler/configuration";
+  TRY(auto reply, decoded<SchedulerReply>(api.get(kPath)));
+  reply.config.algorithm = "spread";
+  TRY(api.put(kPath, core::to_json(reply.config)));
+  return core::ok_status();
+}
+
 core::Status print_tickets(const Call& call, const Api& api) {
   TRY(const auto server, issue_ticket(api, MemberRole::server, "", 0));
   TRY(const auto client, issue_ticket(api, MemberRole::client, "", 0));
@@ -122,6 +140,7 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
     announce_images(call, api, images);
   } else {
     TRY(api.get("/.well-known/jwks.json"));  // makes the key of variables, so that every snapshot has it
+    TRY(choose_spreading(api));
     TRY(recovery_key, new_recovery_key(api));
   }
   TRY(store_context(call, machine, machine.address(), token));

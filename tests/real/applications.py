@@ -50,7 +50,6 @@ def set_up(laptop: Computer, has_docker: bool) -> list[Computer]:
     # Each Docker would otherwise unpack the root only when its turn comes.
     side_by_side(lambda one: one.ok(f'docker pull {official.ADDRESS}/clients:1'), [one for one in (laptop, *machines) if one.has_docker])
     await_cluster(laptop)
-    laptop.ok('nomad operator scheduler set-config -scheduler-algorithm spread')  # or all would run on one machine
     return machines
 
 

@@ -61,7 +61,7 @@ def fill_old_cluster(machine: Machine, postgres: str) -> str:
     """Returns the secret of a token that reads the namespace shop."""
     old('/v1/node/pool/big', {'Name': 'big', 'Meta': {'size': 'xl'}})
     old('/v1/namespace/shop', {'Name': 'shop', 'Description': 'the shop'})
-    old('/v1/operator/scheduler/configuration', {'SchedulerAlgorithm': 'spread', 'PreemptionConfig': {'BatchSchedulerEnabled': True}})
+    old('/v1/operator/scheduler/configuration', {'SchedulerAlgorithm': 'binpack', 'PreemptionConfig': {'BatchSchedulerEnabled': True}})
     old('/v1/acl/policy/reader', {'Name': 'reader', 'Rules': 'namespace "shop" { policy = "read" }'})
     old('/v1/acl/role', {'Name': 'staff', 'Policies': [{'Name': 'reader'}]})
     key = host.shell('openssl genrsa 2048 2>/dev/null | openssl rsa -pubout 2>/dev/null')
@@ -129,7 +129,7 @@ def moving(results: Results) -> None:
     results.equal('the allocations', spare.get('/v1/allocations?namespace=*'), [])
     results.equal('the text of the job', spare.get('/v1/job/web/submission?namespace=shop&version=0')['Source'], (JOBS / 'moved_web.nomad').read_text())
     results.check('web' in spare.ok(f'NOMAD_TOKEN={clerk} nomad job status -namespace shop'), 'an old token has no rights')
-    results.equal('the algorithm', spare.get('/v1/operator/scheduler/configuration')['SchedulerConfig']['SchedulerAlgorithm'], 'spread')
+    results.equal('the algorithm', spare.get('/v1/operator/scheduler/configuration')['SchedulerConfig']['SchedulerAlgorithm'], 'binpack')
     results.equal('the binding rules', [rule['AuthMethod'] for rule in spare.get('/v1/acl/binding-rules')], ['ci'])
     old('/v1/var/late', {'Items': {'a': 'b'}})
     results.check('1 carried, 0 updated' in spare.ok(command), 'it does not catch up')

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/job/compose_project.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/rules/text.h"
 
@@ -23,6 +24,30 @@ std::int64_t shared_between_phases(const model::TaskGroup& group, std::int64_t m
       prestart += amount;
   }
   return prestart + main + poststop - std::max({prestart, main, poststop});
+}
+
+// Compose services reserve so little that the fit alone would put a whole project on the largest node.
+bool spreads_project(const model::Job& job, Algorithm algorithm) {
+  return algorithm == Algorithm::spread && model::is_compose_project(job);
+}
+
+// A replica on the host outweighs any fit. Other services avoid the share of their kind that the host has.
+// Those with volumes are a kind of their own, so that the data is spread too.
+double project_anti_affinity(const model::Job& job, Peers::GroupIndex group, const Peers& peers,
+                             HostIndex host) {
+  const auto& own = job.groups[group];
+  const auto count = std::max<std::int64_t>(1, own.count.value_or(1));
+  if (const auto replicas = peers.on(host, group); replicas > 0)
+    return -1 - static_cast<double>(replicas - 1) / static_cast<double>(count);
+  if (count > 1 && (own.volumes.empty() || has_own_volumes(own))) return 0;
+  std::int64_t here = 0, all = 0;
+  for (Peers::GroupIndex index = 0; index < job.groups.size(); ++index) {
+    const auto& other = job.groups[index];
+    if (job.everywhere(other) || other.volumes.empty() != own.volumes.empty()) continue;
+    here += peers.on(host, index) > 0 ? 1 : 0;
+    ++all;
+  }
+  return here == 0 ? 0 : -static_cast<double>(here) / static_cast<double>(all);
 }
 
 }  // namespace
@@ -146,7 +171,9 @@ double Candidates::fit(HostIndex host) const {
 
 Scores Candidates::scores(HostIndex host) const {
   Scores out{.fit = fit(host), .affinity = affinities_.empty() ? 0 : affinity(host)};
-  if (const auto collisions = peers_.on(host, group_); collisions > 0)
+  if (spreads_project(job_, algorithm_) && peers_.on(host) > 0)
+    out.anti_affinity = project_anti_affinity(job_, group_, peers_, host);
+  else if (const auto collisions = peers_.on(host, group_); collisions > 0)
     out.anti_affinity = anti_affinity_score(collisions, job_.groups[group_].count.value_or(1));
   return out;
 }
@@ -178,7 +205,8 @@ void Candidates::refresh() {
 bool Candidates::score_alike(HostIndex a, HostIndex b) const {
   return amount_.cores == 0 && affinities_.empty() && occupancy_.used(a) == occupancy_.used(b) &&
          fleet_.hosts()[a].capacity == fleet_.hosts()[b].capacity &&
-         peers_.on(a, group_) == peers_.on(b, group_);
+         peers_.on(a, group_) == peers_.on(b, group_) &&
+         (!spreads_project(job_, algorithm_) || peers_.on(a) + peers_.on(b) == 0);
 }
 
 double Candidates::judge(Candidate& candidate) {
