@@ -5,6 +5,7 @@
 
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/volume_history.h"
+#include "core/sched/fleet/ports.h"
 
 namespace core::sched {
 namespace {
@@ -20,6 +21,37 @@ std::vector<model::MadeVolume> existing_volumes(const model::StateView& view, co
           volume && model::stands_for_creation(*volume))
         out.push_back(std::move(*volume));
   return out.empty() ? model::volumes_named(view, job.ns, name) : out;
+}
+
+using GroupList = std::vector<const model::TaskGroup*>;
+
+// Elsewhere a group that cannot start is rescheduled, but its new volume would keep it on this node.
+bool cannot_start_networks(const model::Node& node, const GroupList& groups) {
+  return model::find_condition(node.conditions, model::ConditionKind::firewall) != nullptr &&
+         std::ranges::any_of(groups, [](const model::TaskGroup* group) {
+           return !std::ranges::all_of(group->networks, &model::NetworkResource::is_host);
+         });
+}
+
+// The groups' own allocations will give their ports back.
+bool has_ports_for_all(const model::StateView& view, const model::Job& job, const model::Node& node,
+                       const GroupList& groups) {
+  const auto has_static_port = [](const model::TaskGroup* group) {
+    return group->count != 0 && !group->networks.empty() && !group->networks.front().reserved_ports.empty();
+  };
+  if (groups.size() < 2 || job.ends() || std::ranges::none_of(groups, has_static_port)) return true;
+  PortIndex ports(node);
+  for (const auto& alloc : view.pick_on(node.id, model::is_live))
+    if (alloc->job_key() != model::key(job) ||
+        std::ranges::count(groups, alloc->task_group, &model::TaskGroup::name) == 0)
+      ports.add(*alloc);
+  Rng rng(1);  // it does not decide whether there is an offer
+  return std::ranges::all_of(groups, [&](const model::TaskGroup* group) {
+    return !has_static_port(group) || ports
+                                          .offer(with_host_networks_of(node, {{"", group->networks}}),
+                                                 model::dynamic_ports(node, {}), rng)
+                                          .ok();
+  });
 }
 
 }  // namespace
@@ -79,11 +111,15 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
     if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
       return "missing host volume plugin " + plugin;
     if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
+    if (!own_.on_each_node && cannot_start_networks(node, own_.groups))
+      return "the node's firewall rules cannot be applied, so it gets no new host volume";
     if (!after_restore_) continue;
     if (auto why = model::RestoreHold(view_, node.id).of_creation(job_.ns, name, own_.on_each_node);
         !why.empty())
       return why;
   }
+  if (!has_ports_for_all(view_, job_, node, bound_))
+    return "a port is taken that a group needs which shares a new host volume";
   return has_room(node) ? "" : "no room for all allocations that share a new host volume";
 }
 

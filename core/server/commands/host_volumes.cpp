@@ -9,6 +9,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/procedures/locks.h"
+#include "core/sched/feasible/volume_homes.h"
 #include "core/sched/rules/constraint.h"
 #include "core/server/commands/commands.h"
 
@@ -74,15 +75,16 @@ std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Settin
   return out;
 }
 
-// A node that fits and has the fewest volumes. Chosen at random, so that volumes of one name that are
-// made at the same time rarely meet on a node.
+// A node that fits, if possible suits the jobs that ask for the volume, and has the fewest volumes. Chosen at
+// random, so that volumes of one name that are made at the same time rarely meet on a node.
 Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
   std::vector<sched::Predicate> rules;
   for (const auto& constraint : volume.constraints) rules.emplace_back(constraint);
   auto loads = volumes_by_node(volume.name, s);
   std::map<std::string, std::size_t> reasons;
   std::vector<model::NodePtr> best;
-  std::size_t least = 0;
+  const auto useless = sched::nodes_unfit_for_users(s.view, volume.ns, volume.name);
+  std::pair<bool, std::size_t> least;
   s.view.each_node([&](const model::NodePtr& node) {
     if (!volume.node.empty() && node->id != volume.node) return;
     const auto [volumes, has_name] = loads[node->id];
@@ -90,8 +92,9 @@ Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
       ++reasons[std::move(why)];
       return;
     }
-    if (best.empty() || volumes < least) best.clear(), least = volumes;
-    if (volumes == least) best.push_back(node);
+    const std::pair rank(useless.contains(node->id), volumes);
+    if (best.empty() || rank < least) best.clear(), least = rank;
+    if (rank == least) best.push_back(node);
   });
   if (!best.empty()) return best[s.rng.below(best.size())];
   std::string why;

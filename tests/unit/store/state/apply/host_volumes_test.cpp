@@ -108,6 +108,17 @@ struct Volumes {
 
 }  // namespace
 
+TEST_CASE("a volume is made where the job that waits for it can run", "[server][volumes]") {
+  Volumes s;
+  for (const auto n : {3U, 4U}) s.add(test::NodeBuilder(n).attribute(kPlugin, "1"));
+  const auto wanted = test::uuid(GENERATE(1U, 3U, 4U));
+  auto job = test::JobBuilder("db").constraint("${node.unique.id}", "=", wanted).build();
+  for (const char* name : {"data", "not-yet"}) job.groups[0].volumes[name].source = name;
+  s.fed.done(JobRegistered{.job = job, .evals = {}, .job_modify_index = {}});
+  s.done(s.wish(HostVolumeOperation::create));
+  CHECK(s.volume().value().node.text == wanted);
+}
+
 TEST_CASE("a volume is made on a node with its plugin, and offered when it is there", "[server][volumes]") {
   Volumes s;
   s.done(s.wish(HostVolumeOperation::create));
