@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
+#include "core/model/alloc/absence.h"
 #include "core/model/alloc/kept_container.h"
 #include "core/sched/fleet/invariants.h"
 #include "core/sched/reconcile/awaited.h"
@@ -281,7 +282,8 @@ class Pass {
         place.previous->desired_transition.elsewhere.value_or(false))
       wish.preferred.reset();
     const auto& disk = work.group->ephemeral_disk;
-    if (place.prefetched || (disk && (disk->sticky || disk->migrate)))
+    const bool keeps_address = wish.penalty.empty() && model::has_nodes_address(*place.previous);
+    if (place.prefetched || keeps_address || (disk && (disk->sticky || disk->migrate)))
       wish.preferred = place.previous->node_id;
     return wish;
   }

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "core/base/limits/lost_machines.h"
+#include "core/model/job/compose_project.h"
+
 namespace core::model {
 
 // Combines both spellings as Nomad 1.8 servers do: the older keys apply where the disconnect block has no
@@ -19,13 +22,29 @@ Absence absence(const TaskGroup& group) {
   return out;
 }
 
+bool has_nodes_address(const Allocation& alloc) {
+  const auto* group =
+      alloc.job && is_compose_project(*alloc.job) ? alloc.job->group(alloc.task_group) : nullptr;
+  return group != nullptr && !group->every_node &&
+         std::ranges::any_of(group->networks, [](const NetworkResource& network) {
+           return !network.reserved_ports.empty() ||
+                  std::ranges::any_of(network.dynamic_ports, &Port::publish);
+         });
+}
+
 Absence absence(const Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
-  return group == nullptr ? Absence{} : absence(*group);
+  if (group == nullptr) return {};
+  auto out = absence(*group);
+  out.awaits_reboot = !group->disconnect && !out.forgives() && !out.stop_after &&
+                      !alloc.desired_transition.migrate.value_or(false) && has_nodes_address(alloc);
+  if (out.awaits_reboot) out.replace = false;
+  return out;
 }
 
 std::optional<WallTime> lost_at(const Absence& absence, const Node& node) {
   const auto since = node.status_updated_at;
+  if (absence.awaits_reboot) return since + limits::kRebootAwaited;
   if (absence.lost_after > Duration::zero())
     return node.status == NodeStatus::disconnected ? since + absence.lost_after : since;
   return absence.replace ? std::optional(since) : std::nullopt;

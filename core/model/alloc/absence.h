@@ -25,12 +25,16 @@ struct Absence {
   std::optional<Duration> stop_after;  // the client stops them after this time without a server
   bool replace = true;                 // place replacements in the meantime
   Stays stays = Stays::best_score;
+  bool awaits_reboot = false;  // for limits::kRebootAwaited; unlike with lost_after, the node counts as down
   // The allocations are not marked as lost at once.
   bool forgives() const { return lost_after > Duration::zero() || !replace; }
 };
+// Whether it is an instance of a Compose service with published ports, which clients reach at its node's
+// address.
+bool has_nodes_address(const Allocation& alloc);
 Absence absence(const TaskGroup& group);
 // The settings of the allocation's group, in the job version that was placed. The defaults if the allocation
-// has no job.
+// has no job. Without settings, one that has its node's address awaits a reboot, until it is told to migrate.
 Absence absence(const Allocation& alloc);
 
 // When the servers stop waiting for the node and mark its allocations as lost; nullopt: never because of time
