@@ -344,7 +344,10 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   names_ = std::make_shared<NamesRole>(
       loop_, NamesRole::Options{config.client.state_dir, networks_, tunnels_->link(), hosts_files}, *driver_,
       *link_, log_.named("names"));
-  tunnels_->follow([this](const core::client::mesh::Link& link) { names_->set_link(link); });
+  tunnels_->follow([this](const core::client::mesh::Link& link) {
+    names_->set_link(link);
+    hooks_->on_silent_peers(link.silent);
+  });
   firewall_->begin([this](const std::optional<core::model::Condition>& fault) {
     driver_->change_node([&](core::model::Node& node) {
       return core::model::set_condition(node.conditions, core::model::ConditionKind::firewall, fault);

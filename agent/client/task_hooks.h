@@ -40,6 +40,9 @@ class TaskHookDriver {
   void serve(NodeDriver& node);
   void end_scripts() { scripts_.clear(); }
   void on_consul(bool present);
+  void on_silent_peers(const std::vector<core::model::Ipv4Range>& subnets) {
+    machine_.tell(hooks::PeersSilent{subnets});
+  }
 
  private:
   class Step;

@@ -91,8 +91,11 @@ struct MeshRole::Running {
           },
           [this](core::Result<cm::Input> reply) { driver.tell(std::move(reply).value()); });
     const auto& tunnels = driver.machine();
-    if (std::exchange(link, tunnels.link()) != link) {
-      if (link.state == Link::State::failed)
+    if (auto before = std::exchange(link, tunnels.link()); before != link) {
+      before.silent = link.silent;
+      if (before == link)
+        LOG(log, info, "the peers that do not answer have changed", {"count", link.silent.size()});
+      else if (link.state == Link::State::failed)
         LOG(log, error, "this node is not in the cluster network", {"why", link.why});
       else if (link.ready())
         LOG(log, info, "this node is in the cluster network", {"subnet", link.subnet.text()},

@@ -12,6 +12,7 @@
 #include "core/base/calls.h"
 #include "core/client/io.h"
 #include "core/client/task_life.h"
+#include "core/model/network/ipv4.h"
 #include "core/template/need.h"
 #include "core/vault/protocol.h"
 #include "core/vault/token.h"
@@ -147,9 +148,13 @@ struct ConsulDetected {
 struct VaultChecked {
   std::optional<Error> fault;
 };
+// The subnets of the cluster network whose nodes do not answer this one.
+struct PeersSilent {
+  std::vector<model::Ipv4Range> subnets;
+};
 using Replied = Reply<Response>;
-using Input =
-    std::variant<Prestart, PrestartCancelled, TaskTransition, ConsulDetected, VaultChecked, Replied, Woke>;
+using Input = std::variant<Prestart, PrestartCancelled, TaskTransition, ConsulDetected, VaultChecked,
+                           PeersSilent, Replied, Woke>;
 
 // ---- out -----------------------------------------------------------------------------------------
 

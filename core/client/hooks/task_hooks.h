@@ -39,6 +39,7 @@ class TaskHooks {
   void on(const TaskTransition& in);
   void on(const ConsulDetected& in) { sources_.set_consul(in.present); }
   void on(const VaultChecked& in) { secrets_.set_fault(in.fault); }
+  void on(const PeersSilent& in) { sources_.set_silent(in.subnets); }
   void on(const Replied& in);
   void on(const Woke&) {}
   Output without_effects(Output out);

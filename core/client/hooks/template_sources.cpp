@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/hooks/template_sources.h"
 
+#include "core/client/hooks/reachable_routes.h"
 #include "core/client/hooks/vault_secrets.h"
 #include "core/model/access/workload.h"
 #include "core/template/answers.h"
@@ -85,6 +86,12 @@ void TemplateSources::set_consul(bool present) {
   for (const auto& [task, follower] : std::map(followers_)) follow(task, follower.alloc, follower.needs);
 }
 
+void TemplateSources::set_silent(const std::vector<model::Ipv4Range>& subnets) {
+  if (std::exchange(silent_, subnets) == subnets) return;
+  for (const auto& [need, watch] : watches_)
+    if (need.source == Source::ingress && watch.value) announce(watch);
+}
+
 void TemplateSources::on_login(const TaskId& task) {
   const auto found = followers_.find(task);
   if (found == followers_.end() || found->second.watched.size() == found->second.needs.size()) return;
@@ -101,7 +108,10 @@ void TemplateSources::query(const tmpl::Need& item, std::uint64_t index) {
 void TemplateSources::add_known(const TaskId& task, tmpl::Known& known) const {
   if (const auto follower = followers_.find(task); follower != followers_.end())
     for (const auto& [need, item] : follower->second.watched)
-      if (const auto& value = watches_.at(item).value) known.emplace(need, *value);
+      if (const auto& value = watches_.at(item).value) {
+        const auto* routes = need.source == Source::ingress && !silent_.empty() ? value->text() : nullptr;
+        known.emplace(need, routes != nullptr ? tmpl::Value(reachable_routes(*routes, silent_)) : *value);
+      }
 }
 
 bool TemplateSources::denied(const TaskId& task, const tmpl::Need& need) const {

@@ -21,6 +21,8 @@ class TemplateSources {
   // Sets all items that the task's templates need. Secrets are ignored.
   void follow(const TaskId& task, const model::AllocPtr& alloc, std::set<tmpl::Need> needs);
   void set_consul(bool present);
+  // The routes of the ingress avoid the instances in these subnets.
+  void set_silent(const std::vector<model::Ipv4Range>& subnets);
   // Call when it may have become known which token the task has for Consul.
   void on_login(const TaskId& task);
   void add_known(const TaskId& task, tmpl::Known& known) const;
@@ -63,6 +65,7 @@ class TemplateSources {
   Context& context_;
   ConsulLogins& logins_;
   bool has_consul_ = true;
+  std::vector<model::Ipv4Range> silent_;
   std::map<TaskId, Follower> followers_;
   std::map<tmpl::Need, Watch> watches_;
   Waits<tmpl::Need, Request> waits_;

@@ -18,7 +18,7 @@ namespace core::client::mesh {
 
 class Contact {
  public:
-  static constexpr Duration kProbeAfter = 3s, kUnreachableAfter = 13s, kMeasureEvery = 60s;
+  static constexpr Duration kProbeAfter = 3s, kSilentAfter = 3s, kUnreachableAfter = 13s, kMeasureEvery = 60s;
 
   struct Facts {
     const Host& host;
@@ -40,6 +40,11 @@ class Contact {
   void review(const Facts& facts, Instant now, Adjust& out);
   bool unreachable(Instant now) const {
     return asked_at_ && now - std::max(*asked_at_, excused_at_) >= kUnreachableAfter;
+  }
+  // Sooner than unreachable(), and also for a peer that is away: a mistake only shifts load to other
+  // instances.
+  bool silent(Instant now) const {
+    return asked_at_ && now - *asked_at_ >= (echoes_ ? kSilentAfter : kUnreachableAfter);
   }
   // 0: not known to be below that of the devices.
   int path_mtu() const { return path_mtu_; }

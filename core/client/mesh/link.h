@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/model/network/cluster_network.h"
 
@@ -32,9 +33,10 @@ struct Link {
   std::string why = "the cluster network is off";  // a clause; empty if ready
   bool has_subnet = false;
   model::Ipv4Range range = {}, services = {}, subnet = {};
-  std::string device = {};  // its name is fixed, also while it is missing
-  std::uint16_t port = 0;   // UDP; must be open in the host's firewalls unless 0
-  int mtu = 0;              // for the devices of tasks
+  std::string device = {};                    // its name is fixed, also while it is missing
+  std::uint16_t port = 0;                     // UDP; must be open in the host's firewalls unless 0
+  int mtu = 0;                                // for the devices of tasks
+  std::vector<model::Ipv4Range> silent = {};  // the subnets of peers that do not answer now
 
   bool ready() const { return state == State::ready; }
   model::Ipv4 address() const { return model::node_address(subnet); }

@@ -196,6 +196,7 @@ void Tunnels::on(const Looked& looked, Instant now, Output& out) {
     return;
   }
   unreachable_.clear();
+  silent_.clear();
   if (!looked.device) contacts_.clear();
   if (!wanted) {
     note_success();
@@ -255,6 +256,7 @@ Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
   std::erase_if(contacts_, [&](const auto& one) { return !keys.contains(one.first); });
 
   unreachable_.clear();
+  silent_.clear();
   const auto before_self = static_cast<std::size_t>(
       std::ranges::count_if(peers, [&](const auto* peer) { return peer->node < self_.node; }));
   for (std::size_t i = 0; i < peers.size(); ++i) {
@@ -262,8 +264,8 @@ Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
     const auto route = routes.extract(peer.subnet);
     const int route_mtu = route ? route.mapped() : 0;
     auto& contact = contacts_.try_emplace(peer.key, route_mtu).first->second;
-    const auto address =
-        model::node_address(model::Ipv4Range::parse(peer.subnet).value_or(model::Ipv4Range{}));
+    const auto theirs = model::Ipv4Range::parse(peer.subnet).value_or(model::Ipv4Range{});
+    const auto address = model::node_address(theirs);
     for (auto [echo, end] = echoes.equal_range(address); echo != end; ++echo) contact.on_echo(echo->second);
     const auto seen = device.peers.find(peer.key);
     const auto ahead = (i + peers.size() - before_self) % peers.size();
@@ -282,6 +284,7 @@ Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
     const int path = contact.path_mtu() > 0 ? std::min(shared_mtu, contact.path_mtu()) : shared_mtu;
     if (const int wanted = path < mtu ? path : 0; wanted != route_mtu) out.routes[peer.subnet] = wanted;
     if (contact.unreachable(now)) unreachable_.insert(peer.node);
+    if (contact.silent(now)) silent_.push_back(theirs);
   }
   for (const auto& [subnet, unused] : routes)
     if (current_) out.routes[subnet] = 0;

@@ -67,7 +67,8 @@ void Tunnels::publish() {
            .services = model::service_range(*range),
            .subnet = subnet.value_or(model::Ipv4Range{}),
            .device = self_.device,
-           .mtu = tunnel_mtu(host_.value_or(Host{}), self_.advertised)};
+           .mtu = tunnel_mtu(host_.value_or(Host{}), self_.advertised),
+           .silent = silent_};
   if (!host_) {
     // Without its key in the registration, the node would be cut off.
     if (subnet)

@@ -48,11 +48,18 @@ std::vector<const Catalogue::Member*> current_members(const Catalogue& catalogue
 struct BestMembers {
   Readiness readiness = Readiness::down;
   std::vector<Ipv4> addresses;
-  void add(Readiness one, Ipv4 address) {
-    if (one > readiness) *this = {one, {}};
-    if (one == readiness && one >= Readiness::running) addresses.push_back(address);
+  bool reachable = false;
+  void add(Readiness one, Ipv4 address, bool reached) {
+    if (std::pair(one, reached) > std::pair(readiness, reachable)) *this = {one, {}, reached};
+    if (one == readiness && reached == reachable && one >= Readiness::running) addresses.push_back(address);
   }
 };
+
+// So it is while the servers wait for its node to return.
+bool is_out_of_all_names(const model::NetworkMember& member) {
+  return std::ranges::all_of(member.names,
+                             [](const auto& name) { return name.readiness == Readiness::down; });
+}
 
 }  // namespace
 
@@ -65,7 +72,8 @@ firewall::ClusterSite site_around(const LocalGroups& local) {
   return {.range = subnet, .services = {subnet.last(), 32}, .subnet = subnet, .device = ""};
 }
 
-void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules) {
+void add_members(const Catalogue& catalogue, const LocalGroups& local,
+                 const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules) {
   std::set<std::string> scopes{std::string(model::kServiceScopes)};
   for (const auto& [id, one] : local) {
     auto& group = rules.groups[one.as.member.address] = {
@@ -85,11 +93,14 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall:
       names[at->first];
   for (const auto* one : current_members(catalogue, local, rules.site.subnet)) {
     const auto address = one->member.address;
+    const bool reached =
+        std::ranges::none_of(silent, [&](const auto& subnet) { return subnet.contains(address); });
     for (const auto& name : one->member.names)
       if (const auto found = names.find(name.key); found != names.end())
-        found->second.add(name.readiness, address);
+        found->second.add(name.readiness, address, reached);
     if (address == 0) continue;
-    rules.members.insert(address);
+    // Connections to others than members are reset.
+    if (reached || !is_out_of_all_names(one->member)) rules.members.insert(address);
     for (const auto& audience : one->audiences)
       if (const auto found = rules.audiences.find(audience); found != rules.audiences.end())
         found->second.insert(address);

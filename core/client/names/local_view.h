@@ -22,8 +22,10 @@ using LocalGroups = std::map<AllocId, LocalGroup>;
 // For a node that has lost all record of the network while groups run: a network of only these groups, so
 // that their rules still hold. REQUIRES: there is a group.
 firewall::ClusterSite site_around(const LocalGroups& local);
-// Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. REQUIRES: `site` is set.
-void add_members(const Catalogue& catalogue, const LocalGroups& local, firewall::ClusterRules& rules);
+// Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. A name leads into the `silent`
+// subnets only if it has no equally ready instance elsewhere. REQUIRES: `site` is set.
+void add_members(const Catalogue& catalogue, const LocalGroups& local,
+                 const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules);
 // The ports that the allocation names on the node, in the form of ClusterRules::open_ports.
 std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);
 

@@ -324,7 +324,7 @@ void Names::publish() {
     rules = std::make_shared<firewall::ClusterRules>(
         firewall::ClusterRules{site_ ? *site_ : site_around(local_), dns_port_});
     rules->node_resolver = node_resolver_;
-    add_members(catalogue_, local_, *rules);
+    add_members(catalogue_, local_, link_.silent, *rules);
     rules->open_ports = node_ports_.open();
   }
   if (rules && rules_ ? *rules != *rules_ : rules != rules_) out_.rules = rules_ = rules;

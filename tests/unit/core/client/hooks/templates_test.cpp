@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Templates, their sources, and their change_mode.
+#include "core/ingress/config_tree.h"
 #include "tests/unit/core/client/hooks/rig.h"
 
 using namespace test::hooks;
@@ -173,4 +174,30 @@ TEST_CASE("only a proxy of the ingress starts from the files of an earlier agent
   rig.answer<RenderTemplates>(Response(RenderedFiles{{false}, {false}, {kPort}, {kPort}, {}, files_exist}));
   CHECK(rig.done.has_value() == (of_ingress && files_exist && !file.env));
   CHECK(rig.open<QuerySource>().size() == 1);
+}
+
+TEST_CASE("a proxy's routes avoid silent nodes without a new answer of the servers", "[client][template]") {
+  const auto routes = [](bool whole) {
+    std::vector<std::string> urls{"http://10.224.2.2:80", "http://[fd00::1]:80", "h2c://10.224.20.2:80"};
+    std::vector<std::string> addresses{"10.224.1.2:5432", "10.224.2.3:5432"};
+    if (!whole) urls.erase(urls.begin()), addresses.pop_back();
+    core::ingress::ConfigTree tree;
+    tree.set("http.middlewares.header", R"({{"servers":[{"url":"http://10.224.2.2:80"},{}])");
+    tree.set_each("http.services.alone.loadbalancer.servers", "url", {"http://10.224.2.4:80"});
+    tree.set_each("http.services.web.loadbalancer.servers", "url", urls);
+    tree.set_each("tcp.services.db.loadbalancer.servers", "address", addresses);
+    return tree.text();
+  };
+  const tmpl::Need need{.source = Source::ingress, .path = "routes"};
+  Rig rig(with_file(file_with("noop")));
+  rig.prestart(Stage::templates);
+  rig.render({need}, {need});
+  rig.answer<QuerySource>(data(routes(true), 5));
+  rig.render({need}, {}, true);
+  rig.transition(Kind::started);
+  for (const bool answers : {false, true}) {
+    rig.feed(answers ? PeersSilent{} : PeersSilent{{model::Ipv4Range::parse("10.224.2.0/24").value()}});
+    rig.pass(5s);
+    CHECK(*rig.render({need}, {}, true).known.at(need).text() == routes(answers));
+  }
 }

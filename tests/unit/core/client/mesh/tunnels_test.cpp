@@ -304,3 +304,20 @@ TEST_CASE("a node that has lost its peers or its key does not take the network t
   CHECK(a.host.disk.peers.size() == 2);
   CHECK(s.connected(a, b));
 }
+
+TEST_CASE("a peer counts as silent within seconds, also without servers") {
+  TunnelScene s;
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"198.51.100.2"});
+  for (int second = 0; second < 30; ++second) {
+    s.pass(1s);
+    CHECK(a.tunnels->link().silent.empty());
+  }
+  s.servers_up = false;
+  b.host.offline = true;
+  s.pass(11s);
+  CHECK((a.tunnels->link().silent == std::vector{b.tunnels->link().subnet}));
+  b.host.offline = false;
+  s.pass(6s);
+  CHECK(a.tunnels->link().silent.empty());
+}

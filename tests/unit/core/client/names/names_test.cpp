@@ -58,11 +58,11 @@ struct NamesScene {
     link();
     tell(core::client::Woke{});
   }
-  void link() {
+  void link(const std::vector<cm::Ipv4Range>& silent = {}) {
     const auto range = *cm::Ipv4Range::parse("10.224.0.0/20");
     tell(
         Names::LinkChanged{{core::client::mesh::Link::State::ready, "", true, range, cm::service_range(range),
-                            *cm::Ipv4Range::parse("10.224.1.0/24"), "nomad-wg", 4649, 1420}});
+                            *cm::Ipv4Range::parse("10.224.1.0/24"), "nomad-wg", 4649, 1420, silent}});
   }
   void apply(cm::Fact fact) {
     ++index.value;
@@ -505,4 +505,27 @@ TEST_CASE("a port of the node is open to groups only while the job that names it
   SECTION("the allocation ends") { s.tell(Names::Seen{proxy->id}); }
   SECTION("the sockets cannot be read") { s.tell(Names::NodeSocketsRead{core::invalid("no")}); }
   CHECK(s.rules->open_ports.empty());
+}
+
+TEST_CASE("a name avoids the instances on silent nodes, unless it has no others") {
+  NamesScene s;
+  const auto job = named_job("default", "shop", {"web", "db"});
+  s.run(job);
+  const auto web = s.start_here(job, "web", "10.224.1.2");
+  const auto db = s.start(job, "db", "10.224.2.2");
+  s.start(job, "db", "10.224.3.2");
+  s.follow();
+  const auto second = cluster_ip("10.224.2.2"), third = cluster_ip("10.224.3.2");
+  s.link({cm::Ipv4Range::around(second, 24)});
+  CHECK(s.backends(web, "db").value() == std::vector{third});
+  s.link({cm::Ipv4Range::around(second, 24), cm::Ipv4Range::around(third, 24)});
+  CHECK(s.backends(web, "db").value() == std::vector{second, third});
+
+  // Connections are reset only if the servers miss the node too.
+  CHECK(s.rules->members.contains(second));
+  s.change(db, [](cm::Allocation& alloc) { alloc.client_status = cm::ClientStatus::unknown; });
+  s.follow();
+  CHECK_FALSE(s.rules->members.contains(second));
+  s.link();
+  CHECK(s.rules->members.contains(second));
 }
