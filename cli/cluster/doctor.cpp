@@ -9,10 +9,12 @@
 #include "cli/cluster/requests.h"
 #include "cli/common/problems.h"
 #include "cli/text/plain_text.h"
+#include "core/base/limits/lost_machines.h"
 #include "core/health/alerts.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/readiness.h"
+#include "core/server/queries/losses.h"
 
 namespace cli::enroll {
 namespace {
@@ -48,6 +50,26 @@ struct ExaminedVolume {
   }
 };
 
+struct SimulatedLoss {
+  std::optional<core::server::Losses> losses;  // unset: the answer of an earlier release
+  std::uint64_t omitted = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Losses", &SimulatedLoss::losses);
+    visit("Omitted", &SimulatedLoss::omitted);
+  }
+};
+
+struct MeasuredVolume {
+  std::uint64_t bytes = 0;
+  bool complete = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Bytes", &MeasuredVolume::bytes);
+    visit("Complete", &MeasuredVolume::complete);
+  }
+};
+
 class Examination {
  public:
   explicit Examination(const Call& call) : call_(call), api_(call.api) { api_.use_timeout(kDoctorTimeout); }
@@ -77,6 +99,7 @@ class Examination {
     if (call_.has("production"))
       for (auto& finding : core::server::examine_readiness(ask_readiness()))
         findings_.push_back(std::move(finding));
+    ask_losses();
     std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::verdict);
     return findings_;
   }
@@ -128,11 +151,53 @@ class Examination {
       if (node.status == "down" || node.status == "disconnected")
         facts_.down_nodes.push_back(node.name);
       else if (++up <= most)
-        ask_once(node.name, "node_id", node.id);
+        checked_.push_back(node);
     }
+    for (const auto& node : checked_) ask_once(node.name, "node_id", node.id);
+    simulates_ = std::cmp_less_equal(up, core::limits::kLossesSimulatedMax);
     if (facts_.down_nodes.empty() || up > most)
       findings_.push_back({"nodes", Verdict::ok,
                            fmt::format("{} up, {} checked", up, std::clamp<std::int64_t>(most, 0, up))});
+  }
+
+  // What a loss would cost is no fault, so it stays out of the exit code.
+  void tell_loss(std::string text) { findings_.push_back({"loss", Verdict::ok, std::move(text)}); }
+
+  void ask_losses() {
+    if (!simulates_)
+      return tell_loss("not checked for so many nodes; for one: nomad simulate -remove-node NAME");
+    std::ranges::sort(checked_, {}, &NodeStub::name);
+    for (const auto& node : checked_) {
+      const auto answer = decoded<SimulatedLoss>(
+          api_.put("/v1/operator/simulate", R"({"RemoveNodes":[)" + core::to_json(node.id) + "]}"));
+      if (!answer.ok()) return unknown("loss", "the loss of " + node.name, answer.error());
+      if (!answer->losses) return tell_loss("not checked: a server runs an earlier release");
+      auto lines = loss_lines(node, *answer->losses);
+      if (answer->omitted > 0) lines.emplace_back("jobs or volumes that the token may not read are affected");
+      if (lines.empty()) lines.emplace_back("no service stops, and no host volume is lost");
+      for (const auto& line : lines) tell_loss("without " + node.name + ": " + line);
+    }
+  }
+
+  std::vector<std::string> loss_lines(const NodeStub& node, const core::server::Losses& losses) {
+    std::vector<std::string> out;
+    out.reserve(losses.jobs.size() + losses.volumes.size());
+    for (const auto& job : losses.jobs) out.push_back(job.text());
+    auto left = core::limits::kLostVolumesMeasuredMax;
+    for (const auto& volume : losses.volumes) {
+      std::string shown;
+      if (left > 0) {
+        const auto size = decoded<MeasuredVolume>(
+            api_.get("/v1/client/volume/size",
+                     {{"node_id", node.id}, {"namespace", volume.ns}, {"name", volume.name}}));
+        if (size.ok()) shown = (size->complete ? "" : "over ") + size_text(size->bytes);
+        // A node that has just died would cost a timeout for each volume.
+        left = size.ok() || size.error().code == core::Errc::not_found ? left - 1 : 0;
+      }
+      out.push_back(volume.text(facts_.now, shown));
+    }
+    if (losses.proxy) out.emplace_back(core::server::kProxyLossText);
+    return out;
   }
 
   core::server::ReadinessFacts ask_readiness() {
@@ -166,6 +231,8 @@ class Examination {
   const Call& call_;
   Api api_;
   core::server::ClusterFacts facts_;
+  std::vector<NodeStub> checked_;
+  bool simulates_ = true;
   std::vector<Finding> findings_;
 };
 
@@ -202,7 +269,8 @@ Commands doctor_commands() {
          flag("json", "Print the findings as JSON.")},
         "Prints the cluster's problems, as `nomad why` does, and suggests fixes. Also checks control groups, "
         "missing packages, the TCP ports between servers, clocks, disks, the number of servers, releases, "
-        "open RPC or HTTP, certificates and backups. Without an agent it "
+        "open RPC or HTTP, certificates and backups. Says which sites and data the loss of each node would "
+        "cost. Without an agent it "
         "checks this machine.\n\nExit code 0: no problems; 1: warnings; 2: failures; 3: wrong usage."},
        enroll::doctor,
        3}};

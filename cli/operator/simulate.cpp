@@ -79,6 +79,12 @@ void show_gaps(const Call& call, const Simulated& result) {
   }
 }
 
+void show_losses(const Call& call, const core::server::Losses& losses) {
+  for (const auto& job : losses.jobs) call.say("Loss: " + job.text());
+  for (const auto& volume : losses.volumes) call.say("Loss: " + volume.text(call.context.now()));
+  if (losses.proxy) call.say(std::string("Loss: ") + core::server::kProxyLossText);
+}
+
 // The answer of the servers, or that for the state in a snapshot.
 core::Result<core::json::Document> simulated(const Call& call, Simulate request) {
   if (!call.has("snapshot")) {
@@ -104,10 +110,12 @@ core::Result<int> simulate(Call& call) {
   show_changes(call, result, Becomes::replaced, "Replaced on their nodes");
   show_changes(call, result, Becomes::stopped, "Stopped");
   show_gaps(call, result);
+  if (result.losses) show_losses(call, *result.losses);
   const auto omitted = answer.root().find("Omitted");
   if (omitted.present && omitted.value.text() != "0")
     call.out("Changes in namespaces that this token may not read are not shown: " + omitted.value.text());
-  else if (result.allocs.empty() && result.unplaced.empty())
+  else if (result.allocs.empty() && result.unplaced.empty() &&
+           (!result.losses || result.losses->volumes.empty()))
     call.out("Nothing would change");
   const bool lacks = std::any_of(result.unplaced.begin(), result.unplaced.end(),
                                  [](const auto& gap) { return gap.waits_for.empty(); });

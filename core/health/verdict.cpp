@@ -9,11 +9,14 @@
 #include <set>
 
 #include "core/base/limits.h"
+#include "core/base/limits/lost_machines.h"
 #include "core/base/text/utf8.h"
+#include "core/health/lost_volumes.h"
 #include "core/health/placement.h"
 #include "core/health/problems.h"
 #include "core/health/runs.h"
 #include "core/health/waits.h"
+#include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/cluster/predecessors.h"
@@ -99,6 +102,14 @@ class Judge {
     if (first.kind == CauseKind::none || !job_.parent_id.empty()) return;
     out_.problem = job_problem(job_, out_, first);
     if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
+    // Room on other nodes helps in neither case.
+    if (auto remedy = lost_volumes_remedy(view_, job_, homeless_); !remedy.empty())
+      out_.problem->remedy = std::move(remedy);
+    else if (const auto alloc = first.kind == CauseKind::node_lost ? view_.alloc(first.alloc) : nullptr;
+             alloc && model::may_return(*alloc) && model::absence(*alloc).awaits_reboot)
+      out_.problem->remedy = fmt::format(
+          "It has published ports, so it waits {} for its node. To replace it now: nomad alloc stop {}",
+          format_duration(limits::kRebootAwaited), job_argument({job_.ns, {alloc->id.text.substr(0, 8)}}));
   }
 
   // The allocation that saw the change may have failed since, and been replaced.
@@ -308,6 +319,10 @@ class Judge {
         take(judge_outage(view_, *alloc, cause, now_));
       find(health, std::move(cause));
     }
+    if (unplaced != nullptr || (ready < wanted && std::ranges::any_of(tally.affected, [](const auto& one) {
+                                  return one.second.node_lost;
+                                })))
+      homeless_.push_back(&group);
     if (unplaced != nullptr)
       find(ready > 0 && ready < wanted && !job_.ends() ? Health::degraded : Health::blocked,
            {.text = unplaced_text(view_, job_, group, *unplaced), .kind = CauseKind::unplaced});
@@ -440,6 +455,7 @@ class Judge {
   model::EvalPtr blocked_, evaluated_;
   std::set<std::string> placed_;  // groups of a system job that have had allocations in this version
   std::set<std::string> down_;    // groups with a fault, and no instance that is ready
+  std::vector<const model::TaskGroup*> homeless_;  // groups with an instance that lacks a node
   std::optional<WallTime> pending_since_;
   bool outdated_ = false, prefetching_ = false;
   std::vector<Finding> findings_;

@@ -43,7 +43,11 @@ std::size_t keep_readable(const Asker& asker, core::server::Simulated& result) {
   const auto hidden = [&](const auto& entry) { return !may(asker, Right::read_job, entry.job.ns); };
   if (!may(asker, Right::node_read, ""))
     for (auto& gap : result.unplaced) gap.remedies.clear();  // they describe nodes
-  return std::erase_if(result.allocs, hidden) + std::erase_if(result.unplaced, hidden);
+  const auto omitted = std::erase_if(result.allocs, hidden) + std::erase_if(result.unplaced, hidden);
+  if (!result.losses) return omitted;
+  return omitted + std::erase_if(result.losses->jobs, hidden) +
+         std::erase_if(result.losses->volumes,
+                       [&](const auto& volume) { return !may(asker, Right::host_volume_read, volume.ns); });
 }
 std::size_t keep_readable(const Asker& asker, core::server::ProposedMoves& result) {
   return std::erase_if(result.moves, [&](const auto& move) { return !may(asker, Right::read_job, move.ns); });

@@ -158,7 +158,14 @@ class Simulation {
   Status remove(const std::string& text) {
     TRY(const auto found, find_node(copy_.view(), text));
     open_jobs_on(found->id);
-    copy_.put({model::NodeRemoved{found->id, found}});
+    std::vector<model::Fact> facts{model::NodeRemoved{found->id, found}};
+    // The leader would give these up.
+    model::each_made_volume(before_, [&](const model::MadeVolume& volume, const model::RecordPtr& record) {
+      if (volume.node == found->id && health::is_unwritten_volume(before_, volume))
+        facts.emplace_back(model::RecordRemoved{record});
+    });
+    copy_.put(std::move(facts));
+    removed_.insert(found->id);
     return Unit{};
   }
 
@@ -292,6 +299,7 @@ class Simulation {
   Simulated result() {
     Simulated out;
     const sched::Fleet fleet(copy_.view());
+    if (!removed_.empty()) out.losses = losses_of(before_, copy_.view(), removed_);
     std::size_t remedied = 0;
     for (const auto& key : touched_) compare(key, out.allocs);
     for (const auto& open : gaps_) {
@@ -354,6 +362,7 @@ class Simulation {
   sched::Options options_;
   Rng rng_{2026};  // the same question gets the same answer
   std::uint64_t added_ = 0;
+  std::set<NodeId> removed_;
   Open open_;
   std::set<JobKey> touched_, paced_;
   std::map<JobKey, model::Evaluation> gaps_;  // how the last evaluation of each job ended

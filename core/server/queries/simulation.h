@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/model/view.h"
+#include "core/server/queries/losses.h"
 #include "core/server/queries/query.h"
 
 namespace core::server {
@@ -63,10 +64,12 @@ struct SimulatedGap {
 struct Simulated {
   std::vector<SimulatedAlloc> allocs;
   std::vector<SimulatedGap> unplaced;
+  std::optional<Losses> losses = {};  // only if nodes are removed
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Allocs", &Simulated::allocs);
     visit("Unplaced", &Simulated::unplaced);
+    visit("Losses", &Simulated::losses);
   }
 };
 

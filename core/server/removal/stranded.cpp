@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/health/lost_volumes.h"
 #include "core/ingress/jobs.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/stop_time.h"
@@ -64,10 +65,15 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
 void add_host_volumes(const model::StateView& view, const model::Node& node,
                       std::map<std::string, std::set<std::string>> writers, const NodeMoves& moves,
                       std::vector<Stranded>& out) {
-  const auto add = [&](const std::string& ns, const std::string& name, const std::string& path) {
-    auto text = "the only copy of host volume " + quoted(name) + " is on this machine, in " + path;
+  const auto add = [&](const std::string& ns, const std::string& name, const std::string& path,
+                       const std::optional<health::SpareCopy>& copy) {
+    auto text = (copy ? "host volume " : "the only copy of host volume ") + quoted(name) +
+                " is on this machine, in " + path;
     const char* joint = "; it is used by ";
     for (const auto& job : writers[name]) text += std::exchange(joint, ", ") + job;
+    if (copy)
+      text += "; its newest copy is " + copy->text() +
+              (node.away() ? ", which `" + copy->command + "` brings back" : "");
     out.push_back({StrandedKind::host_volume, ns, name, std::move(text)});
   };
   model::each_made_volume(view, [&](const model::MadeVolume& volume, const model::RecordPtr&) {
@@ -78,12 +84,13 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
       if (move.has_volume(volume.id))
         return out.push_back({StrandedKind::move, volume.ns, volume.name,
                               "host volume " + quoted(volume.name) + " is moved to another node"});
-    add(volume.ns, volume.name, volume.host_path);
+    add(volume.ns, volume.name, volume.host_path, health::newest_copy(view, volume));
     if (const auto why = moves.stuck.find(volume.id); why != moves.stuck.end())
       out.back().text += "; it cannot be moved: " + why->second;
   });
   for (const auto& [name, volume] : node.host_volumes)
-    if (volume.id.empty() && !volume.read_only && !writers[name].empty()) add("", name, volume.path);
+    if (volume.id.empty() && !volume.read_only && !writers[name].empty())
+      add("", name, volume.path, std::nullopt);
 }
 
 // What restored servers have not adopted yet, and the sides of a fork.

@@ -3,6 +3,11 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/health/verdict.h"
+#include "core/model/volume/backups.h"
+#include "core/model/volume/volume_history.h"
+#include "core/server/removal/stranded.h"
+#include "core/server/stored_records.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
 using namespace core;
@@ -109,4 +114,55 @@ TEST_CASE("what is preempted looks for another place", "[server][simulation]") {
   const auto logs = JobBuilder("logs").type("system").priority(90).group("g").task("t", 200).build();
   const auto result = s.result({.jobs = {logs}});
   CHECK(std::find(result.begin(), result.end(), "low.g lacks 1") != result.end());
+}
+
+TEST_CASE("the loss of a node is told with its volume's newest copy, before and after",
+          "[server][simulation]") {
+  Scene s;
+  const auto store = [&](Record record) {
+    s.state().apply({{s.state().index().next(), RecordChanged{stored_record(std::move(record))}}});
+  };
+  MadeVolume volume;
+  volume.id = test::uuid(9);
+  volume.name = "data";
+  volume.host_path = "/data";
+  volume.state = MadeVolumeState::ready;
+  volume.capabilities = {{"single-node-writer", "file-system"}};
+  volume.node = s.add(NodeBuilder(1).with([&](Node& node) {
+                   node.name = "a";
+                   node.host_volumes["data"].id = volume.id;
+                 }))->id;
+  store(to_record(volume));
+  store(to_record(VolumeHistory{"default", {"web"}, "data", {volume.id}, {}}));
+  const auto job = s.runs(
+      web(1).group("db").task("t").with([](Job& made) { made.groups[1].volumes["data"].source = "data"; }));
+  s.node(2, "b");
+
+  VolumeBackups all{.ns = "default", .volume = volume.id, .seen_on = volume.node};
+  all.backups = {{.id = "0123456789", .time = {s.now()}, .volume = volume.id}};
+  std::string cost = "all data: it has no copy", removal = "the only copy", command = "restore -lost";
+  SECTION("no backups") { command = "delete -type host -force 00000000"; }
+  SECTION("only backups of an earlier volume") {
+    all.backups[0].volume = test::uuid(8);
+    store(to_record(all));
+  }
+  SECTION("a backup") {
+    all.policy.to = GENERATE("s3://bucket", "/backups");
+    store(to_record(all));
+    cost = "the writes since backup 01234567, 5s old";
+    if (all.policy.to == "/backups")
+      cost += " (lost with the node, unless other machines have its directory)";
+    removal = "its newest copy is backup 01234567 of 2001-09-09T01:46:40Z";
+  }
+  const auto losses = simulate(s.state(), {.remove = {"a"}})->losses.value();
+  CHECK(losses.jobs.at(0).text() ==
+        "job web loses db, which no other node can run, and lacks g until another node takes over");
+  CHECK(losses.volumes.at(0).text(s.now() + 5s) == "volume data loses " + cost);
+  CHECK(simulate(s.state(), {.remove = {"b"}})->losses.value().volumes.empty());
+
+  s.set_node(volume.node, NodeStatus::down);
+  s.run(*job, trigger::kNodeUpdate);
+  CHECK_THAT(health::judge(s.state(), *job, s.now()).problem.value().remedy,
+             Catch::StartsWith("Volume data is on node a") && Catch::EndsWith(command));
+  CHECK_THAT(stranded_by(s.state(), volume.node).at(0).text, Catch::Contains(removal));
 }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/queries/losses.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+#include "core/ingress/jobs.h"
+#include "core/ingress/records.h"
+#include "core/model/stored_record.h"
+
+namespace core::server {
+namespace {
+
+std::string with_namespace(const std::string& ns, const std::string& name) {
+  return ns == "default" ? name : ns + "/" + name;
+}
+
+std::set<std::string> groups_elsewhere(const model::StateView& view, const model::JobKey& job,
+                                       const std::set<NodeId>& nodes) {
+  std::set<std::string> out;
+  for (const auto& alloc : view.pick_of(job, model::is_live))
+    if (!nodes.contains(alloc->node_id) && alloc->client_status != model::ClientStatus::unknown)
+      out.insert(alloc->task_group);
+  return out;
+}
+
+// Of the volumes in a node's configuration, only those count that a job writes to.
+void add_configured_volumes(const model::StateView& view, const model::Node& node, Losses& out) {
+  std::set<std::pair<std::string, std::string>> written;
+  for (const auto& alloc : view.pick_on(node.id, model::is_live))
+    for (const auto& [name, volume] : node.host_volumes)
+      if (const auto* request = model::host_volume_request(*alloc, name);
+          volume.id.empty() && request != nullptr && !request->read_only)
+        written.emplace(alloc->ns, name);
+  for (const auto& [ns, name] : written) out.volumes.push_back({ns, name});
+}
+
+}  // namespace
+
+std::string JobLoss::text() const {
+  auto out = "job " + with_namespace(job.ns, job.id.text);
+  if (!urls.empty()) out += fmt::format(" ({})", fmt::join(urls, ", "));
+  if (!stopped.empty())
+    out += fmt::format(" loses {}, which no other node can run", fmt::join(stopped, ", "));
+  if (!interrupted.empty())
+    out += fmt::format("{} lacks {} until another node takes over", stopped.empty() ? "" : ", and",
+                       fmt::join(interrupted, ", "));
+  return out;
+}
+
+std::string VolumeLoss::text(WallTime now, const std::string& size) const {
+  if (pinned)
+    return "the paths of the node for which volume " + with_namespace(ns, name) + " stands have no copy";
+  return "volume " + with_namespace(ns, name) + (size.empty() ? "" : " (" + size + ")") +
+         (copy ? " loses the writes since " + copy->text(now) : " loses all data: it has no copy");
+}
+
+Losses losses_of(const model::StateView& before, const model::StateView& after,
+                 const std::set<NodeId>& nodes) {
+  Losses out;
+  std::map<model::JobKey, std::set<std::string>> hit;
+  for (const auto& id : nodes) {
+    if (const auto node = before.node(id)) add_configured_volumes(before, *node, out);
+    for (const auto& alloc : before.pick_on(id, model::is_live))
+      hit[alloc->job_key()].insert(alloc->task_group);
+  }
+  out.proxy = hit.contains(ingress::job_key(ingress::kProxyJob));
+  const auto book = ingress::Book::of(before);
+  for (const auto& [key, groups] : hit) {
+    const auto job = before.job(key);
+    if (!job || job->ends() || job->ns == model::kIngressNamespace) continue;
+    JobLoss loss{key};
+    const auto surviving = groups_elsewhere(before, key, nodes),
+               replaced = groups_elsewhere(after, key, nodes);
+    for (const auto& group : groups)
+      if (!surviving.contains(group))
+        (replaced.contains(group) ? loss.interrupted : loss.stopped).push_back(group);
+    if (book.claims.contains(key)) loss.urls = ingress::urls_of(*job, book.settings.ports());
+    if (!loss.interrupted.empty() || !loss.stopped.empty()) out.jobs.push_back(std::move(loss));
+  }
+  before.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+    if (nodes.contains(volume.node) && !volume.host_path.empty() &&
+        volume.state != model::MadeVolumeState::deleting && !health::is_unwritten_volume(before, volume))
+      out.volumes.push_back({volume.ns, volume.name, health::newest_copy(before, volume), volume.pinned});
+  });
+  std::ranges::sort(out.volumes, {}, [](const VolumeLoss& one) { return std::tie(one.ns, one.name); });
+  return out;
+}
+
+}  // namespace core::server
