@@ -37,6 +37,7 @@ import https
 import identity
 import images
 import loading
+import losses
 import lost_machines
 import moving
 import names
@@ -67,7 +68,7 @@ import web_tasks
 import serving
 import task_logs
 
-MODULES = [cluster, tutorial, web_tasks, removal, database, volumes, backups, volume_copies, lost_machines, attachments, certificates, resumption, identity, guards, recipes, restoring, disaster, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, serving, visitors, five_hosts, containers, compose_commands, compose_data, compose_days, compose_instances, compose_jobs, compose_judge, compose_kept, compose_large, compose_laptop, compose_lasting, compose_moving, container_scripts, habits, firewall, tunnels, names, policies, protections, runtimes, images, pulls, proxy_life, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
+MODULES = [cluster, tutorial, web_tasks, removal, database, volumes, backups, volume_copies, lost_machines, losses, attachments, certificates, resumption, identity, guards, recipes, restoring, disaster, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, serving, visitors, five_hosts, containers, compose_commands, compose_data, compose_days, compose_instances, compose_jobs, compose_judge, compose_kept, compose_large, compose_laptop, compose_lasting, compose_moving, container_scripts, habits, firewall, tunnels, names, policies, protections, runtimes, images, pulls, proxy_life, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
