@@ -27,7 +27,7 @@ def project() -> str:
     services |= {name: {'ports': [f'{port}:80']} for name, port in PORTS.items()}
     services['web'] = {'scale': 3, 'x-ingress': {'host': 'shop', 'port': 80, 'https': False}}
     volumes: dict[str, Any] = {name: {} for name in STORES}
-    volumes['db'] = {'x-backup': {'every': '24h', 'keep': 2, 'to': f'{host.WORK}/backups'}}
+    volumes['db'] = {'x-backup': {'every': '24h', 'keep': 2, 'to': '/var/backups/nomad'}}
     return json.dumps({'name': 'shop', 'services': {name: SERVER | own for name, own in services.items()}, 'volumes': volumes})
 
 
@@ -68,6 +68,7 @@ def three_machines(results: Results) -> None:
     a, b, c = machines = [Computer(name, number, False) for number, name in enumerate('abc', 1)]
     for machine in machines:
         acme.equip(machine)
+        machine.ok(f'mount --bind {host.WORK}/backups /var/backups')
     join = join_command(a.set_up('nomad cluster init'), 'client')
     for machine in (b, c):
         machine.set_up(join)
