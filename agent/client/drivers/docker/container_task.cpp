@@ -104,9 +104,11 @@ void ContainerTask::give_up_start() { machine_.tell(Container::AbortStart{}); }
 
 void ContainerTask::guard_lease() {
   if (!running()) return;
-  if (const auto started = guard_.start(running()->id); !started.ok())
-    LOG(hub_.log, warn, "cannot start the guard of a container's lease", {"container", running()->id},
-        {"error", started.error()});
+  if (const auto started = guard_.start(running()->id); !started.ok()) {
+    tell_client(cc::TaskRemark{spec_.id, "Driver",
+                               "Killed, since nothing would enforce its lease: " + started.error().detail});
+    return kill(SIGKILL, {});
+  }
   guard_.on_running(*running());
 }
 

@@ -32,8 +32,9 @@ core::Status LeaseGuard::start(const std::string& container) {
 }
 
 void LeaseGuard::on_running(const core::client::container::Inspection& found) const {
-  (void)send_lease_note(spec_.dirs.control,
-                        {.pid = found.state.pid, .signal = stop_signal(found.config.stop_signal)});
+  (void)send_lease_note(spec_.dirs.control, {.grace_ns = spec_.task->kill_timeout.count(),
+                                             .pid = found.state.pid,
+                                             .signal = stop_signal(found.config.stop_signal)});
 }
 
 void LeaseGuard::on_signaled() const { (void)send_lease_note(spec_.dirs.control, {.signaled = true}); }

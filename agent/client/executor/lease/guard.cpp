@@ -46,7 +46,8 @@ class ContainerGuard {
   int tethered_ = 0;  // the container's process
   bool signaled_ = false;
   LeaseKeeper keeper_;
-  core::Duration grace_{};
+  std::optional<core::client::Lease> lease_;
+  core::Duration kill_timeout_{};
 };
 
 void ContainerGuard::run(int signals) {
@@ -71,10 +72,11 @@ bool ContainerGuard::hear_agent() {
     if (note->signaled) continue;
     if (note->signal == 0) {
       (void)keeper_.step(LeaseKeeper::Renewed{note->lease()}, boot_time());
-      grace_ = core::Duration(note->grace_ns);
+      lease_ = note->lease();
       continue;
     }
     signal_ = static_cast<int>(note->signal);
+    kill_timeout_ = core::Duration(note->grace_ns);
     const auto pid = static_cast<int>(note->pid);
     const auto groups = posix::read_file("/proc/" + std::to_string(pid) + "/cgroup");
     if (tethered_ == 0 && pid > 1 && groups.ok() && groups->find(container_) != std::string::npos &&
@@ -88,7 +90,8 @@ bool ContainerGuard::hear_agent() {
 bool ContainerGuard::hear_signals(int signals) {
   for (signalfd_siginfo info{}; ::read(signals, &info, sizeof info) == sizeof info;)
     if (info.ssi_signo == SIGTERM)
-      (void)keeper_.step(LeaseKeeper::Renewed{core::client::Lease{boot_time(), grace_}}, boot_time());
+      (void)keeper_.step(LeaseKeeper::Renewed{core::client::ending_early(lease_, boot_time(), kill_timeout_)},
+                         boot_time());
   for (int status = 0; tethered_ != 0;) {
     const int found = ::waitpid(tethered_, &status, WNOHANG | __WALL);
     if (found == 0) break;

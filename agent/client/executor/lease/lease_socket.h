@@ -20,7 +20,7 @@ core::Instant boot_time();
 struct LeaseNote {
   std::int64_t ends_ns = 0, grace_ns = 0;  // ends_ns 0: the task has no lease
   // Only for a guard. A note with one of these is no renewal.
-  std::int64_t pid = 0, signal = 0;  // of the container, which runs now
+  std::int64_t pid = 0, signal = 0;  // of the container, which runs now; grace_ns is its kill_timeout
   bool signaled = false;             // the agent has sent the kill signal
   bool over = false;                 // the container has ended
   template <class Visit>
