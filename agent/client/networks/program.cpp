@@ -120,18 +120,11 @@ bool await_end(pid_t pid, Deadline& deadline) {
 
 }  // namespace
 
-Result<ProgramEnd> run_program(const std::vector<std::string>& command,
-                               const std::vector<std::string>& environment, const std::string& input,
-                               const ProgramRules& rules) {
-  TRY(const auto in, file_with(input));
-  TRY(auto out, open_pipe());
-  TRY(auto errors, open_pipe());
+Result<int> start_program(const std::vector<std::string>& command,
+                          const std::vector<std::string>& environment, const std::array<int, 3>& stdio) {
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, in.number(), STDIN_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, out.theirs.number(), STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, (rules.errors_apart ? errors : out).theirs.number(),
-                                     STDERR_FILENO);
+  for (int to = 0; const int from : stdio) ::posix_spawn_file_actions_adddup2(&actions, from, to++);
   // A process group of its own, so that what it started can be killed with it.
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
@@ -142,6 +135,18 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&actions);
   if (failed != 0) return Error{Errc::not_found, "start " + command.front() + ": " + std::strerror(failed)};
+  return pid;
+}
+
+Result<ProgramEnd> run_program(const std::vector<std::string>& command,
+                               const std::vector<std::string>& environment, const std::string& input,
+                               const ProgramRules& rules) {
+  TRY(const auto in, file_with(input));
+  TRY(auto out, open_pipe());
+  TRY(auto errors, open_pipe());
+  TRY(const pid_t pid,
+      start_program(command, environment,
+                    {in.number(), out.theirs.number(), (rules.errors_apart ? errors : out).theirs.number()}));
   out.theirs = Descriptor(-1);
   errors.theirs = Descriptor(-1);
   ProgramEnd end;
