@@ -36,4 +36,13 @@ void read_backup(hcl::BodyReader& in, std::optional<model::BackupPolicy>& out) {
   });
 }
 
+void read_standby(hcl::BodyReader& in, std::optional<model::StandbyPolicy>& out) {
+  in.block("standby", [&](hcl::BodyReader& block) {
+    auto& policy = out.emplace();
+    block.attribute("every", policy.every);
+    block.attribute("failover", policy.failover);
+    block.attribute("max_age", policy.max_age);
+  });
+}
+
 }  // namespace core::jobspec

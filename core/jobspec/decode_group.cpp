@@ -33,6 +33,7 @@ void read_volume(const Label& label, BodyReader& in, model::Volume& out) {
     block.attribute("pinned", create.pinned);
     block.map("parameters", create.parameters);
     read_backup(block, create.backup);
+    read_standby(block, create.standby);
   });
   in.block("mount_options", [&](BodyReader& block) {
     ApiObject options(block);

@@ -133,6 +133,20 @@ volume "data" {
 }
 )"};
 
+constexpr Example kStandbyExample{Place::group, R"(
+volume "data" {
+  type   = "host"
+  source = "shop-db"
+
+  create {
+    standby {
+      every    = "10s"
+      failover = true
+    }
+  }
+}
+)"};
+
 constexpr Example kVolumeExample{Place::group, R"(
 volume "certs" {
   type      = "host"
@@ -406,6 +420,12 @@ std::span<const BlockText> group_blocks() {
          "`\"none\"`."},
         {"credentials", "the variable volume-backups",
          "The variable with the keys for S3, at or below `volume-backups`."}}},
+      {"standby",
+       "Keeps a [copy on another node](../guides/standby.md) of the volume that the `create` block makes.",
+       kStandbyExample,
+       {{"every", "`\"10s\"`", "The time between two copies."},
+        {"failover", "`false`", "The servers switch to the copy when the volume's node is down."},
+        {"max_age", "`\"5m\"`", "They do not if the copy is older than this."}}},
       {"mount_options",
        "How the storage plugin mounts a CSI volume.",
        kVolumeExample,

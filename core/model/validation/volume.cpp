@@ -46,6 +46,8 @@ void check_host_volume(const Volume& volume, const TaskGroup& group, const Job& 
   if (sticky && job.everywhere(group)) faults.add("volume cannot be sticky for system or sysbatch jobs");
   if (volume.per_alloc) check_per_alloc(group, job, faults);
   if (volume.create && !volume.source.empty()) check_creation(volume, job, faults);
+  if (volume.create && volume.create->standby && job.everywhere(group))
+    faults.add("create: standby: a group that runs on every node cannot fail over");
 }
 
 void check_csi_modes(const Volume& volume, Faults& faults) {

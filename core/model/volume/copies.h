@@ -73,10 +73,11 @@ enum class TrashReason {
   moved,      // the source of a verified move
   abandoned,  // the complete copy of a move or a restore that was undone
   replaced,   // by a restore or an adoption; it does not expire
+  standby,    // the copy of a standby, for a failover or because its volume may be lost
   forgotten   // only in lists: the servers have no such volume, and the copy is still in its place
 };
-constexpr std::array<std::string_view, 5> words(TrashReason) {
-  return {"deleted", "moved", "abandoned", "replaced", "forgotten"};
+constexpr std::array<std::string_view, 6> words(TrashReason) {
+  return {"deleted", "moved", "abandoned", "replaced", "standby", "forgotten"};
 }
 
 struct TrashEntry {

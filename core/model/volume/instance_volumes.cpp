@@ -17,7 +17,7 @@ bool is_instance_request(const Job& job, const TaskGroup& group, const Volume& r
 
 bool may_be_unwritten(const MadeVolume& volume) {
   return volume.is_mkdir() && !volume.created_by.empty() && volume.generation.id.empty() && !volume.filled &&
-         !volume.pinned && !volume.backup;
+         !volume.pinned && !volume.backup && !volume.standby;
 }
 
 bool put_unwritten(Index epoch, const std::set<std::string>& ids, Node& node) {

@@ -6,6 +6,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/standby.h"
 
 namespace core::model {
 namespace {
@@ -119,6 +120,7 @@ Status validate(const MadeVolume& volume, bool registers) {
     if (constraint.operand.starts_with("distinct_"))
       return invalid("a volume cannot have the constraint " + constraint.operand);
   if (volume.backup) TRY(validate(*volume.backup, false));
+  if (volume.standby) TRY(validate_standby(volume));
   if (volume.capacity_min < 0 || volume.capacity_max < 0) return invalid("a capacity cannot be negative");
   if (volume.capacity_max > 0 && volume.capacity_min > volume.capacity_max)
     return invalid("capacity_max (" + std::to_string(volume.capacity_max) +
@@ -145,6 +147,7 @@ MadeVolume volume_to_create(const Job& job, const Volume& request, std::string n
   volume.plugin_id = request.create->plugin_id;
   volume.parameters = request.create->parameters;
   volume.backup = request.create->backup;
+  volume.standby = request.create->standby;
   volume.pinned = request.create->pinned;
   volume.created_by = job.parent_id.empty() ? job.id : JobId{job.parent_id};
   for (const auto mode : kHostAccessModes)

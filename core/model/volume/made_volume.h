@@ -72,6 +72,7 @@ struct MadeVolume {
   Generation generation = {};
   std::optional<VolumeOrigin> origin = {};  // while an adoption is pending
   bool purge = false;                       // while it is being deleted: it does not go to the trash
+  std::optional<StandbyPolicy> standby = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &MadeVolume::id);
@@ -101,6 +102,7 @@ struct MadeVolume {
     visit("Generation", &MadeVolume::generation, kLevel5);
     visit("Origin", &MadeVolume::origin, kLevel5);
     visit("Purge", &MadeVolume::purge, kLevel5);
+    visit("Standby", &MadeVolume::standby, kLevel5);
   }
 
   bool is_held() const { return hold != VolumeHold::none; }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/settings/restore_roll.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 #include "core/sched/fleet/ports.h"
 
@@ -110,6 +111,7 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
     const auto& plugin = request->create->plugin_id;
     if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
       return "missing host volume plugin " + plugin;
+    if (auto why = request->create->standby ? model::unfit_for_standby(node) : ""; !why.empty()) return why;
     if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
     if (!own_.on_each_node && cannot_start_networks(node, own_.groups))
       return "the node's firewall rules cannot be applied, so it gets no new host volume";

@@ -15,8 +15,10 @@
 #include <optional>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/job/resources/backup_policy.h"
+#include "core/model/job/resources/standby_policy.h"
 
 namespace core::model {
 
@@ -25,12 +27,14 @@ struct VolumeCreation {
   std::map<std::string, std::string> parameters = {};  // for the plugin; mkdir has mode, uid and gid
   bool pinned = false;  // the job uses paths of the volume's node, so the volume is never moved
   std::optional<BackupPolicy> backup = {};
+  std::optional<StandbyPolicy> standby = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("PluginID", &VolumeCreation::plugin_id);
     visit("Parameters", &VolumeCreation::parameters);
     visit("Pinned", &VolumeCreation::pinned);
     visit("Backup", &VolumeCreation::backup, kOmittedIfUnused);
+    visit("Standby", &VolumeCreation::standby, kLevel5, kOmittedIfUnused);
   }
 };
 

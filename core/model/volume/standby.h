@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: MPL-2.0
+// The standby of host volumes that are used together: a copy of one moment on another node, which a failover
+// makes their next generation (docs/internals/protocols/standby.md). From kLevel5 on.
+//
+//   fencing ──> promoting ──> switching ──> done
+//      └────────────┴─────────────┴───────> failed
+#pragma once
+
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/limits/standby.h"
+#include "core/model/volume/made_volume.h"
+
+namespace core::model {
+
+// After the end of a lease: its grace, and time for the kill and for clocks that run at different speeds.
+inline constexpr Duration kLeaseMargin = limits::kVolumeLeaseGrace + 1s;
+
+// An attribute of nodes: "true", or why the node has no Btrfs pool.
+inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
+
+struct StandbyMember {
+  std::string id = {}, name = {}, generation = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &StandbyMember::id);
+    visit("Name", &StandbyMember::name);
+    visit("GenerationID", &StandbyMember::generation);
+  }
+  friend bool operator==(const StandbyMember&, const StandbyMember&) = default;
+};
+using StandbyMembers = std::vector<StandbyMember>;
+inline StandbyMember member_for(const MadeVolume& volume) {
+  return {volume.id, volume.name, volume.generation.id};
+}
+bool has_all(const StandbyMembers& copied, const StandbyMembers& wanted);
+
+// The standby's last report. It reports only changes, and not each copy that arrives in time.
+struct StandbyStatus {
+  StandbyMembers copied = {};
+  bool current = false;  // so the copy may be newer than `time`
+  Timestamp time = {};
+  std::string error = {};
+  Index epoch = {};  // the last in which the copy was current
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Copied", &StandbyStatus::copied);
+    visit("Current", &StandbyStatus::current);
+    visit("Time", &StandbyStatus::time);
+    visit("Error", &StandbyStatus::error);
+    visit("Epoch", &StandbyStatus::epoch);
+  }
+};
+
+// By the ids of volumes: the entries of a node's trash that have their data.
+using TrashIds = std::map<std::string, std::string>;
+
+enum class FailoverStage {
+  fencing,    // no lease is extended any more, and the leader waits out that of the servers
+  promoting,  // the standby waits out its own, and puts a writable copy into its trash
+  switching,  // the volumes adopt those entries
+  done,
+  failed
+};
+constexpr std::array<std::string_view, 5> words(FailoverStage) {
+  return {"fencing", "promoting", "switching", "done", "failed"};
+}
+
+struct Failover {
+  std::string id = {};  // also of the generation that it begins
+  FailoverStage stage = FailoverStage::fencing;
+  Timestamp started = {}, changed = {};
+  bool automatic = false;
+  Index epoch = {};
+  std::string from = {}, to = {};  // names of nodes
+  Timestamp copy_time = {};        // these two: from `switching` on
+  TrashIds entries = {};
+  std::string error = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &Failover::id);
+    visit("Stage", &Failover::stage);
+    visit("Started", &Failover::started);
+    visit("Changed", &Failover::changed);
+    visit("Automatic", &Failover::automatic);
+    visit("Epoch", &Failover::epoch);
+    visit("From", &Failover::from);
+    visit("To", &Failover::to);
+    visit("CopyTime", &Failover::copy_time);
+    visit("Entries", &Failover::entries);
+    visit("Error", &Failover::error);
+  }
+};
+
+struct VolumeStandby {
+  static constexpr RecordPlace kPlace{.prefix = "volume-standby/"};
+  std::string id = {}, ns = {};
+  StandbyMembers members = {};      // the first has a `standby` block
+  StandbyPolicy policy = {};        // the strictest of their blocks
+  NodeId primary = {};              // the node that has the volumes
+  std::string address = {};         // of its agent
+  bool pooled = false;              // they belong in its Btrfs pool
+  NodeId node = {};                 // the standby; may be empty
+  std::string pairing = {};         // a UUID that changes with either node; leases and copies belong to it
+  std::vector<NodeId> former = {};  // of the last pairing, which must learn of its end
+  std::string obstacle = {};        // why there is no standby, or why its node could not run the jobs
+  StandbyStatus status = {};
+  bool suspended = false;  // an operator has canceled a failover, so none begins until the primary is back
+  std::optional<Failover> failover = {};  // the last
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &VolumeStandby::id);
+    visit("Namespace", &VolumeStandby::ns);
+    visit("Volumes", &VolumeStandby::members);
+    visit("Policy", &VolumeStandby::policy);
+    visit("PrimaryID", &VolumeStandby::primary);
+    visit("Address", &VolumeStandby::address);
+    visit("Pooled", &VolumeStandby::pooled);
+    visit("NodeID", &VolumeStandby::node);
+    visit("PairingID", &VolumeStandby::pairing);
+    visit("FormerIDs", &VolumeStandby::former);
+    visit("Obstacle", &VolumeStandby::obstacle);
+    visit("Status", &VolumeStandby::status);
+    visit("Suspended", &VolumeStandby::suspended);
+    visit("LastFailover", &VolumeStandby::failover);
+  }
+
+  bool is_fenced() const { return failover && failover->stage < FailoverStage::done; }
+  bool is_in(FailoverStage stage) const { return failover && failover->stage == stage; }
+  bool has_copy() const { return !node.empty() && has_all(status.copied, members); }
+  bool has_volume(std::string_view volume_id) const;
+  // `volume "a"`, or `volumes "a", "b"`.
+  std::string label() const;
+};
+
+// What both nodes are told.
+struct StandbyOrder {
+  VolumeStandby standby = {};
+  Index epoch = {};
+  std::vector<MadeVolume> volumes = {};  // only the standby gets these two
+  std::string token = {};                // for the primary's agent
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Standby", &StandbyOrder::standby);
+    visit("Epoch", &StandbyOrder::epoch);
+    visit("Volumes", &StandbyOrder::volumes);
+    visit("Token", &StandbyOrder::token);
+  }
+};
+
+struct StandbyReport {
+  std::string id = {}, pairing = {};
+  StandbyStatus status = {};  // without its time
+  Duration age = {};          // of the copy
+  std::string failover = {};  // the id of the one whose stage `promoting` has ended
+  TrashIds entries = {};      // none: that has failed
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &StandbyReport::id);
+    visit("PairingID", &StandbyReport::pairing);
+    visit("Status", &StandbyReport::status);
+    visit("Age", &StandbyReport::age);
+    visit("FailoverID", &StandbyReport::failover);
+    visit("Entries", &StandbyReport::entries);
+  }
+};
+
+// A copy that is older than this lags.
+inline Duration current_within(const StandbyPolicy& policy) { return 2 * policy.every + 10s; }
+
+Record to_record(const VolumeStandby& standby);
+// Null if there is none.
+const VolumeStandby* standby_of(const StateView& view, const MadeVolume& volume);
+// The same, but null unless its node is up and has a copy.
+const VolumeStandby* usable_standby(const StateView& view, const MadeVolume& volume);
+bool is_usable(const StateView& view, const VolumeStandby& standby);
+// One line for people: "on node b, with a copy that is at most 30s old".
+std::string standby_text(const StateView& view, const VolumeStandby& standby);
+
+// REQUIRES: the volume has a `standby` block.
+Status validate_standby(const MadeVolume& volume);
+// Each returns why there can be no standby; empty if there can.
+std::string unfit_for_standby(const MadeVolume& volume);
+std::string unfit_for_standby(const Node& node);
+
+}  // namespace core::model
+
+namespace core {
+FIELDS_ELSEWHERE(model::VolumeStandby)
+}  // namespace core
