@@ -12,6 +12,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/instance_volumes.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 
 namespace core::health {
@@ -21,6 +22,17 @@ constexpr const char* kRestoreLost = "nomad volume restore -lost";
 
 const model::VolumeBackups* backups_of(const model::StateView& view, const model::MadeVolume& volume) {
   return view.get<model::VolumeBackups>(model::volume_backups_key(volume.ns, volume.id).name);
+}
+
+std::optional<SpareCopy> newest_backup(const model::StateView& view, const model::MadeVolume& volume) {
+  const auto* all = backups_of(view, volume);
+  if (all == nullptr) return std::nullopt;
+  const auto newest = std::ranges::find(all->backups, volume.id, &model::VolumeBackup::volume);
+  if (newest == all->backups.end()) return std::nullopt;
+  SpareCopy out{"backup " + newest->id.substr(0, 8), newest->time, kRestoreLost};
+  if (all->policy.to.starts_with('/') && (all->seen_on.empty() || all->seen_on == volume.node))
+    out.doubt = "lost with the node, unless other machines have its directory";
+  return out;
 }
 
 bool has_data_in(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
@@ -49,6 +61,7 @@ std::pair<std::string, std::string> way_out(const model::StateView& view, const 
 }  // namespace
 
 std::string SpareCopy::text(WallTime now) const {
+  if (!time.at.set()) return name;
   using std::chrono::floor, std::chrono::seconds;
   const auto when = now.set()
                         ? ", " + format_duration(floor<seconds>(std::max(now - time.at, Duration{}))) + " old"
@@ -57,13 +70,15 @@ std::string SpareCopy::text(WallTime now) const {
 }
 
 std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume) {
-  const auto* all = backups_of(view, volume);
-  if (all == nullptr) return std::nullopt;
-  const auto newest = std::ranges::find(all->backups, volume.id, &model::VolumeBackup::volume);
-  if (newest == all->backups.end()) return std::nullopt;
-  SpareCopy out{"backup " + newest->id.substr(0, 8), newest->time, kRestoreLost};
-  if (all->policy.to.starts_with('/') && (all->seen_on.empty() || all->seen_on == volume.node))
-    out.doubt = "lost with the node, unless other machines have its directory";
+  auto backup = newest_backup(view, volume);
+  const auto* standby = model::usable_standby(view, volume);
+  if (standby == nullptr || (backup && !standby->status.current && backup->time.at > standby->status.time.at))
+    return backup;
+  SpareCopy out{"the snapshot of its standby on " + view.node(standby->node)->name, standby->status.time,
+                model::volume_command("failover", volume.ns, volume.id)};
+  if (!standby->status.current) return out;
+  out.name += ", at most " + format_duration(model::current_within(standby->policy)) + " old";
+  out.time = {};
   return out;
 }
 

@@ -13,7 +13,7 @@ namespace core::health {
 
 struct SpareCopy {
   std::string name = {};     // "backup 1a2b3c4d"
-  Timestamp time = {};       // later writes are not in it
+  Timestamp time = {};       // later writes are not in it; unset: it is renewed all the time
   std::string command = {};  // makes it the volume, once the node is down
   std::string doubt = {};    // why it may be lost with the node; empty: it is elsewhere
   template <class Visit>

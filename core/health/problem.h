@@ -83,6 +83,9 @@ enum class CauseKind : std::uint8_t {
   volume_missing,
   volume_forked,
   volume_unknown,
+  standby_missing,
+  standby_lagging,
+  failed_over,
   stuck,
   // of the ingress and the cluster network
   ports_blocked,
@@ -93,7 +96,7 @@ enum class CauseKind : std::uint8_t {
   route_closed,
   route_unserved
 };
-constexpr std::array<std::string_view, 58> words(CauseKind) {
+constexpr std::array<std::string_view, 61> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -145,6 +148,9 @@ constexpr std::array<std::string_view, 58> words(CauseKind) {
           "volume_missing",
           "volume_forked",
           "volume_unknown",
+          "standby_missing",
+          "standby_lagging",
+          "failed_over",
           "stuck",
           "ports_blocked",
           "resolver_down",

@@ -27,6 +27,7 @@ std::string change_of_volume(const model::MadeVolume* was, const model::MadeVolu
                                       : "undeleted from the trash entry " + now->origin->trash.substr(0, 8);
   if (was == nullptr) return "created";
   if (was->backup != now->backup) return now->backup ? "backup block set" : "backup block removed";
+  if (was->standby != now->standby) return now->standby ? "standby block set" : "standby block removed";
   return now->state == model::MadeVolumeState::deleting && was->state != now->state ? "deletion requested"
                                                                                     : "";
 }

@@ -7,16 +7,15 @@
 #include "core/model/node/removal.h"
 #include "core/model/settings/ca_rotation.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/standby.h"
 
 namespace core::procedures {
 
 namespace {
 
-constexpr model::RecordPlace kProcedurePlaces[] = {model::VolumeMove::kPlace,
-                                                   model::VolumeBackups::kPlace,
-                                                   model::Removal::kPlace,
-                                                   model::CaRotation::kPlace,
-                                                   {.prefix = ingress::kOrderedRecords}};
+constexpr model::RecordPlace kProcedurePlaces[] = {
+    model::VolumeMove::kPlace, model::VolumeBackups::kPlace, model::VolumeStandby::kPlace,
+    model::Removal::kPlace,    model::CaRotation::kPlace,    {.prefix = ingress::kOrderedRecords}};
 
 Procedure about_backups(const model::VolumeBackups& all, const std::string& run, bool restores,
                         const std::string& backup) {
@@ -42,6 +41,23 @@ Procedure of_run(const model::VolumeBackups& all) {
   out.error = run.trouble;
   out.scheduled = run.scheduled;
   if (run.restores()) out.locks = {{all.volume}, {all.volume, run.node}};
+  return out;
+}
+
+Procedure of_failover(const model::VolumeStandby& standby) {
+  const auto& failover = *standby.failover;
+  Procedure out{.id = failover.id,
+                .kind = Kind::failover,
+                .ns = standby.ns,
+                .subject = standby.members.at(0).name,
+                .subject_id = standby.members.at(0).id,
+                .title = "failover of " + standby.label() + " from " + failover.from + " to " + failover.to,
+                .stage = std::string(to_word(failover.stage)),
+                .since = failover.changed,
+                .error = failover.error};
+  if (failover.copy_time.at.set()) out.title += " with the copy of " + format_rfc3339(failover.copy_time.at);
+  if (standby.is_fenced())
+    for (const auto& member : standby.members) out.locks.push_back({member.id});
   return out;
 }
 
@@ -117,6 +133,9 @@ std::vector<Procedure> procedures_in(const model::Record& record) {
   if (const auto* backups = contents_of<model::VolumeBackups>(record)) return procedures_in(*backups);
   if (const auto* removal = contents_of<model::Removal>(record)) return {of_removal(*removal)};
   if (const auto* rotation = contents_of<model::CaRotation>(record)) return {of_rotation(*rotation)};
+  if (const auto* standby = contents_of<model::VolumeStandby>(record);
+      standby != nullptr && standby->failover)
+    return {of_failover(*standby)};
   const auto* certificate = contents_of<ingress::Certificate>(record);
   if (certificate != nullptr && certificate->order) return {of_order(*certificate)};
   return {};

@@ -13,9 +13,9 @@
 
 namespace core::procedures {
 
-enum class Kind { move, backup, restore, removal, ca_rotation, certificate };
-constexpr std::array<std::string_view, 6> words(Kind) {
-  return {"move", "backup", "restore", "removal", "ca-rotation", "certificate"};
+enum class Kind { move, backup, restore, removal, ca_rotation, certificate, failover };
+constexpr std::array<std::string_view, 7> words(Kind) {
+  return {"move", "backup", "restore", "removal", "ca-rotation", "certificate", "failover"};
 }
 
 // On a volume, on a node, or with both on the volume's directory on that node.

@@ -55,6 +55,14 @@ constexpr Stage kOrderStages[] = {{"placing", "Placing the job of lego", "orderi
                                   kDone,
                                   kFailed};
 
+constexpr Stage kFailoverStages[] = {
+    {"fencing", "Waiting until the old tasks have lost the servers' lease", "promoting failed", 5min,
+     kCancelable},
+    {"promoting", "Waiting until they have lost the standby's lease", "switching failed", 5min, kCancelable},
+    {"switching", "Switching to the standby's copy", "done failed", 5min},
+    kDone,
+    kFailed};
+
 const Stage& row_of(Kind kind, std::string_view name) {
   const auto stages = stages_of(kind);
   const auto found = std::ranges::find(stages, name, &Stage::name);
@@ -77,6 +85,8 @@ std::span<const Stage> stages_of(Kind kind) {
       return kRotationStages;
     case Kind::certificate:
       return kOrderStages;
+    case Kind::failover:
+      return kFailoverStages;
   }
   UNREACHABLE();
 }

@@ -11,6 +11,7 @@
 #include "core/server/state.h"
 #include "core/server/volume_backups/problems.h"
 #include "core/server/volume_copies/problems.h"
+#include "core/server/volume_standby/problems.h"
 
 namespace core::server {
 namespace {
@@ -73,6 +74,7 @@ void look_at_volumes(State& s) {
   auto [found, next] = volume_backup_problems(*s.view, s.wall);
   if (model::cluster_level(*s.view) >= kLevel5) {
     for (auto& one : copy_problems(*s.view)) found.push_back(std::move(one));
+    for (auto& one : standby_problems(*s.view, s.wall)) found.push_back(std::move(one));
     for (auto& one : stuck_procedures(*s.view, s.wall)) found.push_back(std::move(one));
   }
   s.duties->problems.report(ProblemPart::volumes, std::move(found), std::min(next, kQuietLooksApart), s.now,

@@ -9,6 +9,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/copies.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_move.h"
 
 namespace core::server {
@@ -99,6 +100,10 @@ struct Touch {
       add(Topic::assignment, copies->node.text);
     if (r.kind == model::RecordKind::host_volume)
       add(Topic::assignment, model::volume_or_failed<model::MadeVolume>(r).node.text);
+    if (const auto* standby = model::contents_of<model::VolumeStandby>(r)) {
+      for (const auto* node : {&standby->primary, &standby->node}) add(Topic::assignment, node->text);
+      for (const auto& node : standby->former) add(Topic::assignment, node.text);
+    }
     if (const auto* move = model::contents_of<model::VolumeMove>(r))
       for (const auto* node : {&move->source, &move->target}) add(Topic::assignment, node->text);
   }

@@ -43,6 +43,7 @@
 #include "core/server/volume_backups/schedule.h"
 #include "core/server/volume_copies/adopter.h"
 #include "core/server/volume_copies/failover.h"
+#include "core/server/volume_standby/planner.h"
 
 namespace core::server {
 
@@ -80,6 +81,7 @@ struct Duties {
   Subnets subnets = {};
   Adopter adopter = {};
   VolumeFailover volume_failover = {};
+  StandbyPlanner standbys = {};
   std::optional<Instant> rebalance_at = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};

@@ -22,6 +22,7 @@
 #include "core/model/volume/copies.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 #include "core/model/volume/volume_move.h"
 #include "core/server/autopilot_settings.h"
@@ -103,7 +104,8 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == model::kNetworkRecord) return contents_as<model::ClusterNetwork>(record);
       return contents_by_place<model::CaProgress, model::NetworkPeer, model::Removal, model::PushedImage,
                                model::ImageTag, model::NodeImages, model::NodeCopies, model::GivenUpVolume,
-                               JoinTicket, ClusterMember, health::Ledger, health::Silence>(record);
+                               model::VolumeStandby, JoinTicket, ClusterMember, health::Ledger,
+                               health::Silence>(record);
     case name_address:   // only core/server/names reads it, once
     case acl_bootstrap:  // only its existence and index count
       return {};

@@ -12,6 +12,7 @@
 
 #include "core/model/volume/backups.h"
 #include "core/model/volume/copies.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_move.h"
 
 namespace core::model {
@@ -44,6 +45,7 @@ struct NodeOrders {
       {};                                  // by id: the volumes of that report that other nodes have
   std::vector<std::string> erasing = {};   // NodeCopies::erasing
   std::vector<std::string> unfilled = {};  // ids; see VolumeBackups::unfilled
+  std::vector<StandbyOrder> standbys = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Stamp", &NodeOrders::stamp);
@@ -59,6 +61,7 @@ struct NodeOrders {
     visit("Elsewhere", &NodeOrders::elsewhere);
     visit("Erasing", &NodeOrders::erasing);
     visit("Unfilled", &NodeOrders::unfilled);
+    visit("Standbys", &NodeOrders::standbys);
   }
 
   // Null if it is not listed.
@@ -77,6 +80,6 @@ struct VolumeResult {
   std::int64_t capacity = 0;
 };
 
-using OrderReport = std::variant<VolumeResult, MoveResult, BackupReport, NodeCopies>;
+using OrderReport = std::variant<VolumeResult, MoveResult, BackupReport, NodeCopies, StandbyReport>;
 
 }  // namespace core::model

@@ -269,7 +269,8 @@ struct CommandKinds
             StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
             SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup,
             ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume,
-            ReportCopies, AdoptCopy, UndeleteVolume, EraseTrash, ReportTraffic> {};
+            ReportCopies, AdoptCopy, UndeleteVolume, EraseTrash, ReportTraffic, FailOverVolume,
+            ReportStandby> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -110,6 +110,8 @@ Result<Prepared> prepare(ReportCopies&& command, Setting& s);
 Result<Prepared> prepare(const AdoptCopy& command, Setting& s);
 Result<Prepared> prepare(const UndeleteVolume& command, Setting& s);
 Result<Prepared> prepare(const EraseTrash& command, Setting& s);
+Result<Prepared> prepare(const FailOverVolume& command, Setting& s);
+Result<Prepared> prepare(ReportStandby&& command, Setting& s);
 
 // Whether the variable is locked under this id. Errc::not_found, conflict.
 Status check_holder(const model::StateView& view, const model::VariableKey& variable,

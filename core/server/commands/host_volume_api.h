@@ -57,9 +57,10 @@ struct FetchOrders {
 };
 // Without the backups (core/server/volume_backups/orders.h), the cluster's id and the time.
 model::NodeOrders orders_for(const model::StateView& view, const NodeId& node);
-// Its parts in core/server/volume_moves and core/server/volume_copies.
+// Its parts in core/server/volume_moves, volume_copies and volume_standby.
 void add_move_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
+void add_standby_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 
 // The result of creating or deleting a volume. A report about a change that is no longer the last one
 // succeeds, too, and has no effect.

@@ -8,6 +8,7 @@
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
+#include "core/model/volume/standby_blocks.h"
 #include "core/procedures/locks.h"
 #include "core/sched/feasible/volume_homes.h"
 #include "core/sched/rules/constraint.h"
@@ -48,6 +49,8 @@ std::string unfit(const MadeVolume& volume, const std::vector<sched::Predicate>&
     return "not in node pool " + quoted(volume.node_pool);
   if (!node.attributes.find("plugins.host_volume." + volume.plugin_id + ".version"))
     return "without the plugin " + quoted(volume.plugin_id);
+  if (const auto why = volume.standby ? model::unfit_for_standby(node) : ""; !why.empty())
+    return "with " + why;
   for (const auto& rule : rules)
     if (!rule.holds(node)) return "not meeting " + rule.reason();
   if (has_name || node.host_volumes.contains(volume.name)) return "with a host volume of that name";
@@ -180,6 +183,7 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
     return Error{Errc::rejected, "volume " + stored.id + " has the backup block of job " +
                                      quoted(stored.created_by.text) + ": change it there"};
   next.backup = std::move(wanted.backup);
+  TRY(next.standby, model::changed_standby(stored, wanted.standby, s.view));
   if (!wanted.capabilities.empty()) next.capabilities = std::move(wanted.capabilities);
   set_default_capability(next);
   TRY(model::validate(next, next.plugin_id.empty()));
@@ -187,10 +191,14 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
   next.failure.clear();
   next.before = {to_json(stored)};
   const bool ends_backups = stored.backup && !next.backup && stored.created_by.empty();
+  const bool ends_standby = stored.standby && !next.standby;
   auto prepared = write_volume(std::move(next), record->modify_index);
   if (ends_backups)
     std::get<Write>(prepared).answer.warnings = {"the backups of volume " + quoted(stored.name) +
                                                  " end: the file has no backup block"};
+  if (ends_standby)
+    std::get<Write>(prepared).answer.warnings.push_back("the standby of volume " + quoted(stored.name) +
+                                                        " ends: the file has no standby block");
   return prepared;
 }
 
@@ -258,6 +266,7 @@ model::NodeOrders orders_for(const model::StateView& view, const NodeId& node) {
   });
   add_move_orders(view, node, out);
   add_copy_orders(view, node, out);
+  add_standby_orders(view, node, out);
   out.stamp += model::backup_stamp(view, node);
   return out;
 }

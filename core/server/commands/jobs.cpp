@@ -12,6 +12,7 @@
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/stored_record.h"
 #include "core/model/validation/repeated_text.h"
+#include "core/model/volume/standby_blocks.h"
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
@@ -136,6 +137,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   if (stored) TRY(model::check_update(*stored, job));
   if (stored) job.parent_id = stored->parent_id;  // a child that is registered again stays one
   TRY(settle_place(job, s.view));
+  TRY(model::check_standby_blocks(job, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();
   job.vault_token.clear();
@@ -159,6 +161,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
     answer.warnings.push_back("An affinity has no effect: " + fault);
   for (auto& warning : model::unused_backup_blocks(job, s.view))
     answer.warnings.push_back(std::move(warning));
+  for (auto& warning : model::ended_standbys(job, s.view)) answer.warnings.push_back(std::move(warning));
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
   if (!job.starts_others() && !job.stop) {
     event.evals.push_back(

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/model/volume/copies.h"
+#include "core/model/volume/standby.h"
 
 namespace core::server {
 
@@ -54,6 +55,36 @@ struct EraseTrash {
   static void fields(Visit&& visit) {
     visit("Namespace", &EraseTrash::ns);
     visit("TrashID", &EraseTrash::entry);
+  }
+};
+
+// core/server/volume_standby decides these two.
+struct FailOverVolume {
+  static constexpr const char* kName = "HostVolume.FailOver";
+  std::string ns, volume;
+  std::string id;  // of the failover
+  bool cancel = false;
+  bool force = false;  // also if restored servers may not know all leases
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &FailOverVolume::ns);
+    visit("VolumeID", &FailOverVolume::volume);
+    visit("ID", &FailOverVolume::id);
+    visit("Cancel", &FailOverVolume::cancel);
+    visit("Force", &FailOverVolume::force);
+  }
+};
+
+struct ReportStandby {
+  static constexpr const char* kName = "HostVolume.ReportStandby";
+  NodeId node;
+  std::string secret_id;
+  model::StandbyReport report;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ReportStandby::node);
+    visit("SecretID", &ReportStandby::secret_id);
+    visit("Report", &ReportStandby::report);
   }
 };
 

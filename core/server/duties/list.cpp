@@ -214,6 +214,7 @@ constexpr Duty kDuties[] = {
     Usual<&Duties::procedures>::with(advance_procedures),
     Usual<&Duties::adopter>::duty(),
     Usual<&Duties::volume_failover>::duty(),
+    Usual<&Duties::standbys>::duty(),
     Usual<&Duties::volume_backups>::duty(),
     Usual<&Duties::images>::duty(),
     Usual<&Duties::variable_locks>::with(end_variable_locks),

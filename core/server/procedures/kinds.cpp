@@ -6,6 +6,7 @@
 #include "core/server/removal/removals.h"
 #include "core/server/volume_backups/step.h"
 #include "core/server/volume_moves/advancing.h"
+#include "core/server/volume_standby/failover.h"
 
 namespace core::server {
 
@@ -22,6 +23,8 @@ NextStep next_step(procedures::Kind kind, Turn& turn) {
       return {next_in_rotation(turn.s.view, turn.in_stage), 250ms};
     case procedures::Kind::certificate:
       return next_in_order(turn);
+    case procedures::Kind::failover:
+      return next_in_failover(turn);
   }
   UNREACHABLE();
 }
@@ -40,6 +43,8 @@ Result<Command> cancellation(const procedures::Procedure& procedure) {
         return Command(CancelCaRotation{});
       case procedures::Kind::certificate:
         return Command(ChangeCertificate{CertificateVerb::cancel, procedure.subject});
+      case procedures::Kind::failover:
+        return Command(FailOverVolume{procedure.ns, procedure.subject_id, procedure.id, true});
     }
   return Error{Errc::rejected,
                "the " + procedure.title + " cannot be canceled in the stage " + quoted(procedure.stage)};

@@ -12,6 +12,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_move.h"
 
 namespace core::server {
@@ -68,6 +69,23 @@ void add_use_and_backup(JsonMembers& out, const MadeVolume& volume, const model:
   if (backups != nullptr && backups->saved.at.set()) out.add("NewestBackup", backups->saved);
 }
 
+// A volume without a block has a standby too if a group uses it together with one that has.
+void add_standby_status(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
+  const auto* standby = model::standby_of(view, volume);
+  if (standby == nullptr) return;
+  const bool usable = model::is_usable(view, *standby);
+  JsonMembers status(out.under("StandbyStatus"));
+  status.add("NodeID", standby->node)
+      .add("State", std::string(!usable                   ? "missing"
+                                : standby->status.current ? "current"
+                                                          : "lagging"))
+      .add("Description", model::standby_text(view, *standby))
+      .add("Policy", standby->policy)
+      .add("Volumes", standby->members);
+  if (usable && !standby->status.current) status.add("CopyTime", standby->status.time);
+  if (standby->failover) status.add("LastFailover", *standby->failover);
+}
+
 void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& record,
               const model::StateView& view) {
   out.add("ID", volume.id)
@@ -86,6 +104,7 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
   if (volume.backup) out.add("HasBackups", true);
   add_use_and_backup(out, volume, view);
   add_loss(out, volume, view);
+  add_standby_status(out, volume, view);
   if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 
@@ -188,6 +207,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetHostVolum
     if (!volume.generation.id.empty()) out.add("GenerationID", volume.generation.id);
     if (volume.is_held()) out.add("Hold", volume.hold);
     if (volume.backup) out.add("Backup", *volume.backup);
+    if (volume.standby) out.add("Standby", *volume.standby);
     write_users(out.under("Allocations"), volume, view);
   }
   return host_volume_answer(w.take(), view);

@@ -10,6 +10,7 @@
 #include "core/ingress/jobs.h"
 #include "core/ingress/records.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/standby.h"
 
 namespace core::server {
 namespace {
@@ -25,6 +26,21 @@ std::set<std::string> groups_elsewhere(const model::StateView& view, const model
     if (!nodes.contains(alloc->node_id) && alloc->client_status != model::ClientStatus::unknown)
       out.insert(alloc->task_group);
   return out;
+}
+
+// A standby is only on a node that can run the groups.
+bool fails_over(const model::StateView& view, const model::Job& job, const std::string& name,
+                const std::set<NodeId>& nodes) {
+  const auto* group = job.group(name);
+  bool found = false;
+  view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+    found |= group != nullptr && standby.ns == job.ns && nodes.contains(standby.primary) &&
+             !nodes.contains(standby.node) && standby.policy.failover && standby.obstacle.empty() &&
+             standby.status.current && model::is_usable(view, standby) &&
+             std::ranges::any_of(standby.members,
+                                 [&](const auto& one) { return model::asks_for_volume(*group, one.name); });
+  });
+  return found;
 }
 
 // Of the volumes in a node's configuration, only those count that a job writes to.
@@ -77,7 +93,8 @@ Losses losses_of(const model::StateView& before, const model::StateView& after,
                replaced = groups_elsewhere(after, key, nodes);
     for (const auto& group : groups)
       if (!surviving.contains(group))
-        (replaced.contains(group) ? loss.interrupted : loss.stopped).push_back(group);
+        (replaced.contains(group) || fails_over(before, *job, group, nodes) ? loss.interrupted : loss.stopped)
+            .push_back(group);
     if (book.claims.contains(key)) loss.urls = ingress::urls_of(*job, book.settings.ports());
     if (!loss.interrupted.empty() || !loss.stopped.empty()) out.jobs.push_back(std::move(loss));
   }

@@ -12,6 +12,7 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/orders.h"
+#include "core/model/volume/standby.h"
 #include "core/server/volume_copies/survey.h"
 #include "core/server/volume_moves/planning.h"
 
@@ -103,6 +104,21 @@ void add_rival_copies(const model::StateView& view, const NodeId& node, std::vec
                            " may be on this machine, in " + volume.host_path + "; see `nomad why`"});
 }
 
+void add_standbys(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
+  view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+    if (standby.node != node || !standby.has_copy()) return;
+    const auto primary = view.node(standby.primary);
+    const auto& first = standby.members.at(0);
+    const auto text = "this machine has the standby of " + standby.label();
+    if (primary && !primary->away() && !standby.is_fenced())
+      return out.push_back(
+          {StrandedKind::copy, standby.ns, first.name, text + "; a new one is made if another node fits"});
+    out.push_back({StrandedKind::host_volume, standby.ns, first.name,
+                   text + ", which may be the last copy; `" +
+                       model::volume_command("failover", standby.ns, first.id) + "` makes it the volume"});
+  });
+}
+
 // These need no force: the volumes themselves are elsewhere, or are named on their own.
 void add_earlier_data(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
   view.each<model::VolumeBackups>([&](const model::VolumeBackups& all) {
@@ -181,6 +197,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
   }
   add_host_volumes(view, *node, std::move(writers), moving, out);
   add_rival_copies(view, id, out);
+  add_standbys(view, id, out);
   add_earlier_data(view, id, out);
   std::ranges::stable_sort(out, {}, &Stranded::kind);
   return out;

@@ -168,6 +168,10 @@ template <>
 inline constexpr std::uint16_t kMethodOf<UndeleteVolume> = 212;
 template <>
 inline constexpr std::uint16_t kMethodOf<EraseTrash> = 213;
+template <>
+inline constexpr std::uint16_t kMethodOf<FailOverVolume> = 230;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportStandby> = 231;
 // Tickets, members and alerts.
 template <>
 inline constexpr std::uint16_t kMethodOf<IssueTicket> = 100;

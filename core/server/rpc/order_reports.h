@@ -16,5 +16,6 @@ inline ReportHostVolume request_for(const model::VolumeResult& made) {
 inline ReportVolumeMove request_for(const model::MoveResult& result) { return {{}, {}, result}; }
 inline ReportVolumeBackup request_for(const model::BackupReport& report) { return {{}, {}, report}; }
 inline ReportCopies request_for(const model::NodeCopies& copies) { return {{}, {}, copies}; }
+inline ReportStandby request_for(const model::StandbyReport& report) { return {{}, {}, report}; }
 
 }  // namespace core::server

@@ -36,6 +36,7 @@ constexpr RpcRequest kRpcRequests[] = {
     rpc_request<FetchOrders>(Caller::node),
     rpc_request<ReportVolumeMove>(Caller::node),
     rpc_request<ReportCopies>(Caller::node),
+    rpc_request<ReportStandby>(Caller::node),
     rpc_request<ReportHostVolume>(Caller::node),
     rpc_request<TakeTurn>(Caller::node),
     rpc_request<ReportOrder>(Caller::node),

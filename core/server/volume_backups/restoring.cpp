@@ -7,6 +7,7 @@
 #include "core/model/network/cluster_network.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 #include "core/procedures/locks.h"
 #include "core/sched/rank/select.h"
@@ -183,6 +184,20 @@ bool has_lost_copy(const model::MadeVolume& volume, const model::StateView& view
          std::min(model::cluster_level(view), model::node_level(*node)) >= kLevel5;
 }
 
+// After the loss of a node or its disk, the newest backup is not the newest data.
+Status check_no_newer_standby(const model::MadeVolume& volume, const model::VolumeBackups& all,
+                              const model::StateView& view) {
+  const auto node = view.node(volume.node);
+  const auto* standby =
+      !node || node->away() || has_lost_copy(volume, view) ? model::usable_standby(view, volume) : nullptr;
+  if (standby == nullptr || all.torn || all.incomplete ||
+      (!standby->status.current && standby->status.time.at < all.saved.at))
+    return ok_status();
+  return restore_refused("the standby of volume " + quoted(volume.name) +
+                         " has newer data than its backups: run `" +
+                         model::volume_command("failover", volume.ns, volume.id) + "`, or name a backup");
+}
+
 Status begin_fetching(Result<VolumeBackup> chosen, BackupStep& step, const Setting& s) {
   TRY(auto backup, std::move(chosen));
   auto& run = step.run();
@@ -223,6 +238,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   if (all.locked)
     return restore_refused("another cluster has made the backups of volume " + quoted(all.name) +
                            ": give its recovery key to `nomad volume restore`");
+  if (command.backup.empty()) TRY(check_no_newer_standby(volume, all, s.view));
   VolumeHomes homes(s.view, volume);
   TRY(const auto node, restore_target(command.node, volume, homes, s.view));
   step.begin(command.run, BackupStage::listing, node, false);

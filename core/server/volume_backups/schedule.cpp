@@ -36,6 +36,7 @@ model::MadeVolume following_its_job(model::MadeVolume volume, const model::State
   if (creation == nullptr) return volume;
   volume.created_by = job->id;
   if (!volume.backup || !volume.backup->by_operator) volume.backup = creation->backup;
+  volume.standby = creation->standby;
   return volume;
 }
 
@@ -110,8 +111,9 @@ BackupSchedule::Next BackupSchedule::look_at(const std::string& name, Setting& s
   if (backups == nullptr || !backups->run) running_.erase(name);
   if (const auto* volume = volume_record ? model::contents_of<model::MadeVolume>(*volume_record) : nullptr;
       volume != nullptr && volume->state == MadeVolumeState::ready)
-    if (auto wanted = following_its_job(*volume, s.view);
-        wanted.backup != volume->backup || wanted.created_by != volume->created_by) {
+    if (auto wanted = following_its_job(*volume, s.view); wanted.backup != volume->backup ||
+                                                          wanted.standby != volume->standby ||
+                                                          wanted.created_by != volume->created_by) {
       if (backups != nullptr) plain.backups = *backups;
       if (backups != nullptr && !wanted.backup && model::cluster_level(s.view) >= kLevel5)
         plain.backups->ended = true;

@@ -37,16 +37,17 @@ model::VolumeBackupsChanged changing_volume(model::MadeVolume volume, const mode
 
 Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId& node_id,
                                              const model::MadeVolume& data, model::VolumeOrigin origin,
-                                             Setting& s) {
+                                             Setting& s, const std::string& procedure) {
   ASSERT(model::cluster_level(s.view) >= kLevel5);
   const auto* before = survey.volume;
   const auto node = s.view.node(node_id);
   if (!node) return Error{Errc::rejected, "node " + node_id.text + " is no longer in the cluster"};
   auto volume = before != nullptr ? *before : data;
-  TRY(procedures::check_unlocked(s.view, {{volume.id}, {volume.id, node_id}}));
+  TRY(procedures::check_unlocked(s.view, {{volume.id}, {volume.id, node_id}}, procedure));
   TRY(check_name_is_free_on(*node, volume, s.view));
   const bool same_data = before != nullptr && before->node == node_id && origin.trash.empty();
   volume.generation = adopted_generation(survey, data, s);
+  if (!procedure.empty()) volume.generation.id = procedure;
   volume.origin = std::move(origin);
   volume.node = node_id;
   volume.node_pool = node->node_pool;

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "core/model/volume/standby.h"
 #include "core/server/volume_copies/failover.h"
 #include "core/server/volume_copies/survey.h"
 
@@ -91,7 +92,9 @@ health::Problem problem_of_copies(const Survey& survey, const model::StateView& 
   return found(health::CauseKind::volume_missing, "its node cannot offer it",
                "on " + node + ": " + survey.own->fault,
                "Bring back its disk or the machine that has it, " +
-                   (volume.backup ? "or run `" + command("restore") + "`, " : "") +
+                   (model::usable_standby(view, volume) != nullptr ? "or run `" + command("failover") + "`, "
+                    : volume.backup                                ? "or run `" + command("restore") + "`, "
+                                                                   : "") +
                    (survey.own->has_writes() ? "or accept the data as it is: " + command("adopt") + " " + node
                                              : "or look for it in the trash: nomad volume trash"));
 }

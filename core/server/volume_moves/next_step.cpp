@@ -69,7 +69,10 @@ std::string why_to_undo(const model::VolumeMove& move, Turn& turn) {
     return "node " + target->name + " is no longer eligible";
   if (!source->away() && !target->away()) return {};
   const bool holds_jobs_up = target->away() && move.stage != model::MoveStage::copying;
-  if (!holds_jobs_up && turn.lasts("away") < kMoveAwayPatience) return {};
+  const bool holds_failover_up = source->away() && std::ranges::any_of(move.volumes, [](const auto& one) {
+                                   return one.standby.has_value();
+                                 });
+  if (!holds_jobs_up && !holds_failover_up && turn.lasts("away") < kMoveAwayPatience) return {};
   return "node " + (target->away() ? target : source)->name + " is down";
 }
 

@@ -10,6 +10,7 @@
 #include "core/model/settings/epochs.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/instance_volumes.h"
+#include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 #include "core/procedures/locks.h"
 #include "core/sched/rank/select.h"
@@ -70,13 +71,15 @@ class MovePlanner {
 
   const std::map<std::string, MadeVolume>& volumes() const { return here_; }
 
-  Load load_of(const MadeVolume& first) const {
+  Load load_of(const MadeVolume& first) const { return load_of(std::vector{first}); }
+
+  Load load_of(std::vector<MadeVolume> first) const {
     Load load;
     auto& move = load.move;
-    move.ns = first.ns;
+    move.ns = first.at(0).ns;
     move.source = source_->id;
     move.source_name = source_->name;
-    move.volumes = {first};
+    move.volumes = std::move(first);
     std::set<std::size_t> seen;
     for (std::size_t next = 0; next < move.volumes.size(); ++next) {
       const auto [begin, end] = users_of_.equal_range(move.volumes[next].name);
@@ -121,22 +124,25 @@ class MovePlanner {
     return std::move(load.move);
   }
 
-  // Of the nodes that fit, the one with the fewest volumes, and then with the most free disk.
+  // Of the nodes that fit, the standby; else the one with the fewest volumes, and then with the most free
+  // disk.
   Result<model::NodePtr> choose(const Load& load, const NodeId& wanted) {
-    std::vector<std::tuple<std::size_t, std::int64_t, sched::HostIndex>> order;
+    const auto* standby = model::standby_of(view_, load.move.volumes.at(0));
+    std::vector<std::tuple<bool, std::size_t, std::int64_t, sched::HostIndex>> order;
     for (sched::HostIndex host = 0; host < fleet_.hosts().size(); ++host) {
       const auto& node = *fleet_.hosts()[host].node;
       if (wanted.empty() ? node.id == source_->id : node.id != wanted) continue;
       const auto free =
           parse_integer<std::int64_t>(node.attributes.find("unique.storage.bytesfree").value_or(""));
-      order.emplace_back(names_[node.id].size(), -std::max<std::int64_t>(free.value_or(0), 0), host);
+      order.emplace_back(standby == nullptr || standby->node != node.id, names_[node.id].size(),
+                         -std::max<std::int64_t>(free.value_or(0), 0), host);
     }
     if (order.empty())
       return unmovable(wanted.empty() ? "there is no other node" : "there is no node " + wanted.text);
     std::ranges::sort(order);
     auto guests = guests_of(load);
     std::map<std::string, std::size_t> reasons;
-    for (const auto& [volumes, free, host] : order) {
+    for (const auto& [other, volumes, free, host] : order) {
       const auto node = fleet_.hosts()[host].node;
       auto why = misfit_of_volumes(load.move, *node, wanted.empty());
       if (why.empty()) why = misfit_of_groups(load.move, guests, host);
@@ -226,6 +232,8 @@ class MovePlanner {
       const auto plugin = model::volume_on_target(move, volume).plugin_id;
       if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
         return "it lacks the plugin " + quoted(plugin);
+      if (const auto why = volume.standby ? model::unfit_for_standby(node) : ""; !why.empty())
+        return "it has " + why;
       if (leftovers_.contains({node.id, volume.id}))
         return "it has yet to delete an earlier copy of " + quoted(volume.name);
       if (node.host_volumes.contains(volume.name) || names_[node.id].contains(volume.name))
@@ -401,6 +409,25 @@ std::vector<std::vector<MadeVolume>> replaceable_volumes(
         planner.choose(load, {}).ok())
       out.push_back(load.move.volumes);
   }
+  return out;
+}
+
+StandbyPlan plan_standby(const model::StateView& view, std::vector<MadeVolume> volumes, const NodeId& present,
+                         Rng& rng) {
+  const auto source = view.node(volumes.at(0).node);
+  MovePlanner planner(view, source, rng);
+  const auto load = planner.load_of(std::move(volumes));
+  StandbyPlan out{.volumes = load.move.volumes, .obstacle = load.refusal};
+  for (const auto& volume : out.volumes)
+    if (out.obstacle.empty()) out.obstacle = model::unfit_for_standby(volume);
+  if (const auto why = model::unfit_for_standby(*source); !why.empty())
+    out.obstacle = "node " + source->name + " has " + why;
+  out.possible = out.obstacle.empty();
+  if (!out.possible) return out;
+  auto chosen = planner.choose(load, present);
+  if (!chosen.ok()) out.obstacle = chosen.error().detail;
+  if (!chosen.ok() && !present.empty()) chosen = planner.choose(load, {});
+  if (chosen.ok()) out.node = (*chosen)->id;
   return out;
 }
 

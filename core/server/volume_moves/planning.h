@@ -31,6 +31,16 @@ std::vector<std::vector<model::MadeVolume>> replaceable_volumes(
     const model::StateView& view, const NodeId& node,
     const std::function<bool(const model::MadeVolume&)>& dispensable, Rng& rng);
 
+struct StandbyPlan {
+  std::vector<model::MadeVolume> volumes;  // with all that a group uses together with them
+  bool possible = false;                   // these volumes can have a standby at all
+  NodeId node = {};                        // that could take them; may be empty
+  std::string obstacle = {};               // why the present standby could not, or why there is none
+};
+// A standby is where the volumes could move. REQUIRES: they are on one node, which exists.
+StandbyPlan plan_standby(const model::StateView& view, std::vector<model::MadeVolume> volumes,
+                         const NodeId& present, Rng& rng);
+
 // Whether a move that has begun is still right: jobs and nodes may have changed while it copied.
 Status check_move_fits(const model::StateView& view, const model::VolumeMove& move, Rng& rng);
 

@@ -46,6 +46,8 @@ core::Status add_procedures_view(Connection& db) {
        R"(iif(instr(part, '"Chooses":true') OR )" + stage +
            " NOT IN ('listing', 'saving', 'keeping', 'tidying'), 'restore', 'backup')",
        "coalesce(" + stage + ", 'listing')", "Changed"},
+      {"kind = 'cluster' AND name GLOB 'volume-standby/*'", R"("LastFailover":{)",
+       string_member("part", "ID"), "'failover'", "coalesce(" + stage + ", 'fencing')", "Changed"},
       {"kind = 'cluster' AND name GLOB 'removal/*'", "{", "substr(name, 9)", "'removal'",
        "coalesce(" + stage + ", 'draining')", "Changed"},
       {"kind = 'cluster' AND name = 'ca-rotation'", "{", "name", "'ca-rotation'",
