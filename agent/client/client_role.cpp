@@ -309,6 +309,7 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::csi_plugin] = csi_->step();
   backups_ = std::make_shared<BackupRole>(made_volumes_->tools(), backup_options(config), logger);
   options.steps[StartStep::closed_ports] = made_volumes_->step();
+  options.steps[StartStep::standby] = made_volumes_->standby_step();
   options.steps[StartStep::backups] = backups_->step();
   options.steps[StartStep::seeds] = seed_volumes(loop_);
   options.read_job = job_reader(*gateway_, options.node);

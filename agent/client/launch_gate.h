@@ -19,6 +19,9 @@ class LaunchGate {
   std::unique_ptr<SetupStep> await(const core::client::TaskId& task, std::function<void()> go);
   // Call after the steps of the client.
   void look();
+  bool holds(const core::client::TaskId& task) const {
+    return waiting_.contains(task) && !waiting_.at(task).expired();
+  }
 
  private:
   std::function<bool(const core::client::TaskId&)> may_launch_;

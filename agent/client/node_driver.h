@@ -121,6 +121,8 @@ class NodeDriver final : public LocalNode {
     const auto found = tasks_.find(task);
     return found == tasks_.end() ? std::string() : found->second->control_group();
   }
+  // From the beginning of its start until its process has ended.
+  bool has_task(const core::client::TaskId& task) const { return tasks_.contains(task); }
   // Stops and removes all allocations, then calls `done`.
   void destroy_all(std::function<void()> done);
 

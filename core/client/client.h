@@ -111,6 +111,9 @@ class Client {
   void stop_plugins(Now now, Output& out);
 
   // lease/client_leases.cpp
+  void on(const VolumeLeases& in, Now now, Output& out);
+  std::optional<VolumeLeases::Term> volume_term(const AllocRunner& runner) const;
+  std::optional<Lease> disconnect_lease(const TaskId& id) const;
   void catch_up(Now now, Output& out);
   void confirm_after_pause();
   void renew_leases(Output& out);
@@ -150,6 +153,7 @@ class Client {
   std::optional<std::set<AllocId>> kept_;  // Assigned::kept; unset until the first list
   std::set<AllocId> leased_;               // those whose tasks have leases
   std::set<AllocId> refetching_;           // not confirmed since the agent was paused
+  VolumeLeases volume_leases_;
   std::size_t removing_ = 0;
   bool begun_ = false;
   bool measuring_ = false;

@@ -214,6 +214,16 @@ struct MountsChanged {
 struct CopiesReported {
   std::optional<Index> epoch;
 };
+// All host volumes whose tasks need a lease, because a standby may take over (standby/primary.h).
+struct VolumeLeases {
+  struct Term {
+    std::optional<Instant> ends =
+        {};             // as Lease::ends. Unset: the tasks keep what they have, and none starts
+    bool over = false;  // the volume has left the node
+    friend bool operator==(const Term&, const Term&) = default;
+  };
+  std::map<std::pair<std::string, std::string>, Term> volumes;  // by namespace and name
+};
 // The time that next_deadline() gave has come. Also the first input of all.
 struct Woke {};
 
@@ -245,7 +255,7 @@ using Input =
                  TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
                  TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, NetworkReported, TemplateChanged,
                  PrefetchEnded, DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked,
-                 LeaveAsked, MountsChanged, CopiesReported, MachineRemoved, ConditionChanged>;
+                 LeaveAsked, MountsChanged, CopiesReported, VolumeLeases, MachineRemoved, ConditionChanged>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 

@@ -134,7 +134,10 @@ void BackupRole::start(core::CallId call, const backups::Request& request) {
     if (const auto started = start(call, *work, reply); !started.ok()) reply(started.error());
   } else if (const auto* sweep = std::get_if<backups::Sweep>(&request)) {
     disk_.submit(
-        [volumes = options_.volumes.volumes, runs = sweep->runs] { return sweep_workplaces(volumes, runs); },
+        [volumes = options_.volumes.volumes, runs = sweep->runs, disk = tools_.disk]() -> core::Status {
+          TRY(sweep_workplaces(volumes, runs));
+          return disk->pool().thaw_others(runs);
+        },
         [log = log_](const core::Status& swept) {
           if (!swept.ok())
             LOG(log, warn, "cannot remove what a restore has fetched", {"error", swept.error()});

@@ -94,7 +94,11 @@ core::Status BackupRole::probe(const Work& work, const Reply& reply) {
 
 // The snapshot has the volume's directory itself, with its owner and mode, also if it is empty.
 core::Status BackupRole::save_files(core::CallId call, const Work& work, const Reply& reply) {
-  TRY(const auto directory, paths::exact_path(place_of(work), paths::Links::follow));
+  TRY(const auto directory,
+      paths::exact_path(work.of_snapshot
+                            ? tools_.disk->pool().frozen(work.order->run.id, work.order->volume.id)
+                            : place_of(work),
+                        paths::Links::follow));
   const auto [above, name] = paths::split_last(directory);
   TRY(auto command, restic_command(work, {.source = name}));
   command.directory = above;
@@ -102,7 +106,8 @@ core::Status BackupRole::save_files(core::CallId call, const Work& work, const R
   allow_repository(command, *work.order, options_.state);
   // After a pause, the last pass replaces what a task has made the first one read.
   const auto& policy = work.order->policy();
-  if (policy.quiesce == core::model::Quiesce::none && !policy.by_operator) command.rules.emplace_back("!");
+  if (policy.quiesce == core::model::Quiesce::none && !policy.by_operator && !work.of_snapshot)
+    command.rules.emplace_back("!");
   return run_restic(call, work, command, reply);
 }
 
@@ -211,6 +216,10 @@ core::Status BackupRole::start(core::CallId call, const Work& work, const Reply&
     case Step::find_users:
       reply(BackupResponse(users_of(order->volume)));
       return core::ok_status();
+    case Step::snapshot:
+      return on_worker(disk_, reply, [disk = tools_.disk, order] {
+        return disk->pool().freeze(order->run.id, order->volume.id);
+      });
     case Step::sync:
       return on_worker(waits_, reply, [place = place_of(work)] { return sync_volume(place); });
     case Step::touch:

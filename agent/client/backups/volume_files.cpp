@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "agent/client/host_volumes/copy/attributes.h"
+#include "agent/client/host_volumes/pool/links.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/client/backups/restic.h"
@@ -111,7 +112,7 @@ core::Status touch_recent_files(const paths::Place& volume, core::WallTime since
 }
 
 bool RestoreFiles::is_in_volume() const {
-  if (is_dump() || order_->run.elsewhere()) return false;
+  if (is_dump() || order_->run.elsewhere() || pool::target_of(volumes_, order_->volume.id)) return false;
   const auto volumes = paths::open_root(volumes_), volume = paths::find(volume_, paths::Links::follow);
   return !volumes.ok() || (volume.ok() && !paths::on_same_mount(volumes->number(), volume->number()));
 }
@@ -175,7 +176,8 @@ bool RestoreFiles::replaces_directory() const {
   const auto work = workplace(false);
   const bool begun = work.ok() && (has_entry(work->number(), "leaving") || has_entry(work->number(), "old"));
   const bool is_link = paths::find(volume_, paths::Links::follow).ok() &&
-                       !paths::find_directory({volumes_, order_->volume.id}).ok();
+                       !paths::find_directory({volumes_, order_->volume.id}).ok() &&
+                       !pool::target_of(volumes_, order_->volume.id);
   return is_dump() ||
          (!begun && (order_->run.elsewhere() || (order_->volume.is_mkdir() && !is_link && !is_in_volume())));
 }

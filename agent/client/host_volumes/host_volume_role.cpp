@@ -2,6 +2,7 @@
 #include "agent/client/host_volumes/host_volume_role.h"
 
 #include "agent/client/alloc_dir/volumes.h"
+#include "agent/client/host_volumes/pool/mount.h"
 #include "core/client/volumes/users.h"
 #include "core/model/network/cluster_network.h"
 
@@ -17,7 +18,10 @@ void HostVolumeRole::prepare(core::model::Node& node) {
   auto attributes = node.attributes.to_map();
   for (const auto& [plugin, version] : tools_.disk->plugins().versions(log_))
     attributes["plugins.host_volume." + plugin + ".version"] = version;
+  const auto pools = pool::check_support(tools_.disk->pool().volumes());
+  attributes[core::model::kStandbyAttribute] = pools.ok() ? "true" : pools.error().detail;
   node.attributes = core::model::StringMap(attributes);
+  tools_.disk->mount_pool();
   auto offers = core::client::volumes::first_offers(*tools_.disk, log_);
   for (const auto& [id, volume] : offers)
     if (node.host_volumes.contains(volume.name))
@@ -33,7 +37,10 @@ void HostVolumeRole::prepare(core::model::Node& node) {
 void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
   node_ = &node;
   outlets_ = std::move(outlets);
-  moves_.emplace(tools_, node, log_);
+  primary_.emplace(tools_, node, log_);
+  replicas_.emplace(
+      tools_, node, [this] { keeper_->tell(Keeper::Imported{}); }, log_);
+  moves_.emplace(tools_, node, *replicas_, log_);
   watch_.emplace(tools_.loop, tools_.disk, node);
   node.copy_source()->find_volume = [this](const std::string& id,
                                            bool last) -> core::Result<copy::CopySource::Offer> {
@@ -116,6 +123,13 @@ MakeStep HostVolumeRole::step() {
   };
 }
 
+MakeStep HostVolumeRole::standby_step() {
+  return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
+    return primary_ ? primary_->gate().await(spec.id, [done = outlets.done] { done(std::nullopt); })
+                    : nullptr;
+  };
+}
+
 void HostVolumeRole::carry_out(Keeper::Output& out) {
   if (out.offers) watch_->follow(*out.offers, keeper_->machine().epoch());
   if (out.offers)
@@ -128,16 +142,10 @@ void HostVolumeRole::carry_out(Keeper::Output& out) {
   if (!out.orders) return;
   awaiting_dumps_ = core::client::volumes::awaiting_dumps(*out.orders);
   close_users();
+  primary_->follow(out.orders);
+  replicas_->follow(out.orders);
   moves_->follow(out.orders->moves);
   outlets_.backups(*out.orders);
-}
-
-template <class Answer, class Request>
-void HostVolumeRole::fetch(core::CallId call) {
-  const net::uv::Done<Answer> done = keeper_->reply_to<Keeper::Replied>(call);
-  tools_.link.ask(Request{}, VolumeTools::kAnswerTime, [done](const core::Result<core::Bytes>& body) {
-    done(body.ok() ? core::from_json<Answer>(*body, {.bytes = body->size()}) : body.error());
-  });
 }
 
 void HostVolumeRole::start(core::CallId call, const Keeper::Request& request) {
@@ -145,6 +153,7 @@ void HostVolumeRole::start(core::CallId call, const Keeper::Request& request) {
     tools_.worker.submit(
         [disk = tools_.disk, pass = *pass, in_use = core::client::volumes::names_in_use(node_->runners()),
          transfers = transfers_, now = tools_.loop.wall()] {
+          disk->mount_pool();
           transfers->tidy(now);
           return reconcile(*disk, pass, in_use, now);
         },
@@ -152,9 +161,11 @@ void HostVolumeRole::start(core::CallId call, const Keeper::Request& request) {
   else if (const auto* report = std::get_if<core::model::OrderReport>(&request))
     tools_.report(*report, keeper_->reply_to<Keeper::Replied>(call));
   else if (std::holds_alternative<Keeper::Fetch>(request))
-    fetch<core::model::NodeOrders, core::server::FetchOrders>(call);
+    tools_.fetch<core::model::NodeOrders>(core::server::FetchOrders{},
+                                          keeper_->reply_to<Keeper::Replied>(call));
   else
-    fetch<std::vector<core::model::BackupOrder>, core::server::FetchBackupOrders>(call);
+    tools_.fetch<std::vector<core::model::BackupOrder>>(core::server::FetchBackupOrders{},
+                                                        keeper_->reply_to<Keeper::Replied>(call));
 }
 
 }  // namespace agent::client

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out what core::client::volumes::Keeper decides, and passes the orders on to moves and backups.
+// Carries out what core::client::volumes::Keeper decides, and passes the orders on to moves, standbys and
+// backups.
 #pragma once
 
 #include <functional>
@@ -8,6 +9,7 @@
 #include <string>
 
 #include "agent/client/host_volumes/move_role.h"
+#include "agent/client/host_volumes/primary_role.h"
 #include "agent/client/host_volumes/transfer/node_end.h"
 #include "agent/client/host_volumes/watch_role.h"
 #include "agent/client/networks/firewall.h"
@@ -34,6 +36,7 @@ class HostVolumeRole {
   void serve(NodeDriver& node, Outlets outlets);
   // StartStep::closed_ports. It also tells the watch for writes of each start.
   MakeStep step();
+  MakeStep standby_step();
   VolumeTools& tools() { return tools_; }
 
  private:
@@ -41,8 +44,6 @@ class HostVolumeRole {
 
   void carry_out(Keeper::Output& out);
   void start(core::CallId call, const Keeper::Request& request);
-  template <class Answer, class Request>
-  void fetch(core::CallId call);
   void serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body, net::uv::Done<core::Bytes> done);
   void close_users();
   std::optional<fw::Endpoint> ports_to_close(const core::model::Allocation& alloc) const;
@@ -55,6 +56,8 @@ class HostVolumeRole {
   core::client::volumes::Names awaiting_dumps_;
   std::set<std::string> closed_;
   std::optional<net::uv::StepDriver<Keeper>> keeper_;
+  std::optional<PrimaryRole> primary_;
+  std::optional<ReplicaRole> replicas_;
   std::optional<MoveRole> moves_;
   std::optional<WatchRole> watch_;
 };

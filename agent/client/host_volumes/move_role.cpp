@@ -3,9 +3,10 @@
 
 namespace agent::client {
 
-MoveRole::MoveRole(VolumeTools& tools, NodeDriver& node, const core::Logger& logger)
+MoveRole::MoveRole(VolumeTools& tools, NodeDriver& node, ReplicaRole& replicas, const core::Logger& logger)
     : tools_(tools),
       node_(node),
+      replicas_(replicas),
       mover_(
           tools.loop, [this](Mover::Output& out) { carry_out(out); }, node.node().id, logger) {}
 
@@ -36,6 +37,10 @@ void MoveRole::carry_out(core::CallId call, const Mover::Prepare& prepare) {
 void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
   const net::uv::Done<Mover::Sent> done = mover_.reply_to<Mover::Replied>(call);
   const auto& order = pass.order;
+  const auto pulled = [done](const core::Status& status) {
+    status.ok() ? done(Mover::Sent{}) : done(status.error());
+  };
+  if (replicas_.pass(call, order.move, pulled)) return;
   auto peer = copy::peer_at(order.move.source, order.address, order.token, node_.other_agents());
   if (!peer.ok()) return done(peer.error());
   const auto id = copy::copy_id(order.move.id, pass.volume.id);

@@ -11,6 +11,7 @@
 
 #include "agent/client/host_volumes/copy/copy_source.h"
 #include "agent/client/host_volumes/copy/tree_copy.h"
+#include "agent/client/host_volumes/replica_role.h"
 #include "agent/client/host_volumes/volume_tools.h"
 #include "agent/client/node_driver.h"
 #include "core/client/volumes/volume_mover.h"
@@ -20,8 +21,8 @@ namespace agent::client {
 
 class MoveRole {
  public:
-  // Both must outlive the role.
-  MoveRole(VolumeTools& tools, NodeDriver& node, const core::Logger& logger);
+  // All three must outlive the role.
+  MoveRole(VolumeTools& tools, NodeDriver& node, ReplicaRole& replicas, const core::Logger& logger);
 
   void follow(const std::vector<core::model::MoveOrder>& orders);
 
@@ -37,6 +38,7 @@ class MoveRole {
 
   VolumeTools& tools_;
   NodeDriver& node_;
+  ReplicaRole& replicas_;
   std::set<std::string> copies_;  // ids of those that may be under way
   std::map<std::string, std::shared_ptr<copy::TreeReceiver>> receivers_;  // by id
   std::map<core::CallId, std::shared_ptr<copy::TreeCopy>> passes_;

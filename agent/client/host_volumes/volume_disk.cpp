@@ -7,6 +7,7 @@
 
 #include <filesystem>
 
+#include "agent/client/host_volumes/pool/mount.h"
 #include "agent/client/posix.h"
 #include "core/model/volume/backups.h"
 
@@ -135,6 +136,23 @@ core::Status VolumeDisk::put_baseline(const std::string& id, const std::string& 
   return posix::replace_file(hidden_ + "/baselines", id, text, true);
 }
 
+core::Result<std::string> VolumeDisk::standby_file(const std::string& name) const {
+  auto text = posix::read_file(hidden_ + "/standby/" + name);
+  if (!text.ok() && text.error().code == core::Errc::not_found) return std::string("[]");
+  return text;
+}
+
+core::Status VolumeDisk::put_standby_file(const std::string& name, const std::string& text) const {
+  TRY(make_folder("/standby"));
+  return posix::replace_file(hidden_ + "/standby", name, text, true);
+}
+
+void VolumeDisk::mount_pool() const {
+  if (!pool::has_pool(volumes_)) return;
+  if (const auto pool = pool::open_pool(volumes_, false); !pool.ok())
+    LOG(log_, error, "the volumes in the Btrfs pool are not available", {"error", pool.error()});
+}
+
 // A file that cannot be read is left out: the servers know the volume too.
 std::vector<VolumeDisk::KnownVolume> VolumeDisk::known() {
   std::vector<KnownVolume> out;
@@ -175,6 +193,13 @@ void VolumeDisk::forget(const MadeVolume& volume) {
 core::Result<core::client::volumes::Directory> VolumeDisk::look(const MadeVolume& volume) {
   TRY(check_volume_id(volume.id));
   core::client::volumes::Directory out{volume.is_mkdir() ? volumes_ + "/" + volume.id : volume.host_path};
+  // Its data is not known to be gone, so the link can go to the trash.
+  if (pool::target_of(volumes_, volume.id) && !paths::open_root(out.path).ok())
+    return core::client::volumes::Directory{
+        .path = out.path,
+        .exists = true,
+        .empty = false,
+        .fault = "is in the Btrfs pool, which cannot be mounted or has lost it; see the agent's log"};
   std::error_code error;
   std::filesystem::directory_iterator at(out.path, error);
   if (error == std::errc::no_such_file_or_directory) return out;

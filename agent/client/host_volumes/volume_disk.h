@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "agent/client/host_volumes/pool/pool.h"
 #include "agent/client/host_volumes/volume_plugins.h"
 #include "core/client/volumes/disk.h"
 
@@ -20,6 +21,11 @@ class VolumeDisk : public core::client::volumes::Disk {
 
   const VolumePlugins& plugins() const { return plugins_; }
   bool has_files() const;
+  pool::BtrfsPool& pool() { return pool_; }
+  void mount_pool() const;  // if there is one
+  // Files of the step functions of core/client/standby. One that is missing is read as an empty list.
+  core::Result<std::string> standby_file(const std::string& name) const;
+  core::Status put_standby_file(const std::string& name, const std::string& text) const;
 
   core::Result<std::optional<Mark>> mark(const std::string& id) override;
   core::Result<std::vector<Mark>> marks() override;
@@ -46,6 +52,9 @@ class VolumeDisk : public core::client::volumes::Disk {
   core::Status erase_entry(const std::string& entry) override;
   core::Status erase_volume(const MadeVolume& volume) override;
 
+  core::Result<std::string> list_in_trash(core::model::TrashEntry entry, const std::string& like) const;
+  // A directory, or a link into the pool with its directory.
+  core::Status erase_data(const std::string& folder, const std::string& name) const;
   core::Status make_folder(const std::string& name) const;
   // The names of its JSON files, without their ending. None if the folder does not exist.
   core::Result<std::vector<std::string>> records_in(const std::string& name) const;
@@ -55,6 +64,7 @@ class VolumeDisk : public core::client::volumes::Disk {
   VolumePlugins plugins_;
   std::string volumes_, state_, hidden_;
   core::Logger log_;
+  pool::BtrfsPool pool_{volumes_, std::bind_front(&VolumeDisk::list_in_trash, this)};
 };
 
 }  // namespace agent::client

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <optional>
 
+#include "agent/client/host_volumes/pool/links.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
@@ -205,7 +206,8 @@ core::Status VolumePlugins::check_directory(const std::string& path) const {
   const auto wrong = core::invalid(path + " cannot be a volume: the agent has its own files there");
   if (const auto volumes = real_folder(places_.volumes); volumes.ok()) {
     if (volumes->starts_with(folder)) return wrong;  // it would show all other volumes
-    if (folder.starts_with(*volumes + kHiddenVolumeFolder + "/")) return wrong;
+    for (const char* own : {kHiddenVolumeFolder, pool::kPoolFolder})
+      if (folder.starts_with(*volumes + own + "/")) return wrong;
     if (folder.starts_with(*volumes)) return core::ok_status();
   }
   for (const auto& reserved : places_.reserved) {

@@ -30,6 +30,26 @@ struct VolumeTools {
                   std::move(done));
   }
 
+  template <class Answer, class Request>
+  void fetch(const Request& request, const net::uv::Done<Answer>& done, core::Duration within = kAnswerTime) {
+    link.ask(request, within, [done](const core::Result<core::Bytes>& body) {
+      done(body.ok() ? core::from_json<Answer>(*body, {.bytes = body->size()}) : body.error());
+    });
+  }
+
+  // The lists that the step functions of standbys store. load() blocks.
+  template <class List>
+  core::Result<List> load(const char* name) const {
+    TRY(const auto text, disk->standby_file(name));
+    return core::from_json<List>(text, {.bytes = text.size()});
+  }
+  template <class List>
+  void save(const char* name, const List& list, const net::uv::Done<core::Unit>& done) {
+    worker.submit(
+        [files = disk, name, text = core::to_json(list)] { return files->put_standby_file(name, text); },
+        done);
+  }
+
   void report(const core::model::OrderReport& what, const net::uv::Done<core::Unit>& done) {
     const auto heard = [done](const core::Result<core::Bytes>& body) {
       body.ok() ? done(core::Unit{}) : done(body.error());

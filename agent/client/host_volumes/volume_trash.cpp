@@ -8,6 +8,8 @@
 
 #include <filesystem>
 
+#include <fcntl.h>
+#include "agent/client/host_volumes/pool/mount.h"
 #include "agent/client/host_volumes/volume_disk.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
@@ -32,14 +34,29 @@ core::Status rename_directory(const std::string& from, const std::string& to) {
 
 }  // namespace
 
+core::Status VolumeDisk::erase_data(const std::string& folder, const std::string& name) const {
+  if (const auto target = pool::target_of(folder, name); target && pool::has_pool(volumes_)) {
+    TRY(const auto pool, pool::open_pool(volumes_, false));
+    TRY(paths::remove_tree(volumes_ + "/" + target->link_text()));
+    (void)::unlinkat(pool.number(), target->subvolume.c_str(), AT_REMOVEDIR);  // fails unless it is empty
+    TRY(pool::commit(pool.number()));
+  }
+  return paths::remove_tree(folder + "/" + name);
+}
+
 core::Result<std::vector<core::model::TrashEntry>> VolumeDisk::trash() {
   std::vector<core::model::TrashEntry> out;
   TRY(const auto ids, records_in("/trash"));
   for (const auto& id : ids) {
     const auto path = hidden_ + "/trash/" + id;
     struct stat info {};
+    // The agent has ended before the link got its target.
+    if (const auto target = pool::target_of(hidden_ + "/trash", id);
+        target && pool::open_pool(volumes_, false).ok() &&
+        ::stat((volumes_ + "/" + target->link_text()).c_str(), &info) != 0 && errno == ENOENT)
+      ::unlink(path.c_str());
     const bool whole = ::lstat(path.c_str(), &info) == 0 || errno != ENOENT;
-    const auto erased = whole ? core::ok_status() : paths::remove_tree(path + ".erased");
+    const auto erased = whole ? core::ok_status() : erase_data(hidden_ + "/trash", id + ".erased");
     if (!whole && erased.ok()) {
       ::unlink((path + ".json").c_str());
       continue;
@@ -54,12 +71,20 @@ core::Result<std::vector<core::model::TrashEntry>> VolumeDisk::trash() {
   return out;
 }
 
-core::Status VolumeDisk::move_to_trash(core::model::TrashEntry entry) {
-  const auto from = volumes_ + "/" + entry.volume.id, folder = hidden_ + "/trash";
+core::Result<std::string> VolumeDisk::list_in_trash(core::model::TrashEntry entry,
+                                                    const std::string& like) const {
+  const auto folder = hidden_ + "/trash";
   entry.path = folder + "/" + entry.id;
-  entry.bytes = bytes_below(from);
+  entry.bytes = bytes_below(like);
   TRY(make_folder("/trash"));
   TRY(posix::replace_file(folder, entry.id + ".json", core::to_json(entry), true));
+  return folder;
+}
+
+core::Status VolumeDisk::move_to_trash(core::model::TrashEntry entry) {
+  const auto from = volumes_ + "/" + entry.volume.id;
+  TRY(const auto folder, list_in_trash(entry, from));
+  entry.path = folder + "/" + entry.id;
   TRY(rename_directory(from, entry.path));
   LOG(log_, info, "host volume moved to the trash", {"volume", entry.volume.name}, {"id", entry.volume.id},
       {"path", entry.path});
@@ -78,11 +103,11 @@ core::Status VolumeDisk::erase_entry(const std::string& entry) {
   LOG(log_, info, "erasing an entry of the trash", {"path", path});
   TRY(rename_directory(path, path + ".erased"));
   TRY(sync_directory(hidden_ + "/trash"));
-  return paths::remove_tree(path + ".erased");
+  return erase_data(hidden_ + "/trash", entry + ".erased");
 }
 
 core::Status VolumeDisk::erase_volume(const MadeVolume& volume) {
-  TRY(volume.is_mkdir() ? paths::remove_tree(volumes_ + "/" + volume.id) : plugins_.ask_to_delete(volume));
+  TRY(volume.is_mkdir() ? erase_data(volumes_, volume.id) : plugins_.ask_to_delete(volume));
   LOG(log_, info, "host volume deleted", {"volume", volume.name}, {"id", volume.id});
   return core::ok_status();
 }

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/host_volumes/pool/links.h"
 #include "agent/client/networks/firewall.h"
+#include "agent/client/paths/beneath.h"
 #include "agent/client/usage/host_use.h"
 #include "agent/metrics/disk_space.h"
 #include "core/ingress/jobs.h"
@@ -68,6 +70,8 @@ std::vector<std::string> written_directories(const core::model::Node& node) {
 
 std::vector<core::watch::DiskSpace> with_volumes(std::vector<core::watch::DiskSpace> disks,
                                                  std::vector<std::string> volumes) {
+  for (auto& path : volumes)  // the pool is always nearly full, and grows into the disk around it
+    if (const auto [folder, name] = paths::split_last(path); pool::target_of(folder, name)) path = folder;
   for (auto& disk : metrics::volume_space(std::move(volumes))) disks.push_back(std::move(disk));
   return disks;
 }

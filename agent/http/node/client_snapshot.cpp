@@ -96,23 +96,26 @@ void serve_copy(const Call& call) {
   auto* own = call.api().own_node;
   auto* source = own != nullptr ? own->node.copy_source() : nullptr;
   const auto& id = call.id();
-  const core::AllocId subject{id.substr(0, id.find('.'))};  // an allocation or a move
+  const core::AllocId subject{id.substr(0, id.find('.'))};  // an allocation, a move or a pairing
   if (source == nullptr || !has_data_token(call, *own, subject)) return call.fail(403, "Permission denied");
   const auto find = [own, source, id, subject](bool last) {
     return id == subject.text || !source->find_volume ? offer_of_disk(*own, {id})
                                                       : source->find_volume(id, last);
   };
+  const auto respond = [call](Result<core::Bytes> answer) {
+    // The asker tries again after all errors but this one and Errc::too_large.
+    if (!answer.ok() && answer.error().code == Errc::permission)
+      return call.fail({Errc::unsupported, answer.error().detail});
+    if (!answer.ok()) return call.fail(answer.error());
+    Response response;
+    response.headers.set("Content-Type", "application/octet-stream");
+    response.body = std::move(*answer);
+    call.send(std::move(response));
+  };
+  if (id == subject.text + client::copy::kStandbySuffix && source->serve_standby)
+    return source->serve_standby(subject.text, call.request().body, respond);
   source->serve(id, core::server::data_token(own->node.node().secret_id, subject), call.request().body, find,
-                [call](Result<core::Bytes> answer) {
-                  // The asker tries again after all errors but this one and Errc::too_large.
-                  if (!answer.ok() && answer.error().code == Errc::permission)
-                    return call.fail({Errc::unsupported, answer.error().detail});
-                  if (!answer.ok()) return call.fail(answer.error());
-                  Response response;
-                  response.headers.set("Content-Type", "application/octet-stream");
-                  response.body = std::move(*answer);
-                  call.send(std::move(response));
-                });
+                respond);
 }
 
 bool refuse_collected_data(const Call& call) {

@@ -59,6 +59,7 @@ enum class Step {
   store_key,   // writes model::kRecoveryKeyFile, and Work::owner to model::kOwnerFile
   unlock,      // removes the locks of processes that are gone; after a lost machine, all
   find_users,  // Users
+  snapshot,    // of a volume in the Btrfs pool, for last_pass. Errc::unsupported: it is not there.
   sync,        // writes the volume's dirty pages, so that later changes of mapped files change their times
   first_pass,  // Snapshots: the new one, or none if the pass has missed files
   hold,        // no task that writes to the volume starts, until the run is in Output::released
@@ -88,6 +89,7 @@ struct Work {
   std::uint64_t bytes = 0;  // of the snapshot to mark
   std::uint32_t parts = 1;
   model::RepositoryOwner owner = {};
+  bool of_snapshot = false;  // last_pass
 };
 // Response: Progress of the run's restic.
 struct Measure {

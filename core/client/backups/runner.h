@@ -91,7 +91,8 @@ class BackupRunner {
   void feed_when_ready(Run& run, const Users& users);
   void on_pass(Run& run, Step step, const Snapshots& made);
   void on_workplace(Run& run, Workplace workplace);
-  void pass(Run& run, Step step);
+  void save_in_place(Run& run);
+  void pass(Run& run, Step step, bool of_snapshot = false);
 
   Now now_ = {};
   Outbox<Request> outbox_;

@@ -4,6 +4,7 @@
 //   listing    open
 //   saving     confirm, open or init, store_key, unlock, [forget], then one of these, and check:
 //                find_users, dump
+//                snapshot, last_pass
 //                sync, first_pass, hold, (find_users, pause or stop)..., touch, last_pass
 //   keeping    mark, list
 //   tidying    forget
@@ -167,8 +168,14 @@ void BackupRunner::on_open(Run& run) {
   }
 }
 
-void BackupRunner::pass(Run& run, Step step) {
-  Work work;
+void BackupRunner::save_in_place(Run& run) {
+  if (run.order->policy().quiesce == model::Quiesce::none) return pass(run, Step::last_pass);
+  run.synced = now_.wall + -kFileTimeSlack;
+  ask(run, Step::sync);
+}
+
+void BackupRunner::pass(Run& run, Step step, bool of_snapshot) {
+  Work work{.of_snapshot = of_snapshot};
   if (!run.parent.empty()) work.snapshots = {run.parent};
   ask(run, step, std::move(work));
 }
@@ -269,9 +276,9 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
           (step == Step::unlock && !policy.command.empty()))  // a failed dump leaves only data
         return ask(run, Step::forget, {.snapshots = std::move(left)});
       if (!policy.command.empty()) return ask(run, Step::find_users);
-      if (policy.quiesce == model::Quiesce::none) return pass(run, Step::last_pass);
-      run.synced = now_.wall + -kFileTimeSlack;
-      return ask(run, Step::sync);
+      return policy.quiesce == model::Quiesce::stop ? save_in_place(run) : ask(run, Step::snapshot);
+    case Step::snapshot:
+      return pass(run, Step::last_pass, true);
     case Step::sync:
       return pass(run, Step::first_pass);
     case Step::find_users:
@@ -325,6 +332,7 @@ void BackupRunner::on_step_failed(Run& run, Step step, const Error& error) {
                 "new one with `" +
                     model::volume_command("backup -take-over", run.order->volume.ns, run.order->volume.id) +
                     "`: " + error.detail);
+  if (step == Step::snapshot) return save_in_place(run);
   if (step == Step::pause) {
     run.can_pause = false;
     return ask(run, Step::find_users);

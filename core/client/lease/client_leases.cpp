@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // What a client may run without word from the servers: the leases of tasks, and starts after a pause.
+#include "core/base/limits/standby.h"
 #include "core/client/client.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/stop_time.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core::client {
 namespace {
@@ -38,7 +40,7 @@ void Client::stop_disconnected(Now now, Output& out) {
 
 // The lease ends just after an agent would send the kill signal at the latest, so that an agent that runs can
 // stop the tasks in their order. The servers' heartbeat_grace covers the difference.
-std::optional<Lease> Client::lease(const TaskId& id) const {
+std::optional<Lease> Client::disconnect_lease(const TaskId& id) const {
   const auto* runner = alloc(id.alloc);
   const auto after = runner == nullptr ? std::nullopt : time_without_servers(*runner);
   const auto* task = after ? task_of(*runner->alloc(), id.task) : nullptr;
@@ -49,6 +51,36 @@ std::optional<Lease> Client::lease(const TaskId& id) const {
       config_.allocs.kill_timeout(*runner->alloc()->job, *task)};
 }
 
+// The shortest among the allocation's volumes.
+std::optional<VolumeLeases::Term> Client::volume_term(const AllocRunner& runner) const {
+  std::optional<VolumeLeases::Term> out;
+  for (const auto& [name, term] : volume_leases_.volumes) {
+    if (name.first != runner.alloc()->ns ||
+        model::host_volume_request(*runner.alloc(), name.second) == nullptr)
+      continue;
+    out = out ? VolumeLeases::Term{std::min(out->ends, term.ends), out->over || term.over} : term;
+  }
+  return runner.done() ? std::nullopt : out;
+}
+
+std::optional<Lease> Client::lease(const TaskId& id) const {
+  const auto own = disconnect_lease(id);
+  const auto* runner = alloc(id.alloc);
+  const auto term = runner == nullptr ? std::nullopt : volume_term(*runner);
+  if (!term) return own;
+  constexpr Instant kLongAgo{Duration(1)};
+  const Lease of_volumes{term->ends.value_or(kLongAgo), limits::kVolumeLeaseGrace};
+  if (!own) return of_volumes;
+  const auto ends = std::min(own->ends, of_volumes.ends);
+  return Lease{ends, std::min(own->ends + own->grace, of_volumes.ends + of_volumes.grace) - ends};
+}
+
+void Client::on(const VolumeLeases& in, Now, Output& out) {
+  volume_leases_ = in;
+  for (const auto& [id, runner] : allocs_)
+    if (leased_.contains(id) || volume_term(runner)) renew_leases(id, out);
+}
+
 // An agent that no server has answered yet leaves the leases of the last one as they are.
 void Client::renew_leases(const AllocId& id, Output& out) {
   const auto& runner = allocs_.at(id);
@@ -56,11 +88,12 @@ void Client::renew_leases(const AllocId& id, Output& out) {
     disconnects_.set(id, *next);
   else
     disconnects_.erase(id);
-  if (time_without_servers(runner))
+  const auto term = volume_term(runner);
+  if (time_without_servers(runner) || term)
     leased_.insert(id);
   else if (leased_.erase(id) == 0)
     return;
-  if (!presence_.heard()) return;
+  if ((time_without_servers(runner) && !presence_.heard()) || (term && !term->ends)) return;
   runner.each_task([&](const std::string& name, const model::TaskState& state) {
     if (state.state != model::TaskStatus::dead) out.leases.push_back({{id, name}, lease({id, name})});
   });
@@ -91,6 +124,10 @@ bool Client::may_launch(const TaskId& id, Now now) const {
   const auto* runner = alloc(id.alloc);
   const auto* task = runner == nullptr ? nullptr : task_of(*runner->alloc(), id.task);
   if (task == nullptr) return false;
+  // A poststop task whose volume is gone fails for its lease, so that the allocation ends.
+  if (const auto term = volume_term(*runner);
+      term && !(term->ends > now.since_boot() + limits::kVolumeLeaseGrace))
+    return term->over && role_of(*task) == Role::poststop;
   if (role_of(*task) == Role::poststop) return true;
   if (runner->ending()) return false;  // GiveUpStart follows
   const bool confirmed =

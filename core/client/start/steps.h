@@ -18,6 +18,7 @@ enum class StartStep {
   templates,     // their sources may be artifacts
   csi_plugin,    // the directories of a task that is a plugin
   closed_ports,  // while a dump is not loaded
+  standby,       // waits while a volume moves into the Btrfs pool
   backups,       // waits for the last pass over a volume
   seeds,         // writes attachments into volumes
   permission,    // Client::may_launch(): after all that may take long

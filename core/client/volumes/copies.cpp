@@ -122,6 +122,7 @@ Result<Made> Copies::offer(const MadeVolume& volume, const Circumstances& at) {
     TRY(const auto directory, disk_.look(volume));
     if (!directory.exists && (mark || at.was_marked || !volume.host_path.empty()))
       return forbidden("the directory " + directory.path + " is gone; its disk may not be mounted");
+    if (!directory.fault.empty()) return forbidden("the directory " + directory.path + " " + directory.fault);
     if (is_stand_in(directory, mark, at.was_marked))
       return forbidden("the directory " + directory.path + " is empty, and is not the one that had its data");
   }

@@ -20,6 +20,7 @@ struct Directory {
   std::string path = {};
   bool exists = false, empty = true;
   std::string id = {}, folder_id = {};  // see VolumeMark
+  std::string fault = {};               // why no task can have it
 };
 
 struct ScannedTree {

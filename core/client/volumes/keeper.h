@@ -32,7 +32,7 @@ class Keeper {
     std::string stamp;
   };
   struct CopyRefused {};  // a task has not started on an offered copy
-  struct Imported {};     // an import has changed the disk, and the servers may have to learn of that
+  struct Imported {};     // an import or a standby has changed the disk; the servers may have to know
   using Input = std::variant<Hinted, CopyRefused, Imported, Replied, Woke>;
   using Wake = Woke;
   // To be carried out in this order.

@@ -45,7 +45,8 @@ KeptMounts::KeptMounts(KeptDirectory kept, const TaskSpec& spec, core::container
       return one.populate && one.from == mount.source;
     };
     if (podman && std::ranges::any_of(spec.volumes, may_be_filled)) {
-      const auto [above, last] = paths::split_last(mount.source);
+      const auto real = paths::exact_path({mount.source, ""});  // a volume in the Btrfs pool is a link itself
+      const auto [above, last] = paths::split_last(real.ok() ? *real : mount.source);
       mount.source = mount.populate ? add(name, above) + "/" + last : add(name + "/" + last, mount.source);
     } else if (mount.source.find(spec.id.alloc.text) != std::string::npos) {
       mount.source = add(name, mount.source);

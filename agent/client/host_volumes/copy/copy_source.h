@@ -33,6 +33,8 @@ class CopySource {
   void forget(const std::string& id) { senders_.erase(id); }
 
   FindVolume find_volume;  // unset: this node moves no volumes
+  std::function<void(const std::string& pairing, core::ByteView body, const net::uv::Done<core::Bytes>&)>
+      serve_standby;
 
  private:
   net::uv::Loop& loop_;

@@ -4,6 +4,7 @@
 
 #include "core/client/lease/keeper.h"
 #include "core/model/alloc/stop_time.h"
+#include "tests/support/host_volume_scene.h"
 #include "tests/unit/core/client/node.h"
 
 using namespace test;
@@ -70,6 +71,27 @@ TEST_CASE("a sidecar's lease leaves time for the tasks that are stopped before i
   CHECK(core::model::signal_delay(spec.group(), spec.task(0)) == 3s);
   CHECK(core::model::signal_delay(spec.group(), spec.task(1)) == 7s);
   CHECK(core::model::stop_time(spec.group()) == 12s);
+}
+
+TEST_CASE("the lease of a volume binds its tasks, and the earlier of two leases counts", "[client][lease]") {
+  auto spec = leased_for(60s);
+  spec.group().volumes["data"] = host_volume_command();
+  auto node = about_to_launch(spec);
+  const auto lease_until = [&](std::optional<Instant> ends) {
+    return node.client.step(VolumeLeases{{{{"default", "data"}, {ends}}}}, node.now).leases;
+  };
+  CHECK(lease_until(std::nullopt).empty());
+  CHECK_FALSE(launches(node));
+  CHECK((lease_until(node.now.at + 30s).at(0).lease == Lease{node.now.at + 30s, 2s}));
+  CHECK(launches(node));
+  CHECK(lease_until(node.now.at + 90s).at(0).lease->grace == 4s);
+}
+
+TEST_CASE("a stop gives a task no time beyond its lease", "[client][lease]") {
+  const Instant now(100s);
+  CHECK(ending_early(Lease{now + 10s, 2s}, now, 60s).grace == 12s);
+  CHECK(ending_early(Lease{now + 10s, 2s}, now, 5s).grace == 5s);
+  CHECK(ending_early(std::nullopt, now, 60s).grace == 60s);
 }
 
 TEST_CASE("a lease that has run out signals, then kills, and is not renewed", "[client][lease]") {

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+// Subvolumes and streams of Btrfs. Directories are descriptors of agent/client/paths.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/client/paths/beneath.h"
+
+namespace agent::client::pool {
+
+bool is_btrfs(int directory);
+// Makes all changes of the file system durable.
+core::Status commit(int directory);
+// `what` names the call in an error.
+core::Status control(int directory, unsigned long request, void* argument, const std::string& what);
+
+core::Status make_subvolume(int parent, const std::string& name);
+// Errc::rejected if the source has subvolumes in it, which a snapshot would leave out.
+core::Status make_snapshot(int source, int parent, const std::string& name, bool read_only);
+// A stream makes its subvolume read-only with its last command.
+core::Status check_received(int subvolume);
+// A subvolume, or a folder with subvolumes and anything else. No error if there is none.
+core::Status remove_snapshots(int parent, const std::string& name);
+
+// A running `btrfs send` or `btrfs receive`. Its destruction ends the process.
+class Stream {
+ public:
+  static core::Result<std::unique_ptr<Stream>> start(std::vector<std::string> arguments, bool receives);
+  Stream(const Stream&) = delete;
+  Stream& operator=(const Stream&) = delete;
+  ~Stream();
+
+  // What comes within a moment, which may be nothing. Unset: the process has sent all, and succeeded.
+  core::Result<std::optional<std::string>> read();
+  core::Status write(std::string_view data);
+  // Ends the input, and waits for the process.
+  core::Status finish();
+
+ private:
+  Stream() = default;
+
+  std::string name_;
+  paths::Descriptor pipe_{-1}, errors_{-1};
+  int pid_ = 0;
+};
+
+}  // namespace agent::client::pool
