@@ -90,6 +90,7 @@ Commands volume_commands();
 Commands volume_move_commands();
 Commands volume_transfer_commands();
 Commands volume_trash_commands();
+Commands volume_failover_commands();
 Commands procedure_commands();
 Commands volume_backup_commands();
 Commands volume_snapshot_commands();
@@ -181,6 +182,7 @@ const Commands& commands() {
                              volume_move_commands,
                              volume_transfer_commands,
                              volume_trash_commands,
+                             volume_failover_commands,
                              procedure_commands,
                              volume_backup_commands,
                              volume_snapshot_commands,

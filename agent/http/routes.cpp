@@ -222,6 +222,8 @@ constexpr Route kRoutes[] = {
     {"/v1/volume/host/:volume/backups/take-over", kWrite, Right::host_volume_register, take_over_backups, "",
      For::server},
     {"/v1/volume/host/:volume/adopt", kWrite, Right::host_volume_delete, adopt_volume_copy, "", For::server},
+    {"/v1/volume/host/:volume/failover", kWrite, Right::host_volume_create, fail_over_host_volume, "force",
+     For::server},
     {"/v1/volume/host/:volume/restore", kWrite, Right::host_volume_delete, restore_volume, "", For::server},
     {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force purge",

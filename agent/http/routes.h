@@ -222,6 +222,7 @@ void list_trash(const Call& call);
 void erase_trash_entry(const Call& call);
 core::Status undelete_volume(const Call& call);
 core::Status adopt_volume_copy(const Call& call);
+void fail_over_host_volume(const Call& call);
 // agent/http/volumes/volume_moves.cpp
 core::Status move_host_volume(const Call& call);
 void cancel_volume_move(const Call& call);

@@ -62,8 +62,8 @@ Commands procedure_commands() {
             "Lists the procedures that are under way",
             {},
             {flag("all", "Also those that have ended recently."), kVerbose, kJson, kTemplate},
-            "Lists moves, backups and restores of volumes, removals of machines, the rotation of the CA, and "
-            "orders of certificates."},
+            "Lists moves, failovers, backups and restores of volumes, removals of machines, the rotation of "
+            "the CA, and orders of certificates."},
            list_procedures},
           {{"procedure follow",
             "Follows a procedure to its end",

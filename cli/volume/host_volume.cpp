@@ -104,6 +104,12 @@ capability {
 #   keep  = 7
 #   to    = "/var/backups/nomad"
 # }
+
+# A copy on another node, which takes over when this one is down.
+# standby {
+#   every    = "10s"
+#   failover = true
+# }
 )";
 
 core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume volume, bool registers) {
@@ -173,6 +179,13 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
       {"Capacity", size},
       {"State", volume.state},
       {"Host Path", volume.host_path.empty() ? "<none>" : volume.host_path}};
+  if (const auto& standby = volume.standby) {
+    lines.emplace_back("Standby", standby->description);
+    lines.emplace_back("Failover", standby->policy.failover
+                                       ? "automatic, to a copy that is at most " +
+                                             core::format_duration(standby->policy.max_age) + " old"
+                                       : "by `nomad volume failover`");
+  }
   if (!volume.move.empty()) lines.emplace_back("Move", volume.move);
   if (!volume.hold.empty()) lines.emplace_back("Held", "it " + volume.hold);
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);

@@ -10,10 +10,23 @@
 #include "cli/call.h"
 #include "cli/common/alloc_stub.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/standby.h"
 
 namespace cli {
 
 extern const std::string_view kHostVolumeExample;
+
+struct ShownStandby {
+  std::string description = {};
+  core::model::StandbyPolicy policy = {};
+  std::optional<core::model::Failover> failover = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Description", &ShownStandby::description);
+    visit("Policy", &ShownStandby::policy);
+    visit("LastFailover", &ShownStandby::failover);
+  }
+};
 
 struct HostVolumeStub {
   std::string id, name, ns, plugin_id, node_id, node_pool, state;
@@ -21,6 +34,7 @@ struct HostVolumeStub {
   bool has_backups = false;
   bool lost = false;
   std::string awaits = {};  // what must happen before that is known
+  std::optional<ShownStandby> standby = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &HostVolumeStub::id);
@@ -34,6 +48,7 @@ struct HostVolumeStub {
     visit("HasBackups", &HostVolumeStub::has_backups);
     visit("Lost", &HostVolumeStub::lost);
     visit("Awaits", &HostVolumeStub::awaits);
+    visit("StandbyStatus", &HostVolumeStub::standby);
   }
 };
 

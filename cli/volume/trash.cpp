@@ -59,15 +59,6 @@ core::Status await_node(const Call& call, const char* hint, IsDone is_done) {
   });
 }
 
-core::Status await_volume(const Call& call, const std::string& name, const std::string& node) {
-  return await_node(call, "`nomad why` says what holds it up", [&]() -> core::Result<bool> {
-    TRY(const auto volumes, host_volumes(call, name));
-    return std::ranges::any_of(volumes, [&](const HostVolumeStub& one) {
-      return one.name == name && one.node_id == node && one.state == "ready";
-    });
-  });
-}
-
 core::Status undelete_entry(const Call& call, const ListedTrash& entry, bool replace) {
   TRY(call.put("Error undeleting the volume", "/v1/volumes/trash/" + path_id(entry.id) + "/undelete", "",
                {{"namespace", entry.volume.ns}, {"replace", replace ? "true" : "false"}}));
@@ -148,6 +139,15 @@ core::Result<int> adopt_copy(Call& call) {
 }
 
 }  // namespace
+
+core::Status await_volume(const Call& call, const std::string& name, const std::string& node) {
+  return await_node(call, "`nomad why` says what holds it up", [&]() -> core::Result<bool> {
+    TRY(const auto volumes, host_volumes(call, name));
+    return std::ranges::any_of(volumes, [&](const HostVolumeStub& one) {
+      return one.name == name && one.node_id == node && one.state == "ready";
+    });
+  });
+}
 
 core::Status undelete_new_entry(const Call& call, const std::string& id, bool replace) {
   std::optional<ListedTrash> entry;

@@ -50,6 +50,7 @@ void read_host_volume(BodyReader& in, core::model::MadeVolume& out) {
   read_capabilities(in, out.capabilities);
   core::jobspec::read_constraints(in, out.constraints);
   core::jobspec::read_backup(in, out.backup);
+  core::jobspec::read_standby(in, out.standby);
   in.map("parameters", out.parameters);
 }
 

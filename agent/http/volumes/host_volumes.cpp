@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include <fmt/format.h>
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "agent/http/volumes/backups.h"
@@ -41,6 +42,7 @@ struct WantedVolume : model::MadeVolume {
     visit("Parameters", &WantedVolume::parameters);
     visit("HostPath", &WantedVolume::host_path);
     visit("Backup", &WantedVolume::backup);
+    visit("Standby", &WantedVolume::standby);
   }
 };
 struct WantedBody {
@@ -142,25 +144,25 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
   const bool fresh = request.volume.id.empty();
   request.operation = fresh ? what : HostVolumeOperation::change;
   if (fresh) request.volume.id = net::secure::random_uuid();
-  ask_node(
-      call, request,
-      [call, request, fresh](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
-        const auto index = done.index;
-        const auto warning = core::to_json(done.warnings.empty() ? std::string() : done.warnings.front());
-        if (answer.ok() && !answer->json)
-          return call.fail(500, "the host volume was deleted while the request was in progress");
-        if (answer.ok())
-          return call.ok("{\"Volume\":" + *answer->json + ",\"Warnings\":" + warning +
-                             ",\"Index\":" + core::to_string(index) + "}",
-                         index);
-        if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
-        // It was never there: nothing is to be left of it.
-        call.submit(host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
-                    [call, name = request.volume.name,
-                     why = answer.error()](const core::Result<core::server::Answer>&) {
-                      call.fail(core::within("cannot create volume " + core::quoted(name), why));
-                    });
-      });
+  ask_node(call, request,
+           [call, request, fresh](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
+             const auto index = done.index;
+             const auto warning = core::to_json(fmt::format("{}", fmt::join(done.warnings, "; ")));
+             if (answer.ok() && !answer->json)
+               return call.fail(500, "the host volume was deleted while the request was in progress");
+             if (answer.ok())
+               return call.ok("{\"Volume\":" + *answer->json + ",\"Warnings\":" + warning +
+                                  ",\"Index\":" + core::to_string(index) + "}",
+                              index);
+             if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
+             // It was never there: nothing is to be left of it.
+             call.submit(
+                 host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
+                 [call, name = request.volume.name,
+                  why = answer.error()](const core::Result<core::server::Answer>&) {
+                   call.fail(core::within("cannot create volume " + core::quoted(name), why));
+                 });
+           });
 }
 
 }  // namespace

@@ -24,6 +24,21 @@ bool may_move(const Call& call) {
   return false;
 }
 
+// A conflict means that the standby has reported at the same moment.
+void submit_failover(const Call& call, const cs::FailOverVolume& command, unsigned tries = 5) {
+  call.submit(command, [=](const core::Result<cs::Answer>& done) {
+    if (!done.ok() && done.error().code == core::Errc::conflict && tries > 0)
+      return submit_failover(call, command, tries - 1);
+    if (!done.ok()) return call.fail(done.error());
+    core::json::Writer w;
+    core::JsonMembers(w)
+        .add("FailoverID", command.id)
+        .add("Warnings", done->warnings)
+        .add("Index", done->index);
+    call.ok(w.take(), done->index);
+  });
+}
+
 }  // namespace
 
 core::Status move_host_volume(const Call& call) {
@@ -39,6 +54,14 @@ core::Status move_host_volume(const Call& call) {
         call.ok(w.take(), done->index);
       });
   return core::ok_status();
+}
+
+void fail_over_host_volume(const Call& call) {
+  const auto force = bool_parameter(call.request(), "force", false);
+  if (!force.ok()) return call.fail(force.error());
+  if (may_move(call))
+    submit_failover(
+        call, {.ns = call.ns(), .volume = call.id(), .id = net::secure::random_uuid(), .force = *force});
 }
 
 void cancel_volume_move(const Call& call) {

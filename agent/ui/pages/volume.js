@@ -84,6 +84,18 @@ function restore(live, volume, nodes, backup) {
   });
 }
 
+const mayFailOver = (volume) =>
+    volume.Lost && volume.StandbyStatus && volume.StandbyStatus.State !== 'missing';
+
+const failOver = (live, volume) => m(Action, {
+  label: 'Fail over',
+  class: 'danger',
+  question: `The standby is ${volume.StandbyStatus.Description}. ${
+      volume.StandbyStatus.Volumes.map((one) => one.Name).join(', ')} will lack later writes.`,
+  shell: shell(volume, 'failover'),
+  run: () => live.change('PUT', pathOf(volume, '/failover')),
+});
+
 const kAdvice = {
   Locked: ['Another cluster has made these backups. Its recovery key opens them: ', 'backups -unlock'],
   Foreign: [
@@ -137,13 +149,20 @@ function draw(live, data) {
       trash.filter((one) => one.Volume.Name === volume.Name && one.Volume.Namespace === volume.Namespace);
   return [
     title(volume.Name, badge(volume.State)),
-    volume.Lost && m('p.problem', 'Its node is down or gone. A backup can be restored on another node.'),
+    volume.Lost &&
+        m('p.problem',
+          [
+            'Its node is down or gone. ',
+            mayFailOver(volume) ? 'It can fail over to its standby.' :
+                                  'A backup can be restored on another node.'
+          ]),
     volume.Failure && m('p.problem', volume.Failure),
     facts([
       ['Node', nodeLink(volume.NodeID, nodes.find((node) => node.ID === volume.NodeID)?.Name)],
       ['Size', m(Size, {volume})],
       ['Used by', users(volume)],
       ['Newest backup', newestBackup(volume)],
+      ['Standby', volume.StandbyStatus?.Description],
       ['Created by', volume.CreatedByJob && jobLink(volume.CreatedByJob, volume.Namespace)],
       ['Namespace', volume.Namespace],
       ['Plugin', volume.PluginID],
@@ -151,7 +170,10 @@ function draw(live, data) {
       ['Path', volume.HostPath],
     ]),
     m('.buttons',
-      [data.backups && backUp(live, volume, data.backups), move(live, volume, nodes), remove(volume)]),
+      [
+        mayFailOver(volume) && failOver(live, volume), data.backups && backUp(live, volume, data.backups),
+        move(live, volume, nodes), remove(volume)
+      ]),
     warnings(live.warnings),
     own.length > 0 && section('Procedures', procedureTable(live, own, 5)),
     section('Backups', backups(live, data)),
