@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// `x-backup`.
+// `x-backup` and `x-standby`.
 #include <algorithm>
 
 #include "core/compose/job/draft.h"
@@ -32,6 +32,29 @@ void draft_backup(Draft& draft, const Node& asked, Block& create) {
     else
       draft.refuse(member,
                    "is not one of every, keep, to, command, restore_command, task, quiesce and credentials");
+  }
+}
+
+void draft_standby(Draft& draft, const Node& volume, Block& create) {
+  const auto given = std::ranges::find(volume.children, "x-standby", &Node::key);
+  if (given == volume.children.end()) return;
+  if (!draft.take(*given).is_map())
+    return draft.refuse(*given, "must be a map, such as { every: 10s, failover: true }");
+  auto& standby = create.add("standby");
+  for (const auto& member : given->children) {
+    if (member.key == "every" || member.key == "max_age") {
+      const auto time = parse_duration(member.text);
+      if (time.ok() && *time > Duration::zero())
+        standby.time(member.key, *time);
+      else
+        draft.refuse(member, "must be a duration above zero, such as 10s");
+    } else if (member.key != "failover") {
+      draft.refuse(member, "is not one of every, failover and max_age");
+    } else if (member.text == "true") {
+      standby.flag(member.key);
+    } else if (member.text != "false") {
+      draft.refuse(member, "must be true or false");
+    }
   }
 }
 

@@ -42,8 +42,9 @@ bool is_written(std::string text, const Node& node) {
 
 // Other programs' extensions mean nothing here, but a typing error in one of ours would switch it off.
 std::string_view misspelled_extension(std::string_view key) {
-  return key.starts_with("x-") ? hcl::closest(key, {"x-ingress", "x-backup", "x-image-volumes", "x-schedule"})
-                               : "";
+  return key.starts_with("x-")
+             ? hcl::closest(key, {"x-ingress", "x-backup", "x-standby", "x-image-volumes", "x-schedule"})
+             : "";
 }
 
 }  // namespace
@@ -111,7 +112,7 @@ void Draft::refuse_rest(const Node& node) {
     if (taken_.contains(&child)) continue;
     if (child.key == "x-ingress" || child.key == "x-image-volumes" || child.key == "x-schedule")
       refuse(child, "belongs directly in a service");
-    else if (child.key == "x-backup")
+    else if (child.key == "x-backup" || child.key == "x-standby")
       refuse(child, "belongs in a volume that the project creates, or in the mount of a project folder");
     else if (const auto meant = misspelled_extension(child.key); !meant.empty())
       refuse(child, "is not known; did you mean " + std::string(meant) + "?");

@@ -136,7 +136,7 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   drafting::draft_dependencies(draft, services);
   for (const auto& [name, service] : services) draft.refuse_rest(service->node);
   // Anchors are kept under such keys too, so these are no errors.
-  for (const auto* key : {"x-ingress", "x-backup", "x-schedule"})
+  for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-schedule"})
     draft.warn(project.root[key], "has no effect here, but only where a service or a volume has it");
   if (!draft.refusals.empty()) return drafting::refusal(draft);
 

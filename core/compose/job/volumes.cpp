@@ -154,7 +154,11 @@ class Mounts {
       declare(name);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     } else {
-      if (auto* declared = declare(name)) draft_backup(draft_, volume["x-backup"], create(*declared, "0755"));
+      if (auto* declared = declare(name)) {
+        auto& created = create(*declared, "0755");
+        draft_backup(draft_, volume["x-backup"], created);
+        draft_standby(draft_, volume, created);
+      }
       check_backup_task(entry, volume["x-backup"]);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     }
@@ -334,11 +338,14 @@ class Mounts {
       const bool prepared =
           folders_.content_at(root) != nullptr && (folders_.is_empty(root) || !folders_.seeds(root));
       auto& created = create(*declared, prepared ? "0777" : "0755");
-      bool first = true;
+      std::set<std::string_view> seen;
       each_mount([&](const Node&, const Node& mount) {
-        if (mount["x-backup"].is_null() || project_path(draft_.project, mount) != root || !first) return;
-        first = false;
-        draft_backup(draft_, mount["x-backup"], created);
+        const auto is_first_with = [&](const char* key) {
+          return !mount[key].is_null() && project_path(draft_.project, mount) == root &&
+                 seen.insert(key).second;
+        };
+        if (is_first_with("x-backup")) draft_backup(draft_, mount["x-backup"], created);
+        if (is_first_with("x-standby")) draft_standby(draft_, mount, created);
       });
     }
     mount_volume(entry, name, folders_.subpath_of(path, root), false);

@@ -210,6 +210,17 @@ TEST_CASE("services that share a disk of the engine stay together", "[compose][j
   CHECK(Shop().refusal(backup + ", task: job}}") == "accepted");
 }
 
+TEST_CASE("x-standby becomes the standby block of its volume, or is refused", "[compose][job]") {
+  const std::string volume = "volumes: [data:/d]\nvolumes:\n  data:\n    x-standby: ";
+  CHECK((Shop().web(volume + "{every: 3s, failover: true}").volumes.at("shop_data").create->standby ==
+         model::StandbyPolicy{.every = 3s, .failover = true}));
+  CHECK_THAT(Shop().refusal(volume), Contains("must be a map"));
+  CHECK_THAT(Shop().refusal(volume + "{every: 10}"), Contains("must be a duration"));
+  CHECK_THAT(Shop().refusal(volume + "{failover: maybe}"), Contains("true or false"));
+  CHECK_THAT(Shop().refusal(volume + "{fail_over: true}"), Contains("is not one of"));
+  CHECK_THAT(Shop().refusal("x-standby: {}"), Contains("x-standby"));
+}
+
 TEST_CASE("a misspelled extension of ours is refused, and others' are left alone", "[compose][job]") {
   CHECK_THAT(Shop().refusal("x-ingres: shop.example.com"), Contains("did you mean x-ingress?"));
   CHECK_THAT(Shop().refusal("volumes: [data:/d]\nvolumes:\n  data: {x-backups: {to: /b}}"),
