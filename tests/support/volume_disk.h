@@ -19,6 +19,7 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
   struct Trashed {
     core::model::TrashEntry entry;
     Data data;
+    bool pooled = false;
   };
 
   std::map<std::string, Data> directories;  // all five by id
@@ -26,6 +27,7 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
   std::map<std::string, Known> remembered;
   std::map<std::string, Trashed> trashed;
   std::map<std::string, std::string> baselines;
+  std::set<std::string> pooled;  // the ids of the directories in the Btrfs pool
   unsigned free = 100;
   // Asked before each change. A change that fails leaves the disk as a crash at that point does.
   std::function<bool()> fails = [] { return false; };
@@ -67,7 +69,10 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
   }
   core::Status take_from_trash(const std::string& entry, const Volume& volume) override {
     ASSERT(!directories.contains(volume.id));
-    return change([&] { directories[volume.id] = trashed.extract(entry).mapped().data; });
+    return change([&] {
+      if (trashed.at(entry).pooled) pooled.insert(volume.id);
+      directories[volume.id] = trashed.extract(entry).mapped().data;
+    });
   }
   unsigned free_percent() override { return free; }
   // A number is also the time of its write.
@@ -100,13 +105,17 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
   core::Status move_to_trash(core::model::TrashEntry entry) override {
     if (trashed.contains(entry.id)) return core::Error{core::Errc::io, "the entry exists"};
     entry.path = "/trash/" + entry.id;
-    return change([&] { trashed[entry.id] = {entry, directories.extract(entry.volume.id).mapped()}; });
+    return change([&] {
+      trashed[entry.id] = {entry, directories.extract(entry.volume.id).mapped(),
+                           pooled.erase(entry.volume.id) > 0};
+    });
   }
   core::Status erase_entry(const std::string& entry) override {
     return change([&] { on_erased(trashed.extract(entry).mapped().data); });
   }
   core::Status erase_volume(const Volume& volume) override {
     return change([&] {
+      pooled.erase(volume.id);
       if (const auto gone = directories.extract(volume.id)) on_erased(gone.mapped());
     });
   }

@@ -33,6 +33,13 @@ class Agent {
   const core::client::Client& client() const { return client_; }
   const Groups& groups() const { return groups_; }
   const VolumeIo& volumes() const { return volumes_; }
+  StandbyIo& standbys() { return volumes_.standbys(); }
+  // Its start is past StartStep::standby, or it has a process.
+  bool is_active(const core::client::TaskId& task) const {
+    return (starts_.contains(task) && !held_starts_.contains(task)) || launches_.contains(task) ||
+           machine_.processes.runs(task);
+  }
+  void feed(const core::client::Input& input);
 
  private:
   using AllocSetup = core::client::AllocSetup;
@@ -40,7 +47,6 @@ class Agent {
   using ControllerOrders = core::client::csi::ControllerOrders;
   using MountResponse = decltype(Mounts::Replied::result)::Value;
 
-  void feed(const core::client::Input& input);
   void step(const core::client::Input& input);
   void wake();
   void in_turn(AgentProcess::Event event);
@@ -56,6 +62,7 @@ class Agent {
   void carry_out(const core::client::MeasureDisk&) { answer(core::client::DiskMeasured{}); }
   void carry_out(const core::client::SignalTask&) {}
   void carry_out(const core::client::Prefetch&) {}  // its jobs have nothing to fetch
+  void start_when_stored(const core::client::StartTask& order);
   void launch_allowed();
   void end_clone();
   void await_end_of_tasks(int seconds);
@@ -105,6 +112,7 @@ class Agent {
   std::set<core::AllocId> mounted_;                                   // as the client was told
   std::map<core::client::TaskId, core::client::StartTask> launches_;  // that wait for Client::may_launch()
   std::set<core::client::TaskId> starts_;                             // that are being prepared
+  std::set<core::client::TaskId> held_starts_;                        // of those
   std::optional<Renewer> renewer_;
   bool plugin_healthy_ = false, removed_ = false;
   std::map<core::AllocId, std::shared_ptr<Copying>> copies_;  // the last attempt of each

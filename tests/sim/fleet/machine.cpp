@@ -50,6 +50,7 @@ Machine::Machine(Fleet& in, std::size_t number)
                   .status(core::model::NodeStatus::initializing)
                   .attribute(core::model::kLevelAttribute, to_string(core::kOwnLevel))
                   .attribute("plugins.host_volume.mkdir.version", "1")
+                  .attribute(core::model::kStandbyAttribute, "true")
                   .attribute("network.modes", "bridge")
                   .build()) {
   node.http_addr = "192.0.2." + std::to_string(number) + ":4646";
@@ -156,6 +157,14 @@ std::vector<core::model::AllocPtr> Machine::running() const {
 bool Machine::runs(Service service) const {
   return std::ranges::any_of(launched, [&](const auto& item) {
     return service_of(*item.second.alloc) == service && processes.runs(item.second.task);
+  });
+}
+
+bool Machine::runs_on(const std::string& volume_id) const {
+  return std::ranges::any_of(running(), [&](const core::model::AllocPtr& alloc) {
+    return mounted.contains(alloc->id) && std::ranges::any_of(mounted.at(alloc->id), [&](const auto& one) {
+             return one.second == volume_id;
+           });
   });
 }
 

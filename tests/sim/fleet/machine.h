@@ -12,6 +12,7 @@
 #include "core/client/csi/mount_steps.h"
 #include "core/client/lease/keeper.h"
 #include "core/client/names/names.h"
+#include "core/client/standby/primary.h"
 #include "core/client/volumes/reconcile.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/processes.h"
@@ -19,6 +20,7 @@
 #include "tests/sim/fleet/services.h"
 #include "tests/sim/fleet/writes.h"
 #include "tests/support/volume_disk.h"
+#include "tests/support/volume_pool.h"
 
 namespace sim::fleet {
 
@@ -48,6 +50,7 @@ struct Machine {
   // The allocations that have a process.
   std::vector<core::model::AllocPtr> running() const;
   bool runs(Service service) const;
+  bool runs_on(const std::string& volume_id) const;
   // Where the allocation's task writes; null if it has no storage here, or has host volumes
   // (volumes/ledger.h).
   Store* store_of(const core::model::Allocation& alloc);
@@ -68,6 +71,9 @@ struct Machine {
   bool has_lost_disk = false;                                           // that one
   std::map<core::AllocId, std::map<std::string, std::string>> mounted;  // the ids of host volumes, by name
   core::client::volumes::Names closed;                                  // to the clients of their tasks
+  test::MemoryPool pool{volumes};
+  core::client::standby::LeasedVolumes leased_volumes;  // as Primary and Replica have saved them
+  std::vector<core::model::StandbyOrder> standby_orders;
   struct Workplace {
     core::client::backups::Workplace::State state = {};
     Store data = {};
@@ -102,6 +108,7 @@ struct Machine {
 
   bool cut_off = false;            // from everything
   std::set<std::string> cut_from;  // names of servers
+  bool shuns_standbys = false;     // they cannot reach it
   bool busy = false;               // the operator works on it
   bool kept_off = false;           // only the operator starts its agent
   bool is_lost = false;            // see Fleet::lost

@@ -146,6 +146,8 @@ void Operator::remove(Machine& machine, core::Rng& rng) {
     machine.kept_off = true;
     machine.switch_off();
     for (const auto& [id, data] : std::exchange(disk.directories, {})) fleet_.volumes.waive(data);
+    disk.pooled.clear();
+    machine.pool.received.clear();
     for (const auto& [id, one] : std::exchange(disk.trashed, {})) fleet_.volumes.waive(one.data);
     for (const auto& [id, mark] : std::exchange(disk.marked, {}))
       if (mark.was_live() && mark.volume.name != kVolume) fleet_.volumes.give_up_lost(mark.volume.name);

@@ -117,6 +117,12 @@ core::Result<BackupIo::Response> BackupIo::finish(const Work& work, bool was_qui
     fleet_.repository.save(work, {}, false);  // as restic 0.14 does
   if (fails) return core::Error{core::Errc::io, "the step fails"};
   if (work.step >= look) return finish_restore(work);
+  if (work.step == snapshot) {
+    if (!machine_.volumes.pooled.contains(order.volume.id))
+      return core::Error{core::Errc::unsupported, "it is not in the pool"};
+    snapshots_[order.run.id] = machine_.volumes.directories.at(order.volume.id);
+    return Response();
+  }
   if (work.step == confirm) {
     TRY(tools_.copies().confirm(order.volume));
     return Response();
@@ -130,6 +136,7 @@ core::Result<BackupIo::Response> BackupIo::finish(const Work& work, bool was_qui
     fleet_.world.fail("I29: a repository that has vanished is started anew");
   TRY(auto response, fleet_.repository.take(work));
   if (work.step != first_pass && work.step != last_pass && work.step != dump) return response;
+  if (work.of_snapshot) return fleet_.repository.save(work, snapshots_.at(order.run.id), true);
   const auto directory = machine_.volumes.directories.find(order.volume.id);
   if (directory == machine_.volumes.directories.end())
     return core::Error{core::Errc::not_found, "the directory is gone"};

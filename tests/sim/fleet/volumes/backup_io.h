@@ -34,6 +34,7 @@ class BackupIo {
   Fleet& fleet_;
   std::set<core::CallId> cancelled_;
   std::set<std::string> holds_;
+  std::map<std::string, Store> snapshots_;  // by run
   std::set<Life> seen_, frozen_, stopped_;
   client::Stepper<core::client::backups::BackupRunner> runner_;
 };

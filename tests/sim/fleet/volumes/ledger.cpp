@@ -34,6 +34,10 @@ void VolumeLedger::write(Machine& machine, const core::model::Allocation& alloc,
     if (mark && mark->state != core::model::MarkState::live)
       return fleet_.world.fail(which + " on a copy of " + name + " that is " +
                                std::string(core::to_word(mark->state)));
+    if (mark && fenced_.contains(
+                    {id, mark->generation().id, core::model::Epochs::of(fleet_.observed.state()).current()}))
+      return fleet_.world.fail("I19: " + label(alloc) + " writes on " + machine.name +
+                               " after the failover of " + name);
     if (mark && is_given_up(*mark)) continue;
     // A task that its node had before a restore of the servers may go on in a fork, which check_converged()
     // judges.
@@ -64,6 +68,11 @@ void VolumeLedger::give_up(const core::model::MadeVolume& volume) {
   gone.generation =
       volume.generation.successor("", core::model::Epochs::of(fleet_.observed.state()).current());
   give_up(gone, {});
+}
+
+void VolumeLedger::fence(const core::model::MadeVolume& volume) {
+  fenced_.emplace(volume.id, volume.origin->generation,
+                  core::model::Epochs::of(fleet_.observed.state()).current());
 }
 
 void VolumeLedger::give_up_lost(const std::string& name) {

@@ -38,6 +38,8 @@ class VolumeLedger {
   void give_up(const core::model::MadeVolume& volume);
   // The same for a machine that is removed by force: the writes that no other machine has.
   void give_up_lost(const std::string& name);
+  // A failover has begun this generation, so no task writes to the last one again.
+  void fence(const core::model::MadeVolume& volume);
   // A command has said that this data may be destroyed.
   void waive(const Store& data) { waived_.insert(data.begin(), data.end()); }
   // Fails the run if that was the last copy of a write.
@@ -58,7 +60,8 @@ class VolumeLedger {
   Fleet& fleet_;
   std::map<std::string, std::map<std::uint64_t, std::string>> expected_;  // each write with the volume's id
   std::map<std::pair<std::string, std::string>, core::Index>
-      given_up_;  // by volume and generation: the epoch
+      given_up_;                                                        // by volume and generation: the epoch
+  std::set<std::tuple<std::string, std::string, core::Index>> fenced_;  // volume, generation and epoch
   std::set<std::string> commanded_;
   Store waived_{kImageFile};
 };

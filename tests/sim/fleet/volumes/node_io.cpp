@@ -73,6 +73,7 @@ void VolumeIo::carry_out(const Keeper::Output& out) {
   if (out.reported) tell_(*out.reported);
   if (!out.orders) return;
   machine_.closed = volumes::awaiting_dumps(*out.orders);
+  standbys_.follow(out.orders);
   mover_.tell(Mover::Listed{out.orders->moves});
   backups_.follow(*out.orders);
 }
@@ -135,6 +136,10 @@ core::Result<Store> VolumeIo::read_source(const Mover::Copy& pass) const {
 // A pass gets what the source had at its beginning. One that is interrupted leaves a part.
 void VolumeIo::copy(core::CallId call, const Mover::Copy& pass) {
   const Done<Mover::Sent> done = mover_.reply_to<Mover::Replied>(call);
+  if (standbys_.pass(call, pass.order.move, [done](const core::Status& pulled) {
+        pulled.ok() ? done(Mover::Sent{}) : done(pulled.error());
+      }))
+    return;
   const auto data = read_source(pass);
   if (!data.ok()) return done(data.error());
   passes_.insert(call);

@@ -6,6 +6,7 @@
 #include "core/client/volumes/volume_mover.h"
 #include "core/client/volumes/write_watch.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
+#include "tests/sim/fleet/volumes/standby_io.h"
 
 namespace sim::fleet {
 
@@ -16,6 +17,7 @@ class VolumeIo {
   // The engine fills the task's empty volumes of instances from its image, or from an image without files.
   void before_start(const core::client::StartTask& order);
   void after_start(const core::client::TaskTransition& transition);
+  StandbyIo& standbys() { return standbys_; }
 
  private:
   using Keeper = core::client::volumes::Keeper;
@@ -39,6 +41,7 @@ class VolumeIo {
       machine_.fleet.world,
       [this](Watch::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); }};
   BackupIo backups_{tools_};
+  StandbyIo standbys_{tools_, [this] { keeper_.tell(Keeper::Imported{}); }};
 };
 
 }  // namespace sim::fleet

@@ -22,6 +22,7 @@ VolumeOwner::VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_opera
       pair_(pair),
       has_backups_(pair || fleet.world.rng().chance(300)),
       has_instances_(!pair && fleet.world.rng().chance(700)),
+      has_standbys_((pair && pair->needs_standby()) || fleet.world.rng().chance(400)),
       policy_{.every = 15s, .keep = 2, .to = "/backups"} {
   auto& rng = fleet.world.rng();
   // Only files are switched in place, and only a dump is fed.
@@ -63,6 +64,7 @@ void VolumeOwner::register_job(Service service) {
     request.create.emplace().backup = policy_;
     if (fleet_.troubled && rng.chance(200)) request.create->backup.reset();
   }
+  if (has_standbys_) add_standby(job, service == Service::backed ? kBackedVolume : "own-b");
   ask("run " + job_key(service).id.text, core::server::RegisterJob{std::move(job), false, {}});
 }
 
@@ -75,6 +77,8 @@ void VolumeOwner::on_record(const core::model::Record& record, bool removed) {
     nodes = {move->source, move->target};
   if (const auto* all = core::model::contents_of<core::model::VolumeBackups>(record))
     nodes = {all->run->from, all->run->node};
+  if (const auto* standby = core::model::contents_of<core::model::VolumeStandby>(record))
+    nodes = {standby->primary, standby->node};
   if (nodes.empty() && fleet_.machine_of({procedure->subject_id}) != nullptr)
     nodes = {{procedure->subject_id}};
   fleet_.world.say("the " + procedure->title + " is " + procedure->stage +
@@ -101,7 +105,9 @@ void VolumeOwner::on_volume(const Volume& volume, bool removed) {
   if (!volume.origin || !adopted_.insert(volume.generation.id).second) return;
   fleet_.world.say("volume " + volume.name + " " + volume.id.substr(0, 8) + " is adopted on " +
                    machine_name(volume.node) + " " + volume.origin->trash);
-  if (!choosing_.contains(volume.name) || fleet_.world.now() - choosing_.at(volume.name) > 1min) return;
+  const bool chosen =
+      choosing_.contains(volume.name) && fleet_.world.now() - choosing_.at(volume.name) <= 1min;
+  if (!on_failed_over(volume) && !chosen) return;
   const auto& entry = volume.origin->trash;
   fleet_.volumes.give_up(volume, disk.trashed.contains(entry) ? disk.trashed.at(entry).data
                                  : entry.empty() && disk.directories.contains(volume.id)
@@ -129,6 +135,7 @@ void VolumeOwner::interfere(const core::procedures::Procedure& procedure,
 
 void VolumeOwner::begin_on(const Volume& volume, const core::NodeId& node, core::Rng& rng) {
   using enum Action;
+  if (volume.standby && rng.chance(200)) return act(failover, volume, node);
   const auto kind = volume.created_by.empty() ? 0 : rng.below(volume.backup ? 100 : 40);
   act(kind < 30   ? move
       : kind < 35 ? deletion
@@ -152,6 +159,7 @@ void VolumeOwner::strike(core::Rng rng) {
   const auto volumes = all_volumes();
   if (volumes.empty() || fleet_.observed.level() < core::kLevel5) return;
   if (has_instances_ && rng.chance(300)) lose_instance(rng);
+  if (has_standbys_ && rng.chance(200)) strike_standby(rng);
   if (rng.chance(150)) begin_on(volumes[rng.below(volumes.size())], any_node(rng), rng);
   const auto backed = std::ranges::find(volumes, kBackedVolume, &Volume::name);
   if (backed == volumes.end()) return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The owner of the host volumes. At each stage of each procedure, a second procedure on the same subject or a
-// fault may begin. That tries the leader's ProcedureRunner, BackupSchedule and Adopter.
+// fault may begin. That tries the leader's ProcedureRunner, BackupSchedule, Adopter and StandbyPlanner.
 #pragma once
 
 #include <map>
@@ -63,6 +63,11 @@ class VolumeOwner {
   void lose_instance(core::Rng& rng);
   void look_at_instances();
   std::string check_given_up() const;
+  // owner_standbys.cpp
+  void add_standby(core::model::Job& job, const std::string& volume);
+  void strike_standby(core::Rng& rng);
+  bool on_failed_over(const Volume& volume);
+  std::string check_standbys() const;
 
   Fleet& fleet_;
   Mishaps& mishaps_;
@@ -70,7 +75,7 @@ class VolumeOwner {
   Archive& archive_;
   std::optional<Pair> pair_;      // until it is met
   std::optional<Volume> paired_;  // its subject
-  const bool has_backups_, has_instances_;
+  const bool has_backups_, has_instances_, has_standbys_;
   core::model::BackupPolicy policy_;
   std::uint64_t edition_ = 0;
   std::map<std::string, std::string> stages_;      // by procedure

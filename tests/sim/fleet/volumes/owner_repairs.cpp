@@ -37,6 +37,7 @@ void VolumeOwner::look() {
 
 void VolumeOwner::replace_lost(const Volume& volume) {
   const auto kind = fleet_.world.rng().below(100);
+  if (kind < 40 && volume.standby) act(Action::failover, volume, {});
   if (kind < 20 && volume.backup) ask(BackupWish::restore, volume, {core::server::kAnyNode});
   if (kind >= 97 && !volume.is_held()) deleting_[volume.id] = volume;
 }
@@ -50,6 +51,8 @@ void VolumeOwner::keep_jobs() {
     const auto job = state().job(job_key(service));
     if (job && job->stop && !unsettled_.empty()) continue;
     if (!job || job->stop ||
+        (service == Service::shared && has_standbys_ && rng.chance(300) &&
+         !core::model::creation_of(*job, "own-b")->standby) ||
         (service == Service::backed && rng.chance(100) &&
          !core::model::creation_of(*job, kBackedVolume)->backup))
       register_job(service);
@@ -178,6 +181,7 @@ std::string VolumeOwner::check_converged() const {
         return machine->runs(Service::composed);
       }))
     return "the job with volumes of instances does not run";
+  if (auto breach = check_standbys(); !breach.empty()) return breach;
   if (auto breach = check_given_up(); !breach.empty()) return breach;
   return fleet_.volumes.check_converged();
 }

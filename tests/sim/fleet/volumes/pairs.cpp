@@ -40,6 +40,9 @@ void VolumeOwner::act(Action action, const Volume& volume, const core::NodeId& n
       if (auto* const leader = fleet_.cluster.leader(); leader != nullptr && leader->alive())
         leader->cut_power(test::kCrashes[0]);
       return;
+    case Action::failover:
+      return ask("fail over " + volume.name,
+                 core::server::FailOverVolume{volume.ns, volume.id, core::make_uuid(rng)});
     case Action::cancel:
       break;
   }
@@ -58,6 +61,8 @@ std::string VolumeOwner::seek_pair() {
     // The first machines have volumes that cannot move.
     if (const auto& last = fleet_.machines.back()->node.id; pair_->kind == Kind::removal)
       act(volume.node == last ? Action::removal : Action::move, volume, last);
+    else if (pair_->kind == Kind::failover)
+      act(Action::failover, volume, {});
     else if (pair_->kind == Kind::backup)
       ask(pair_->stage == "listing" ? core::server::BackupWish::list : core::server::BackupWish::backup,
           volume);

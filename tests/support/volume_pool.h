@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MPL-2.0
+// A node's Btrfs pool in memory, beside its MemoryVolumeDisk.
+#pragma once
+
+#include "core/client/standby/pool.h"
+#include "tests/support/volume_disk.h"
+
+namespace test {
+
+class MemoryPool : public core::client::standby::Pool {
+ public:
+  using Members = core::client::standby::Members;
+  struct Snapshot {
+    core::client::standby::Copy copy;
+    std::map<std::string, MemoryVolumeDisk::Data> data = {};  // by the volume's id
+  };
+  std::map<std::string, Snapshot> received;  // by pairing
+
+  explicit MemoryPool(MemoryVolumeDisk& disk) : disk_(disk) {}
+
+  Snapshot snapshot(const Members& members, core::WallTime now) const {
+    Snapshot out{{members, {now}}};
+    for (const auto& member : members) out.data[member.id] = disk_.directories.at(member.id);
+    return out;
+  }
+
+  core::Result<std::vector<std::string>> outside(const Members& members) override {
+    std::vector<std::string> out;
+    for (const auto& member : members)
+      if (!disk_.pooled.contains(member.id)) out.push_back(member.id);
+    return out;
+  }
+  // A pass has two parts, and gets what the volume had at the first.
+  core::Result<bool> copy_in(const core::client::standby::CopyIn& part) override {
+    TRY(works(disk_.directories.contains(part.volume)));
+    if (part.begins) arriving_[part.volume] = disk_.directories.at(part.volume);
+    return !part.begins;
+  }
+  core::Status switch_in(core::model::TrashEntry old) override {
+    TRY(works(true));
+    const auto& id = old.volume.id;
+    disk_.trashed[old.id] = {old, std::exchange(disk_.directories.at(id), arriving_.at(id))};
+    disk_.pooled.insert(id);
+    return core::ok_status();
+  }
+
+  core::Result<core::client::standby::Copy> copy_of(const std::string& pairing) override {
+    if (!received.contains(pairing)) return core::Error{core::Errc::not_found, "there is no copy"};
+    return received.at(pairing).copy;
+  }
+  core::Status clone_to_trash(const std::string& pairing,
+                              std::vector<core::model::TrashEntry> entries) override {
+    TRY(works(true));
+    for (const auto& entry : entries)
+      disk_.trashed[entry.id] = {entry, received.at(pairing).data.at(entry.volume.id), true};
+    return core::ok_status();
+  }
+  core::Status erase_copy(const std::string& pairing) override {
+    TRY(works(true));
+    return received.erase(pairing), core::ok_status();
+  }
+
+ private:
+  core::Status works(bool possible) const {
+    return possible && !disk_.fails() ? core::ok_status() : core::Error{core::Errc::io, "the pool fails"};
+  }
+
+  MemoryVolumeDisk& disk_;
+  std::map<std::string, MemoryVolumeDisk::Data> arriving_;
+};
+
+}  // namespace test
