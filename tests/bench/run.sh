@@ -45,6 +45,7 @@ BENCH_TABLE=$table build/release/bench --benchmark-samples 30
 NOMAD_BIN=$ours python3 -B tests/bench/containers.py
 NOMAD_BIN=$ours python3 -B tests/bench/usage.py
 NOMAD_BIN=$ours python3 -B tests/bench/volume_move.py
+NOMAD_BIN=$ours python3 -B tests/bench/volume_standby.py
 NOMAD_BIN=$ours python3 -B tests/bench/network.py
 NOMAD_BIN=$ours python3 -B tests/bench/ingress.py
 if [ "$mode" = bench-save ]; then
