@@ -47,7 +47,9 @@ Result<core::Bytes> outcome(const Endpoint& endpoint, const Result<net::http::Re
   const auto refusal = core::from_json<Refusal>(body);
   auto text = refusal.ok() && !refusal->message.empty() ? refusal->message : std::string(body);
   if (text.empty()) text = "HTTP status " + std::to_string(response->status);
-  return Error{code_of(response->status), std::move(text)};
+  const bool name_taken =
+      text.find("that name is already in use") != text.npos;  // Podman says so with status 500
+  return Error{name_taken ? Errc::conflict : code_of(response->status), std::move(text)};
 }
 
 }  // namespace
