@@ -7,6 +7,7 @@ import names
 import policies
 import power
 import registry
+import standby
 from compose_commands import Shop, shop_on
 from compose_lasting import inside, project, release
 from containers import NEEDS, node
@@ -86,7 +87,26 @@ def lasting(engine: str, results: Results) -> None:
         host.until('the engine has no container', lambda: not host.shell(f'docker -H {host.DOCKER if engine == "docker" else policies.PODMAN} ps -aq'))
 
 
+def into_pool(results: Results) -> None:
+    """The container outlasts the move of its volume into the Btrfs pool, and writes there."""
+    registry.start()
+    release('one')
+    start_engine('podman')
+    standby.small_disks('node')
+    shop = shop_on(results, names.podman_node(), {})
+    app = {'command': COUNTING, 'volumes': ['named:/named'], 'stop_grace_period': '1s'}
+    project(app=app, volumes={'named': {}})
+    shop.out('up')
+    inside(shop, 'app', 'echo own >/own; echo before >/named/rows')
+    project(app=app, volumes={'named': {'x-standby': {'every': '1s'}}})
+    shop.out('up')
+    link = host.until('the volume is in the pool', lambda: next((one.parent for one in standby.disk_of('node').glob('*/rows') if one.parent.is_symlink()), None))
+    host.until('app has its own file', lambda: shop.run('exec', 'app', 'sh', '-c', 'cat /own >>/named/rows').returncode == 0)
+    results.equal('the rows in the pool', (link / 'rows').read_text(), 'before\nown\n')
+
+
 KEPT_NEEDS = [*NEEDS, 'nft']
 SCENARIOS = [Scenario('compose-kept', KEPT_NEEDS, functools.partial(lasting, 'builtin')),
              Scenario('compose-kept-docker', [*KEPT_NEEDS, 'dockerd'], functools.partial(lasting, 'docker')),
-             Scenario('compose-kept-podman', [*KEPT_NEEDS, 'podman'], functools.partial(lasting, 'podman'))]
+             Scenario('compose-kept-podman', [*KEPT_NEEDS, 'podman'], functools.partial(lasting, 'podman')),
+             Scenario('standby-podman', [*KEPT_NEEDS, *standby.NEEDS, 'podman'], into_pool, standby.lacks_pool)]

@@ -9,6 +9,7 @@
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
+#include "core/base/text/ascii.h"
 
 namespace agent::client::docker {
 namespace {
@@ -18,14 +19,31 @@ constexpr const char *kMountLinks = "mounts", *kCreatedWith = "created", *kRunMa
 struct CreatedWith {
   std::string sources;
   std::vector<std::string> restrictions;
+  std::string paths = {};  // one a line; `sources` is their digest
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Sources", &CreatedWith::sources);
     visit("Restrictions", &CreatedWith::restrictions);
+    visit("Paths", &CreatedWith::paths);
   }
 };
 
 std::string link_name(const std::string& target) { return core::to_hex(core::digest({target})); }
+
+core::Result<CreatedWith> created_with(const KeptDirectory& kept) {
+  TRY(const auto directory, paths::open_root(kept.path()));
+  TRY(const auto file, paths::open_file(directory.number(), kCreatedWith, O_RDONLY));
+  TRY(const auto text, paths::read_all(file.number(), 1 << 20, kCreatedWith));
+  return core::from_json<CreatedWith>(text);
+}
+
+// In the Btrfs pool a volume's directory changes its name, but a container cannot change its mounts.
+std::string last_part_for(const KeptDirectory& kept, const std::string& link, const std::string& source) {
+  if (const auto before = created_with(kept); before.ok())
+    for (const auto path : core::ascii::split(before->paths, '\n'))
+      if (auto [above, last] = paths::split_last(std::string(path)); above.ends_with(link)) return last;
+  return paths::split_last(source).second;
+}
 
 }  // namespace
 
@@ -47,7 +65,9 @@ KeptMounts::KeptMounts(KeptDirectory kept, const TaskSpec& spec, core::container
     if (podman && std::ranges::any_of(spec.volumes, may_be_filled)) {
       const auto real = paths::exact_path({mount.source, ""});  // a volume in the Btrfs pool is a link itself
       const auto [above, last] = paths::split_last(real.ok() ? *real : mount.source);
-      mount.source = mount.populate ? add(name, above) + "/" + last : add(name + "/" + last, mount.source);
+      mount.source = mount.populate
+                         ? add(name, above) + "/" + last
+                         : add(name + "/" + last_part_for(kept_, name, mount.source), mount.source);
     } else if (mount.source.find(spec.id.alloc.text) != std::string::npos) {
       mount.source = add(name, mount.source);
     }
@@ -66,14 +86,12 @@ core::Status KeptMounts::link(bool reused) const {
   TRY(const auto directory, kept_.save());
   const auto sources = link_name(sources_);
   if (reused) {
-    TRY(const auto file, paths::open_file(directory.number(), kCreatedWith, O_RDONLY));
-    TRY(const auto text, paths::read_all(file.number(), 1 << 20, kCreatedWith));
-    TRY(const auto before, core::from_json<CreatedWith>(text));
+    TRY(const auto before, created_with(kept_));
     if (before.sources != sources) return core::Error{core::Errc::conflict, "its mounts have changed"};
     if (!std::ranges::includes(before.restrictions, restrictions_))
       return core::Error{core::Errc::conflict, "the node restricts containers further now"};
   } else {
-    const CreatedWith created{sources, {restrictions_.begin(), restrictions_.end()}};
+    const CreatedWith created{sources, {restrictions_.begin(), restrictions_.end()}, sources_};
     TRY(paths::replace_file(directory.number(), kCreatedWith, core::to_json(created), {}, true));
   }
   TRY(paths::remove_tree(directory.number(), kMountLinks));
