@@ -75,7 +75,7 @@ std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::
   if (standby == nullptr || (backup && !standby->status.current && backup->time.at > standby->status.time.at))
     return backup;
   SpareCopy out{"the snapshot of its standby on " + view.node(standby->node)->name, standby->status.time,
-                model::volume_command("failover", volume.ns, volume.id)};
+                model::volume_command("failover", volume.ns, standby->members.at(0).id)};
   if (!standby->status.current) return out;
   out.name += ", at most " + format_duration(model::current_within(standby->policy)) + " old";
   out.time = {};
@@ -91,20 +91,26 @@ bool is_unwritten_volume(const model::StateView& view, const model::MadeVolume& 
 std::string lost_volumes_remedy(const model::StateView& view, const model::Job& job,
                                 const std::vector<const model::TaskGroup*>& groups) {
   if (std::ranges::all_of(groups, [](const auto* group) { return group->volumes.empty(); })) return {};
-  std::string out;
+  std::string out, under_way;
   std::set<std::string> commands;
   std::size_t count = 0;
   view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
     if (const auto node = view.node(volume.node); volume.ns != job.ns || (node && !node->away())) return;
     if (std::ranges::none_of(groups,
                              [&](const auto* group) { return has_data_in(view, job, *group, volume); }) ||
-        is_unwritten_volume(view, volume) || ++count > limits::kLostVolumesNamedMax)
+        is_unwritten_volume(view, volume))
       return;
+    if (const auto* standby = model::standby_of(view, volume); standby != nullptr && standby->is_fenced()) {
+      under_way = fmt::format("Wait: the failover of {} to node {} is under way.", standby->label(),
+                              standby->failover->to);
+      return;
+    }
+    if (++count > limits::kLostVolumesNamedMax) return;
     auto [text, command] = way_out(view, volume);
     out += text;
     commands.insert(std::move(command));
   });
-  if (count == 0) return {};
+  if (count == 0) return under_way;
   if (count > limits::kLostVolumesNamedMax) out += fmt::format("There are {} such volumes. ", count);
   return fmt::format("{}Bring the machine back. If it is lost, make sure that it is off, and run: {}", out,
                      fmt::join(commands, "; "));

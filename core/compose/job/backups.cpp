@@ -47,7 +47,7 @@ void draft_standby(Draft& draft, const Node& volume, Block& create) {
       if (time.ok() && *time > Duration::zero())
         standby.time(member.key, *time);
       else
-        draft.refuse(member, "must be a duration above zero, such as 10s");
+        draft.refuse(member, "must be a duration above zero, such as 10s, 5m or 1h");
     } else if (member.key != "failover") {
       draft.refuse(member, "is not one of every, failover and max_age");
     } else if (member.text == "true") {

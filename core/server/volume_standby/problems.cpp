@@ -73,8 +73,8 @@ std::vector<health::Suspicion> standby_problems(const model::StateView& view, Wa
           standby, health::CauseKind::failed_over, "it has failed over, and lacks its last writes",
           "node " + last.from + " was down, so " + last.to + " went on with the copy of " +
               format_rfc3339(last.copy_time.at) + " of " + standby.label(),
-          "If " + last.from +
-              " returns, its copy with the later writes goes to its trash: nomad volume trash")});
+          "Once " + last.from +
+              " is back, its copy with the later writes is in its trash: nomad volume trash")});
   });
   return out;
 }
