@@ -428,13 +428,24 @@ class Mounts {
       declared->add("create").flag("pinned");
   }
 
+  // Inactive services count too, or the choice of services for `up` would replace the others.
+  template <class Shares>
+  void pin_sharers(const Shares& shares) {
+    const auto look = [&](const Node& services) {
+      for (const auto& service : services.children)
+        if (!service["deploy"]["mode"].text.starts_with("global") &&
+            std::ranges::any_of(service["volumes"].children, shares))
+          pin(service);
+    };
+    look(draft_.project.root["services"]);
+    if (!draft_.is_legacy(service_.name)) look(draft_.project.inactive);
+  }
+
   // For a volume of the engine: all services that mount it stay on one node.
   void keep_with_users(const Entry& entry) {
-    each_mount([&](const Node& service, const Node& mount) {
-      if (!group_.every_node && mount["type"].text == "volume" &&
-          mount["source"].text == entry.mount["source"].text &&
-          !service["deploy"]["mode"].text.starts_with("global"))
-        pin(service);
+    if (group_.every_node) return;
+    pin_sharers([&](const Node& mount) {
+      return mount["type"].text == "volume" && mount["source"].text == entry.mount["source"].text;
     });
   }
 
@@ -461,12 +472,10 @@ class Mounts {
     if (group_.every_node) return;
     if (group_.host_path == nullptr) group_.host_path = &entry.mount;
     pin(entry.service);
-    each_mount([&](const Node& service, const Node& mount) {
+    pin_sharers([&](const Node& mount) {
       const auto other = node_path(draft_.project, mount);
       const bool overlaps = !other.empty() && (is_below(path, other) || is_below(other, path));
-      if (overlaps && !path.ends_with(".sock") && (!entry.read_only || !mount["read_only"].is_true()) &&
-          !service["deploy"]["mode"].text.starts_with("global"))
-        pin(service);
+      return overlaps && !path.ends_with(".sock") && (!entry.read_only || !mount["read_only"].is_true());
     });
   }
 

@@ -210,6 +210,11 @@ TEST_CASE("services that share a disk of the engine stay together", "[compose][j
   CHECK(Shop().refusal(backup + ", task: job}}") == "accepted");
 }
 
+TEST_CASE("a service stays the same when another that shares its path is inactive", "[compose][job]") {
+  const std::string both = "volumes: [/srv/a:/a]\n  job:\n    image: nginx\n    volumes: [/srv/a:/a]";
+  CHECK(to_json(Shop().web(both).volumes) == to_json(Shop().web(both + "\n    profiles: [other]").volumes));
+}
+
 TEST_CASE("x-standby becomes the standby block of its volume, or is refused", "[compose][job]") {
   const std::string volume = "volumes: [data:/d]\nvolumes:\n  data:\n    x-standby: ";
   CHECK((Shop().web(volume + "{every: 3s, failover: true}").volumes.at("shop_data").create->standby ==
