@@ -105,8 +105,9 @@ core::Result<int> start_again(const Call& call, const core::compose::Progress& n
 core::Result<int> start_named(const Call& call, const Stack& stack, const Names& named) {
   for (const auto& name : call.words)
     if (!named.contains(name))
-      return core::Error{core::Errc::not_found,
-                         "service " + core::quoted(name) + " has no container to start"};
+      call.err("Warning: service " + core::quoted(name) +
+               " has no container to start; 'nomad compose up' creates one");
+  if (named.empty()) return 0;
   auto services = named;
   for (std::size_t known = 0; std::exchange(known, services.size()) != services.size();)
     for (const auto& group : stack.job->groups)
