@@ -16,7 +16,7 @@ stopped_in_their_way() {  # WHEN
 }
 
 run_tasks() {
-  ok "cluster init finds nft usable" "0 0" "$(nomad cluster init >init.out 2>&1; echo $?) $(grep -c nft init.out)"
+  ok "cluster init finds nft usable" 0 "$(nomad cluster init >init.out 2>&1; echo $?; grep nft init.out)"
   printf 'plugin "raw_exec" {\n  config { enabled = true }\n}\n' >/etc/nomad.d/raw_exec.hcl
   systemctl restart nomad
   becomes "the node is ready" 1 sh -c 'nomad node status | grep -c ready'
