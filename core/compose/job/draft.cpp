@@ -78,7 +78,8 @@ const Node& Draft::take(const Node& node) {
 
 void Draft::say(const Node& node, std::string_view what, std::vector<std::string>& lines) {
   const auto path = paths_.find(&take(node));
-  if (!is_given(node)) return;
+  const bool asks_when_empty = node.key == "x-standby" && node.kind != Node::Kind::boolean;
+  if (!is_given(node) && !asks_when_empty) return;
   auto line = fault_at(node.place, path == paths_.end() ? "" : path->second, what).detail;
   if (std::ranges::count(lines, line) == 0) lines.push_back(std::move(line));
 }
