@@ -132,7 +132,7 @@ struct BackupNode {
   steps::Snapshots listed{{.id = "12345678"}};
   std::vector<std::string> forgotten;
   steps::Repository repository{true};
-  bool released = false, stalls = false;
+  bool released = false, stalls = false, pooled = false;
   int pauses_needed = 1;
   Instant now;
 
@@ -140,6 +140,7 @@ struct BackupNode {
     using enum steps::Step;
     taken.push_back(step);
     if (step == failing) return Error{Errc::io, "it fails"};
+    if (step == snapshot && !pooled) return Error{Errc::unsupported, "it is a plain directory"};
     if (step == pause) user.frozen = --pauses_needed <= 0;
     if (step == stop) user.running = false;
     if (step == probe) return steps::Response(repository);
@@ -331,6 +332,14 @@ TEST_CASE("the task is paused only for the last pass, and always goes on", "[bac
   CHECK(node.took({store_key, first_pass, hold, node.failing == pause ? stop : pause, last_pass}));
   CHECK(node.released);
   CHECK(report.snapshots.size() == (node.failing == last_pass ? 0U : 1U));
+}
+
+TEST_CASE("a volume in the Btrfs pool is saved from a snapshot, without a pause", "[backups]") {
+  BackupNode node;
+  node.pooled = true;
+  CHECK(node.work().snapshots.size() == 1);
+  CHECK(node.took({steps::Step::snapshot, steps::Step::last_pass}));
+  CHECK_FALSE(node.took({steps::Step::hold}));
 }
 
 TEST_CASE("a pause that does not take hold is repeated, for some seconds", "[backups]") {
