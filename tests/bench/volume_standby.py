@@ -46,7 +46,7 @@ def losses(fault: str) -> None:
     results = Results()
     for loss in failover.lose_each(fault, results):
         print(f'{fault} of a machine {"with" if loss.had_database else "without"} the database: no order is stored for {loss.outage:.0f} s; '
-              f'the orders of {loss.lost:.1f} s before it are lost, with a copy every {failover.EVERY_SECONDS} s')
+              f'the rows of the last {loss.lost:.1f} s are lost; the copy was {loss.age:.1f} s old, with one every {failover.EVERY_SECONDS} s')
     assert not results.failures, results.failures
 
 

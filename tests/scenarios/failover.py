@@ -36,7 +36,8 @@ class Host(rebooting.Computer):
 class Loss:
     had_database: bool
     outage: float  # until an order is stored again
-    lost: float  # from the first order that is missing until the fault
+    age: float  # of the copy, at the fault
+    lost: float  # from when the first missing order was on the page until the fault
 
 
 def database_servers() -> int:
@@ -136,7 +137,7 @@ class Shop:
             host.until('the old copy is in the trash', lambda: any(
                 (one['NodeName'], one['Reason']) == (machine.name, 'replaced') for one in self.admin.get('/v1/volumes/trash') or []), 180)
         self.results.equal(f'the most servers of the database at a time {when}', self.most_servers, 1)
-        return Loss(had_database, outage, began - self.ordered[missing[0]] if missing else 0)
+        return Loss(had_database, outage, began - copied if had_database else 0, began - self.stored[missing[0]] if missing else 0)
 
 
 def lose_each(fault: str, results: Results) -> list[Loss]:
