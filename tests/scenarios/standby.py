@@ -153,6 +153,15 @@ def escaping_stream() -> bytes:
                      command(8, {path: b'out', inode: one, target: bytes(host.WORK)}), command(3, {path: b'out/escaped', inode: one}), command(21, {})])
 
 
+def fill_until_reported(api: Member, path: pathlib.Path) -> None:
+    """In steps, since Btrfs only estimates its free space, and frees deleted snapshots later."""
+    def reported() -> bool:
+        if (free := os.statvfs(path).f_bavail * 4096) > 110 << 20:
+            host.shell(f'fallocate -l {(free - (80 << 20)) // 2} $(mktemp {path}/fillerXXXX) || true; sync -f {path}')
+        return 'too full' in status(api).get('Description', '')
+    host.until(f'the standby says that {path} is too full', reported, 150)
+
+
 def disks(results: Results) -> None:
     """c0 has an image file, c1 has Btrfs, and c2 has neither."""
     small_disks('c0')
@@ -189,11 +198,10 @@ def disks(results: Results) -> None:
     for full in (path, disk_of('c1')):
         earlier = writer.writes()
         host.until('the standby has the last line', lambda: earlier[-1] in received(native))  # noqa: B023
-        host.shell(f'fallocate -l {os.statvfs(full).f_bavail * 4096 - (60 << 20)} {full}/filler; sync -f {full}')
-        await_status(api, 'too full')
+        fill_until_reported(api, full)
         results.check(earlier[-1] in received(native), f'the standby has lost its copy when {full} was full')
         writer.has_all(f'while {full} is full')
-        host.shell(f'rm {full}/filler; btrfs -q subvolume sync {full}/.; sync -f {full}')
+        host.shell(f'rm {full}/filler*; btrfs -q subvolume sync {full}/.; sync -f {full}')
         await_status(api)
     (path / 'large').unlink()
     succeeds(api, 'volume', 'move', 'rows')
