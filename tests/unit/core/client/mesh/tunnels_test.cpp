@@ -148,12 +148,12 @@ TEST_CASE("of two writes of peers that were decided on the same state, only one 
 TEST_CASE("the switch refuses a range that has a node's address, and repeats nothing") {
   PeerScene s("");
   auto node = offering(1, 1);
-  node.http_addr = "10.230.0.4:4646";
+  node.http_addr = "10.70.0.4:4646";
   s.put(node);
-  CHECK(s.prepare({true, "10.230.0.0/16"}).error().code == Errc::invalid);
+  CHECK(s.prepare({true, "10.70.0.0/16"}).error().code == Errc::invalid);
   const auto chosen = s.prepare({true, ""}).value();
   s.write(*std::get<server::Write>(chosen).event.get_if<RecordsChanged>());
-  CHECK(ClusterNetwork::of(*s.view()).range == "10.160.0.0/11");
+  CHECK(ClusterNetwork::of(*s.view()).range == "10.80.0.0/13");
   CHECK(std::holds_alternative<server::Answer>(s.prepare({true, ""}).value()));
 }
 
