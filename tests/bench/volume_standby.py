@@ -26,17 +26,17 @@ VOLUME = 'volume "data" {{\ntype = "host"\nsource = "{name}"\ncreate {{\n{more}\
 def pgbench(disk: str) -> None:
     for node in ('c0', 'c1'):  # the scenario's own directory is in memory
         host.shell(f'mkdir -p {disk}/{node} {host.WORK}/{node}/host_volumes; mount --bind {disk}/{node} {host.WORK}/{node}/host_volumes')
-    api, tools = fleet.Fleet(1, 2, patient=True).api, pathlib.Path(programs.path('postgres')).parent
+    api, tools = fleet.Fleet(1, 2, patient=True).api, pathlib.Path(programs.path('postgres')).resolve().parent
     rates: dict[int, list[float]] = {5432: [], 5433: []}
     for port, more in zip(rates, ('', 'standby {}'), strict=True):
         fleet.submit(api, fleet.job(f'db{port}', SCRIPT.format(bin=tools, port=port), driver='exec', memory=2048,
                                     group=VOLUME.format(name=f'data{port}', more=more), task=mount('data')))
         host.until('PostgreSQL answers', lambda port=port: subprocess.call([tools / 'pg_isready', '-qh', '127.0.0.1', '-p', str(port)]) == 0)
-        host.shell(f'{tools}/pgbench -h 127.0.0.1 -p {port} -U postgres -qis {SCALE} 2>&1; sync')
+        host.shell(f'{tools}/pgbench -h 127.0.0.1 -p {port} -U postgres -qis {SCALE} postgres 2>&1; sync')
     for _ in range(ROUNDS):
         for port, measured in rates.items():
             host.until('the standby is current', lambda: "'current'" in str(api.get('/v1/volumes?type=host')))
-            said = host.shell(f'{tools}/pgbench -h 127.0.0.1 -p {port} -U postgres -nc {CLIENTS} -T {SECONDS}')
+            said = host.shell(f'{tools}/pgbench -h 127.0.0.1 -p {port} -U postgres -nc {CLIENTS} -T {SECONDS} postgres')
             measured.append(float(re.findall(r'tps = ([\d.]+)', said)[0]))
     plain, copied = map(statistics.median, rates.values())
     print(f'pgbench with a standby: {copied:.0f} a second, {copied / plain:.2f} of the {plain:.0f} on a plain volume')
