@@ -67,6 +67,6 @@ $(OUT)/%.o: %.cpp $$(call prerequisites,$$*.o) | $(DEPS)
 	$(Q)$(call compiler,$*.o) -MMD -MP -c $< -o $@
 
 .PRECIOUS: $(OUT)/%.o
-# A result from ccache names the header of the checkout that made it, which may be gone.
-/%/precompiled.h: ;
+# A result from ccache names headers of the checkout that made it, which may be gone.
+/%.h: ;
 -include $(shell find $(OUT) -name '*.d' 2>/dev/null)
