@@ -85,9 +85,14 @@ std::string plain_json(std::string_view json, bool shown) {
   out.reserve(json.size());
   bool quoted = false;
   for (std::size_t at = 0; at < json.size();) {
+    // Nearly all is printable ASCII, which is copied in one piece.
+    const auto begin = at;
+    for (; at < json.size() && json[at] >= ' ' && json[at] <= '~' && json[at] != '\\'; ++at)
+      if (json[at] == '"') quoted = !quoted;
+    out += json.substr(begin, at - begin);
+    if (at == json.size()) break;
     const auto c = first_of(json.substr(at));
     const auto next = at + 1 < json.size() ? json[at + 1] : '\0';
-    if (c.code == '"') quoted = !quoted;
     if (quoted && c.code == '\\') {
       out += shown && escapes_control(json.substr(at + 1)) ? "\\\\" : "\\";
       out += next;
