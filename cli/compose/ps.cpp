@@ -117,13 +117,8 @@ std::string status_text(const Call& call, const Container& container, const List
   return "Up " + ago.substr(0, ago.find(' ')) + (listed.health.empty() ? "" : " (" + listed.health + ")");
 }
 
-// The list of allocations has neither the job nor the ports.
-core::Result<Listed> describe(const Call& call, const std::string& project, const Container& container) {
-  TRY(const auto reply,
-      call.get("Error querying allocation", "/v1/allocation/" + path_id(container.alloc.id.text)));
-  TRY(const auto alloc, call.shown<core::model::Allocation>("Error querying allocation", reply.body.root()));
-  core::model::Job job;
-  if (const auto found = reply.body.root().find("Job"); found.present) TRY(decode_shown(found.value, job));
+Listed listed_container(const Call& call, const std::string& project, const Container& container,
+                        const core::model::Allocation& alloc, const core::model::Job& job) {
   Listed out;
   out.id = alloc.id.text;
   out.name = alloc.job_id.text == project
@@ -151,7 +146,33 @@ core::Result<Listed> describe(const Call& call, const std::string& project, cons
       container.state() != Container::State::exited)
     add_ports(alloc, out);
   out.status = status_text(call, container, out);
+  out.image = plain_word(out.image);
+  out.digest = plain_word(out.digest);
   return out;
+}
+
+// Whether the allocation is of this version of the job, and publishes no port.
+bool is_described_by(const core::model::Job& job, const core::model::Allocation& alloc) {
+  const auto* group = job.group(alloc.task_group);
+  return group != nullptr && alloc.job_id == job.id && alloc.job_version == job.version &&
+         std::ranges::all_of(group->networks, [](const auto& network) {
+           return network.reserved_ports.empty() &&
+                  std::ranges::none_of(network.dynamic_ports, &core::model::Port::publish);
+         });
+}
+
+// The list of allocations has neither the job nor the ports. A single allocation comes with the whole job, so
+// it is read only if `registered` does not suffice.
+core::Result<Listed> describe(const Call& call, const std::string& project, const Container& container,
+                              const core::model::Job* registered = nullptr) {
+  if (registered != nullptr && is_described_by(*registered, container.alloc))
+    return listed_container(call, project, container, container.alloc, *registered);
+  TRY(const auto reply,
+      call.get("Error querying allocation", "/v1/allocation/" + path_id(container.alloc.id.text)));
+  TRY(const auto alloc, call.shown<core::model::Allocation>("Error querying allocation", reply.body.root()));
+  core::model::Job job;
+  if (const auto found = reply.body.root().find("Job"); found.present) TRY(decode_shown(found.value, job));
+  return listed_container(call, project, container, alloc, job);
 }
 
 // One line for each scheduled service: its run if one is under way, or else its schedule.
@@ -239,12 +260,12 @@ core::Result<Names> wanted_states(const Call& call) {
 
 }  // namespace
 
-core::Status show_containers(const Call& call, const std::string& project) {
-  TRY(const auto containers, containers_of(call, project));
+core::Status show_containers(const Call& call, const core::model::Job& job) {
+  TRY(const auto containers, containers_of(call, job.id.text));
   std::vector<Listed> all;
   for (const auto& container : containers) {
     if (container.alloc.server_terminal()) continue;
-    TRY(auto one, describe(call, project, container));
+    TRY(auto one, describe(call, job.id.text, container, &job));
     all.push_back(std::move(one));
   }
   if (!all.empty()) print_table(call, all, false);
@@ -267,7 +288,7 @@ core::Result<int> ps(Call& call) {
       if (!states.contains(std::string(kStateWords[static_cast<std::size_t>(container.state())])) ||
           (!call.words.empty() && std::count(call.words.begin(), call.words.end(), container.service) == 0))
         continue;
-      TRY(auto one, describe(call, stack.name, container));
+      TRY(auto one, describe(call, stack.name, container, stack.job ? &*stack.job : nullptr));
       if (stack.files && job == stack.name)
         if (const auto& name = stack.files->root["services"][one.service]["container_name"].text;
             !name.empty())

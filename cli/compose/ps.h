@@ -7,6 +7,6 @@
 namespace cli::compose {
 
 // Prints the containers of the project's job that are meant to run, or have run to their end.
-core::Status show_containers(const Call& call, const std::string& project);
+core::Status show_containers(const Call& call, const core::model::Job& job);
 
 }  // namespace cli::compose

@@ -27,9 +27,9 @@ bool attaches(const Call& call) {
 
 core::Status show_result(const Call& call, const std::string& project) {
   call.out("");
-  TRY(show_containers(call, project));
   TRY(const auto job, registered_job(call, project));
   if (!job) return core::ok_status();
+  TRY(show_containers(call, *job));
   auto urls = job_urls(call, *job);
   // The servers do not look at Traefik's labels while the ingress is off.
   if (urls.empty())
