@@ -15,6 +15,9 @@ namespace {
 using core::compose::Stage;
 using core::compose::Verdict;
 
+// A node reports the end of a container that exits at once some 25 ms after its start.
+constexpr core::Duration kEarlyExitAwaited = std::chrono::milliseconds(50);
+
 class Follower {
  public:
   Follower(const Call& call, core::model::Job job, const Names& services, const Rollout& how)
@@ -26,7 +29,7 @@ class Follower {
     monitored_ =
         !evaluation.empty() && whole && !how_.is_brief(call_) && !how_.until_started && !how_.deadline;
     if (const int code = evaluation.empty() ? 0 : follow_evaluation(evaluation); code != 0) return code;
-    TRY(poll_progress(kPollInterval, [this] { return has_arrived(); }));
+    TRY(await_verdict(!evaluation.empty()));
     if (verdict_.kind == Verdict::Kind::succeeded) return 0;
     if (verdict_.kind == Verdict::Kind::deployment_failed)
       return follow_deployment(call_.context, call_.api, now_.deployment->id.text, false);
@@ -57,6 +60,15 @@ class Follower {
     if (monitored_ || std::exchange(shown_[group.name], stage) == stage) return;
     for (const auto& task : group.tasks)
       call_.out(fmt::format(" Service {}  {}", task.name, stage_word(stage)));
+  }
+
+  // Containers that have just started get a second look.
+  core::Status await_verdict(bool new_version) {
+    bool looks_again = new_version && how_.until_started;
+    return poll_progress(kEarlyExitAwaited, [&]() -> core::Result<bool> {
+      TRY(poll_eagerly(kPollInterval, [this] { return has_arrived(); }));
+      return verdict_.kind != Verdict::Kind::succeeded || !std::exchange(looks_again, false);
+    });
   }
 
   core::Result<bool> has_arrived() {
