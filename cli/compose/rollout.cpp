@@ -86,17 +86,20 @@ class Proposal {
     auto builds = how_.builds;
     builds.services.assign(update_.services.begin(), update_.services.end());
     // A push changes what an image's name means, so refusals come first.
-    if (std::ranges::any_of(project_.root["services"].children,
-                            [](const auto& service) { return !service["build"].is_null(); }))
-      TRY(check());
+    if (has_builds()) TRY(check());
     return builds.services.empty() ? core::ok_status() : project::provide_images(call_, project_, builds);
   }
 
   core::Status pin() {
     // A pin also replaces the dependents with `restart: true`, which may be legacy ones.
     for (bool again = true; again;) {
+      const auto before = pinning_->images();
       TRY(again, pinning_->settle(next_, update_.services));
-      TRY(translate());
+      const auto& after = pinning_->images();
+      // The cluster may have changed during a build.
+      if (has_builds() || after.legacy != before.legacy ||
+          core::to_json(after.known) != core::to_json(before.known))
+        TRY(translate());
     }
     return pinning_->confirm_losses(update_.services);
   }
@@ -175,6 +178,10 @@ class Proposal {
   core::Index base() const { return registered_ ? registered_->job_modify_index : core::Index(); }
   ReadJob file() const { return project::as_job_file(call_, next_); }
   core::Status check() const { return check_placement(call_, project_, file()); }
+  bool has_builds() const {
+    return std::ranges::any_of(project_.root["services"].children,
+                               [](const auto& service) { return !service["build"].is_null(); });
+  }
 
   core::Status translate() {
     TRY(next_, pinning_->translate());

@@ -82,7 +82,7 @@ core::Result<ImageLookupState> look_up_once(const Call& call, core::model::Image
       call.err("==> " + state.node_name + ": " + said);
     return state.done;
   };
-  TRY(poll_progress(kLookupInterval, poll));
+  TRY(poll_eagerly(kLookupInterval, poll));
   if (!state.facts.digest.empty() && !core::oci::is_digest(state.facts.digest))
     state.error = "its digest is not valid";
   return state;
@@ -128,7 +128,11 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
                        core::compose::fault_at(written.place, "services." + service + ".image", why).detail};
   };
   ServiceImage image{image_of(project_, written)};
-  TRY(image.pushed, image::pushed_digest(call_, image.name));
+  if (!pushed_.contains(image.name)) {
+    TRY(auto digest, image::pushed_digest(call_, image.name));
+    pushed_[image.name] = std::move(digest);
+  }
+  image.pushed = pushed_.at(image.name);
   refresh = refresh && image.pushed.empty();
   if (!refresh || refreshed_.contains(image.name))
     if (auto known = choose_image(service, image, refresh ? ServiceImages() : images_.known, pins_))
@@ -233,18 +237,18 @@ core::Status Pinning::pull(const Translation& draft, const std::string& service)
 
 // Others may have changed the pins of other services meanwhile.
 core::Status Pinning::store() const {
-  TRY(auto current, read_pins(call_, project_.name));
-  bool changed = false;
+  ServiceImages current;
   for (const auto& [service, pin] : pins_) {
     const auto before = stored_->find(service);
     if (!pin.pushed.empty() || (before != stored_->end() && core::same_fields(before->second, pin))) continue;
     current[service] = pin;
-    changed = true;
   }
+  if (current.empty()) return core::ok_status();
+  TRY(auto others, read_pins(call_, project_.name));
+  current.merge(others);
   StoredPins out;
   for (const auto& [service, pin] : current) out.items[service] = core::to_compact_json(pin);
-  if (changed)
-    TRY(call_.put("Error storing the project's images", pins_path(project_.name), core::to_json(out)));
+  TRY(call_.put("Error storing the project's images", pins_path(project_.name), core::to_json(out)));
   return core::ok_status();
 }
 

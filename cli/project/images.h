@@ -21,6 +21,7 @@ class Pinning {
 
   // With the images that are known so far.
   core::Result<core::compose::Translation> translate() const;
+  const core::compose::ProjectImages& images() const { return images_; }
   // Finds the images of these services. `draft` is from translate(), as it would be submitted. A legacy
   // service stays one unless that replaces it.
   // Returns whether that may be so for more of them now.
@@ -44,7 +45,8 @@ class Pinning {
   core::compose::ProjectImages images_;
   core::Result<core::compose::ServiceImages> stored_;
   core::compose::ServiceImages pins_;
-  std::set<std::string> refreshed_;  // names of images
+  std::set<std::string> refreshed_;            // names of images
+  std::map<std::string, std::string> pushed_;  // digests by the image's name; empty: it is not pushed
 };
 
 }  // namespace cli::project
