@@ -9,6 +9,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/job/compose_project.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
 #include "core/sched/reconcile/leases.h"
@@ -80,6 +81,9 @@ class GroupPass {
     for (const auto& alloc : kept_) update(alloc);
     const auto count = static_cast<std::size_t>(std::max<std::int64_t>(0, group_.count.value_or(1)));
     replace(count - std::min(count, kept_.size() + migrating_.size() + waited_for_.size()));
+    // The command of `compose run` may be a migration, and even a pending allocation may have begun it.
+    if (work_.known && is_compose_run(job_) && job_.parent_id.empty())
+      std::erase_if(work_.place, [](const Place& place) { return !place.reschedule; });
     stop_surged();
     return std::move(work_);
   }

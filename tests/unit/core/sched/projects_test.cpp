@@ -122,3 +122,23 @@ TEST_CASE("other instances do not wait for a reboot", "[sched]") {
   world.set_node(world.live(*job).at(0)->node_id, NodeStatus::down);
   CHECK(world.run(*job, trigger::kNodeUpdate).plan.placements.size() == 1);
 }
+
+TEST_CASE("the allocation of compose run is not replaced, but that of a schedule is", "[sched][projects]") {
+  const bool scheduled = GENERATE(false, true);
+  test::SmallCluster world;
+  world.add_nodes(2);
+  const auto job =
+      world.add(shop_project().type("batch").group("migrate").task("migrate").with([&](Job& made) {
+        made.meta[kOneOffMeta] = "migrate";
+        if (scheduled) made.parent_id = "shop.schedule.migrate";
+      }));
+  world.run(*job);
+  const auto first = world.live(*job).at(0);
+  world.set_client(first->id, GENERATE(ClientStatus::pending, ClientStatus::running));
+  SECTION("its node is lost") { world.set_node(first->node_id, NodeStatus::down); }
+  SECTION("its node is drained") { world.mark_migrate(first->id); }
+  for (int pass = 0; pass < 2; ++pass) {
+    world.run(*job, trigger::kNodeUpdate);
+    CHECK(world.live(*job).size() == (scheduled ? 1U : 0U));
+  }
+}
