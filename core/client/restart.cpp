@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/job/compose_project.h"
+
 namespace core::client {
 namespace {
 
@@ -35,7 +37,8 @@ RestartRules restart_rules(const model::Job& job, const model::TaskGroup& group,
           .interval = first_set<Duration>(own.interval, shared.interval, 0s),
           .delay = first_set<Duration>(own.delay, shared.delay, 0s),
           .mode_delay = first_set(own.mode, shared.mode, {}) == model::RestartMode::delay,
-          .on_success = restarts_on_success(job, task)};
+          .on_success = restarts_on_success(job, task),
+          .at_most_once = is_compose_run(job) && job.parent_id.empty()};
 }
 
 RestartTracker::RestartTracker(RestartRules rules, std::int64_t attempts, WallTime window_start)
@@ -73,10 +76,11 @@ Verdict RestartTracker::on_exit(const ExitResult& result, Now now, Rng& rng) {
 }
 
 // The task may have been ended because the machine shuts down. The delay leaves time for that.
-Restart RestartTracker::on_interrupted(bool long_ago, Rng& rng) const {
-  if (long_ago) return {Duration::zero(), kInterrupted, model::EventCause::interruption};
+Verdict RestartTracker::on_interrupted(bool long_ago, Rng& rng) const {
+  if (rules_.at_most_once) return GiveUp{kInterrupted, model::EventCause::interruption};
+  if (long_ago) return Restart{Duration::zero(), kInterrupted, model::EventCause::interruption};
   const auto delay = std::max<Duration>(rules_.delay, kInterruptedDelay);
-  return {delay + rng.jitter(delay / 4), kInterrupted, model::EventCause::interruption};
+  return Restart{delay + rng.jitter(delay / 4), kInterrupted, model::EventCause::interruption};
 }
 
 Verdict RestartTracker::on_start_failed(bool recoverable, Now now, Rng& rng) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/base/rng.h"
@@ -17,8 +18,9 @@ struct RestartRules {
   std::int64_t attempts = 0;
   Duration interval{};
   Duration delay{};
-  bool mode_delay = false;  // out of attempts: wait for the next interval instead of giving up
-  bool on_success = false;  // run again even after an exit that went well
+  bool mode_delay = false;    // out of attempts: wait for the next interval instead of giving up
+  bool on_success = false;    // run again even after an exit that went well
+  bool at_most_once = false;  // not even after its machine has interrupted it
 };
 // Each member comes from the task's own policy or, if it is not set there, from the group's. Batch tasks
 // and one-shot lifecycle tasks are not run again after a success.
@@ -31,6 +33,7 @@ struct Restart {
 };
 struct GiveUp {  // the task has failed
   std::string reason;
+  std::optional<model::EventCause> cause = {};  // unset: it has crashed
 };
 struct Finished {  // the task has done its work
   std::string reason;
@@ -48,7 +51,7 @@ class RestartTracker {
   Verdict on_start_failed(bool recoverable, Now now, Rng& rng);
   // The task did not end by itself, so this does not count as an attempt. `long_ago`: it ended before this
   // agent started.
-  Restart on_interrupted(bool long_ago, Rng& rng) const;
+  Verdict on_interrupted(bool long_ago, Rng& rng) const;
 
   const RestartRules& rules() const { return rules_; }
   std::int64_t attempts() const { return attempts_; }

@@ -327,6 +327,10 @@ void TaskRunner::on_lost(const TaskLost& in, Now now) {
     tell(events::killed(now.wall));
     return die(intent_.fails, now);
   }
+  if (spec_.restart.at_most_once) {
+    tell(events::remark("Failed Restoring Task", "Task was lost while the agent did not run", now.wall));
+    return follow(tracker_.on_interrupted(true, rng_), now);
+  }
   // The node may have been away for so long that the servers run this on another node by now.
   tell(events::not_restored(now.wall));
   state_.state = model::TaskStatus::pending;
@@ -376,7 +380,10 @@ void TaskRunner::follow(const Verdict& verdict, Now now) {
     return;
   }
   const auto* given_up = std::get_if<GiveUp>(&verdict);
-  if (given_up != nullptr) tell(events::not_restarting(given_up->reason, now.wall));
+  if (given_up != nullptr) {
+    const auto event = events::not_restarting(given_up->reason, now.wall);
+    tell(given_up->cause ? events::caused(event, *given_up->cause) : event);
+  }
   die(given_up != nullptr, now);
 }
 

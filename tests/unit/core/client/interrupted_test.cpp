@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/alloc/task_end.h"
+#include "core/model/job/compose_project.h"
 #include "tests/unit/core/client/node.h"
 
 using namespace test;
@@ -173,4 +174,19 @@ TEST_CASE("no task starts again in an allocation whose network could not be set 
   CHECK_FALSE(node.take<StartTask>());
   CHECK(node.client.alloc({"a1"})->status() == ClientStatus::failed);
   CHECK_THAT(node.state().events.back().display_message, Catch::Contains("no network"));
+}
+
+TEST_CASE("the task of compose run fails when its machine interrupts it", "[client]") {
+  auto spec = once();
+  spec.job.meta[core::model::kOneOffMeta] = "main";
+  Node node(running(spec).disk);
+  node.join();
+  node.feed(AllocPrepared{{"a1"}, core::ok_status()});
+  node.assign({place(spec)}, 20);
+  SECTION("by a power failure") { node.feed(TaskLost{{{"a1"}, "main"}, 1, {}}); }
+  SECTION("by a shutdown") { interrupt(node, GENERATE(143, 0)); }
+  node.run(1min);
+  CHECK_FALSE(node.take<StartTask>());
+  CHECK(node.state().failed);
+  CHECK(cause_of(node.state().events.back()) == core::model::EventCause::interruption);
 }
