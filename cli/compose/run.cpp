@@ -17,6 +17,7 @@
 #include "cli/project/images.h"
 #include "core/base/rng.h"
 #include "core/base/text/integer.h"
+#include "core/compose/decisions/verdict.h"
 #include "core/compose/read/scalars.h"
 #include "core/container/run_streams.h"
 #include "core/logs/cursor.h"
@@ -195,16 +196,38 @@ class OneOffRun {
       }
       container_ = std::move(containers.front());
       if (container_->has_started()) {
-        TRY(copy_output(false));
-        TRY(copy_output(true));
+        for (const bool errors : {false, true})
+          if (const auto copied = copy_output(errors); !copied.ok()) return lost_sight(copied.error());
       }
+      TRY(check_not_cut_short(container_->alloc));
       return reached();
     });
+  }
+
+  // The output of a lost node fails long before the servers know of the loss.
+  core::Error lost_sight(core::Error error) const {
+    if (container_->state() != Container::State::exited)
+      error.detail +=
+          "\nThe command may still run. If its node is lost, it is not started again; see 'nomad job "
+          "status " +
+          id_ + "'";
+    return error;
+  }
+
+  core::Status check_not_cut_short(const core::model::Allocation& alloc) const {
+    const auto why = core::compose::why_cut_short(alloc);
+    if (!why) return core::ok_status();
+    TRY(stop_job(call_, id_));  // servers of release 0.4 would replace the allocation
+    return core::Error{core::Errc::rejected,
+                       "The command has no result on node " + core::quoted(alloc.node_name) + ": " + *why +
+                           ". It may have done some or all of its work, and is not started again."};
   }
 
   core::Status explain_wait() {
     TRY(const auto job, registered_job(call_, id_));
     if (!job || job->stop) return core::Error{core::Errc::rejected, "The job " + id_ + " was stopped"};
+    TRY(const auto allocs, allocations_of(call_, id_));
+    for (const auto& alloc : allocs) TRY(check_not_cut_short(alloc));
     const auto health = health_of(call_.api, {call_.api.name_space(), {id_}});
     if (health && health->health == core::model::Health::blocked &&
         std::exchange(told_, health->reason) != health->reason)

@@ -18,12 +18,12 @@ struct ListedJob {
   }
 };
 
+}  // namespace
+
 core::Result<std::vector<core::model::Allocation>> allocations_of(const Call& call, const std::string& job) {
   return call.read<std::vector<core::model::Allocation>>("Error querying allocations",
                                                          "/v1/job/" + path_id(job) + "/allocations");
 }
-
-}  // namespace
 
 std::int64_t number_in(std::string_view name) {
   const auto digits = name.substr(name.rfind('[') + 1);

@@ -37,6 +37,8 @@ core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all
 // An error for the first name that neither the job nor the files have.
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
 
+core::Result<std::vector<core::model::Allocation>> allocations_of(const Call& call, const std::string& job);
+
 // One task of one allocation.
 struct Container {
   enum class State : std::uint8_t { created, running, restarting, exited };

@@ -109,6 +109,16 @@ def restarted_agent(results: Results, shop: Shop, engine: str) -> None:
     results.equal('whether a gap in the output is reported', 'Output may be missing' in events(api, job), engine == 'docker')
 
 
+def evicted_run(results: Results, shop: Shop) -> None:
+    command = begin(shop, 'run', '--no-deps', '--interactive=false', '--name', 'once', 'api')
+    host.until('the job is registered', lambda: shop.api.get('/v1/job/shop.run.once'))
+    alloc = shop.api.wait('shop.run.once', 'running')[0]
+    results.equal('alloc stop', shop.api.command('alloc', 'stop', '-detach', alloc['ID'])[0], 0)
+    code, said = command.wait(90), (host.WORK / 'run.log').read_text(errors='replace')[-500:]
+    results.check(code == 1 and 'the cluster has stopped it' in said, f'a run whose allocation was stopped: {said}')
+    results.equal('its allocations', len(shop.api.allocations('shop.run.once')), 1)
+
+
 def short_commands(results: Results, shop: Shop) -> None:
     results.equal('port', shop.out('port', 'db', '81'), f'{host.ADDRESS}:7001\n')
     results.equal('the time zone', shop.run('exec', 'db', 'sh', '-c', 'test -f /zone').returncode == 0, os.path.exists('/etc/localtime'))
@@ -134,6 +144,7 @@ def days(engine: str, results: Results) -> None:
         part(results, shop)
     host.write('shop/compose.yaml', PROJECT)
     restarted_agent(results, shop, engine)
+    evicted_run(results, shop)
 
 
 SCENARIOS = [Scenario('compose-days', ['runc', 'seccomp.json'], functools.partial(days, 'builtin')),

@@ -57,4 +57,14 @@ Verdict judge_services(const Progress& now, const std::set<std::string>& service
   return {failed.empty() ? Verdict::Kind::succeeded : Verdict::Kind::service_failed, failed};
 }
 
+std::optional<std::string> why_cut_short(const model::Allocation& alloc) {
+  if (!alloc.client_terminal()) return std::nullopt;
+  if (alloc.client_status == model::ClientStatus::lost) return "the node is lost";
+  if (alloc.server_terminal() || alloc.task_states.interrupted()) return "the cluster has stopped it";
+  for (const auto& [name, task] : alloc.task_states.unpack())
+    if (!task.events.empty() && model::cause_of(task.events.back()) == model::EventCause::interruption)
+      return "the machine has interrupted it";
+  return std::nullopt;
+}
+
 }  // namespace core::compose

@@ -21,4 +21,7 @@ struct Verdict {
 // `until_started`: and not until healthy.
 Verdict judge_services(const Progress& now, const std::set<std::string>& services, bool until_started);
 
+// Why the container of `compose run` has ended, unless it has not, or has done so by itself.
+std::optional<std::string> why_cut_short(const model::Allocation& alloc);
+
 }  // namespace core::compose

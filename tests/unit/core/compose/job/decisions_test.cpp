@@ -115,3 +115,20 @@ TEST_CASE("run takes a session only for input, and a node attaches only for a us
   job.parent_id = "shop.schedule.db";
   CHECK(!container::attaches_to_output(job, false));
 }
+
+TEST_CASE("compose run tells its command's own end from one that the cluster has caused", "[compose]") {
+  model::Allocation alloc;
+  alloc.client_status = model::ClientStatus::failed;
+  model::TaskState task;
+  task.events.emplace_back().type = "Not Restarting";
+  alloc.task_states = model::TaskStates{{"web", task}};
+  CHECK_FALSE(compose::why_cut_short(alloc));
+  task.events.back().details[model::kCauseDetail] = to_word(model::EventCause::interruption);
+  alloc.task_states = model::TaskStates{{"web", task}};
+  CHECK(compose::why_cut_short(alloc) == "the machine has interrupted it");
+  alloc.desired_status = model::DesiredStatus::stop;
+  alloc.client_status = model::ClientStatus::running;
+  CHECK_FALSE(compose::why_cut_short(alloc));
+  alloc.client_status = model::ClientStatus::lost;
+  CHECK(compose::why_cut_short(alloc) == "the node is lost");
+}
