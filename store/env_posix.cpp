@@ -3,6 +3,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -15,6 +17,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
+#include "core/base/text/integer.h"
 
 namespace store {
 namespace {
@@ -171,14 +174,27 @@ class PosixLock final : public Lock {
   Descriptor fd_;  // flock ends when the last copy of the descriptor is closed
 };
 
-// The process that holds a lock writes its id into the file, so that the error for another process can name
-// it.
-std::string holder_of(int fd) {
+// The process that holds a lock writes its id into the file.
+std::optional<pid_t> holder_of(int fd) {
   char text[24];
   const auto got = ::pread(fd, text, sizeof text, 0);
-  const std::string_view digits(text, got > 0 ? static_cast<std::size_t>(got) : 0);
-  const bool plain = !digits.empty() && digits.find_first_not_of("0123456789") == std::string_view::npos;
-  return plain ? " by process " + std::string(digits) : "";
+  const auto id = core::parse_integer<pid_t>({text, got > 0 ? static_cast<std::size_t>(got) : 0});
+  return id > 0 ? id : std::nullopt;
+}
+
+// A child of the holder shares the lock until it runs its own program, even if the holder is killed
+// meanwhile. So the lock of a holder that is gone is waited for.
+Status take_flock(int fd, const std::string& path) {
+  constexpr int kLookEveryMs = 10, kLooks = 1000;
+  for (int look = 0; uninterrupted([&] { return ::flock(fd, LOCK_EX | LOCK_NB); }) != 0; ++look) {
+    if (errno != EWOULDBLOCK) return failure(errno, "lock", path);
+    const auto holder = holder_of(fd);
+    if (!holder || ::kill(*holder, 0) == 0 || errno != ESRCH || look == kLooks)
+      return Error{Errc::in_use,
+                   path + " is in use" + (holder ? " by process " + std::to_string(*holder) : "")};
+    ::poll(nullptr, 0, kLookEveryMs);
+  }
+  return core::ok_status();
 }
 
 std::string parent_of(const std::string& path) {
@@ -256,10 +272,7 @@ Status PosixEnv::sync_directory(const std::string& path) {
 Result<std::unique_ptr<Lock>> PosixEnv::lock(const std::string& path) {
   auto fd = open_descriptor(path, O_RDWR | O_CREAT);
   if (!fd.valid()) return failure(errno, "open lock", path);
-  if (uninterrupted([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
-    if (errno != EWOULDBLOCK) return failure(errno, "lock", path);
-    return Error{Errc::in_use, path + " is in use" + holder_of(fd.get())};
-  }
+  TRY(take_flock(fd.get(), path));
   const auto id = std::to_string(::getpid());
   if (::ftruncate(fd.get(), 0) != 0 || ::pwrite(fd.get(), id.data(), id.size(), 0) < 0)
     return failure(errno, "write lock", path);

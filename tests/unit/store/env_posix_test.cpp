@@ -5,6 +5,9 @@
 
 #include <catch2/catch.hpp>
 
+#include <climits>
+#include <fstream>
+#include <future>
 #include "tests/support/temp_dir.h"
 
 using core::Errc;
@@ -132,6 +135,18 @@ TEST_CASE("a lock is held once, says by whom, and ends with its holder", "[store
     CHECK(second.error().detail.find("by process ") != std::string::npos);
   }
   CHECK(env.lock(dir / "lock").ok());
+}
+
+TEST_CASE("a lock that has outlived its holder is waited for", "[store][env]") {
+  test::TempDir dir;
+  store::PosixEnv env;
+  auto held = env.lock(dir / "lock");
+  REQUIRE(held.ok());
+  std::ofstream(dir / "lock") << INT_MAX;  // no process has this id
+  auto second = std::async(std::launch::async, [&] { return env.lock(dir / "lock").ok(); });
+  CHECK(second.wait_for(std::chrono::milliseconds(50)) == std::future_status::timeout);
+  held->reset();
+  CHECK(second.get());
 }
 
 TEST_CASE("files are readable by their owner alone", "[store][env]") {
