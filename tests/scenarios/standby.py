@@ -51,7 +51,9 @@ def standby_node(cluster: Fleet) -> Member:
 
 
 def received(node: Member) -> str:
-    return host.shell(f'cat {disk_of(node.name)}/.pool/received/*/*/*/lines 2>/dev/null || true')
+    """Of whole copies. A snapshot shows its files while it still arrives, and counts only once its receipt names it."""
+    return host.shell(f'for one in {disk_of(node.name)}/.pool/received/*/*; do '
+                      'grep -qsF "${one##*/}" "${one%/*}.json" && cat "$one"/*/lines; done 2>/dev/null || true')
 
 
 def outlasts_lease(path: pathlib.Path, standby: Member) -> None:
