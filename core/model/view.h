@@ -36,6 +36,7 @@ class AllocBrief {
   bool client_terminal() const { return has_ended(client_status); }
   bool terminal() const { return server_terminal() || client_terminal(); }
   virtual AllocId id() const = 0;
+  virtual void write_name(std::string& out) const { out = read().name; }
   virtual AllocPtr make() const = 0;
   // Cheaper than make(), and valid as long as the brief.
   virtual const Allocation& read() const = 0;
@@ -129,6 +130,14 @@ class StateView {
     each_record(place.kind, [&](const RecordPtr& record) {
       if (record->name.starts_with(place.prefix)) visit(record);
     });
+  }
+  // The records of the members whose name begins so, or that are bound to the node; perhaps also others.
+  virtual void each_member_named(std::string_view /*prefix*/,
+                                 const std::function<void(const RecordPtr&)>& visit) const {
+    each_record(RecordKind::cluster, visit);
+  }
+  virtual void each_member_of(const NodeId&, const std::function<void(const RecordPtr&)>& visit) const {
+    each_record(RecordKind::cluster, visit);
   }
   // The contents of a record, valid as long as the view. Null if there is none, or if it cannot be read.
   template <class T>

@@ -16,23 +16,6 @@ static_assert(sizeof(Allocation) == 744 && sizeof(DesiredTransition) == 14 && si
 using DocPtr = std::shared_ptr<const AllocDoc>;
 using StatesPtr = std::shared_ptr<const PackedStates>;
 
-// The index, if alloc_name() gives this very name.
-std::optional<std::uint32_t> derived_index(const Allocation& alloc) {
-  std::string_view rest = alloc.name;
-  const auto skip = [&](std::string_view part) {
-    const bool there = rest.starts_with(part);
-    if (there) rest.remove_prefix(part.size());
-    return there;
-  };
-  if (!skip(alloc.job_id.text) || !skip(".") || !skip(alloc.task_group) || !skip("[") || !rest.ends_with(']'))
-    return std::nullopt;
-  rest.remove_suffix(1);
-  std::uint32_t index = 0;
-  const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), index);
-  const bool whole = read.ec == std::errc() && read.ptr == rest.data() + rest.size();
-  return whole && (rest.size() == 1 || rest.front() != '0') ? std::optional(index) : std::nullopt;
-}
-
 std::uint16_t transition_bits(const DesiredTransition& transition) {
   unsigned bits = 0, shift = 0;
   DesiredTransition::fields([&](const char*, auto member, auto...) {
@@ -194,6 +177,31 @@ void unpack_bulk(const RecordOfAlloc& record, Allocation& out) {
 
 }  // namespace
 
+std::optional<std::uint32_t> derived_index(const Allocation& alloc) {
+  std::string_view rest = alloc.name;
+  const auto skip = [&](std::string_view part) {
+    const bool there = rest.starts_with(part);
+    if (there) rest.remove_prefix(part.size());
+    return there;
+  };
+  if (!skip(alloc.job_id.text) || !skip(".") || !skip(alloc.task_group) || !skip("[") || !rest.ends_with(']'))
+    return std::nullopt;
+  rest.remove_suffix(1);
+  std::uint32_t index = 0;
+  const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), index);
+  const bool whole = read.ec == std::errc() && read.ptr == rest.data() + rest.size();
+  return whole && (rest.size() == 1 || rest.front() != '0') ? std::optional(index) : std::nullopt;
+}
+
+void write_derived_name(std::string_view job, std::string_view group, std::uint32_t index, std::string& out) {
+  std::array<char, 10> digits{};
+  auto* const end = std::to_chars(digits.data(), digits.data() + digits.size(), index).ptr;
+  out.clear();
+  out.reserve(job.size() + group.size() + 3 + static_cast<std::size_t>(end - digits.data()));
+  out.append(job).append(1, '.').append(group).append(1, '[');
+  out.append(digits.data(), end).append(1, ']');
+}
+
 AllocResources AllocResources::of(const Allocation& alloc) {
   return {alloc.task_resources.resolved(), alloc.shared.resolved(), alloc.held.resolved()};
 }
@@ -219,13 +227,7 @@ void AllocPlace::write_name(std::string& out) const {
     out = *odd->name;
     return;
   }
-  std::array<char, 10> digits{};
-  auto* const end = std::to_chars(digits.data(), digits.data() + digits.size(), name_index).ptr;
-  out.clear();
-  out.reserve(batch->job_id.text.size() + batch->task_group.size() + 3 +
-              static_cast<std::size_t>(end - digits.data()));
-  out.append(batch->job_id.text).append(1, '.').append(batch->task_group).append(1, '[');
-  out.append(digits.data(), end).append(1, ']');
+  write_derived_name(batch->job_id.text, batch->task_group, name_index, out);
 }
 
 std::shared_ptr<const AllocPlace> make_place(const Allocation& alloc, std::shared_ptr<const AllocBatch> batch,

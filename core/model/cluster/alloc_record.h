@@ -17,6 +17,10 @@
 
 namespace core::model {
 
+// The index, if alloc_name() gives this very name; and the name of an index.
+std::optional<std::uint32_t> derived_index(const Allocation& alloc);
+void write_derived_name(std::string_view job, std::string_view group, std::uint32_t index, std::string& out);
+
 struct AllocResources {
   Shared<std::map<std::string, Resources>> tasks;
   Shared<Resources> shared;

@@ -70,6 +70,7 @@ class AllocTable::View::Brief final : public AllocBrief {
     return *this;
   }
   AllocId id() const override { return (*record_)->place->text_id(); }
+  void write_name(std::string& out) const override { (*record_)->place->write_name(out); }
   AllocPtr make() const override { return unpack(*record_); }
   const Allocation& read() const override {
     if (!read_) read_ = std::make_unique<Allocation>();

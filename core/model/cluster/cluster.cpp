@@ -7,6 +7,8 @@
 
 #include "core/model/cluster/alloc_table.h"
 #include "core/model/cluster/cluster_sets.h"
+#include "core/model/log/event.h"
+#include "core/model/stored_record.h"
 
 namespace core::model {
 namespace {
@@ -14,6 +16,18 @@ namespace {
 using namespace ordered;
 
 bool any_alloc(const AllocBrief&) { return true; }
+
+const ClusterMember* member_in(const Record& record) { return contents_of<ClusterMember>(record); }
+struct MemberByName {
+  using Key = std::pair<Text, Text>;
+  static Key key(const Record& record) { return {member_in(record)->name, record.name}; }
+  static Text head(const Key& key) { return key.first; }
+};
+struct MemberByNode : MemberByName {
+  static Key key(const Record& record) { return {member_in(record)->node.text, record.name}; }
+};
+using MembersByName = CowSet<Record, MemberByName>;
+using MembersByNode = CowSet<Record, MemberByNode>;
 
 class ClusterView final : public StateView {
  public:
@@ -30,6 +44,8 @@ class ClusterView final : public StateView {
   ServicesByName::View services_by_name_;
   Index services_index_;
   Records::View records_;
+  MembersByName::View members_by_name_;
+  MembersByNode::View members_by_node_;
   Index records_index_;
   Variables::View variables_;
   RootKeys::View root_keys_;
@@ -136,6 +152,15 @@ class ClusterView final : public StateView {
       return true;
     });
   }
+  void each_member_named(std::string_view prefix,
+                         const std::function<void(const RecordPtr&)>& visit) const override {
+    const auto begins_so = [&](const Record& record) { return member_in(record)->name.starts_with(prefix); };
+    std::ranges::for_each(while_true(members_by_name_, {prefix, {}}, begins_so), visit);
+  }
+  void each_member_of(const NodeId& node, const std::function<void(const RecordPtr&)>& visit) const override {
+    const auto is_bound = [&](const Record& record) { return member_in(record)->node == node; };
+    std::ranges::for_each(while_true(members_by_node_, {node.text, {}}, is_bound), visit);
+  }
   Index records_index() const override { return records_index_; }
   VariablePtr variable(const VariableKey& key) const override { return variables_.find({key.path, key.ns}); }
   void each_variable(const std::function<void(const VariablePtr&)>& visit) const override {
@@ -206,6 +231,8 @@ struct Cluster::Tables {
   ServicesByName services_by_name;
   Index services_index;
   Records records;
+  MembersByName members_by_name;
+  MembersByNode members_by_node;
   Index records_index;
   Variables variables;
   RootKeys root_keys;
@@ -259,8 +286,17 @@ struct Cluster::Tables {
     services.erase(ServiceByAlloc::key(*c.service));
     services_by_name.erase(ServiceByName::key(*c.service));
   }
-  void operator()(const RecordChanged& c) { records.put(c.record); }
-  void operator()(const RecordRemoved& c) { records.erase(RecordByName::key(*c.record)); }
+  void operator()(const RecordChanged& c) {
+    unlist_member(*c.record);
+    records.put(c.record);
+    if (member_in(*c.record) == nullptr) return;
+    members_by_name.put(c.record);
+    members_by_node.put(c.record);
+  }
+  void operator()(const RecordRemoved& c) {
+    unlist_member(*c.record);
+    records.erase(RecordByName::key(*c.record));
+  }
   void operator()(const VariableChanged& c) {
     if (c.removed)
       variables.erase(VariableByPath::key(*c.variable));
@@ -275,6 +311,14 @@ struct Cluster::Tables {
   }
   void operator()(const RequestSettled& c) { requests.put(c.request); }
   void operator()(const RequestForgotten& c) { requests.erase(c.request); }
+
+  void unlist_member(const Record& record) {
+    const auto before =
+        record.kind == RecordKind::cluster ? records.now().find(RecordByName::key(record)) : nullptr;
+    if (!before || member_in(*before) == nullptr) return;
+    members_by_name.erase(MemberByName::key(*before));
+    members_by_node.erase(MemberByNode::key(*before));
+  }
 
   void store_uses() {
     for (auto& [node, amount] : allocs.take_added_uses()) {
@@ -384,6 +428,8 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->services_by_name_ = t.services_by_name.snapshot();
   view->services_index_ = t.services_index;
   view->records_ = t.records.snapshot();
+  view->members_by_name_ = t.members_by_name.snapshot();
+  view->members_by_node_ = t.members_by_node.snapshot();
   view->records_index_ = t.records_index;
   view->variables_ = t.variables.snapshot();
   view->root_keys_ = t.root_keys.snapshot();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/model/alloc/hand_over.h"
+#include "core/model/cluster/alloc_record.h"
 
 namespace core::model {
 namespace {
@@ -36,7 +37,8 @@ void each_owner_named(const Owners& owners, std::string_view name, Visit&& visit
 
 class EndedAllocs::View::Brief final : public AllocBrief {
  public:
-  Brief(const View& view, const EndedEntry& entry) : view_(view), entry_(entry) {
+  Brief(const View& view, const EndedEntry& entry, const EndedOwner* version = nullptr)
+      : view_(view), entry_(entry), version_(version) {
     desired_status = entry.desired_status;
     client_status = entry.client_status;
     create_index = entry.create_index;
@@ -46,6 +48,10 @@ class EndedAllocs::View::Brief final : public AllocBrief {
     may_keep_data = entry.may_keep_data;
   }
   AllocId id() const override { return id_of_entry(entry_); }
+  void write_name(std::string& out) const override {
+    if (version_ == nullptr || entry_.group == EndedEntry::kNameOnDisk) return AllocBrief::write_name(out);
+    write_derived_name(version_->name, version_->job->groups[entry_.group].name, entry_.name_index, out);
+  }
   AllocPtr make() const override {
     if (!read_) read_ = view_.read(entry_);
     return read_;
@@ -55,6 +61,7 @@ class EndedAllocs::View::Brief final : public AllocBrief {
  private:
   const View& view_;
   const EndedEntry& entry_;
+  const EndedOwner* version_;  // null: not at hand
   mutable AllocPtr read_;
 };
 
@@ -142,7 +149,8 @@ void EndedAllocs::View::each_on(const NodeId& node, const VisitBrief& visit) con
 void EndedAllocs::View::each_of(const JobKey& job, const VisitBrief& visit) const {
   each_owner_named(versions_, job.id.text, [&](const auto& version) {
     if (version->ns == job.ns)
-      each_owned(kByVersion, version->serial, [&](const EndedEntry& entry) { visit(Brief(*this, entry)); });
+      each_owned(kByVersion, version->serial,
+                 [&](const EndedEntry& entry) { visit(Brief(*this, entry, version.get())); });
   });
 }
 
@@ -208,18 +216,26 @@ void EndedAllocs::leave(Owners& owners, const std::string& name, std::uint32_t s
 
 EndedEntry EndedAllocs::entry_of(const Allocation& alloc) {
   newest_.reset();
-  return {.id = to_binary(alloc.id.text).value(),
-          .node = join(nodes_, alloc.node_id.text, {}, nullptr),
-          .version = join(versions_, alloc.job_id.text, alloc.ns, alloc.job),
-          .eval = hash_of_eval(alloc.eval_id),
-          .desired_status = alloc.desired_status,
-          .client_status = alloc.client_status,
-          .replaced = !alloc.next_allocation->empty(),
-          .may_keep_data = false,
-          .create_index = alloc.create_index,
-          .modify_index = alloc.modify_index,
-          .alloc_modify_index = alloc.alloc_modify_index,
-          .create_time = alloc.create_time};
+  const auto& groups = alloc.job->groups;
+  const auto group = std::ranges::find(groups, alloc.task_group, &TaskGroup::name) - groups.begin();
+  const auto index = derived_index(alloc).value_or(UINT32_MAX);
+  const bool fits = group < std::ssize(groups) && group < EndedEntry::kNameOnDisk && index <= UINT16_MAX;
+  EndedEntry out{.id = to_binary(alloc.id.text).value(),
+                 .node = join(nodes_, alloc.node_id.text, {}, nullptr),
+                 .version = join(versions_, alloc.job_id.text, alloc.ns, alloc.job),
+                 .eval = hash_of_eval(alloc.eval_id),
+                 .replaced = !alloc.next_allocation->empty(),
+                 .may_keep_data = false,
+                 .group = fits ? static_cast<std::uint8_t>(group) : EndedEntry::kNameOnDisk,
+                 .name_index = static_cast<std::uint16_t>(index),
+                 .create_index = alloc.create_index,
+                 .modify_index = alloc.modify_index,
+                 .alloc_modify_index = alloc.alloc_modify_index,
+                 .create_time = alloc.create_time};
+  // gcc 12 refuses these bit-fields in the list.
+  out.desired_status = alloc.desired_status;
+  out.client_status = alloc.client_status;
+  return out;
 }
 
 void EndedAllocs::add(const Allocation& alloc, bool job_migrates) {

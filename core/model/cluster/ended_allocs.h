@@ -25,9 +25,12 @@ struct EndedEntry {
   BinaryId id;
   std::uint32_t node = 0, version = 0;  // serial numbers of EndedOwner
   std::uint32_t eval = 0;               // a hash
-  DesiredStatus desired_status = DesiredStatus::run;
-  ClientStatus client_status = ClientStatus::complete;
-  bool replaced = false, may_keep_data = false;
+  DesiredStatus desired_status : 3 = DesiredStatus::run;
+  ClientStatus client_status : 3 = ClientStatus::complete;
+  bool replaced : 1 = false, may_keep_data : 1 = false;
+  static constexpr std::uint8_t kNameOnDisk = 255;
+  std::uint8_t group = kNameOnDisk;  // its place in the job; with the index it gives the name
+  std::uint16_t name_index = 0;
   Index create_index, modify_index, alloc_modify_index;
   WallTime create_time;
 };
@@ -43,6 +46,7 @@ struct EndedLink {
 
   std::uint32_t owner = 0, id_head = 0, node = 0;
 };
+static_assert(words(DesiredStatus{}).size() <= 8 && words(ClientStatus{}).size() <= 8);
 static_assert(sizeof(EndedEntry) == 64 && sizeof(EndedLink) == 12);
 
 // A node, or a version of a job.
@@ -106,7 +110,7 @@ class EndedAllocs {
   // disk has it.
   void add(const Allocation& alloc, bool job_migrates);
   // The same in steps, for an empty set. Reads no disk. Uses the allocation's job, its ids, statuses and
-  // indexes, create_time and task_group.
+  // indexes, create_time, name and task_group.
   void load(const Allocation& alloc);
   void fill(const std::function<bool(const JobKey&)>& migrates, const Cluster::Together& together);
 

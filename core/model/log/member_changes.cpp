@@ -13,21 +13,39 @@ namespace {
 
 const Error kMemberWasRemoved{Errc::denied, "this machine was removed from the cluster"};
 
-// The readable records below `prefix` for which `wanted` holds, by id.
-template <class T, class Wanted>
-std::vector<T> enrolled_where(const MemberState& state, std::string_view prefix, Wanted wanted) {
+// The readable records for which `wanted` holds, by id. `search` visits the candidates in `state.indexed`.
+template <class T, class Search, class Wanted>
+std::vector<T> enrolled_where(const MemberState& state, Search search, Wanted wanted) {
+  std::set<std::string> names;
+  const auto wanted_in = [&](const Record& record) {
+    const auto* contents = contents_of<T>(record);
+    return contents != nullptr && wanted(*contents) ? contents : nullptr;
+  };
+  const auto consider = [&](const Record& record) {
+    if (wanted_in(record) != nullptr) names.insert(record.name);
+  };
+  search([&](const RecordPtr& record) { consider(*record); });
+  state.each_changed(consider);
   std::vector<T> out;
-  state.each_record([&](const Record& record) {
-    const auto* contents = record.name.starts_with(prefix) ? contents_of<T>(record) : nullptr;
-    if (contents != nullptr && wanted(*contents)) out.push_back(*contents);
-  });
+  for (const auto& name : names)
+    if (const auto record = state.record({RecordKind::cluster, name}))
+      if (const auto* contents = wanted_in(*record)) out.push_back(*contents);
   std::ranges::sort(out, {}, &T::id);
   return out;
 }
 
+// Of the members that are not removed, and whose name begins so.
 template <class Wanted>
-std::vector<ClusterMember> members_where(const MemberState& state, Wanted wanted) {
-  return enrolled_where<ClusterMember>(state, kMemberRecords, wanted);
+std::vector<ClusterMember> members_named(const MemberState& state, std::string_view prefix, Wanted wanted) {
+  return enrolled_where<ClusterMember>(
+      state, [&](const auto& visit) { state.indexed.each_member_named(prefix, visit); },
+      [&](const ClusterMember& one) { return !one.removed && one.name.starts_with(prefix) && wanted(one); });
+}
+
+std::vector<ClusterMember> members_bound_to(const MemberState& state, const NodeId& node) {
+  return enrolled_where<ClusterMember>(
+      state, [&](const auto& visit) { state.indexed.each_member_of(node, visit); },
+      [&](const ClusterMember& one) { return one.node == node; });
 }
 
 // Replaces the record only if it is still as the state has it.
@@ -58,9 +76,8 @@ Result<JoinTicket> valid_ticket(const MemberState& state, const std::string& dig
 
 // Commands find members by name, so a machine cannot take the name of another.
 bool is_free_name(const std::string& name, const MemberState& state) {
-  return check_member_name(name).ok() && members_where(state, [&](const auto& other) {
-                                           return !other.removed && other.name == name;
-                                         }).empty();
+  return check_member_name(name).ok() &&
+         members_named(state, name, [&](const auto& other) { return other.name == name; }).empty();
 }
 
 // A clone may advertise the address of the original, but it finds another one on its interface.
@@ -86,10 +103,9 @@ Status check_own_node(const ClusterMember& member, const Node& node, const Membe
 // its node from it. If that member is another machine after all, its next heartbeat binds it again.
 void unbind_predecessors(const ClusterMember& member, const MemberState& state, RecordsChanged& change) {
   const auto precedes = [&](const ClusterMember& other) {
-    return !other.removed && !other.node.empty() &&
-           (other.address == member.address || other.name == member.name);
+    return !other.node.empty() && (other.address == member.address || other.name == member.name);
   };
-  for (auto& other : members_where(state, precedes)) {
+  for (auto& other : members_named(state, "", precedes)) {
     other.node = {};
     put_member(change, state, other);
   }
@@ -99,10 +115,8 @@ void unbind_predecessors(const ClusterMember& member, const MemberState& state, 
 
 MemberState member_state(const StateView& view, WallTime now) {
   return {.record = [&view](const RecordKey& key) { return view.record(key); },
-          .each_record =
-              [&view](const std::function<void(const Record&)>& visit) {
-                view.each_record(RecordKind::cluster, [&](const RecordPtr& record) { visit(*record); });
-              },
+          .indexed = view,
+          .each_changed = [](const auto&) {},
           .node = [&view](const NodeId& id) { return view.node(id); },
           .now = now};
 }
@@ -116,7 +130,10 @@ Result<RecordsChanged> changes_of(const TicketIssued& event, const MemberState& 
   const auto forgotten = [&](const JoinTicket& other) {
     return other.expires.at + limits::kExpiredTicketsKept < state.now;
   };
-  for (const auto& other : enrolled_where<JoinTicket>(state, kTicketRecords, forgotten))
+  const auto tickets = [&](const auto& visit) {
+    state.indexed.each_record_in({RecordKind::cluster, kTicketRecords}, visit);
+  };
+  for (const auto& other : enrolled_where<JoinTicket>(state, tickets, forgotten))
     change.removed.push_back(ticket_key(other.id));
   return change;
 }
@@ -138,10 +155,7 @@ Result<RecordsChanged> changes_of(const MemberAdmitted& event, const MemberState
     return Error{Errc::denied, "a machine with this key has already joined the cluster"};
   RecordsChanged change;
   std::set<std::string> taken;
-  const auto similar = [&](const auto& other) {
-    return !other.removed && other.name.starts_with(asked.name);
-  };
-  for (auto& other : members_where(state, similar)) {
+  for (auto& other : members_named(state, asked.name, [](const auto&) { return true; })) {
     // A machine that is set up again replaces its earlier member record.
     other.removed = other.name == asked.name && other.address == asked.address && other.role == ticket.role &&
                     address.host == event.from;
@@ -217,7 +231,7 @@ Result<RecordsChanged> binding(const CertifiedMember& sender, const Node& node, 
   if (!bound) {
     // A certificate that the state does not know is newer than a restored backup. A server can sign any.
     const bool prevails = !sender.id.empty() && (!stored || member.role == MemberRole::server);
-    for (auto& other : members_where(state, [&](const auto& one) { return one.node == node.id; })) {
+    for (auto& other : members_bound_to(state, node.id)) {
       if (!other.removed && !other.expired(state.now) && !prevails)
         return Error{Errc::rejected, "node " + node.id.text + " belongs to the certificate of member " +
                                          quoted(other.name) +

@@ -16,8 +16,9 @@ namespace core::model {
 // The parts of a state that the functions read.
 struct MemberState {
   std::function<RecordPtr(const RecordKey&)> record;
-  // Visits the records of the kind `cluster`, in any order.
-  std::function<void(const std::function<void(const Record&)>&)> each_record;
+  // For searches: the state differs from `indexed` at most in the records that `each_changed` visits.
+  const StateView& indexed;
+  std::function<void(const std::function<void(const Record&)>&)> each_changed;
   std::function<NodePtr(const NodeId&)> node;
   WallTime now;
 };

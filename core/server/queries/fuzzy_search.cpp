@@ -72,8 +72,8 @@ class Fuzzy {
     w.begin_object();
     for (auto& [context, hits] : hits_) {
       std::sort(hits.begin(), hits.end(), [](const Hit& a, const Hit& b) {
-        return std::tuple(a.at, a.id.size(), std::string_view(a.id)) <
-               std::tuple(b.at, b.id.size(), std::string_view(b.id));
+        return std::forward_as_tuple(a.at, a.id.size(), a.id, a.scope) <
+               std::forward_as_tuple(b.at, b.id.size(), b.id, b.scope);
       });
       w.key(context);
       w.begin_array();
@@ -113,11 +113,14 @@ class Fuzzy {
   void add(std::string_view context, Hit hit) {
     if (wants(context)) hits_[std::string(context)].push_back(std::move(hit));
   }
-  void note(std::string_view context, const std::string& name, Scope scope) {
-    if (!wants(context)) return;
+  std::size_t find_in(const std::string& name) {
     lowered_.resize(name.size());
     std::transform(name.begin(), name.end(), lowered_.begin(), small);
-    if (const auto at = find_text(lowered_, text_); at < name.size())
+    return find_text(lowered_, text_);
+  }
+  void note(std::string_view context, const std::string& name, Scope scope) {
+    if (!wants(context)) return;
+    if (const auto at = find_in(name); at < name.size())
       add(context, {.at = at, .id = name, .scope = std::move(scope)});
   }
 
@@ -149,25 +152,13 @@ class Fuzzy {
     if (wants("allocs")) look_at_allocs(job);
   }
 
-  // Ended allocations are read from the disk, so only if their names can match. The summary has the groups of
-  // all allocations that it has counted.
   void look_at_allocs(const model::Job& job) {
-    const auto summary = view_.summary(key(job));
-    const bool may_match = !summary || std::ranges::any_of(summary->summary, [&](const auto& group) {
-      return may_be_in_name(job.id.text + "." + group.first + "[");
+    std::string name;
+    view_.each_brief_of(key(job), [&](const model::AllocBrief& alloc) {
+      alloc.write_name(name);
+      if (const auto at = find_in(name); at < name.size())
+        add("allocs", {.at = at, .id = name, .scope = {job.ns, alloc.id().text}});
     });
-    const auto wanted = [&](const model::AllocBrief& alloc) {
-      return may_match || !alloc.client_terminal() || alloc.create_index < summary->create_index;
-    };
-    for (const auto& alloc : view_.pick_of(key(job), wanted))
-      note("allocs", alloc->name, {job.ns, alloc->id.text});
-  }
-
-  // Whether the text can be part of a name that goes on with a number and "]".
-  bool may_be_in_name(std::string beginning) const {
-    std::transform(beginning.begin(), beginning.end(), beginning.begin(), small);
-    const auto before_number = std::string_view(text_).substr(0, text_.find_last_not_of("0123456789]") + 1);
-    return beginning.ends_with(before_number) || find_text(beginning, text_) < beginning.size();
   }
 
   void look_at(const model::Task& task, const Scope& group) {

@@ -288,7 +288,7 @@ bool Draft::any_node(const std::function<bool(const model::Node&)>& is) const {
 
 bool Draft::any_record(model::RecordKind kind, const std::function<bool(const model::Record&)>& is) const {
   bool found = false;
-  // Both are sorted by name. Each machine that joins causes several passes over the records of all others.
+  // Both are sorted by name.
   auto dirty = dirty_.records.lower_bound({kind, {}});
   const auto dirty_left = [&] { return dirty != dirty_.records.end() && dirty->first.kind == kind; };
   before_.each_record(kind, [&](const model::RecordPtr& record) {
@@ -298,6 +298,13 @@ bool Draft::any_record(model::RecordKind kind, const std::function<bool(const mo
   return found || std::any_of(dirty_.records.begin(), dirty_.records.end(), [&](const auto& record) {
            return record.first.kind == kind && record.second.now && is(*record.second.now);
          });
+}
+
+void Draft::each_changed_record(model::RecordKind kind,
+                                const std::function<void(const model::Record&)>& visit) const {
+  for (auto at = dirty_.records.lower_bound({kind, {}}); at != dirty_.records.end() && at->first.kind == kind;
+       ++at)
+    if (at->second.now) visit(*at->second.now);
 }
 
 // ---- variables ------------------------------------------------------------------------------------

@@ -124,6 +124,10 @@ class Draft {
   bool any_job(const std::function<bool(const model::Job&)>& is) const;
   bool any_node(const std::function<bool(const model::Node&)>& is) const;
   bool any_record(model::RecordKind kind, const std::function<bool(const model::Record&)>& is) const;
+  // The state without this draft, and the records that the draft has written.
+  const model::StateView& base() const { return before_; }
+  void each_changed_record(model::RecordKind kind,
+                           const std::function<void(const model::Record&)>& visit) const;
   // Only those that have not ended.
   void each_alloc_on(const core::NodeId& node,
                      const std::function<void(const model::Allocation&)>& visit) const;

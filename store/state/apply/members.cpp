@@ -8,13 +8,9 @@ namespace {
 
 model::MemberState member_state_of(const Draft& draft) {
   return {.record = [&draft](const model::RecordKey& key) { return draft.record(key); },
-          .each_record =
-              [&draft](const std::function<void(const model::Record&)>& visit) {
-                (void)draft.any_record(model::RecordKind::cluster, [&](const model::Record& record) {
-                  visit(record);
-                  return false;
-                });
-              },
+          .indexed = draft.base(),
+          .each_changed =
+              [&draft](const auto& visit) { draft.each_changed_record(model::RecordKind::cluster, visit); },
           .node = [&draft](const core::NodeId& id) { return draft.node(id); },
           .now = draft.time()};
 }

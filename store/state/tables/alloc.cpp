@@ -140,6 +140,7 @@ Result<AllocReader::Read> AllocReader::read(const Query& query, bool outline_end
   auto& a = out->alloc;
   a.id.text = row.id;
   a.ns = row.ns;
+  a.name = row.name;
   a.eval_id.text = row.eval_id;
   a.node_id.text = row.node_id;
   a.job_id.text = row.job_id;
@@ -153,7 +154,6 @@ Result<AllocReader::Read> AllocReader::read(const Query& query, bool outline_end
   a.create_time = {row.create_time};
   out->whole = !outline_ended || !a.client_terminal();
   if (!out->whole) return out;
-  a.name = row.name;
   a.node_name = row.node_name;
   a.job_version = row.job_version;
   a.desired_description = std::string(row.desired_description);
