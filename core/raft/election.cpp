@@ -194,13 +194,23 @@ bool hear_leader(State& s, const ServerId& from, Output& out) {
     LOG(s.logger, info, "following", {"leader", from}, {"term", s.hard.term});
   }
   s.heard_at = s.now;
+  s.stalled = {};
   s.quick_tries = 0;
   arm_election(s);
   return true;
 }
 
 bool leader_is_alive(const State& s) {
-  return s.lead || (s.heard_at && s.now - *s.heard_at < s.config.election_timeout);
+  return s.lead || (s.heard_at && s.now - *s.heard_at - s.stalled < s.config.election_timeout);
+}
+
+// Only suspicion is put off. A lease ends when it would have.
+void on_input(State& s, const Stalled& in, Output&) {
+  s.stalled += in.length;
+  if (s.election_deadline && s.leader)
+    s.election_deadline = std::min(*s.election_deadline + in.length, s.now + 2 * s.config.election_timeout);
+  if (!s.lead) return;
+  for (auto& [id, peer] : s.lead->peers) peer.heard_at = std::min(peer.heard_at + in.length, s.now);
 }
 
 void on_unreachable(State& s, const ServerId& id, Output&) {

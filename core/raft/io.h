@@ -47,6 +47,11 @@ struct Saved {
 // The time that next_deadline() gave has come.
 struct Woke {};
 
+// This server did not run for so long before now, so it could not have heard the others.
+struct Stalled {
+  Duration length{};
+};
+
 // Asks which index the state machine must have applied before it may answer a linearizable read. Works on
 // any server: a follower asks the leader.
 struct ReadAsked {
@@ -130,9 +135,9 @@ struct BootstrapAsked {
   Configuration configuration;
 };
 
-using Input =
-    std::variant<Received, Proposed, Saved, Woke, ReadAsked, PeerChangeAsked, TransferAsked, Applied,
-                 SnapshotTaken, LogRead, SnapshotRead, SnapshotStored, PeerUnreachable, BootstrapAsked>;
+using Input = std::variant<Received, Proposed, Saved, Woke, ReadAsked, PeerChangeAsked, TransferAsked,
+                           Applied, SnapshotTaken, LogRead, SnapshotRead, SnapshotStored, PeerUnreachable,
+                           BootstrapAsked, Stalled>;
 
 // ---- out ----
 

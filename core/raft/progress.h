@@ -70,7 +70,7 @@ class Progress {
   void end_snapshot(Index match, std::uint64_t round);
 
   // Kept here for replication.cpp, read_index.cpp and snapshot.cpp; this class decides nothing by it.
-  Instant heard_at;               // last message in our term
+  Instant heard_at;               // last message in our term, plus our own stalls since
   std::uint64_t acked_round = 0;  // newest heartbeat round answered
   Index told_commit;              // newest commit index sent
   bool reading = false;           // a ReadLog is out

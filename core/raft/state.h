@@ -123,6 +123,7 @@ struct State {
   Role role = Role::follower;  // election.cpp
   std::optional<ServerId> leader;
   std::optional<Instant> heard_at;  // from a leader of this term
+  Duration stalled{};               // of the time since then
   Index matched;                    // follower.cpp: our log is the leader's up to here
   std::optional<Instant> election_deadline;
   std::set<ServerId> votes;  // granted in the current election or pre-vote
@@ -165,6 +166,7 @@ void become_follower(State&, Term, std::optional<ServerId> leader, Output&);
 // Accepts the sender of a leader's message as the leader of this term. False if another server is that.
 [[nodiscard]] bool hear_leader(State&, const ServerId& from, Output&);
 bool leader_is_alive(const State&);
+void on_input(State&, const Stalled&, Output&);
 void on_unreachable(State&, const ServerId&, Output&);
 void on_message(State&, const ServerId& from, const PreVoteRequest&, Output&);
 void on_message(State&, const ServerId& from, const PreVoteReply&, Output&);
