@@ -31,6 +31,7 @@ bool has_progressed(const DeployedGroup& group, const model::FindAlloc& find) {
 
 // The action that the allocations of a deployment need from the leader.
 struct Survey {
+  std::size_t size = 0;
   Index health;                             // when the last one became healthy
   const DeployedGroup* hopeless = nullptr;  // a group whose unhealthy allocation ends the deployment
   std::map<AllocId, model::DesiredTransition> again;  // to be rescheduled
@@ -84,6 +85,7 @@ Survey survey(const model::Deployment& deployment, const model::StateView& view,
     if (alloc) out.held_up = std::max(out.held_up, in_the_way_until(*alloc, view, now));
   };
   for (const auto& alloc : view.allocs_of(deployment.job_key())) {
+    ++out.size;
     note(alloc);
     if (!out.unfetchable) out.unfetchable = failed_prefetch(*alloc, deployment);
     if (*alloc->deployment_id != deployment.id) continue;
@@ -207,7 +209,8 @@ Deployments::Step Deployments::advance(const model::StateView& view, Instant now
     for (const auto& deployment : view.deployments_of(job)) dirty_.insert(deployment->id);
   Step step;
   const Look at{view, now, wall};
-  for (const auto& id : std::exchange(dirty_, {})) {
+  while (const auto next = dirty_.take(now)) {
+    const auto& id = *next;
     agenda.erase(id);
     const auto deployment = view.deployment(id);
     if (deployment && deployment->active())
@@ -237,6 +240,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   const bool paused = deployment.status == model::DeploymentStatus::paused;
 
   auto allocs = survey(deployment, at.view, at.wall);
+  dirty_.charge(allocs.size);
   if (allocs.unfetchable) {
     if (ask(id, at.now)) step.fail.push_back(std::move(*allocs.unfetchable));
     return;

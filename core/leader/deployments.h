@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/leader/agenda.h"
+#include "core/leader/paced_set.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
 
@@ -35,7 +36,7 @@ class Deployments {
   void on_change(const model::Change& change);
   // The steps that are due, after changes and passed deadlines.
   Step advance(const model::StateView& view, Instant now, WallTime wall);
-  std::optional<Instant> next_deadline() const { return agenda.next(); }
+  std::optional<Instant> next_deadline() const { return earlier(agenda.next(), dirty_.next_deadline()); }
 
   Agenda<DeploymentId> agenda;
 
@@ -44,7 +45,7 @@ class Deployments {
   void look_at(const model::Deployment& deployment, const Look& at, Step& step);
   bool ask(const DeploymentId& id, Instant now);
 
-  std::set<DeploymentId> dirty_;
+  PacedSet<DeploymentId> dirty_{50us};
   std::set<model::JobKey> prefetching_;    // jobs of which a node may have answered
   std::map<DeploymentId, Instant> asked_;  // when a step was last requested
 };

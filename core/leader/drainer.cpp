@@ -107,8 +107,8 @@ Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall
   }
   for (auto& due : verdicts_due_.take_due(now))
     if (nodes_of_.contains(due.first)) dirty_jobs_.insert(std::move(due.first));
-  for (const auto& node : std::exchange(dirty_nodes_, {})) look_at(node, view, now, wall, step);
-  for (const auto& job : std::exchange(dirty_jobs_, {})) next_batches(job, view, now, wall, step);
+  while (const auto node = dirty_nodes_.take(now)) look_at(*node, view, now, wall, step);
+  while (const auto job = dirty_jobs_.take(now)) next_batches(*job, view, now, wall, step);
   return step;
 }
 
@@ -136,6 +136,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   const bool forced = past_deadline(*node, now, wall);
   if (!forced) draining.overtime_ends.reset();  // the operator may have moved the deadline
   const auto rest = drain_rest(*node, view, draining.overtime_ends && *draining.overtime_ends <= now);
+  dirty_nodes_.charge(1 + rest.work.size() + rest.system.size());
   std::set<model::JobKey> jobs;
   draining.movable.clear();
   for (const auto& alloc : rest.work) {
@@ -149,7 +150,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   if (forced || rest.work.empty())
     for (const auto& alloc : rest.system)
       if (!alloc->terminal() && (forced || !rest.with_volumes.contains(alloc->id))) mark(*alloc, step);
-  dirty_jobs_.insert(jobs.begin(), jobs.end());
+  for (const auto& job : jobs) dirty_jobs_.insert(job);
   draining.handing_over.clear();
   for (const auto* list : {&rest.copying, &rest.unplaced})
     for (const auto& alloc : *list) draining.handing_over.insert(alloc->job_key());
@@ -204,6 +205,7 @@ void Drainer::next_batches(const model::JobKey& key, const StateView& view, Inst
 // group must keep running. An allocation that does not run yet may go at any time.
 void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocPtr>& allocs, Instant now,
                          WallTime wall, Step& step) {
+  dirty_jobs_.charge(allocs.size());
   const auto max_parallel = group.migrate ? group.migrate->max_parallel : 1;
   const auto is_running = [](const model::Allocation& a) {
     return a.client_status == model::ClientStatus::running;
@@ -215,6 +217,7 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
   for (const auto& alloc : allocs) {
     const auto node = draining_.find(alloc->node_id);
     if (node == draining_.end() || marked(*alloc) || !node->second.movable.contains(alloc->id)) continue;
+    if (dirty_nodes_.contains(alloc->node_id)) continue;  // `movable` is out of date
     if (is_running(*alloc) && spare-- <= 0) continue;
     mark(*alloc, step);
     if (group.migrate && group.migrate->surge && is_running(*alloc) && !alloc->is_canary())

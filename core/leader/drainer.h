@@ -21,6 +21,7 @@
 #include "core/base/containers/deadlines.h"
 #include "core/leader/agenda.h"
 #include "core/leader/drain_rest.h"
+#include "core/leader/paced_set.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
 
@@ -42,7 +43,8 @@ class Drainer {
   Step advance(const model::StateView& view, Instant now, WallTime wall);
   bool pending() const { return !dirty_nodes_.empty() || !dirty_jobs_.empty(); }
   std::optional<Instant> next_deadline() const {
-    return earlier(earlier(deadlines_.next(), agenda.next()), verdicts_due_.next());
+    const auto paced = earlier(dirty_nodes_.next_deadline(), dirty_jobs_.next_deadline());
+    return earlier(earlier(deadlines_.next(), agenda.next()), earlier(verdicts_due_.next(), paced));
   }
 
   Agenda<NodeId> agenda;  // those with requests that the state may not show yet
@@ -74,8 +76,8 @@ class Drainer {
 
   std::map<NodeId, Draining> draining_;
   std::map<model::JobKey, std::set<NodeId>> nodes_of_;  // Draining::jobs the other way round
-  std::set<NodeId> dirty_nodes_;
-  std::set<model::JobKey> dirty_jobs_;
+  PacedSet<NodeId> dirty_nodes_{20us};
+  PacedSet<model::JobKey> dirty_jobs_{20us};
   Deadlines<NodeId> deadlines_;
   Deadlines<std::pair<model::JobKey, AllocId>> verdicts_due_;
 };
