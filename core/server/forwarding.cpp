@@ -54,7 +54,7 @@ Forwarding::Move Forwarding::next(Ticket ticket, Write& write, const Leadership&
 Forwarding::Move Forwarding::failed(Ticket ticket, Error error, Instant now) {
   auto& write = writes_.at(ticket);
   write.asked.reset();
-  const bool again = write.id.set() && may_have_happened(error.code);
+  const bool again = write.repeatable() && may_have_happened(error.code);
   write.uncertain = write.uncertain || again;
   if (again || nothing_happened(error.code) || (write.uncertain && turned_away(error.code)))
     return wait(ticket, write, now);
@@ -82,7 +82,7 @@ void Forwarding::leader_changed(const Leadership& seen, Instant now) {
   for (const auto& [at, ticket] : std::exchange(waiting_, {})) waiting_.emplace(now, ticket);
   if (seen.leader == nullptr || seen.about_to_lead) return;
   for (auto& [ticket, write] : writes_) {
-    if (!write.id.set() || !write.asked || *write.asked == *seen.leader) continue;
+    if (!write.repeatable() || !write.asked || *write.asked == *seen.leader) continue;
     write.asked.reset();
     write.uncertain = true;
     waiting_.emplace(now, ticket);

@@ -6,8 +6,8 @@
 //
 // If the answer to a write is lost, the write may have been carried out. So each has a request id: when it is
 // sent again, the state recognises the id and returns the first outcome instead of applying the write twice
-// (core/model/request.h). Only when kHold has passed is the outcome reported as unknown. Reports and
-// heartbeats of clients have no id: clients repeat them with newer content anyway.
+// (core/model/request.h). Only when kHold has passed is the outcome reported as unknown. Reports of clients
+// have no id: clients repeat them with newer content anyway. A heartbeat needs none to be sent again.
 //
 // The caller keeps the commands, chooses their tickets, and does what each move says.
 #pragma once
@@ -94,6 +94,7 @@ class Forwarding {
     bool heartbeat = false;
     bool uncertain = false;         // an earlier attempt may have been carried out
     std::optional<ServerId> asked;  // the leader that has not answered yet
+    bool repeatable() const { return id.set() || heartbeat; }
   };
   Move start(Ticket ticket, Write write, const Leadership& seen, Instant now);
   Move next(Ticket ticket, Write& write, const Leadership& seen, Instant now);

@@ -216,3 +216,10 @@ TEST_CASE("a write is not sent after its time", "[forwarding]") {
   CHECK(waits(server.submit(kWrite, kLeaderless)));
   CHECK(only<Forwarding::GiveUp>(server.pass(2 * Forwarding::kHold, kFollows)).error.code == Errc::no_leader);
 }
+
+TEST_CASE("a heartbeat that the old leader has not answered goes to the new one", "[forwarding]") {
+  Server server;
+  const Command beat = core::server::UpdateNodeStatus{core::NodeId{"n"}, "", core::model::NodeStatus::ready};
+  get<Forwarding::Send>(server.submit(beat, kFollows));
+  CHECK_FALSE(only<Forwarding::Send>(server.change_leader(kFollowsThird)).id.set());
+}
