@@ -5,11 +5,14 @@
 #include <charconv>
 #include <iterator>
 
+#include "cli/common/progress.h"
 #include "cli/contexts.h"
-#include "core/base/limits.h"
+#include "core/base/limits/load.h"
 #include "core/base/text/base64.h"
+#include "core/base/text/integer.h"
 #include "core/model/log/stripped_job.h"
 #include "net/http/client/client.h"
+#include "net/secure/keys.h"
 #include "net/tls/certificates.h"
 
 namespace cli {
@@ -50,6 +53,28 @@ core::Status refusal(const net::http::Response& response) {
       : response.status == 403 ? Errc::denied
                                : Errc::rejected,
       "Unexpected response code: " + std::to_string(response.status) + " (" + response.body.text() + ")"};
+}
+
+// Repeats a request while the agent refuses it as too many, and says when to come back. The pause is up to
+// twice that, so that many commands do not return together.
+template <class Fetch>
+core::Result<net::http::Response> with_retries(const Fetch& fetch) {
+  const auto asked_wait = [](const core::Result<net::http::Response>& answer) {
+    const auto seconds =
+        answer.ok() && answer->status == 429 ? answer->headers.find("Retry-After") : std::nullopt;
+    return std::chrono::seconds(core::parse_integer<std::uint16_t>(seconds.value_or("")).value_or(0));
+  };
+  auto response = fetch();
+  const core::Duration wait = asked_wait(response);
+  if (wait == core::Duration::zero() || wait > core::limits::kBusyRetriesMax) return response;
+  const auto pause = wait + core::Rng(net::secure::random_seed()).jitter(wait);
+  int pauses = 0;
+  TRY(poll_progress(pause, [&]() -> core::Result<bool> {
+    if (pauses++ == 0) return false;
+    response = fetch();
+    return asked_wait(response).count() == 0 || pause * pauses > core::limits::kBusyRetriesMax;
+  }));
+  return response;
 }
 
 // As Go reads a boolean.
@@ -243,8 +268,10 @@ core::Status Api::stream(std::string_view path, Parameters parameters,
   outgoing.timeout = core::Duration::zero();
   const auto shown = "Get \"" + address_ + outgoing.target + "\": ";
   bool any = false;
-  const auto response = net::http::fetch_stream(
-      url, std::move(outgoing), [&](std::string_view bytes) { return any = true, on_bytes(bytes); });
+  const auto response = with_retries([&] {
+    return net::http::fetch_stream(url, outgoing,
+                                   [&](std::string_view bytes) { return any = true, on_bytes(bytes); });
+  });
   if (!response.ok()) return Error{any ? Errc::io : Errc::unavailable, shown + response.error().detail};
   return falls_back(response->status) ? stream(path, std::move(parameters), on_bytes) : refusal(*response);
 }
@@ -273,7 +300,7 @@ core::Result<net::http::Response> Api::raw(Method method, std::string_view path,
   auto outgoing = request(method, path, {});
   outgoing.body = std::move(body);
   for (const auto& [name, value] : headers) outgoing.headers.set(name, value);
-  auto response = net::http::fetch(url, std::move(outgoing));
+  auto response = with_retries([&] { return net::http::fetch(url, outgoing); });
   if (!response.ok()) return Error{Errc::unavailable, std::string(path) + ": " + response.error().detail};
   return response;
 }
@@ -303,7 +330,7 @@ core::Result<Reply> Api::send(Method method, std::string_view path, std::string 
   for (const auto& [name, value] : headers) outgoing.headers.set(name, value);
   outgoing.body = std::move(body);
   const auto shown = method_name(method) + " \"" + address_ + outgoing.target + "\": ";
-  auto response = net::http::fetch(url, std::move(outgoing));
+  auto response = with_retries([&] { return net::http::fetch(url, outgoing); });
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};
   if (method == Method::get && falls_back(response->status)) return get(path, std::move(parameters), headers);
   const bool conflict = response->status == 409 &&

@@ -123,6 +123,7 @@ Call::Call(const Api& api, Request request, Responder responder)
       responder_(std::move(responder)) {
   if (request_->rest_at > 0) id_ = request_->rest();
   asker_.token = token_in(*request_);
+  if (request_->method != net::http::Method::get) has_written_ = std::make_shared<bool>();
 }
 
 Call Call::known_as(core::acl::IdentityPtr identity, Right right) const {
@@ -333,7 +334,15 @@ void Call::ok_empty(core::Index index) const {
 }
 
 void Call::fail(const core::Error& error) const { fail(status_of(error.code), error.detail); }
-void Call::fail(int status, std::string_view words) const { send(Response::text(status, words)); }
+void Call::fail(int status, std::string_view words) const {
+  if (status != status_of(Errc::busy)) return send(Response::text(status, words));
+  // That status invites the caller to repeat the request.
+  if (has_written_ && *has_written_)
+    return fail(500, "the change is stored, but the rest of the request has failed: " + std::string(words));
+  auto response = Response::text(status, words);
+  response.headers.set("Retry-After", "1");
+  send(std::move(response));
+}
 
 core::model::Origin Call::origin() const {
   return {.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
@@ -348,7 +357,12 @@ Call Call::signing_in(std::string user) const {
 }
 
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
-  gateway().command_from(origin(), std::move(command), std::move(done));
+  gateway().command_from(
+      origin(), std::move(command),
+      [written = has_written_, done = std::move(done)](core::Result<core::server::Answer> answer) {
+        if (written && answer.ok()) *written = true;
+        done(std::move(answer));
+      });
 }
 
 void Call::write(core::server::Command command,

@@ -263,7 +263,8 @@ class Call {
   Responder responder_;
   bool any_origin_ = false;
   std::string user_;
-  std::shared_ptr<Gateway> past_;  // shared by the copies of the call; null: it is about the present
+  std::shared_ptr<bool> has_written_;  // shared with the copies; null for a GET
+  std::shared_ptr<Gateway> past_;      // shared by the copies of the call; null: it is about the present
 };
 
 // The function of a route. It answers its Call, at once or later; or it returns an error instead, which is

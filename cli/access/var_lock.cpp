@@ -110,7 +110,13 @@ core::Result<HeldLock> acquire(const Call& call, const LockOptions& options, net
       OpenVariable mine;
       mine.ns = locked.ns;
       mine.lock = {.id = locked.lock->id, .ttl = {}, .delay = {}};
-      return HeldLock{.path = path, .body = core::to_json(mine), .until = asked + options.ttl};
+      HeldLock held{.path = path, .body = core::to_json(mine), .until = asked + options.ttl};
+      // Overloaded servers may have had the request repeated for longer than the lock lasts.
+      if (const auto now = loop.now(); now - asked > options.ttl / 2) {
+        const auto renewed = call.api.change(path, held.body, {{"lock-renew", ""}});
+        if (renewed.ok() && !renewed->conflict) held.until = now + options.ttl;
+      }
+      return held;
     }
     if (call.has("early-return")) return Error{Errc::conflict, "somebody else holds the lock"};
     if (!told && call.has("verbose")) call.err("Somebody else holds the lock: waiting for it");

@@ -115,7 +115,9 @@ struct Server::State final : ConnectionOwner {
     if (options.connections_per_address_max != 0 && count >= options.connections_per_address_max) {
       if (options.tls) return;  // an answer would need a handshake
       core::Bytes refusal;
-      append_head(refusal, {.response = Response::empty(429), .date = date(), .keep_alive = false});
+      auto busy = Response::empty(429);
+      busy.headers.set("Retry-After", "1");
+      append_head(refusal, {.response = busy, .date = date(), .keep_alive = false});
       stream.write(std::move(refusal));
       return;
     }

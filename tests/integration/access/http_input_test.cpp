@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <future>
 #include "tests/integration/harness/cluster.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/sockets.h"
@@ -213,6 +214,11 @@ TEST_CASE("an address has its share of connections and no more", "[integration][
       REQUIRE(held.back().read_until("[]").starts_with("HTTP/1.1 200 OK"));
     }
     CHECK(target.status_of("GET /v1/jobs HTTP/1.1\r\nHost: x\r\n\r\n") == "HTTP/1.1 429 Too Many Requests");
+    // A command follows Retry-After.
+    auto command = std::async(std::launch::async, [&] { return target.agent.cli({"job", "status"}); });
+    CHECK(command.wait_for(std::chrono::seconds(1)) == std::future_status::timeout);
+    held.clear();
+    CHECK(command.get().out == "No running jobs\n");
   }
   CHECK(await([&] { return target.agent.get("/v1/jobs").status == 200; }));
 }
