@@ -2,6 +2,7 @@
 // The part of Call (api.h) that reads: from parameters to a query, and from its answer to a response.
 #include "agent/http/api.h"
 #include "agent/http/blocking.h"
+#include "agent/http/streams.h"
 #include "core/base/text/integer.h"
 #include "core/filter/filter.h"
 #include "core/filter/members.h"
@@ -163,15 +164,21 @@ void Call::answer(const core::server::QueryAnswer& answer, std::string_view miss
   }
   net::http::Body body(answer.json);
   if (wrap != nullptr) body = net::http::Body(wrap(answer));
-  if (pretty(*request_))
-    if (auto indented = core::json::pretty(body.text()); indented.ok())
-      body = net::http::Body(std::move(*indented));
   auto response = Response::json(std::move(body));
   add_meta(response.headers, answer);
   // No write has index 1, which stands for "never".
   if (zero_if_unwritten && answer.index.value <= 1) response.headers.set("X-Nomad-Index", "0");
   if (!answer.next_token.empty()) response.headers.set("X-Nomad-NextToken", answer.next_token);
-  send(std::move(response));
+  if (!pretty(*request_)) return send(std::move(response));
+  // Indenting a long list takes seconds.
+  const auto plain = std::make_shared<Response>(std::move(response));
+  const auto reply = [call = *this, plain](core::Result<std::string> indented) {
+    if (indented.ok()) plain->body = net::http::Body(std::move(*indented));
+    call.send(std::move(*plain));
+  };
+  const auto indent = [plain] { return core::json::pretty(plain->body.text()); };
+  if (plain->body.text().size() < core::limits::kMiB) return reply(indent());
+  if (const auto queued = api_->streams.compressor.submit(indent, reply); !queued.ok()) fail(queued.error());
 }
 
 }  // namespace agent::http

@@ -7,7 +7,7 @@
 
 #include "agent/gateway_history.h"
 #include "agent/http/routes.h"
-#include "core/base/limits.h"
+#include "core/base/limits/load.h"
 #include "core/base/text/integer.h"
 
 namespace agent::http {
@@ -85,6 +85,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
       : hub_(&hub), call_(call), topics_(std::move(topics)) {}
 
   void begin(core::Index from) {
+    if (call_.responder().gone()) return leave();  // while its request waited
     call_.responder().on_gone([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->leave();
     });
@@ -102,12 +103,20 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     if (hub_ == nullptr || full_ || behind_) return;
     auto& ring = hub_->ring_;
     if (next_ < ring.first() || expired()) return end();
-    while (hub_ != nullptr && !full_ && next_ < ring.end()) send(ring.at(next_++));
+    for (auto& hub = *hub_; hub_ != nullptr && !full_ && next_ < ring.end();) {
+      if (hub.spent_ >= core::limits::kTurnSlice) return hub.pulse_soon();
+      const auto began = hub.loop_.now();
+      send(ring.at(next_++));
+      hub.spent_ += hub.loop_.now() - began;
+    }
   }
 
-  // `named`: the keys of all events from position `from` on.
+  bool has_work() const { return hub_ != nullptr && !full_ && !behind_ && next_ < hub_->ring_.end(); }
+
+  // `named`: the keys of all events of this pass, which began at position `from`.
   void skip_unless(const std::unordered_set<std::string_view>& named, std::uint64_t from) {
-    if (hub_ != nullptr && !behind_ && next_ >= from && topics_.excludes(named)) next_ = hub_->ring_.end();
+    if (hub_ != nullptr && !behind_ && next_ >= from && topics_.excludes(named))
+      next_ = std::max(next_, hub_->served_);
   }
 
   // The identity of a task ends with its allocation, of which no ACL event tells.
@@ -255,23 +264,34 @@ void EventHub::news() {
   pulse_.arm(loop_.now() + std::min(kWaitMost, kWaitForEach * static_cast<std::int64_t>(streams_.size())));
 }
 
+void EventHub::pulse_soon() {
+  if (!pulse_.armed()) pulse_.arm(loop_.now() + 1ms);
+}
+
 void EventHub::pulse() {
+  if (due_.empty()) begin_pass();
+  for (spent_ = {}; !due_.empty() && spent_ < core::limits::kTurnSlice; due_.pop_front())
+    due_.front()->pour();
+  if (!due_.empty() || std::ranges::any_of(streams_, &Stream::has_work)) return pulse_soon();
+  served_ = ring_.end();
+  ring_.trim();
+}
+
+void EventHub::begin_pass() {
   // Most streams of a crowd follow single objects, and need not look at every event.
-  const auto from = std::max(std::exchange(served_, ring_.end()), ring_.first());
+  const auto from = std::max(served_, ring_.first());
+  const auto until = loop_.now() + core::limits::kTurnSlice;
   std::unordered_set<std::string_view> named;
   bool of_rights = false;
-  for (auto write = from; write < ring_.end(); ++write)
-    for (const auto& event : ring_.at(write).events()) {
+  for (served_ = from; served_ < ring_.end() && loop_.now() < until; ++served_)
+    for (const auto& event : ring_.at(served_).events()) {
       named.insert(event.key);
       named.insert(event.filter_keys.begin(), event.filter_keys.end());
       of_rights |= is_of_rights(event);
     }
-  const std::vector<std::shared_ptr<Stream>> all(streams_.begin(), streams_.end());
-  for (const auto& stream : all) {
-    if (!of_rights) stream->skip_unless(named, from);
-    stream->pour();
-  }
-  ring_.trim();
+  due_.assign(streams_.begin(), streams_.end());
+  if (!of_rights)
+    for (const auto& stream : due_) stream->skip_unless(named, from);
 }
 
 void EventHub::beat() {

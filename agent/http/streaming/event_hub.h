@@ -11,6 +11,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include <deque>
 #include "agent/http/api.h"
 #include "core/server/events/event_ring.h"
 #include "net/uv/loop.h"
@@ -51,14 +52,18 @@ class EventHub {
  private:
   class Stream;
   void pulse();
+  void begin_pass();
+  void pulse_soon();
   void beat();
 
   net::uv::Loop& loop_;
   core::server::EventRing& ring_;
   History* history_;
   std::size_t catching_up_ = 0;                // streams that read from the log
-  std::uint64_t served_ = 0;                   // the end of the ring at the last pass
+  std::uint64_t served_ = 0;                   // how far the last pass has read the ring
   std::set<std::shared_ptr<Stream>> streams_;  // shared with their connections
+  std::deque<std::shared_ptr<Stream>> due_;    // those that have still to be served in this pass
+  core::Duration spent_{};  // on events since the last pulse; streams wait for the next when it is too much
   net::uv::Timer pulse_, heartbeat_;
 };
 
