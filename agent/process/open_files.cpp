@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "net/uv/turned_away.h"
+#include "net/uv/tcp.h"
 
 namespace agent {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Lets the process open as many files as it is allowed to, which is more than the limit at its start. The
-// last few are reserved for the log and the state (net/uv/turned_away.h). Connections that are refused
+// last few are reserved for the log and the state (net/uv/tcp.h). Connections that are refused
 // because of that are logged.
 #pragma once
 

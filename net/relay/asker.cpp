@@ -62,6 +62,7 @@ class Asked : public std::enable_shared_from_this<Asked> {
     head_ = std::move(*head);
     streaming_ = !head_->body_bytes || *head_->body_bytes > kWholeBytesMax;
     if (!streaming_) return;
+    if (responder_.gone()) return pool_.cancel(call_);
     // Set only for streams: on_gone is also called when the client closes just its sending side, and such a
     // client still waits for a single response.
     responder_.on_gone([self = shared_from_this()] { self->pool_.cancel(self->call_); });

@@ -364,8 +364,14 @@ void ClientPool::resume(CallId call) {
 core::Status ClientPool::notify(const uv::Address& address, Method method, core::ByteView body) {
   auto& server = state_->servers[address];
   if (state_->ready(server)) return server.connection->notify(method, body);
-  if (!state_->dialing(server) && state_->loop.now() >= server.not_before) state_->dial(address, server);
+  connect(address);
   return core::Error{core::Errc::unavailable, to_string(address) + " is not connected"};
+}
+
+void ClientPool::connect(const uv::Address& address) {
+  auto& server = state_->servers[address];
+  if (!state_->ready(server) && !state_->dialing(server) && state_->loop.now() >= server.not_before)
+    state_->dial(address, server);
 }
 
 void ClientPool::drop(const uv::Address& address, const core::Error& why) {

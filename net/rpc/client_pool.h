@@ -75,6 +75,8 @@ class ClientPool {
   // Sends if there is a connection; else starts to connect and returns Errc::unavailable. For messages that
   // are repeated anyway.
   core::Status notify(const uv::Address& server, Method method, core::ByteView body);
+  // Starts to connect, unless there is a connection or an attempt has just failed.
+  void connect(const uv::Address& server);
   // Closes the connection as if the server had gone, for callers that learn of a failure before the
   // connection does.
   void drop(const uv::Address& server, const core::Error& why);

@@ -52,8 +52,12 @@ struct Loop::State {
   // All streams and sockets read into this one buffer: each callback consumes the data before libuv reads
   // again, so idle connections need no buffer.
   std::array<char, 64 * core::limits::kKiB> read_buffer;
+  std::uint64_t turn_began = 0;  // for TurnWatch, which resets it
 
   void run_deferred();
+  void note_event() {
+    if (turn_began == 0) turn_began = uv_hrtime();
+  }
 };
 
 // The loop a handle belongs to.
@@ -62,6 +66,7 @@ inline Loop::State& loop_of(const uv_handle_t* handle) {
 }
 inline void lend_read_buffer(uv_handle_t* handle, uv_buf_t* out) noexcept {
   auto& loop = loop_of(handle);
+  loop.note_event();
   *out = uv_buf_init(loop.read_buffer.data(), static_cast<unsigned>(loop.read_buffer.size()));
 }
 

@@ -11,7 +11,6 @@
 #include "net/uv/native.h"
 #include "net/uv/stream_state.h"
 #include "net/uv/timer.h"
-#include "net/uv/turned_away.h"
 
 namespace net::uv {
 
@@ -57,6 +56,7 @@ struct TcpListener::State {
   void on_incoming(int status) {
     if (status == UV_EMFILE) ++turned_away_count;
     if (detached || status < 0) return;
+    loop->state().note_event();
     auto accepted = make_tcp_state(*loop);
     if (uv_accept(reinterpret_cast<uv_stream_t*>(&handle), &accepted->stream) != 0) return;
     if (is_kept(*accepted)) {

@@ -47,4 +47,9 @@ class TcpConnect {
   std::unique_ptr<State> state_;
 };
 
+// Listeners reserve the last file descriptors of the process for its files: an accepted connection that gets
+// one of these is closed at once. This counts those, and the ones that could not be accepted. Call it from
+// the loop's thread only.
+std::uint64_t turned_away();
+
 }  // namespace net::uv

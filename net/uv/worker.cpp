@@ -87,6 +87,7 @@ void Worker::State::work() {
 }
 
 void Worker::State::deliver() {
+  loop_of(reinterpret_cast<uv_handle_t*>(&wake_up->handle)).note_event();
   std::vector<std::unique_ptr<Job>> batch;
   {
     const std::lock_guard lock(mutex);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "net/uv/turned_away.h"
+#include "net/uv/tcp.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
