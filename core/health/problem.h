@@ -94,9 +94,10 @@ enum class CauseKind : std::uint8_t {
   requests_hanging,
   replica_failing,
   route_closed,
-  route_unserved
+  route_unserved,
+  server_overloaded
 };
-constexpr std::array<std::string_view, 61> words(CauseKind) {
+constexpr std::array<std::string_view, 62> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -158,9 +159,10 @@ constexpr std::array<std::string_view, 61> words(CauseKind) {
           "requests_hanging",
           "replica_failing",
           "route_closed",
-          "route_unserved"};
+          "route_unserved",
+          "server_overloaded"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::route_unserved) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::server_overloaded) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {

@@ -194,9 +194,11 @@ std::optional<Instant> EvalBroker::next_deadline() const {
 
 std::vector<model::EvalPtr> EvalBroker::take(std::set<EvalId>& ended, Instant now) {
   std::vector<model::EvalPtr> evals;
+  std::size_t count = 0;
   for (const auto& id : ended) {
-    evals.push_back(held_.at(id).eval);
-    reported_.set(id, now + kReportAgain);
+    const auto write = static_cast<std::int64_t>(count++ / kEvalsInWrite);
+    if (write == 0) evals.push_back(held_.at(id).eval);
+    reported_.set(id, now + (write == 0 ? kReportAgain : write * kEvalWritesApart));
   }
   ended.clear();
   return evals;

@@ -25,6 +25,9 @@
 
 namespace core::leader {
 
+// The loss of many nodes makes an evaluation for each node and job, more than a write or a turn can hold.
+inline constexpr std::size_t kEvalsInWrite = 2048;
+inline constexpr Duration kEvalWritesApart = 100ms;
 inline constexpr Duration kNackTimeout = 60s;
 inline constexpr std::uint32_t kDeliveries = 3;
 // The end of a reported evaluation has to be written into the state. If it is not there after this time, the

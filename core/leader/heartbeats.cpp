@@ -38,11 +38,18 @@ Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
 void HeartbeatTracker::note_late_beat(Instant now) {
   late_beats_.push_back(now);
   if (late_beats_.size() < kLateBeatsOfCongestion) return;
-  if (now - late_beats_.front() < config_.grace) {
-    if (now >= congested_until_) congested_since_ = now;
-    congested_until_ = now + config_.grace;
-  }
+  if (now - late_beats_.front() < config_.grace) note_congestion(config_.grace, now);
   late_beats_.pop_front();
+}
+
+// After a long stall the nodes have given up their requests, and send the next within a TTL.
+void HeartbeatTracker::on_stalled(Duration length, Instant now) {
+  note_congestion(std::min(length, 2 * ttl_for(deadlines_.size()) + config_.grace), now);
+}
+
+void HeartbeatTracker::note_congestion(Duration length, Instant now) {
+  if (now >= congested_until_) congested_since_ = now;
+  congested_until_ = std::max(congested_until_, now + length);
 }
 
 void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant now) {

@@ -45,6 +45,8 @@ class HeartbeatTracker {
   // Those that are also in `unhurried` get the time of an ordinary heartbeat instead.
   void suspect(std::set<NodeId> nodes, std::set<NodeId> unhurried = {});
   void forget(const NodeId& node);
+  // This server did not run for so long before now. The nodes get as long to be heard.
+  void on_stalled(Duration length, Instant now);
   // The node is late, but is not to be reported again before `at`.
   void look_again(const NodeId& node, Instant at) { deadlines_.set(node, at); }
   // Nodes whose deadline passed, ordered by time, then id. They are due again after `retry_in`, so that a
@@ -52,12 +54,14 @@ class HeartbeatTracker {
   std::vector<NodeId> take_expired(Instant now, Duration retry_in);
   std::optional<Instant> next_deadline() const { return deadlines_.next(); }
   std::size_t size() const { return deadlines_.size(); }
+  Duration grace() const { return config_.grace; }
 
  private:
   Duration ttl_for(std::size_t nodes) const;
   Duration short_ttl() const { return config_.min_ttl / 2; }
   void set_first_deadline(const NodeId& node);
   void note_late_beat(Instant now);
+  void note_congestion(Duration length, Instant now);
 
   HeartbeatConfig config_;
   Rng rng_;

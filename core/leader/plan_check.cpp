@@ -81,6 +81,31 @@ std::set<NodeId> cut(model::Plan& plan, const std::set<NodeId>& refused) {
   return fuller;
 }
 
+// Leaves what one write and one turn of the loop can hold. Returns false if that is the whole plan.
+bool shorten(model::Plan& plan) {
+  constexpr auto kMost = PlanCheck::kChangesMax;
+  if (plan.all_at_once || std::max(plan.placements.size(), plan.stops.size()) <= kMost) return false;
+  const auto before = plan.placements.size() + plan.stops.size();
+  std::map<std::string_view, std::size_t> replacements;  // positions, by the id that they replace
+  for (std::size_t i = 0; i < plan.placements.size(); ++i)
+    replacements.emplace(plan.placements[i].previous_allocation.text, i);
+  const auto only_stops = [&](const model::PlanStop& stop) {
+    return !stop.only_notes() && !replacements.contains(stop.id.text);
+  };
+  // Placements may need the room of any of these.
+  const bool stops_first = static_cast<std::size_t>(std::ranges::count_if(plan.stops, only_stops)) > kMost;
+  const auto placed = stops_first ? 0 : std::min(kMost, plan.placements.size());
+  std::size_t stopped = 0;
+  std::erase_if(plan.stops, [&](const model::PlanStop& stop) {
+    if (only_stops(stop)) return ++stopped > kMost;
+    const auto replacement = replacements.find(stop.id.text);
+    return replacement != replacements.end() && replacement->second >= placed;
+  });
+  plan.placements.resize(placed);
+  plan.placements.shrink_to_fit();
+  return plan.placements.size() + plan.stops.size() < before;
+}
+
 // The scheduler saw the node down. It has come back since, and may have started the task again.
 bool is_found_again(const model::PlanStop& stop, const model::StateView& view) {
   if (stop.client_status != model::ClientStatus::lost) return false;
@@ -166,7 +191,15 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
   if (!job || job->everywhere()) return out;
   if (!has_canaries(*job) && std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
     return out;
-  for (auto& alloc : view.pick_of(plan.job, model::is_live))
+  std::set<std::string_view> names;
+  for (const auto& placement : plan.placements) names.insert(placement.name);
+  std::string name;
+  const auto bears_one = [&](const model::AllocBrief& alloc) {
+    if (!model::is_live(alloc)) return false;
+    alloc.write_name(name);
+    return names.contains(name);
+  };
+  for (auto& alloc : view.pick_of(plan.job, bears_one))
     if (!alloc->is_canary() && !alloc->desired_transition.surge.value_or(false) &&
         !job->everywhere(alloc->task_group))
       out.emplace(alloc->name, std::move(alloc));
@@ -327,6 +360,7 @@ std::set<NodeId> PlanCheck::refuse(const std::set<NodeId>& among, const model::P
 
 PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& view) {
   Verdict verdict;
+  verdict.shortened = shorten(plan);
   const auto asked = plan.placements.size();
   // A note carries the desired status that its scheduler saw, and would take back a stop or a preemption.
   std::erase_if(plan.stops, [&](const model::PlanStop& stop) {
@@ -355,7 +389,7 @@ PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& vi
     doubtful = cut(plan, refused);
   }
   std::sort(verdict.refused.begin(), verdict.refused.end());
-  verdict.whole = verdict.refused.empty();
+  verdict.whole = verdict.refused.empty() && !verdict.shortened;
   verdict.accepted = std::move(plan);
   auto& accepted = verdict.accepted;
   if (!verdict.whole && accepted.all_at_once) {

@@ -20,11 +20,14 @@ namespace core::leader {
 class PlanCheck {
  public:
   using Ticket = std::uint64_t;  // 0: nothing was accepted, there is nothing to settle
+  // The placements, and the other stops, that are accepted of one plan. A system job on 5,000 nodes fits.
+  static constexpr std::size_t kChangesMax = 5120;
   struct Verdict {
     model::Plan accepted;  // the part that fits
     bool whole = true;
     Ticket ticket = 0;
     std::vector<std::pair<NodeId, std::string>> refused;  // node and why, ordered by node
+    bool shortened = false;                               // it was over kChangesMax
   };
 
   // Accepts what fits, and remembers it until it is settled. REQUIRES: the view shows all settled plans.

@@ -22,6 +22,10 @@ class Turns {
   // `has_one`: an earlier answer gave the allocation its turn, which is not over yet. Errc::conflict: not
   // now.
   Status take(const model::StateView& view, const model::Allocation& alloc, bool has_one, Instant now);
+  // For the time in which the leader could not be asked.
+  void prolong(Duration by) {
+    for (auto& [alloc, until] : until_) until += by;
+  }
   void end(const AllocId& alloc) { until_.erase(alloc); }
 
  private:

@@ -43,6 +43,10 @@ Status VariableLocks::renew(const model::VariableKey& variable, Instant now) {
   return Unit{};
 }
 
+void VariableLocks::renew_all(Instant now) {
+  for (const auto& [variable, known] : locks_) (void)renew(variable, now);
+}
+
 std::vector<model::VariableUnlocked> VariableLocks::take_due(const model::StateView& view, Instant now) {
   std::vector<model::VariableUnlocked> out;
   for (const auto& key : agenda.take_due(now)) {

@@ -22,6 +22,8 @@ class VariableLocks {
   void on_change(const model::Change& change, Instant now);
   // REQUIRES: the caller holds the lock. Errc::conflict: too late, the end of the lock is being written.
   Status renew(const model::VariableKey& variable, Instant now);
+  // For a leader that could not hear the renewals.
+  void renew_all(Instant now);
   // The locks that lapse now, and those whose delay is over.
   std::vector<model::VariableUnlocked> take_due(const model::StateView& view, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }

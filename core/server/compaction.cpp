@@ -38,6 +38,12 @@ bool Compaction::take_due(Index applied, bool forced) {
   return true;
 }
 
+bool Compaction::can_wait() const {
+  constexpr std::uint64_t kCostly = 32 * limits::kMiB, kPutOff = 8 * kBudgetUsual;
+  return disk_.snapshot + bytes_ > kCostly && bytes_ < kPutOff &&
+         std::max(bytes_, disk_.log) < disk_.free / kSpaceParts;
+}
+
 std::uint64_t Compaction::trailing(std::uint64_t configured) const {
   return disk_.log > budget() ? 0 : configured;
 }

@@ -31,6 +31,8 @@ class Compaction {
   }
   // Whether a snapshot of the state at `applied` is to be taken now; `forced`: in any case.
   bool take_due(Index applied, bool forced);
+  // Whether a snapshot would be costly, and the disk has room to put it off until a burst is over.
+  bool can_wait() const;
   // How many entries the log keeps behind a new snapshot, of those that are configured.
   std::uint64_t trailing(std::uint64_t configured) const;
 

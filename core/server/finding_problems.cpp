@@ -40,6 +40,8 @@ ServerFacts facts_of_servers(State& s) {
                            .silent = s.now - std::max(other.heard_at.value_or(duties.began), duties.began),
                            .failed = has_failed});
   }
+  if (model::cluster_level(*s.view) >= kLevel5)
+    for (auto& server : out.servers) server.overload = s.pressure.overload_of(server.id, s.now);
   std::erase_if(duties.dismissed, [&](const auto& one) { return s.now - one.second > kDismissalLasts; });
   for (const auto& [id, at] : duties.dismissed) out.dismissed.insert(id);
   // If it joins and dies again, it is missed again.
@@ -51,7 +53,8 @@ ServerFacts facts_of_servers(State& s) {
 void look_at_servers(State& s) {
   auto& problems = s.duties->problems;
   const auto facts = facts_of_servers(s);
-  const bool watchful = facts.servers.size() > 1 || facts.backup.every > Duration::zero();
+  const bool watchful =
+      facts.servers.size() > 1 || facts.backup.every > Duration::zero() || s.pressure.any_far_behind(s.now);
   problems.report(ProblemPart::servers, server_problems(*s.view, facts, problems.current(), s.wall),
                   watchful ? kServerLooksApart : kQuietLooksApart, s.now, s.wall);
 }

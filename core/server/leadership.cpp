@@ -42,6 +42,10 @@ void mark_down(State& s, const std::vector<NodeId>& late) {
   model::NodeStatusChanged event;
   auto context = setting(s);
   for (const auto& id : late) {
+    if (event.evals.size() >= leader::kEvalsInWrite) {
+      s.duties->heartbeats.look_again(id, s.now + leader::kEvalWritesApart);
+      continue;
+    }
     const auto node = s.view->node(id);
     if (!node || node->status == model::NodeStatus::down) {
       s.duties->heartbeats.forget(id);
@@ -166,10 +170,7 @@ void begin_duties(State& s) {
   plan_rebalance(s);
   auto& duties = *s.duties;
   duties.broker.refuse(s.schedulers_missing);
-  s.view->each_eval([&](const model::EvalPtr& eval) {
-    if (eval->status == model::EvalStatus::pending) duties.broker.enqueue(eval, s.now, s.wall);
-    if (eval->status == model::EvalStatus::blocked) keep_blocked(s, eval);
-  });
+  resume_evals(s);
   duties.heartbeats.expect(expected_nodes(*s.view, s.config.restore_heartbeat_ttl, s.wall), s.now);
   update_suspects(s);
   duties.began = s.now;

@@ -11,9 +11,9 @@
 namespace core::server {
 namespace {
 
-Reply answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
-  if (entry.repeats) return {pending.ticket, settled_answer(*entry.repeats)};
-  if (!entry.outcome.ok()) return {pending.ticket, entry.outcome.error()};
+Result<Answer> answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
+  if (entry.repeats) return settled_answer(*entry.repeats);
+  if (!entry.outcome.ok()) return entry.outcome.error();
   Answer answer = pending.answer;
   answer.index = entry.index;
   if (!entry.answer.eval_id.empty()) answer.eval_id = entry.answer.eval_id;
@@ -24,7 +24,13 @@ Reply answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
   if (!entry.answer.eval_ids.empty()) answer.eval_ids = entry.answer.eval_ids;
   answer.set_indexes(entry.answer);
   answer.reverted_to = entry.answer.reverted_to;
-  return {pending.ticket, std::move(answer)};
+  return answer;
+}
+
+// Once only.
+void tell_callers(Proposals::Pending& pending, Result<Answer> result, std::vector<Reply>& replies) {
+  for (const auto ticket : std::exchange(pending.merged, {})) replies.push_back({ticket, result});
+  if (pending.ticket != 0) replies.push_back({std::exchange(pending.ticket, 0), std::move(result)});
 }
 
 }  // namespace
@@ -98,7 +104,7 @@ void Proposals::on_refused(const raft::Refused& refused, std::vector<Reply>& rep
   const auto it = waiting_.find(refused.ticket);
   if (it == waiting_.end()) return;
   forget(it->second);
-  if (it->second.ticket != 0) replies.push_back({it->second.ticket, refused.error});
+  tell_callers(it->second, refused.error, replies);
   if (it->second.on_outcome) it->second.on_outcome(false);
   if (it->second.lease) refused_.push_back(std::move(*it->second.lease));
   waiting_.erase(it);
@@ -115,18 +121,15 @@ void Proposals::on_applied(const AppliedEntry& entry, std::vector<Reply>& replie
   if (pending.ticket == 0) return;
   // Another leader's entry took the place of ours: ours is gone for good.
   if (id != entry.id)
-    replies.push_back(
-        {pending.ticket, Error{Errc::no_leader, "leadership was lost before the write was committed"}});
+    tell_callers(pending, Error{Errc::no_leader, "leadership was lost before the write was committed"},
+                 replies);
   else
-    replies.push_back(answered(pending, entry));
+    tell_callers(pending, answered(pending, entry), replies);
 }
 
 void Proposals::answer_all(const Error& error, std::vector<Reply>& replies) {
-  const auto tell = [&](Pending& pending) {
-    if (const auto ticket = std::exchange(pending.ticket, 0); ticket != 0) replies.push_back({ticket, error});
-  };
-  for (auto& [ticket, pending] : waiting_) tell(pending);
-  for (auto& [index, entry] : appended_) tell(entry.second);
+  for (auto& [ticket, pending] : waiting_) tell_callers(pending, error, replies);
+  for (auto& [index, entry] : appended_) tell_callers(entry.second, error, replies);
 }
 
 void Proposals::abandon(std::vector<Reply>& replies) {

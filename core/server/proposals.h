@@ -41,6 +41,7 @@ class Proposals {
     model::Origin origin = {};
     // Tells a duty whether the event was applied. Not called if the leadership is lost first.
     std::function<void(bool)> on_outcome = {};
+    std::vector<Ticket> merged = {};  // further callers, who get the same answer
   };
 
   // Queues an event for the next raft::Proposed. Errc::busy when too many are in flight.

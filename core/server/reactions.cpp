@@ -161,6 +161,13 @@ std::optional<model::JobKey> queue_of(const model::Fact& fact) {
   return job->dispatched ? model::JobKey{job->ns, {job->parent_id}} : key(*job);
 }
 
+// Finding a job's place in a queue reads all of the queue, so its evaluation is left to wake_queue().
+std::optional<model::JobKey> queue_of(const model::Evaluation& eval, const model::StateView& view) {
+  const auto job = view.job(eval.job_key());
+  if (!job || !sched::has_queue(*job, view)) return std::nullopt;
+  return model::JobKey{job->ns, {job->parent_id}};
+}
+
 // Each job is looked at once, however much of it changed.
 void wake_waiting(State& s, const std::vector<model::Change>& changes) {
   auto& blocked = s.duties->blocked;
@@ -170,13 +177,16 @@ void wake_waiting(State& s, const std::vector<model::Change>& changes) {
     if (auto job = furthered(change.fact)) jobs.insert(std::move(*job));
     if (auto parent = queue_of(change.fact)) queues.insert(std::move(*parent));
   }
-  for (const auto& parent : queues) wake_queue(s, parent);
   for (const auto& job : jobs)
     for (const auto& eval : blocked.waiting_for(job)) {
-      if (!sched::may_go_on(*s.view, *eval)) continue;
-      blocked.forget(*eval);
-      enqueue(s, eval);
+      if (auto parent = queue_of(*eval, *s.view)) {
+        queues.insert(std::move(*parent));
+      } else if (sched::may_go_on(*s.view, *eval)) {
+        blocked.forget(*eval);
+        enqueue(s, eval);
+      }
     }
+  for (const auto& parent : queues) wake_queue(s, parent);
 }
 
 void follow_names(State& s, const Applied& input, Output& out) {
@@ -197,8 +207,20 @@ void answer_barriers(State& s, Output& out) {
 }  // namespace
 
 void keep_blocked(State& s, const model::EvalPtr& eval) {
-  if (!eval->waits_for.empty() && sched::may_go_on(*s.view, *eval)) return enqueue(s, eval);
+  if (!eval->waits_for.empty() && !queue_of(*eval, *s.view) && sched::may_go_on(*s.view, *eval))
+    return enqueue(s, eval);
   if (auto again = s.duties->blocked.block(eval)) enqueue(s, std::move(*again));
+}
+
+void resume_evals(State& s) {
+  std::set<model::JobKey> queues;
+  s.view->each_eval([&](const model::EvalPtr& eval) {
+    if (eval->status == model::EvalStatus::pending) enqueue(s, eval);
+    if (eval->status != model::EvalStatus::blocked) return;
+    keep_blocked(s, eval);
+    if (auto parent = queue_of(*eval, *s.view)) queues.insert(std::move(*parent));
+  });
+  for (const auto& parent : queues) wake_queue(s, parent);
 }
 
 void on_csi_change(State& s, const model::Change& change) {
@@ -213,6 +235,7 @@ void on_applied(State& s, Applied input, Output& out) {
   ASSERT(input.applied >= s.applied);
   s.view = std::move(input.view);
   s.applied = input.applied;
+  s.pressure.on_applied(s.applied);
   if (has_only_outline(s)) {
     ASSERT(input.replaced && input.entries.empty());
     LOG(s.log, info, "the state is loaded", {"index", s.applied});
@@ -254,7 +277,13 @@ void on_applied(State& s, Applied input, Output& out) {
   }
   // The pieces of the restored snapshot are still in the log. A new snapshot allows the log to drop them.
   const bool restored = input.replaced && !input.entries.empty();
-  out.take_snapshot = s.compaction.take_due(s.applied, restored);
+  out.take_snapshot = take_due_snapshot(s, restored);
+}
+
+bool take_due_snapshot(State& s, bool forced) {
+  constexpr Duration kLull = 10s;
+  if (!forced && s.pressure.behind(s.now, kLull) && s.compaction.can_wait()) return false;
+  return s.compaction.take_due(s.applied, forced);
 }
 
 }  // namespace core::server

@@ -2,7 +2,9 @@
 // Takes in commands and barriers, and hands on what Raft made of them.
 #include <algorithm>
 
+#include "core/base/limits/load.h"
 #include "core/server/event_parts.h"
+#include "core/server/load/backlog.h"
 #include "core/server/state.h"
 #include "core/server/still_loading.h"
 
@@ -11,12 +13,16 @@ namespace {
 
 // Raft answers both reads and proposals by ticket. Tickets count from 1, so the top bit can mark reads.
 constexpr std::uint64_t kReadBit = std::uint64_t{1} << 63;
+// Marks the leader's own reads. The other bits are the time of the question.
+constexpr std::uint64_t kOwnBit = kReadBit >> 1;
 // How long an EvalsUpdated event waits for another write with which it can share a disk sync.
 constexpr Duration kPatience = 2ms;
 
 // A registration or a heartbeat shows that the node is alive, whether or not the write succeeds.
 void note_life(Duties& duties, const NodeId& node, model::NodeStatus status, Answer& answer, Instant now) {
-  if (status != model::NodeStatus::down) answer.heartbeat_ttl = duties.heartbeats.beat(node, now);
+  if (status == model::NodeStatus::down) return;
+  answer.heartbeat_ttl = duties.heartbeats.beat(node, now);
+  answer.heartbeat_grace = duties.heartbeats.grace();
 }
 // The command itself, if it is a heartbeat.
 template <class Command>
@@ -53,10 +59,87 @@ bool names_unknown_order(const ReportVolumeBackup& command, const model::StateVi
   return all == nullptr || !all->run || all->run->id != report.run || all->run->stage != report.stage;
 }
 
+// Stops, drains and the like are never refused: they may be what ends the overload.
+bool adds_work(const Command& command) {
+  if (const auto* set = command.get_if<SetVariable>()) return !model::is_internal(set->variable);
+  return command.is<RegisterJob>() || command.is<DispatchJob>() || command.is<EvaluateJob>() ||
+         command.is<ForcePeriodic>();
+}
+
+bool is_log_behind(const State& s) {
+  return s.proposals.in_flight() > limits::kUnappliedWritesMax &&
+         s.pressure.unapplied(s.now) > limits::kUnappliedMax && !s.disk_full;
+}
+
+// Evaluations that have waited for room or for their time are old without any overload. A more urgent job
+// passes the queue, and so does not add to its own wait.
+bool would_wait_for_scheduler(const State& s, const Command& command) {
+  if (s.duties->broker.ready() <= limits::kReadyEvalsMax || s.scheduler.pause_eval_broker ||
+      command.is<SetVariable>())
+    return false;
+  const auto* const next = s.duties->broker.peek();
+  const auto* const registered = command.get_if<RegisterJob>();
+  return next != nullptr && next->triggered_by == model::trigger::kJobRegister &&
+         s.wall - next->create_time > limits::kEvalWaitMax &&
+         (registered == nullptr || registered->job.priority <= next->priority);
+}
+
+std::size_t estimated_bytes(const model::AllocsUpdatedByClient& report) {
+  constexpr std::size_t kEach = 200;
+  auto bytes = kEach * report.allocs.size();
+  for (const auto& alloc : report.allocs)
+    for (const auto& [name, task] : alloc.task_states) {
+      bytes += kEach * (1 + task.events.size() + task.checks.size());
+      for (const auto& event : task.events) {
+        bytes += event.display_message.size();
+        for (const auto& [key, value] : event.details) bytes += key.size() + value.size();
+      }
+    }
+  return bytes;
+}
+
+// The reports of one step share log entries.
+class MergedReports {
+ public:
+  MergedReports(State& s, Output& out) : s_(s), out_(out) {}
+
+  void add(Ticket ticket, model::AllocsUpdatedByClient&& report) {
+    // The estimate is rough, and one node's report must not make those of others too large.
+    const auto bytes = estimated_bytes(report);
+    if (bytes_ + bytes > limits::kEventBytesMax / 32) propose();
+    bytes_ += bytes;
+    std::ranges::move(report.allocs, std::back_inserter(event_.allocs));
+    std::ranges::move(report.evals, std::back_inserter(event_.evals));
+    tickets_.push_back(ticket);
+  }
+
+  void propose() {
+    if (tickets_.empty()) return;
+    const auto added = s_.proposals.add(std::exchange(event_, {}), s_.wall,
+                                        {.ticket = tickets_.front(),
+                                         .answer = {},
+                                         .lease = {},
+                                         .merged = {tickets_.begin() + 1, tickets_.end()}});
+    s_.proposals_urgent = true;
+    if (!added.ok())
+      for (const auto ticket : tickets_) out_.replies.push_back({ticket, added.error()});
+    tickets_.clear();
+    bytes_ = 0;
+  }
+
+ private:
+  State& s_;
+  Output& out_;
+  model::AllocsUpdatedByClient event_;
+  std::vector<Ticket> tickets_;
+  std::size_t bytes_ = 0;
+};
+
 struct Take {
   State& s;
   Request& request;
   Output& out;
+  MergedReports& reports;
 
   void operator()(CollectGarbage&) const {
     model::Evaluation eval;
@@ -117,6 +200,10 @@ struct Take {
       name_child(out.replies.back().result, *s.view);
       return;
     }
+    if (adds_work(request.command) && (is_log_behind(s) || would_wait_for_scheduler(s, request.command))) {
+      s.pressure.on_refusal();
+      return out.replies.push_back({request.ticket, overloaded()});
+    }
     auto context = setting(s);
     const auto heartbeat = heartbeat_in(command);
     auto prepared = prepare(std::move(command), context);
@@ -155,6 +242,11 @@ struct Take {
       out.replies.push_back({request.ticket, std::move(allowed).error()});
       return;
     }
+    if constexpr (std::is_same_v<Command, UpdateAllocs>)
+      if (!request.id.set())
+        return reports.add(request.ticket,
+                           std::move(*write.event.template get_if<model::AllocsUpdatedByClient>()));
+    reports.propose();
     auto added = s.proposals.add(std::move(write.event), s.wall,
                                  {.ticket = request.ticket,
                                   .answer = std::move(write.answer),
@@ -185,9 +277,15 @@ Setting setting(State& s) {
 
 void on_requested(State& s, Requested input, Output& out) {
   out.replies.reserve(input.requests.size());
+  MergedReports reports(s, out);
+  // The answer to a heartbeat renews the leases of tasks, which a new leader may be waiting out.
+  const bool doubtful =
+      s.duties && s.now - s.duties->unconfirmed_since.value_or(s.now) > s.config.raft.election_timeout;
+  if (doubtful) confirm_leadership(s, out);
   for (auto& request : input.requests) {
-    if (s.duties) {
-      request.command.visit(Take{s, request, out});
+    if (s.duties &&
+        !(doubtful && (request.command.is<UpdateNodeStatus>() || request.command.is<RegisterNode>()))) {
+      request.command.visit(Take{s, request, out, reports});
     } else if (const auto* beat = request.command.get_if<UpdateNodeStatus>();
                beat != nullptr && s.loading && s.loading->takes_heartbeats()) {
       out.replies.push_back({request.ticket, s.loading->heartbeat(*beat, s.now, s.wall)});
@@ -195,12 +293,19 @@ void on_requested(State& s, Requested input, Output& out) {
       out.replies.push_back({request.ticket, Error{Errc::no_leader, "No cluster leader"}});
     }
   }
+  reports.propose();
 }
 
 void on_barrier(State& s, const BarrierAsked& input, Output& out) {
   if (has_only_outline(s))
     return out.replies.push_back({input.ticket, Error{Errc::no_leader, kStillLoading}});
   step_raft(s, raft::ReadAsked{input.ticket | kReadBit}, out);
+}
+
+void confirm_leadership(State& s, Output& out) {
+  step_raft(
+      s, raft::ReadAsked{static_cast<std::uint64_t>(s.now.time_since_epoch().count()) | kOwnBit | kReadBit},
+      out);
 }
 
 void on_disk_full(State& s, const DiskFull& input, Output& out) {
@@ -276,12 +381,18 @@ void flush_proposals(State& s, Output& out) {
 
 namespace {
 
+void on_confirmed(State& s, Instant asked) {
+  if (s.duties)
+    s.duties->unconfirmed_since = asked < s.duties->stall_ended ? std::optional(asked) : std::nullopt;
+}
+
 struct OnOutcome {
   State& s;
   Output& out;
 
   void operator()(const raft::Appended& o) const { s.proposals.on_appended(o); }
   void operator()(const raft::Refused& o) const {
+    if ((o.ticket & kOwnBit) != 0) return;
     if ((o.ticket & kReadBit) != 0)
       out.replies.push_back({o.ticket & ~kReadBit, o.error});
     else
@@ -289,6 +400,7 @@ struct OnOutcome {
   }
   void operator()(const raft::ReadReady& o) const {
     const auto ticket = o.ticket & ~kReadBit;
+    if ((ticket & kOwnBit) != 0) return on_confirmed(s, Instant(Duration(ticket & ~kOwnBit)));
     if (o.index > s.applied) return s.reads.wait_applied(ticket, o.index);
     Answer answer;
     answer.index = s.view->index();
@@ -326,6 +438,7 @@ void step_raft(State& s, const raft::Input& input, Output& out) {
   auto raft_out = s.raft.step(input, s.now);
   auto outcomes = std::exchange(raft_out.outcomes, {});
   if (s.loading) s.loading->on_raft(raft_out);
+  s.pressure.on_saving(raft_out.save, s.now);
   out.raft.push_back(std::move(raft_out));
   for (const auto& outcome : outcomes) std::visit(OnOutcome{s, out}, outcome);
 }

@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "core/base/limits.h"
+#include "core/base/limits/load.h"
 #include "core/sched/scheduler.h"
 #include "core/server/state.h"
 
@@ -21,7 +21,11 @@ namespace {
 constexpr Duration kBatchInterval = 1ms;
 // A batch ends when its jobs have this many allocations. Workers do not see each other's plans, so the larger
 // their batches are, the more placements go to a node that the other has filled, and are made in vain.
-constexpr std::int64_t kBatchAllocs = 16'384;
+constexpr std::int64_t kBatchAllocs = 8192;
+// While a server is behind, batches are small, and each is followed by a pause for its allocations. The pause
+// has an end, so that the work of a lost node is replaced even if the overload has none.
+constexpr std::int64_t kBatchAllocsWhenBehind = 256;
+constexpr Duration kPausePerAlloc = 500us, kPauseLooksApart = 20ms;
 
 void give_up_attempts(State& s, const leader::PendingPlan& pending) {
   const auto eval = s.view->eval(pending.eval);
@@ -34,9 +38,9 @@ void give_up_attempts(State& s, const leader::PendingPlan& pending) {
 // only laid over an older state hides its placements if the job has a new version by then, and the scheduler
 // would make them twice. Also, it cannot preempt allocations that the state does not have yet: it would be
 // refused again.
-void try_again(State& s, leader::PendingPlan pending, bool placed_some) {
+void try_again(State& s, leader::PendingPlan pending, bool progressed) {
   const auto eval = s.view->eval(pending.eval);
-  const auto attempt = placed_some ? 0 : pending.attempt + 1;
+  const auto attempt = progressed ? 0 : pending.attempt + 1;
   if (!eval || attempt >= sched::max_attempts(*eval)) return give_up_attempts(s, pending);
   ScheduleTask task{
       .eval = eval, .token = std::move(pending.token), .seed = s.rng.next(), .attempt = attempt};
@@ -66,7 +70,8 @@ void submit(State& s, leader::PendingPlan pending) {
   // The plan was empty, or held only a deployment's success that came too early.
   if (verdict.whole && verdict.accepted.empty())
     return propose(s, model::EvalsUpdated{std::move(pending.evals)}, lease);
-  const bool placed_some = !verdict.accepted.placements.empty();
+  const bool progressed =
+      !verdict.accepted.placements.empty() || (verdict.shortened && verdict.refused.empty());
   if (!verdict.accepted.empty()) {
     model::PlansApplied event;
     event.plans.push_back(std::move(verdict.accepted));
@@ -75,7 +80,7 @@ void submit(State& s, leader::PendingPlan pending) {
     lease.plan = verdict.ticket;
     propose(s, std::move(event), lease);
   }
-  if (!verdict.whole) try_again(s, std::move(pending), placed_some);
+  if (!verdict.whole) try_again(s, std::move(pending), progressed);
 }
 
 std::vector<ScheduleTask> take_again(Duties& duties) {
@@ -110,8 +115,10 @@ void collect(State& s, ScheduleResult& result) {
 
 std::int64_t allocs_wanted(const State& s, const model::Evaluation& eval) {
   std::int64_t count = 0;
+  // After a change of one node, a system job has little to place.
+  const auto nodes = eval.node_id.empty() ? static_cast<std::int64_t>(s.duties->heartbeats.size()) : 1;
   if (const auto job = s.view->job(eval.job_key()))
-    for (const auto& group : job->groups) count += group.count.value_or(1);
+    for (const auto& group : job->groups) count += job->everywhere(group) ? nodes : group.count.value_or(1);
   return count;
 }
 
@@ -126,7 +133,8 @@ std::vector<ScheduleTask> take_batch(State& s) {
   auto tasks = take_again(*s.duties);
   s.duties->alone = !tasks.empty();
   for (const auto& task : tasks) allocs += allocs_wanted(s, *task.eval);
-  while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch && allocs < kBatchAllocs) {
+  const auto most = s.pressure.behind(s.now) ? kBatchAllocsWhenBehind : kBatchAllocs;
+  while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch && allocs < most) {
     const auto* const next = s.duties->broker.peek();
     if (next == nullptr || (!tasks.empty() && work_of(*next) != work_of(*tasks.front().eval))) break;
     auto lease = s.duties->broker.dequeue(s.now);
@@ -137,7 +145,23 @@ std::vector<ScheduleTask> take_batch(State& s) {
                      .seed = s.rng.next(),
                      .attempt = 0});
   }
+  if (!tasks.empty())
+    s.duties->scheduling_paused_until =
+        s.now + std::min(kPausePerAlloc * allocs, limits::kSchedulingPauseMax);
   return tasks;
+}
+
+bool is_scheduling_paused(const State& s) {
+  return s.now < s.duties->scheduling_paused_until && s.pressure.behind(s.now);
+}
+
+// Bounds what one step checks and encodes, and what Raft's heartbeats have ahead of them on the wire.
+bool has_room_for_plan(const Duties& duties) {
+  if (duties.check.in_flight() >= limits::kPlansInFlightMax) return false;
+  std::size_t changes = 0;
+  for (const auto& plan : duties.check.plans_in_flight())
+    changes += plan->placements.size() + plan->stops.size();
+  return changes < limits::kPlacementsInFlightMax;
 }
 
 bool is_again_due(const Duties& duties) {
@@ -193,11 +217,7 @@ void on_schedulers_missing(State& s, SchedulersMissing input) {
 
 void submit_plans(State& s) {
   if (!s.duties) return;
-  while (s.duties->check.in_flight() < limits::kPlansInFlightMax) {
-    auto pending = s.duties->plans.pop();
-    if (!pending) return;
-    submit(s, std::move(*pending));
-  }
+  while (s.duties->plans.size() > 0 && has_room_for_plan(*s.duties)) submit(s, s.duties->plans.pop().value());
 }
 
 void settle_plans(State& s, Output& out) {
@@ -216,6 +236,7 @@ void hand_out_evals(State& s, Output& out) {
   if (!s.duties || s.now < s.duties->next_batch) return;
   auto& duties = *s.duties;
   while (const auto worker = idle_worker(s)) {
+    if (is_scheduling_paused(s)) return;
     auto tasks = take_batch(s);
     if (tasks.empty()) return;
     duties.next_batch = s.now + kBatchInterval;
@@ -235,6 +256,7 @@ std::optional<Instant> next_hand_out(const State& s) {
   const auto& duties = *s.duties;
   const bool ready = duties.broker.ready() > 0 && !s.scheduler.pause_eval_broker;
   if (!idle_worker(s) || (!ready && !is_again_due(duties))) return std::nullopt;
+  if (is_scheduling_paused(s)) return std::min(duties.scheduling_paused_until, s.now + kPauseLooksApart);
   return duties.next_batch;
 }
 

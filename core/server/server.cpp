@@ -88,9 +88,12 @@ const NameDirectory& Server::names() const { return state_->names; }
 
 Output Server::step(Input input, Instant now, WallTime wall) {
   auto& s = *state_;
+  const auto late = now - next_pulse(s).value_or(now);
   s.now = now;
   s.wall = wall;
+  s.woke = std::holds_alternative<Woke>(input);
   Output out;
+  excuse_stall(s, late, out);
   struct Dispatch {
     State& s;
     Output& out;
@@ -114,6 +117,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(Applied& in) const { on_applied(s, std::move(in), out); }
     void operator()(Scheduled& in) const { on_scheduled(s, std::move(in)); }
     void operator()(Woke&) const {}
+    void operator()(LoadReported& in) const { on_load(s, in, out); }
     void operator()(DiskFull& in) const { on_disk_full(s, in, out); }
     void operator()(SchedulersMissing& in) const { on_schedulers_missing(s, std::move(in)); }
     void operator()(WorkersChanged& in) const { s.config.workers = in.workers; }
@@ -130,7 +134,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(alert::Input& in) const { s.alerts.step(in, alert_moment(s)); }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
-      out.take_snapshot = !has_only_outline(s) && s.compaction.take_due(s.applied, false);
+      out.take_snapshot = !has_only_outline(s) && take_due_snapshot(s, false);
     }
   };
   std::visit(Dispatch{s, out}, input);
@@ -138,6 +142,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     step_raft(s, raft::Woke{}, out);
   for (const auto ticket : s.reads.take_expired(now)) out.woken.push_back(ticket);
   if (s.loading) advance_loading(s, out);
+  report_load(s, out);
   if (!s.restoring) {
     advance_duties(s, out);
     advance_alerts(s, out);
@@ -151,7 +156,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
 }
 
 std::optional<Instant> Server::next_deadline() const {
-  auto waiting = earlier(state_->reads.next_deadline(), state_->proposals_due);
+  auto waiting = earlier(earlier(state_->reads.next_deadline(), state_->proposals_due), next_pulse(*state_));
   if (state_->loading) waiting = earlier(waiting, state_->loading->next_deadline());
   const auto next = earlier(earlier(state_->raft.next_deadline(), state_->backups.next_deadline()), waiting);
   return state_->restoring ? next

@@ -59,6 +59,9 @@ struct Config {
   std::string name = {};  // of its agent
   // The first view is only an outline of the state. The first Applied brings the whole (loading.h).
   bool outline = false;
+  // The server asks to be woken at least this often. By a later step it knows that it was stalled, and does
+  // not take that time for the silence of others. 0: it does not ask.
+  Duration pulse{};
 };
 
 class NameDirectory;

@@ -31,6 +31,7 @@
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
 #include "core/server/ingress/duty.h"
+#include "core/server/load/pressure.h"
 #include "core/server/loading.h"
 #include "core/server/mesh/subnets.h"
 #include "core/server/names/name_addresses.h"
@@ -89,7 +90,12 @@ struct Duties {
   ImageUpkeep images = {};
   leader::ProblemTracker problems = {};
   Instant began{};
-  std::map<ServerId, Instant> dismissed = {};  // see ServerDismissed
+  std::map<ServerId, Instant> dismissed = {};                 // see ServerDismissed
+  Instant scheduling_paused_until{}, judging_paused_until{};  // while a server is behind
+  // Another server may have been elected during a stall. Set until a majority has confirmed this leader after
+  // the last one.
+  std::optional<Instant> unconfirmed_since = {};
+  Instant stall_ended{};
 };
 
 struct State {
@@ -127,6 +133,9 @@ struct State {
   BackupDuty backups = {};  // not among the duties: any server makes a backup on request
   AlertDuty alerts = {};    // likewise: any server announces that there is no leader
   std::optional<Loading> loading = {};
+  Pressure pressure = {};
+  bool woke = false;     // this step is that of the timer, of which a turn of the loop has only one
+  Instant excused_at{};  // when Raft was last told of a stall
 };
 
 inline bool has_only_outline(const State& s) { return s.loading && !s.loading->whole(); }
@@ -139,6 +148,8 @@ Setting setting(State& s);
 void on_requested(State& s, Requested input, Output& out);
 void on_barrier(State& s, const BarrierAsked& input, Output& out);
 void on_disk_full(State& s, const DiskFull& input, Output& out);
+// See Duties::unconfirmed_since.
+void confirm_leadership(State& s, Output& out);
 // Proposes an event of the leader's own, for whose answer no caller waits. An EvalsUpdated waits up to 2 ms
 // for another write to share its disk sync: else a lone client that makes one write after the other would pay
 // two syncs for each.
@@ -155,8 +166,11 @@ void step_raft(State& s, const raft::Input& input, Output& out);
 // reactions.cpp
 // Keeps a blocked evaluation until there is room, or until the jobs are as far that it waits for.
 void keep_blocked(State& s, const model::EvalPtr& eval);
+// Gives new duties the evaluations that are pending or blocked in the state.
+void resume_evals(State& s);
 void on_csi_change(State& s, const model::Change& change);
 void on_applied(State& s, Applied input, Output& out);
+bool take_due_snapshot(State& s, bool forced);
 
 // scheduling.cpp
 void on_scheduled(State& s, Scheduled input);
@@ -169,6 +183,13 @@ void settle_plans(State& s, Output& out);
 void hand_out_evals(State& s, Output& out);
 // When hand_out_evals() has something to do even if no other input comes.
 std::optional<Instant> next_hand_out(const State& s);
+
+// load/own_load.cpp
+std::optional<Instant> next_pulse(const State& s);
+// `late`: the time since next_pulse().
+void excuse_stall(State& s, Duration late, Output& out);
+void on_load(State& s, const LoadReported& input, Output& out);
+void report_load(State& s, Output& out);
 
 // finding_problems.cpp
 // Judges the nodes and servers that are due, and returns what has changed.

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "core/base/limits.h"
+#include "core/base/limits/load.h"
 #include "core/model/log/event.h"
 
 namespace core::server {
@@ -49,6 +49,17 @@ std::size_t bytes_of(const std::vector<raft::Entry>& entries) {
   std::size_t bytes = 0;
   for (const auto& entry : entries) bytes += entry.payload->size();
   return bytes;
+}
+
+// The loop reacts to a whole batch in one step.
+std::vector<raft::Entry> take_entries(std::vector<raft::Entry>& queued) {
+  auto end = queued.begin();
+  for (std::size_t bytes = 0; end != queued.end() && bytes < limits::kApplyBatchBytesMax; ++end)
+    bytes += end->payload->size();
+  if (end == queued.end()) return std::exchange(queued, {});
+  std::vector<raft::Entry> batch(std::make_move_iterator(queued.begin()), std::make_move_iterator(end));
+  queued.erase(queued.begin(), end);
+  return batch;
 }
 
 // An entry that restores a snapshot is small but takes long.
@@ -105,8 +116,9 @@ Storing::Step Storing::next(Instant now, bool behind) {
   const bool small = is_small(queued_);
   if (small && behind) return Rest{};
   busy_ = true;
-  ungathered_bytes_ += bytes_of(queued_);
-  return Apply{std::exchange(queued_, {}), small};
+  auto batch = take_entries(queued_);
+  ungathered_bytes_ += bytes_of(batch);
+  return Apply{std::move(batch), small};
 }
 
 // After a failed write, only the time starts the next one.

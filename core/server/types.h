@@ -20,6 +20,7 @@
 #include "core/server/cluster/failover.h"
 #include "core/server/commands/command.h"
 #include "core/server/compaction.h"
+#include "core/server/load/load.h"
 #include "core/server/watch_key.h"
 #include "core/server/worker_io.h"
 
@@ -96,10 +97,22 @@ struct CertificateRead {
   bool renews = false;
   friend bool operator==(const CertificateRead&, const CertificateRead&) = default;
 };
+// As the driver has measured it for this server, or as another has sent it.
+struct LoadReported {
+  ServerId server;
+  Load load;
+  ServerId stuck_under = {};  // from a watchdog (load/stuck.h): the leader that the server knew last
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Server", &LoadReported::server);
+    visit("Load", &LoadReported::load);
+    visit("StuckUnder", &LoadReported::stuck_under);
+  }
+};
 using Input =
     std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled, Woke,
                  DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured, ServersFailed,
-                 ServerDismissed, CertificateRead, backup::Input, alert::Input, LoadAwaited>;
+                 ServerDismissed, CertificateRead, backup::Input, alert::Input, LoadAwaited, LoadReported>;
 
 // ---- out ----
 
@@ -120,6 +133,7 @@ struct Output {
   std::optional<raft::Configuration> configuration;  // in force from now on
   backup::Output backups;
   std::vector<alert::Post> alerts;
+  std::optional<LoadReported> load;  // for the leader; it may get lost
 };
 
 }  // namespace core::server

@@ -57,6 +57,24 @@ std::map<std::string, std::string> servers_down(const model::StateView& view, co
   return down;
 }
 
+Problem overload_problem(const ServerContact& server) {
+  const auto& load = *server.overload;
+  const auto& name = server.name.empty() ? server.id.text : server.name;
+  const auto rounded = [](Duration time) { return format_duration(time - time % 1ms); };
+  std::string detail = load.refuses ? "It refuses some requests. " : "";
+  if (!load.busiest.empty())
+    detail += "A turn of its event loop takes up to " + rounded(load.turn) + ", mostly for " +
+              quoted(load.busiest) + ". ";
+  return health::identified({.kind = health::ObjectKind::server,
+                             .name = name,
+                             .object_id = server.id.text,
+                             .cause = CauseKind::server_overloaded,
+                             .summary = "server " + name + " is overloaded",
+                             .detail = detail + "Writes wait " + rounded(load.unapplied) + " to be applied.",
+                             .remedy = "Send fewer requests, or give it more processor time or a faster "
+                                       "disk: see docs/reference/overload.md"});
+}
+
 std::optional<Problem> backup_problem(const ServerFacts& facts,
                                       const std::map<std::string, std::string>& down, WallTime now) {
   const auto& backup = facts.backup;
@@ -158,6 +176,9 @@ std::vector<health::Suspicion> server_problems(const model::StateView& view, con
              server.conditions))
       out.push_back({std::move(problem)});
   }
+  for (const auto& server : facts.servers)
+    if (server.overload != nullptr && !down.contains(server.id.text))
+      out.push_back({overload_problem(server)});
   if (auto problem = backup_problem(facts, down, now)) out.push_back({std::move(*problem)});
   return out;
 }

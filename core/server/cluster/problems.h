@@ -9,6 +9,7 @@
 #include "core/model/view.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/peer_api.h"
+#include "core/server/load/load.h"
 
 namespace core::server {
 
@@ -20,6 +21,7 @@ struct ServerContact {
   bool heard = true;    // it has answered this leader
   Duration silent{};    // since its last answer, or since the election
   bool failed = false;  // as gossip says
+  const Load* overload = nullptr;
 };
 
 struct ServerFacts {

@@ -287,6 +287,7 @@ struct Answer : model::ResultIndexes {
   // To a node's registration or heartbeat: the cluster's level, and the server's clock unless that is wrong.
   FeatureLevel level = {};
   WallTime time = {};
+  Duration heartbeat_grace{};  // how late the next heartbeat may be
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Answer::index);
@@ -303,6 +304,7 @@ struct Answer : model::ResultIndexes {
     visit("Warnings", &Answer::warnings);
     visit("FeatureLevel", &Answer::level);
     visit("Time", &Answer::time);
+    visit("HeartbeatGrace", &Answer::heartbeat_grace);
   }
 };
 

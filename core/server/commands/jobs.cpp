@@ -206,10 +206,12 @@ Result<Prepared> prepare(const EvaluateJob& command, Setting& s) {
                  "can't evaluate parameterized job: only its dispatched jobs run; start one with \"nomad job "
                  "dispatch\""};
   model::AllocTransitionsSet event;
+  const auto has_failed = [](const model::AllocBrief& alloc) {
+    return alloc.client_status == model::ClientStatus::failed;
+  };
   if (command.force_reschedule)
-    for (const auto& alloc : s.view.allocs_of(command.job))
-      if (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal() &&
-          alloc->next_allocation->empty())
+    for (const auto& alloc : s.view.pick_of(command.job, has_failed))
+      if (!alloc->server_terminal() && alloc->next_allocation->empty())
         event.allocs[alloc->id].force_reschedule = true;
   event.evals.push_back(make_eval(*job, model::trigger::kJobRegister, s));
   Answer answer;

@@ -11,6 +11,7 @@ namespace {
 
 // Related changes are judged together.
 constexpr Duration kChangesGathered = 500ms;
+constexpr Duration kJudgingPause = 250ms;
 
 using Events = std::vector<model::Event>;
 
@@ -162,7 +163,17 @@ void end_variable_locks(State& s, Output&) {
   propose_for(s, s.duties->variable_locks, s.duties->variable_locks.take_due(*s.view, s.now));
 }
 
+std::optional<Instant> next_health(const State& s) {
+  const auto next = s.duties->health.next_deadline();
+  return next ? std::max(*next, s.duties->judging_paused_until) : next;
+}
+
+// At most one slice of the jobs in a turn of the loop, and few while a server is behind.
 void advance_health(State& s, Output&) {
+  if (s.duties->health.next_deadline().value_or(Instant::max()) <= s.now) {
+    if (!s.woke || s.now < s.duties->judging_paused_until) return;
+    if (s.pressure.behind(s.now, 1s)) s.duties->judging_paused_until = s.now + kJudgingPause;
+  }
   propose_for(s, s.duties->health, s.duties->health.advance(*s.view, s.now, s.wall, s.duties->problems));
 }
 
@@ -228,7 +239,7 @@ constexpr Duty kDuties[] = {
      [](State& s, const model::Change& change) { s.duties->launches.on_change(change, s.wall); },
      launch_periodic, [](const State& s) { return s.duties->launches.next_deadline(s.now, s.wall); }},
     {Usual<&Duties::ingress>::rebuild, on_ingress_change, advance_ingress, Usual<&Duties::ingress>::next},
-    Usual<&Duties::health>::with(advance_health),
+    {Usual<&Duties::health>::rebuild, Usual<&Duties::health>::on_change, advance_health, next_health},
     {rebuild_problems, on_problem_change, advance_problems, Usual<&Duties::problems>::next},
     {Usual<&Duties::csi_claims>::rebuild, on_csi_change, release_csi_claims,
      Usual<&Duties::csi_claims>::next},

@@ -259,5 +259,7 @@ inline constexpr std::uint16_t kMethodOf<RunVolumeBackup> = 193;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/internals/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;
+// A notice with a LoadReported, to the leader.
+inline constexpr std::uint16_t kLoadNotice = 51;
 
 }  // namespace core::server

@@ -43,7 +43,7 @@ VolumeUser volume_user(const model::JobPtr& job, const model::TaskGroup& group, 
 }
 
 // What must move together.
-struct Load {
+struct MoveLoad {
   VolumeMove move;
   std::vector<VolumeUser> users;
   std::string refusal;
@@ -71,10 +71,10 @@ class MovePlanner {
 
   const std::map<std::string, MadeVolume>& volumes() const { return here_; }
 
-  Load load_of(const MadeVolume& first) const { return load_of(std::vector{first}); }
+  MoveLoad load_of(const MadeVolume& first) const { return load_of(std::vector{first}); }
 
-  Load load_of(std::vector<MadeVolume> first) const {
-    Load load;
+  MoveLoad load_of(std::vector<MadeVolume> first) const {
+    MoveLoad load;
     auto& move = load.move;
     move.ns = first.at(0).ns;
     move.source = source_->id;
@@ -90,7 +90,7 @@ class MovePlanner {
   }
 
   // Errc::rejected if the volumes cannot leave their node, wherever to.
-  Status check_source(const Load& load) const {
+  Status check_source(const MoveLoad& load) const {
     if (!load.refusal.empty()) return unmovable(load.refusal);
     if (source_->away()) return unmovable("its node " + source_->name + " is down");
     if (model::cluster_level(view_) < kLevel4) return unmovable("all servers must have release 0.4 first");
@@ -113,7 +113,7 @@ class MovePlanner {
     return ok_status();
   }
 
-  Result<VolumeMove> plan(Load load, const NodeId& wanted) {
+  Result<VolumeMove> plan(MoveLoad load, const NodeId& wanted) {
     TRY(check_source(load));
     TRY(const auto target, choose(load, wanted));
     load.move.id = make_uuid(rng_);
@@ -126,7 +126,7 @@ class MovePlanner {
 
   // Of the nodes that fit, the standby; else the one with the fewest volumes, and then with the most free
   // disk.
-  Result<model::NodePtr> choose(const Load& load, const NodeId& wanted) {
+  Result<model::NodePtr> choose(const MoveLoad& load, const NodeId& wanted) {
     const auto* standby = model::standby_of(view_, load.move.volumes.at(0));
     std::vector<std::tuple<bool, std::size_t, std::int64_t, sched::HostIndex>> order;
     for (sched::HostIndex host = 0; host < fleet_.hosts().size(); ++host) {
@@ -197,7 +197,7 @@ class MovePlanner {
     users_.push_back(std::move(user));
   }
 
-  void add_to_load(const VolumeUser& user, Load& load) const {
+  void add_to_load(const VolumeUser& user, MoveLoad& load) const {
     if (user.job->ns != load.move.ns) return;
     load.users.push_back(user);
     for (const auto& [name, writes] : user.volumes) {
@@ -245,7 +245,7 @@ class MovePlanner {
     return {};
   }
 
-  Guests guests_of(const Load& load) const {
+  Guests guests_of(const MoveLoad& load) const {
     Guests guests;
     for (const auto& user : load.users) {
       const auto job = view_.job(model::key(*user.job));
@@ -321,7 +321,7 @@ class MovePlanner {
 };
 
 // The volume of an instance that a lower count has ended has no user.
-bool is_of_instances(const Load& load, const model::StateView& view) {
+bool is_of_instances(const MoveLoad& load, const model::StateView& view) {
   if (!load.users.empty())
     return std::ranges::all_of(load.users, [](const VolumeUser& user) {
       return std::ranges::all_of(user.group->volumes, [&](const auto& one) {
@@ -435,7 +435,7 @@ Status check_move_fits(const model::StateView& view, const VolumeMove& move, Rng
   auto source = view.node(move.source);
   if (!source) return unmovable("the node " + move.source_name + " no longer exists");
   MovePlanner planner(view, std::move(source), rng, move.id);
-  Load whole{move, {}, {}};
+  MoveLoad whole{move, {}, {}};
   for (const auto& volume : move.volumes) {
     auto load = planner.load_of(volume);
     if (!load.refusal.empty()) return unmovable(load.refusal);

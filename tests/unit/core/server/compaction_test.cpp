@@ -48,3 +48,15 @@ TEST_CASE("the pieces of a restore make no snapshot due", "[server][compaction]"
   compaction.on_measured({.log = 2000 * kMiB, .snapshot = 0, .free = 100'000 * kMiB});
   CHECK_FALSE(compaction.take_due(Index{2000}, false));
 }
+
+TEST_CASE("only a costly snapshot is put off, and only while the disk has room", "[server][compaction]") {
+  const auto [snapshot, log, free, waits] =
+      GENERATE(table<std::uint64_t, std::uint64_t, std::uint64_t, bool>({{100, 300, 100'000, true},
+                                                                         {1, 1, 100'000, false},
+                                                                         {100, 300, 1000, false},
+                                                                         {100, 2048, 100'000, false}}));
+  Compaction compaction(65536, Index{});
+  compaction.on_measured({.log = log * kMiB, .snapshot = snapshot * kMiB, .free = free * kMiB});
+  compaction.on_applied(log * kMiB, false);
+  CHECK(compaction.can_wait() == waits);
+}
