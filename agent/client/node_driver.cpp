@@ -157,6 +157,7 @@ void NodeDriver::tell_soon(cc::Input input) {
 }
 
 void NodeDriver::carry_out(cc::Output& out) {
+  link_.set_leased(client_.has_leases());
   for (const auto& request : out.send) link_.send(request);
   for (const auto& renewed : out.leases) hand_over(renewed);
   saves_.add(std::move(out.save));

@@ -53,6 +53,7 @@ class Client {
   bool may_launch(const TaskId& id, Now now) const;
   // The lease to launch the task with; Output::leases renews it.
   std::optional<Lease> lease(const TaskId& id) const;
+  bool has_leases() const { return !leased_.empty(); }
 
  private:
   void on(const Registered& in, Now now, Output& out);

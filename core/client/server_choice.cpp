@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
+#include "core/base/limits/load.h"
 
 namespace core::client {
 namespace {
@@ -42,6 +43,8 @@ ServerChoice::Output ServerChoice::step(const Input& input, Instant now) {
 }
 
 ServerChoice::Output ServerChoice::on(const Begun& in, Instant now) {
+  // Most of the grace period is left for the other servers.
+  const auto stay = lost_ ? Duration::zero() : std::min(limits::kStayWithServerMax, in.grace * 2 / 5);
   round_ = Round{
       .unasked = in.servers,
       .open = {},
@@ -49,6 +52,7 @@ ServerChoice::Output ServerChoice::on(const Begun& in, Instant now) {
                          ? kHedgeDelayAtStart
                          : std::clamp(in.ttl / kHedgesInTtl, kHedgeDelayMin, kHedgeDelayMax),
       .next_at = now,
+      .stays_until = now + stay,
       .failure = {Errc::unavailable,
                   "no servers: this client knows no server address; check client.servers or server_join"}};
   if (now < return_at_)
@@ -70,7 +74,12 @@ ServerChoice::Output ServerChoice::on(const Answered& in, Instant now) {
   round_->has_failed = true;
   round_->worth_repeating = round_->worth_repeating || code != Errc::unavailable;
   round_->repeated = round_->repeated || code == Errc::timeout || code == Errc::unknown_fate;
-  return ask_next(now);
+  const bool stays = in.server == in_use_ && now < round_->stays_until;
+  if (stays && code == Errc::busy) return end(in.status, in.server);
+  if (!stays || code != Errc::no_leader) return ask_next(now);
+  round_->unasked.insert(round_->unasked.begin(), in.server);
+  round_->next_at = std::min(now + round_->hedge_delay, round_->stays_until);
+  return {};
 }
 
 ServerChoice::Output ServerChoice::on(Woke, Instant now) {
@@ -94,6 +103,7 @@ ServerChoice::Output ServerChoice::ask_next(Instant now) {
   std::erase(round.unasked, server);
   round.open.emplace(server, now);
   round.next_at = now + round.hedge_delay;
+  if (server == in_use_) round.next_at = std::max(round.next_at, round.stays_until);
   return {.ask = std::move(server)};
 }
 

@@ -8,6 +8,9 @@
 // round does not wait for a failure: a server without a leader holds a request for 5 s and a hung one for
 // ever, while the node has only the grace period left.
 //
+// Only the server in use gets more time, and is asked again: during an election no other would do better, and
+// the new connections of all clients would slow the servers down when they can least afford it.
+//
 // The caller sends the requests, cancels those that are still open when a round ends or another one begins,
 // and moves its watches to the server of the verdict.
 #pragma once
@@ -32,6 +35,7 @@ class ServerChoice {
   struct Begun {
     std::vector<Server> servers;  // the preferred one first
     Duration ttl{};               // of the last heartbeat; zero before the first
+    Duration grace{};             // how late it may be; zero: unknown, or a lease depends on it
   };
   // REQUIRES: the server was asked in this round, and has not answered yet.
   struct Answered {
@@ -72,6 +76,7 @@ class ServerChoice {
     std::map<Server, Instant> open;  // with the time at which each was asked
     Duration hedge_delay{};
     Instant next_at;
+    Instant stays_until;  // with the server in use
     Error failure;
     bool worth_repeating = false;  // a server is running, and may have a leader soon
     bool repeated = false, has_failed = false;

@@ -179,7 +179,8 @@ void ServerLink::search() {
   rounds_.begin({.servers = candidates(),
                  .method = cs::kMethodOf<cs::AskStatus>,
                  .body = core::to_compact_json(cs::AskStatus{false}),
-                 .ttl = ttl_},
+                 .ttl = ttl_,
+                 .grace = has_leases_ ? core::Duration() : grace_},
                 [this](const ServerRounds::Outcome& outcome) {
                   if (outcome.server) settle(*outcome.server);
                 });
@@ -287,13 +288,15 @@ void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> d
   rounds_.begin({.servers = candidates(),
                  .method = cs::kMethodOf<Request>,
                  .body = core::to_compact_json(request),
-                 .ttl = ttl_},
+                 .ttl = ttl_,
+                 .grace = has_leases_ ? core::Duration() : grace_},
                 [this, done = std::move(done)](const ServerRounds::Outcome& outcome) {
                   if (outcome.server) settle(*outcome.server);
                   auto answer = net::rpc::decoded<cs::Answer>(outcome.body);
                   if (answer.ok()) {
                     joined(answer->cluster_id);
                     ttl_ = answer->heartbeat_ttl;
+                    grace_ = answer->heartbeat_grace;
                     answer->heartbeat_ttl = outcome.verdict.next_beat(ttl_);
                   }
                   done(std::move(answer));

@@ -79,6 +79,8 @@ class ServerLink {
   // Calls `restored` when the servers' state was replaced by a snapshot, which may lack what this node has
   // told them. The node is registered again in any case.
   void follow_restores(std::function<void()> restored) { restored_ = std::move(restored); }
+  // A lease may end sooner than the grace period, so then no heartbeat waits for an election.
+  void set_leased(bool leased) { has_leases_ = leased; }
   // Connects to the HTTP API of another node, through the servers.
   void tunnel(const core::NodeId& to, net::uv::Done<net::uv::Stream> done);
   // Sets who gets the tunnels that servers open to this node. REQUIRES: called once.
@@ -141,8 +143,9 @@ class ServerLink {
   ServerNames learned_;  // told by servers, in our random order
   ServerNames found_;
   std::vector<std::string> told_;
-  std::vector<net::uv::Address> replaced_;     // used until one of the servers that replace them has answered
-  core::Duration ttl_{};                       // of the last heartbeat
+  std::vector<net::uv::Address> replaced_;  // used until one of the servers that replace them has answered
+  core::Duration ttl_{}, grace_{};          // of the last heartbeat
+  bool has_leases_ = false;
   std::vector<std::function<void()>> unsent_;  // requests to send once an address is known
   unsigned holds_ = 0;
   std::vector<core::client::Request> held_;

@@ -18,7 +18,7 @@ void ServerRounds::begin(Round round, Ended ended) {
   round_ = std::move(round);
   ended_ = std::move(ended);
   addresses_.clear();
-  ServerChoice::Begun begun{.servers = {}, .ttl = round_.ttl};
+  ServerChoice::Begun begun{.servers = {}, .ttl = round_.ttl, .grace = round_.grace};
   for (const auto& address : round_.servers)
     addresses_.emplace(begun.servers.emplace_back(net::uv::to_string(address)), address);
   step(begun);

@@ -23,6 +23,7 @@ class ServerRounds {
     net::rpc::Method method = 0;            // carrying it out twice must do no harm
     core::Bytes body;
     core::Duration ttl{};  // of the last heartbeat
+    core::Duration grace{};
   };
   struct Outcome {
     core::Result<core::Bytes> body;

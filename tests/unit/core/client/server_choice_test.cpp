@@ -11,7 +11,7 @@ namespace {
 
 struct Chooser {
   ServerChoice::Output begin(std::vector<std::string> servers = {"a", "b", "c"}) {
-    return choice.step(ServerChoice::Begun{std::move(servers), 10s}, now);
+    return choice.step(ServerChoice::Begun{std::move(servers), 10s, grace}, now);
   }
   ServerChoice::Output succeed(const std::string& server) {
     return choice.step(ServerChoice::Answered{server, core::ok_status()}, now);
@@ -31,6 +31,7 @@ struct Chooser {
   }
   ServerChoice choice{core::Rng(1)};
   core::Instant now{};
+  core::Duration grace{};
 };
 
 }  // namespace
@@ -105,4 +106,20 @@ TEST_CASE("a client returns to its preferred server, and loses one silence at mo
     CHECK_FALSE(c.choice.step(ServerChoice::Reordered{}, c.now).ask);
   CHECK(c.begin({"a", "c", "b"}).ask == "a");
   CHECK(c.wait().ask == "b");
+}
+
+TEST_CASE("a client waits at its server for the end of an election", "[client][servers]") {
+  Chooser c;
+  c.settle_on_b();
+  c.grace = 10s;
+  REQUIRE(c.begin().ask == "b");
+  SECTION("and asks it again") {
+    CHECK_FALSE(c.fail("b", Errc::no_leader).ask);
+    CHECK(c.wait().ask == "b");
+  }
+  SECTION("but leaves most of the grace period to the others") {
+    CHECK(c.wait().ask == "a");
+    CHECK(c.now == core::Instant{4s});
+  }
+  SECTION("unless that server is gone") { CHECK(c.fail("b", Errc::unavailable).ask == "a"); }
 }
