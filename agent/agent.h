@@ -69,6 +69,7 @@ class Agent {
   core::Status start_audit();
   net::http::Handler logged(net::http::Handler handler);  // in the log, and the audit log if there is one
   net::http::Handler once_loaded(net::http::Handler handler);  // holds requests while the server loads
+  net::http::Handler queued(net::http::Handler handler);       // on a server, until its loop has time
   core::Status start_http();
   void start_tunnels(net::http::ServerOptions options);
   void start_task_api(net::http::ServerOptions options);

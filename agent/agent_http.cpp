@@ -28,6 +28,15 @@ net::uv::Address http_address(const config::Config& config) {
           static_cast<std::uint16_t>(config.ports.http)};
 }
 
+// A supervisor would restart a server whose health check is refused, and a holder would lose its lock.
+core::server::Lane lane_of_request(const net::http::Request& request) {
+  using enum core::server::Lane;
+  if (request.path == "/v1/agent/health" || request.path == "/v1/metrics" ||
+      (request.path.starts_with("/v1/var/") && request.query.get("lock-renew")))
+    return prompt;
+  return request.method == net::http::Method::get ? reads : writes;
+}
+
 }  // namespace
 
 core::Status Agent::start_audit() {
@@ -58,8 +67,22 @@ net::http::Handler Agent::once_loaded(net::http::Handler handler) {
   };
 }
 
+net::http::Handler Agent::queued(net::http::Handler handler) {
+  if (!server_) return handler;
+  return [this, shared = std::make_shared<net::http::Handler>(std::move(handler))](
+             net::http::Request&& request, net::http::Responder&& responder) {
+    const auto lane = lane_of_request(request);
+    auto work = [this, shared, asked = std::move(request),
+                 to = std::move(responder)](const core::Status& admitted) mutable {
+      if (admitted.ok()) return (*shared)(std::move(asked), std::move(to));
+      http::Call(*api_, std::move(asked), std::move(to)).fail(admitted.error());
+    };
+    server_->work().admit(lane, lifetime_.guard(std::move(work)));
+  };
+}
+
 net::http::Handler Agent::logged(net::http::Handler handler) {
-  return [this, log = log_.named("http"), handler = once_loaded(std::move(handler))](
+  return [this, log = log_.named("http"), handler = once_loaded(queued(std::move(handler)))](
              net::http::Request&& request, net::http::Responder&& responder) {
     LOG(log, debug, "request", {"method", net::http::to_string(request.method)},
         {"path", http::path_to_log(request.path)});

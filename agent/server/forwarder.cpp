@@ -30,10 +30,16 @@ bool has_secrets(const Command& command) {
 
 }  // namespace
 
-Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, Pools pools, RaftWire& wire, core::Rng rng)
-    : loop_(loop), driver_(driver), pools_(pools), wire_(wire), forwarding_(rng), retry_(loop, [this] {
-        act_on_due();
-      }) {}
+Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, const net::rpc::PoolOptions& options,
+                     RaftWire& wire, core::Rng rng)
+    : loop_(loop),
+      driver_(driver),
+      heartbeats_(loop, options, rng.fork()),
+      reports_(loop, options, rng.fork()),
+      commands_(loop, options, rng.fork()),
+      wire_(wire),
+      forwarding_(rng),
+      retry_(loop, [this] { act_on_due(); }) {}
 Forwarder::~Forwarder() = default;
 
 void Forwarder::submit(Command&& command, ServerDriver::AnswerDone done, core::model::Origin origin) {
@@ -59,8 +65,14 @@ void Forwarder::submit_complete(Command&& command, ServerDriver::AnswerDone done
   act(ticket, forwarding_.submit(ticket, asked.command, seen, loop_.now()));
 }
 
-net::rpc::ClientPool& Forwarder::pool_for(const Command& command) const {
-  return command.is<core::server::UpdateNodeStatus>() ? pools_.heartbeats : pools_.commands;
+net::rpc::ClientPool& Forwarder::pool_for(const Command& command) {
+  if (command.is<core::server::UpdateNodeStatus>()) return heartbeats_;
+  return core::server::is_report(command) || command.is<core::server::UpdateServices>() ? reports_
+                                                                                        : commands_;
+}
+
+void Forwarder::connect(const net::uv::Address& server) {
+  for (auto* pool : {&heartbeats_, &reports_, &commands_}) pool->connect(server);
 }
 
 void Forwarder::act(Ticket ticket, Forwarding::Move move) {
@@ -127,17 +139,26 @@ void Forwarder::act_on_due() {
 }
 
 void Forwarder::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(
-      core::server::kMethodOf<Forwarded>, net::rpc::kServers,
-      lifetime_.guard([this](net::rpc::Inbound inbound) { carry_out(inbound.body, inbound.reply); }));
+  dispatcher.on_request(core::server::kMethodOf<Forwarded>, net::rpc::kServers,
+                        lifetime_.guard([this](const net::rpc::Inbound& inbound) { receive(inbound); }));
 }
 
-void Forwarder::carry_out(core::ByteView body, const net::rpc::Reply& reply) {
+void Forwarder::receive(const net::rpc::Inbound& inbound) {
   driver_.meters().rpc_requests.add();
-  const auto forwarded = core::from_json<Forwarded>(body, {.bytes = core::limits::kFrameBytesMax});
-  if (!forwarded.ok()) return reply.fail(forwarded.error());
-  const core::RequestId request{forwarded->request_high, forwarded->request_low};
-  auto command = core::server::command_from_wire(forwarded->method, forwarded->body);
+  auto forwarded = core::from_json<Forwarded>(inbound.body, {.bytes = core::limits::kFrameBytesMax});
+  if (!forwarded.ok()) return inbound.reply.fail(forwarded.error());
+  const auto lane = core::server::lane_of_method(forwarded->method, true);
+  if (!lane) return carry_out(*forwarded, inbound.reply);
+  auto work = [this, asked = std::move(*forwarded), reply = inbound.reply](const core::Status& admitted) {
+    if (!admitted.ok()) return reply.fail(admitted.error());
+    if (!reply.cancelled()) carry_out(asked, reply);
+  };
+  driver_.work().admit(*lane, lifetime_.guard(std::move(work)));
+}
+
+void Forwarder::carry_out(const Forwarded& forwarded, const net::rpc::Reply& reply) {
+  const core::RequestId request{forwarded.request_high, forwarded.request_low};
+  auto command = core::server::command_from_wire(forwarded.method, forwarded.body);
   if (!command.ok()) return reply.fail(command.error());
   auto done = [reply](core::Result<Answer> answer) {
     if (answer.ok())
@@ -145,7 +166,7 @@ void Forwarder::carry_out(core::ByteView body, const net::rpc::Reply& reply) {
     else
       reply.fail(answer.error());
   };
-  auto origin = core::model::origin_in(forwarded->body);
+  auto origin = core::model::origin_in(forwarded.body);
   const auto seen = driver_.leadership();
   if (!Forwarding::needed(seen, true))
     return driver_.submit(std::move(*command), request, std::move(done), std::move(origin));

@@ -18,14 +18,9 @@ namespace agent::server {
 
 class Forwarder {
  public:
-  struct Pools {
-    net::rpc::ClientPool& commands;
-    // For heartbeats alone: on a connection of their own they neither wait behind other commands nor share
-    // their limits.
-    net::rpc::ClientPool& heartbeats;
-  };
-  // `driver`, the pools and `wire` outlive it. `rng`: see core::server::Forwarding.
-  Forwarder(net::uv::Loop& loop, ServerDriver& driver, Pools pools, RaftWire& wire, core::Rng rng);
+  // `driver` and `wire` outlive it. `rng`: see core::server::Forwarding.
+  Forwarder(net::uv::Loop& loop, ServerDriver& driver, const net::rpc::PoolOptions& options, RaftWire& wire,
+            core::Rng rng);
   ~Forwarder();
 
   // Carries out what other servers forward to this one.
@@ -39,6 +34,8 @@ class Forwarder {
   // Call when another server has become leader: retries held commands, and sends commands that wait for the
   // old leader's answer to the new one.
   void leader_changed();
+  // Opens the connections that it will need if that server becomes the leader.
+  void connect(const net::uv::Address& server);
   // Calls `done` once all commands submitted here are answered; at once if none is open.
   void when_idle(std::function<void()> done);
 
@@ -53,17 +50,20 @@ class Forwarder {
   };
   void submit_complete(core::server::Command&& command, ServerDriver::AnswerDone done,
                        core::model::Origin origin);
-  void carry_out(core::ByteView body, const net::rpc::Reply& reply);
+  void receive(const net::rpc::Inbound& inbound);
+  void carry_out(const core::server::Forwarded& forwarded, const net::rpc::Reply& reply);
   void act(Ticket ticket, Forwarding::Move move);
   void send(Ticket ticket, Asked& asked, const Forwarding::Send& how);
   void settle(Ticket ticket, core::Result<core::server::Answer> answer);
   void finish(Ticket ticket, core::Result<core::server::Answer> answer);
   void act_on_due();
-  net::rpc::ClientPool& pool_for(const core::server::Command& command) const;
+  net::rpc::ClientPool& pool_for(const core::server::Command& command);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
-  Pools pools_;
+  // On connections of their own, they neither wait behind each other nor share limits, and Raft waits for
+  // none.
+  net::rpc::ClientPool heartbeats_, reports_, commands_;
   RaftWire& wire_;
   Forwarding forwarding_;
   std::unordered_map<Ticket, Asked> open_;  // commands that are not answered yet

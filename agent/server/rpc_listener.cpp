@@ -22,10 +22,12 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
   auto* self = listener.get();
   self->region_ = options.hello.cluster;
   for (const auto& request : cs::rpc_requests())
-    self->dispatcher_.on_request(request.method, net::rpc::kAnyone,
-                                 [self](Inbound inbound) { self->on_request(std::move(inbound)); });
-  self->dispatcher_.on_request(cs::kMethodOf<cs::WatchAssignment>, net::rpc::kAgents,
-                               [self](Inbound inbound) { self->on_watch(std::move(inbound)); });
+    self->dispatcher_.on_request(
+        request.method, net::rpc::kAnyone,
+        service.driver().work().queued([self](Inbound inbound) { self->on_request(std::move(inbound)); }));
+  self->dispatcher_.on_request(
+      cs::kMethodOf<cs::WatchAssignment>, net::rpc::kAgents,
+      service.driver().work().queued([self](Inbound inbound) { self->on_watch(std::move(inbound)); }));
   serve_peers(self->dispatcher_);
   self->server_ = std::make_unique<net::rpc::Server>(loop, self->dispatcher_, std::move(options));
   self->server_->on_refused([self](const net::uv::Address& from, const core::Error& error) {
@@ -36,6 +38,7 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
   });
   self->server_->on_peer([self](const net::rpc::Peer& peer) {
     self->service_.connected();
+    if (peer.hello.role == net::rpc::Role::server && self->on_server_) self->on_server_();
     if (peer.hello.role != net::rpc::Role::client) return;
     if (auto* client = self->server_->find(peer.id))
       (void)client->notify(cs::kServersNotice, self->service_.servers());
@@ -70,7 +73,8 @@ void RpcListener::on_request(Inbound inbound) {
     cancellation = std::make_shared<cs::Cancellation>();
     inbound.reply.on_cancelled([cancellation] { cancellation->cancel(cs::Cancellation::Mode::drop); });
   }
-  RpcService::Done answer = [reply = inbound.reply](const core::Result<core::Bytes>& body) {
+  RpcService::Done answer = [reply = inbound.reply, place = service_.driver().work().occupy(inbound.method)](
+                                const core::Result<core::Bytes>& body) {
     body.ok() ? reply.ok(*body) : reply.fail(body.error());
   };
   if (inbound.method == cs::kMethodOf<cs::RegisterNode>)
@@ -85,19 +89,36 @@ void RpcListener::on_request(Inbound inbound) {
                 std::move(answer));
 }
 
+// The leader may have answered a registration that this server has not applied yet.
 void RpcListener::on_watch(Inbound inbound) {
-  const auto reply = inbound.reply;
+  const auto opened = open_watch(inbound.body, inbound.peer.id, inbound.reply);
+  if (opened.ok()) return;
+  if (opened.error().code != core::Errc::not_found) return inbound.reply.fail(opened.error());
+  const auto again = lifetime_.guard(
+      [this, body = core::Bytes(inbound.body), peer = inbound.peer.id, reply = inbound.reply] {
+        if (reply.cancelled()) return;
+        if (const auto status = open_watch(body, peer, reply); !status.ok()) reply.fail(status.error());
+      });
+  auto& driver = service_.driver();
+  driver.barrier([&driver, again, reply = inbound.reply](const core::Result<cs::Answer>& current) {
+    current.ok() ? driver.work().run(cs::Lane::assignments, again) : reply.fail(current.error());
+  });
+}
+
+core::Status RpcListener::open_watch(core::ByteView body, net::rpc::PeerId peer,
+                                     const net::rpc::Reply& reply) {
   const auto number = next_watch_++;
   const auto end = lifetime_.guard([this, number] { end_watch(number); });
-  auto watch = service_.watch(inbound.body, [this, reply, end](const core::Result<core::Bytes>& item) {
+  auto watch = service_.watch(body, [this, reply, end](const core::Result<core::Bytes>& item) {
     if (item.ok()) return (void)reply.item(*item);
     loop_.defer(end);
     reply.fail(item.error());
   });
-  if (!watch.ok()) return reply.fail(watch.error());
-  watchers_.emplace(std::pair((*watch)->node(), number), inbound.peer.id);
+  if (!watch.ok()) return watch.error();
+  watchers_.emplace(std::pair((*watch)->node(), number), peer);
   watches_.emplace(number, std::move(*watch));
   reply.on_cancelled(end);
+  return core::ok_status();
 }
 
 void RpcListener::end_watch(std::uint64_t number) {

@@ -25,6 +25,8 @@ class RpcListener {
       RpcService& service, const std::function<void(net::rpc::Dispatcher&)>& serve_peers,
       core::Logger logger);
 
+  // `tell` is called when another server has connected.
+  void on_server(std::function<void()> tell) { on_server_ = std::move(tell); }
   // Sends the new list of servers to all connected clients.
   void servers_changed();
   // The connection on which the node has subscribed to its allocations last; null if there is none. A
@@ -39,6 +41,7 @@ class RpcListener {
       : loop_(loop), service_(service), log_(std::move(logger)) {}
   void on_request(net::rpc::Inbound inbound);
   void on_watch(net::rpc::Inbound inbound);
+  core::Status open_watch(core::ByteView body, net::rpc::PeerId peer, const net::rpc::Reply& reply);
   void end_watch(std::uint64_t number);
   void turned_away(const std::string& sentence, const net::uv::Address& from, const core::Error& error);
 
@@ -46,6 +49,7 @@ class RpcListener {
   RpcService& service_;
   core::Logger log_;
   std::string region_;
+  std::function<void()> on_server_;
   std::map<std::pair<std::string, core::Errc>, net::Refusals> refusals_;  // each kind is logged separately
   net::rpc::Dispatcher dispatcher_;
   std::uint64_t next_watch_ = 1;

@@ -336,7 +336,9 @@ void RpcService::Watch::look() {
     volumes_ = cs::orders_for(view, node()).stamp;
   const auto item = stream_.next(view, volumes_);
   const auto again = stream_.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain;
-  ticket_ = driver_.watch({cs::Topic::assignment, node().text}, again, [this] { look(); });
+  ticket_ = driver_.watch({cs::Topic::assignment, node().text}, again, [this] {
+    driver_.work().run(cs::Lane::assignments, lifetime_.guard([this] { look(); }));
+  });
   if (item) on_item_(core::to_compact_json(*item));  // last, since it may destroy this watch
 }
 

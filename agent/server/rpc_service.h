@@ -62,6 +62,7 @@ class RpcService {
   using CallNode = std::function<void(const core::NodeId&, net::uv::Done<core::Unit>)>;
   void call_nodes_with(CallNode call_node) { call_node_ = std::move(call_node); }
 
+  ServerDriver& driver() { return driver_; }
   // Counts a new connection.
   void connected() { driver_.meters().rpc_connections.add(); }
   // `method` is a number of core/server/rpc/methods.h. Errc::unsupported if it is unknown, invalid if the
@@ -93,6 +94,7 @@ class RpcService {
     std::string volumes_;  // Assignment::host_volumes at the index `records_`
     core::Index records_;
     core::server::Ticket ticket_ = 0;
+    net::uv::Lifetime lifetime_;
   };
   // Errc::denied or not_found if the node's id or secret is wrong, in_use if another instance holds it.
   core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, Done on_item);

@@ -13,6 +13,16 @@ using core::server::Ticket;
 // Pause before a failed snapshot is tried again: its cause (a full disk, a locked database) may be gone then.
 constexpr core::Duration kSnapshotRetry = 30s;
 constexpr std::size_t kRequestsReservedMax = 128;
+constexpr core::Duration kLoggedTurn = 500ms;
+
+core::server::Activity activity_of_step(const core::server::Input& input) {
+  using enum core::server::Activity;
+  if (std::holds_alternative<core::server::RaftInput>(input)) return raft;
+  if (std::holds_alternative<core::server::Applied>(input)) return applying;
+  if (std::holds_alternative<core::server::Scheduled>(input)) return plans;
+  if (std::holds_alternative<core::server::Requested>(input)) return commands;
+  return std::holds_alternative<core::server::WatchAsked>(input) ? watches : duties;
+}
 
 core::leader::GcConfig gc_config(const core::server::Config& config) {
   return {.eval_threshold = config.eval_gc_threshold,
@@ -97,7 +107,8 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
       snapshots_(loop, std::move(recovered.snapshots), state_path_),
       timer_(loop, [this] { feed(core::server::Woke{}); }),
       snapshot_retry_(loop, [this] { take_snapshot(); }),
-      flush_(loop, [this] { flush_requests(); }) {
+      flush_(loop, [this] { flush_requests(); }),
+      work_(loop, [this](core::server::Load load) { on_load(std::move(load)); }) {
   if (hooks_.on_configuration) hooks_.on_configuration(configuration_);
   if (!options_.bootstrap.peers.empty())
     feed(core::server::RaftInput{core::raft::BootstrapAsked{options_.bootstrap}});
@@ -122,6 +133,12 @@ void ServerDriver::flush_requests() {
   auto requests = std::exchange(requests_, {});
   requests_.reserve(std::min(requests.size(), kRequestsReservedMax));
   feed(core::server::Requested{std::move(requests)});
+}
+
+void ServerDriver::on_load(core::server::Load load) {
+  if (load.turn >= kLoggedTurn)
+    LOG(log_, info, "a turn of the event loop was slow", {"took", load.turn}, {"mostly", load.busiest});
+  load_reported({self(), std::move(load)});
 }
 
 void ServerDriver::barrier(AnswerDone done) {
@@ -268,8 +285,11 @@ void ServerDriver::feed(core::server::Input input) {
   while (!inputs_.empty()) {
     auto next = std::move(inputs_.front());
     inputs_.pop_front();
-    auto out = server_.step(std::move(next), loop_.now(), loop_.wall());
+    const auto now = loop_.now();
+    const auto before = work_.switch_to(activity_of_step(next), now);
+    auto out = server_.step(std::move(next), now, loop_.wall());
     carry_out(out);
+    work_.switch_to(before, loop_.now());
   }
   stepping_ = false;
   arm();
@@ -310,6 +330,7 @@ void ServerDriver::carry_out(core::server::Output& out) {
   for (auto& post : out.alerts)
     if (on_alerts_) on_alerts_(std::move(post));
   tell_leadership(out.leadership);
+  if (out.load && hooks_.send_load) hooks_.send_load(*out.load);
   if (std::exchange(was_loading_, loading()) && !was_loading_ && hooks_.on_loaded) hooks_.on_loaded();
 }
 

@@ -23,6 +23,7 @@
 #include "agent/server/storage/log_writer.h"
 #include "agent/server/storage/snapshot_host.h"
 #include "agent/server/storage/state_host.h"
+#include "agent/server/work_queue.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/events/event_ring.h"
 #include "core/server/forwarding.h"
@@ -56,6 +57,7 @@ class ServerDriver {
     std::function<void()> on_loaded = {};                                    // loading() has become false
     // Instead of set_state_aside and on_failed, if the damage is found while the state is loaded.
     std::function<void(const core::Error&)> on_unloadable = {};
+    std::function<void(const core::server::LoadReported&)> send_load = {};  // to the leader
   };
   // Not net::uv::Done: an answer is large, and by value it would be moved at every call, for each heartbeat.
   using AnswerDone = std::function<void(core::Result<core::server::Answer>&&)>;
@@ -145,6 +147,9 @@ class ServerDriver {
   void server_dismissed(core::ServerId id) { feed(core::server::ServerDismissed{std::move(id)}); }
   void certificate_read(core::server::CertificateRead own) { feed(std::move(own)); }
   void server_announced(core::server::ServerAnnounced server) { feed(std::move(server)); }
+  void load_reported(core::server::LoadReported load) { feed(std::move(load)); }
+  // All work for users and nodes waits here, except heartbeats.
+  WorkQueue& work() { return work_; }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }
   void set_scheduler_workers(std::uint32_t workers) {
@@ -190,6 +195,7 @@ class ServerDriver {
   void carry_out(core::raft::StoreSnapshot piece);
   void answer(core::server::Reply& reply);
   void flush_requests();
+  void on_load(core::server::Load load);
   void finish(const core::raft::Outcome& operation);
   void snapshot_taken(core::Result<store::snapshot::Snapshot> snapshot);
   // The log and the state wait for disk space independently. `whose`: log_full_ or state_full_.
@@ -243,6 +249,7 @@ class ServerDriver {
   SnapshotHost snapshots_;
   net::uv::Timer timer_, snapshot_retry_;
   net::uv::Deferred flush_;
+  WorkQueue work_;
 };
 
 }  // namespace agent::server

@@ -38,6 +38,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.raft.election_timeout *= given.raft_multiplier;
   out.raft.heartbeat_interval = heartbeat_interval(config);
   out.raft.news_wait = kNewsWait;
+  out.pulse = 2 * out.raft.heartbeat_interval;
   out.region = config.region;
   out.scheduler = scheduler_config(given.default_scheduler_config);
   out.workers = config::Schedulers::of(given).threads();

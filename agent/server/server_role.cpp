@@ -12,8 +12,10 @@
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
 #include "agent/server/server_options.h"
+#include "agent/server/to_leader.h"
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/load/stuck.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/still_loading.h"
 #include "net/secure/keys.h"
@@ -154,6 +156,40 @@ bool ServerRole::key_suffices(net::rpc::Role role) {
   return core::server::KeyAdmission::admits_server(*driver_->view(), founded);
 }
 
+net::rpc::PoolOptions ServerRole::vetted_peer_options(const config::Config& config) {
+  auto options = peer_options(config, protection());
+  options.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+    formation_->vet(server, done);
+  };
+  return options;
+}
+
+// Before they are needed: when the leader dies, a handshake would wait behind those of all its clients.
+void ServerRole::connect_peers() {
+  if (!forwarder_ || !driver_->leader()) return;
+  others_ = wire_->others();
+  feed_watchdog();
+  if (!driver_->has_leader()) return;
+  for (const auto& address : others_) {
+    peers_->connect(address);
+    forwarder_->connect(address);
+  }
+}
+
+void ServerRole::feed_watchdog() {
+  fed_at_ = loop_.now();
+  const auto leader = driver_->leader().value_or(core::ServerId{});
+  watchdog_->feed(others_, [self = id_, leader, pulse = pulse_](core::Duration unfed) {
+    const auto report = core::server::report_stuck(self, leader, unfed, pulse);
+    return report ? std::optional(core::to_compact_json(*report)) : std::nullopt;
+  });
+}
+
+void ServerRole::send_load(const core::server::LoadReported& load) {
+  if (const auto leader = driver_ ? address_of_leader(*driver_, *wire_) : std::nullopt)
+    (void)peers_->notify(*leader, core::server::kLoadNotice, core::to_compact_json(load));
+}
+
 void ServerRole::start_raft(const config::Config& config, Recovered recovered, Meters meters, core::Rng& rng,
                             const core::Logger& logger,
                             const std::function<void(const core::Error&)>& on_failed) {
@@ -162,6 +198,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
   options.server = server_config(config, recovered.id, !recovered.machine->cluster_id().empty());
   options.server.outline = !recovered.machine->loaded();
   options.seed = rng.next();
+  pulse_ = options.server.pulse;
   options.trailing_entries = static_cast<std::uint64_t>(config.server.trailing_logs);
   options.events_kept = config.server.enable_event_broker.value_or(true)
                             ? static_cast<std::size_t>(config.server.event_buffer_size.value_or(100))
@@ -170,12 +207,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
   if (recovered.fresh && config.server.bootstrap_expect == 1)
     options.bootstrap.peers = {{.id = recovered.id, .address = advertised, .voter = true}};
   const auto state_path = recovered.state_path;
-  auto to_peers = peer_options(config, protection());
-  to_peers.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-    formation_->vet(server, done);
-  };
-  heartbeat_peers_ = std::make_unique<net::rpc::ClientPool>(loop_, to_peers, rng.fork());
-  peers_ = std::make_unique<net::rpc::ClientPool>(loop_, std::move(to_peers), rng.fork());
+  peers_ = std::make_unique<net::rpc::ClientPool>(loop_, vetted_peer_options(config), rng.fork());
   wire_ = std::make_unique<RaftWire>(
       loop_, *peers_, recovered.id, advertised,
       RaftWire::Hooks{
@@ -195,11 +227,13 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
                 if (departures_) departures_->look();
                 if (autopilot_) autopilot_->look();
                 if (secrets_) secrets_->on_leader_changed();
+                connect_peers();
               },
           .on_configuration =
               [this](const core::raft::Configuration& peers) {
                 wire_->use(peers);
                 if (listener_) listener_->servers_changed();
+                connect_peers();
                 if (autopilot_) autopilot_->look();
               },
           .on_log_damaged =
@@ -207,16 +241,20 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
                 if (log_repair_) log_repair_->repair(error);
               },
           .on_loaded = [this] { announce_loaded(); },
-          .on_unloadable = [this,
-                            on_failed](const core::Error& damage) { on_failed(discard_state(damage)); }},
+          .on_unloadable = [this, on_failed](const core::Error& damage) { on_failed(discard_state(damage)); },
+          .send_load = [this](const core::server::LoadReported& load) { send_load(load); }},
       logger);
 }
 
 core::Status ServerRole::start_services(const config::Config& config, const HistoryOptions& history,
                                         core::metrics::Registry& metrics, core::Rng& rng,
                                         const core::Logger& logger) {
-  forwarder_ = std::make_unique<Forwarder>(loop_, *driver_, Forwarder::Pools{*peers_, *heartbeat_peers_},
-                                           *wire_, rng.fork());
+  forwarder_ = std::make_unique<Forwarder>(loop_, *driver_, vetted_peer_options(config), *wire_, rng.fork());
+  watchdog_ = std::make_unique<net::rpc::Watchdog>(loop_, peer_options(config, protection()),
+                                                   core::server::kLoadNotice, rng.fork());
+  driver_->work().after_each_turn([this] {
+    if (!others_.empty() && loop_.now() - fed_at_ > pulse_ / 4) feed_watchdog();
+  });
   formation_ = std::make_unique<Formation>(
       loop_, *driver_, *peers_, *wire_,
       Formation::Options{.self = id_,
@@ -270,6 +308,12 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                          return loading() ? core::server::check_while_loading(method) : core::ok_status();
                        });
                        wire_->serve(dispatcher);
+                       dispatcher.on_notice(
+                           core::server::kLoadNotice, net::rpc::kServers,
+                           [this](core::ByteView body, const net::rpc::Peer&) {
+                             if (auto load = core::from_json<core::server::LoadReported>(body); load.ok())
+                               driver_->load_reported(std::move(*load));
+                           });
                        forwarder_->serve(dispatcher);
                        formation_->serve(dispatcher);
                        membership_->serve(dispatcher);
@@ -293,6 +337,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                            [this](const net::rpc::Inbound& inbound) { authority_->renew_for_peer(inbound); });
                      },
                      logger.named("rpc")));
+  listener_->on_server([this] { connect_peers(); });
   return core::ok_status();
 }
 

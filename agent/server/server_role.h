@@ -43,6 +43,7 @@
 #include "core/base/feature_level.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/key_admission.h"
+#include "net/rpc/watchdog.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 #include "store/env_posix.h"
@@ -85,6 +86,7 @@ class ServerRole {
 
   Gateway& gateway() { return *gateway_; }
   ClusterAcl& acl() { return *acl_; }
+  WorkQueue& work() { return driver_->work(); }
   core::server::EventRing& events() { return driver_->events(); }
   void on_events(std::function<void()> tell) { driver_->on_events(std::move(tell)); }
   const GossipHost& gossip() const { return *gossip_; }
@@ -158,6 +160,10 @@ class ServerRole {
   core::Status start_gossip(const config::Config& config, const std::string& rpc, core::Rng rng,
                             const core::Logger& logger, std::function<void(const core::Error&)> on_failed);
   void start_keyrings(const config::Config& config, const core::Logger& logger);
+  net::rpc::PoolOptions vetted_peer_options(const config::Config& config);
+  void connect_peers();
+  void feed_watchdog();
+  void send_load(const core::server::LoadReported& load);
   NodeTunnels::Hooks tunnel_hooks();
   void serve_passed(net::rpc::Dispatcher& dispatcher);
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
@@ -185,12 +191,15 @@ class ServerRole {
   std::shared_ptr<net::rpc::Tls> tls_;
   core::server::KeyAdmission key_admission_;
   core::WallTime started_;
-  bool follows_keyring_ = true;                            // RPC has no keys of its own: it uses gossip's
-  std::unique_ptr<net::rpc::ClientPool> peers_;            // connections to other servers
-  std::unique_ptr<net::rpc::ClientPool> heartbeat_peers_;  // see Forwarder::Pools
+  bool follows_keyring_ = true;                  // RPC has no keys of its own: it uses gossip's
+  std::unique_ptr<net::rpc::ClientPool> peers_;  // connections to other servers
   std::unique_ptr<RaftWire> wire_;
   std::unique_ptr<ServerDriver> driver_;
   std::unique_ptr<Forwarder> forwarder_;
+  std::unique_ptr<net::rpc::Watchdog> watchdog_;
+  std::vector<net::uv::Address> others_;  // the servers that it connects to
+  core::Duration pulse_{};
+  core::Instant fed_at_;
   std::unique_ptr<Formation> formation_;
   std::unique_ptr<WrappingKeys> wrapping_;
   std::unique_ptr<Secrets> secrets_;

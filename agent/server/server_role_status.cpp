@@ -38,6 +38,7 @@ std::map<std::string, std::map<std::string, std::string>> ServerRole::stats() co
 
 void ServerRole::set_gauges() {
   gauges_.set(*driver_, loop_.now());
+  driver_->work().record(driver_->meters());
   job_gauges_->set(leads());
   backups_->set_gauges();
   leads() ? health_gauges_.set(*driver_->view(), autopilot_->report().health) : health_gauges_.clear();

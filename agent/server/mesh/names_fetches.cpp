@@ -8,7 +8,8 @@ namespace agent::server {
 
 void NamesFetches::fetch(const core::model::FetchNames& asked, core::Instant until,
                          const net::uv::Done<core::Bytes>& done) {
-  slices_.add([this, asked, until, done] { look(asked, until, done); });
+  driver_.work().run(core::server::Lane::watches,
+                     lifetime_.guard([this, asked, until, done] { look(asked, until, done); }));
 }
 
 void NamesFetches::look(const core::model::FetchNames& asked, core::Instant until,

@@ -2,7 +2,6 @@
 // Answers the nodes that follow the names of the cluster network (core/model/names/update.h).
 #pragma once
 
-#include "agent/server/mesh/time_slices.h"
 #include "agent/server/server_driver.h"
 #include "core/model/names/update.h"
 
@@ -11,7 +10,7 @@ namespace agent::server {
 class NamesFetches {
  public:
   // `driver` outlives this.
-  NamesFetches(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver), slices_(loop) {}
+  NamesFetches(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver) {}
 
   // Waits until there is something new, or until `until`. The node's secret is checked again before the
   // answer.
@@ -24,7 +23,6 @@ class NamesFetches {
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
-  TimeSlices slices_;
   net::uv::Lifetime lifetime_;
 };
 

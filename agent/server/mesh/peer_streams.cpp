@@ -6,8 +6,7 @@
 
 namespace agent::server {
 
-PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver)
-    : loop_(loop), driver_(driver), slices_(loop) {
+PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver) {
   driver_.on_peer_changes([this](const core::server::Applied& applied) { send(applied); });
 }
 
@@ -19,9 +18,10 @@ void PeerStreams::serve(net::rpc::Dispatcher& dispatcher) {
 void PeerStreams::on_request(const net::rpc::Inbound& inbound) {
   const auto asked = core::from_json<core::model::WatchPeers>(inbound.body);
   if (!asked.ok()) return inbound.reply.fail(asked.error());
-  slices_.add([this, asked = *asked, from = inbound.peer.address.ip, reply = inbound.reply] {
-    if (!reply.cancelled()) open(asked, from, reply);
-  });
+  driver_.work().run(core::server::Lane::watches,
+                     [this, asked = *asked, from = inbound.peer.address.ip, reply = inbound.reply] {
+                       if (!reply.cancelled()) open(asked, from, reply);
+                     });
 }
 
 void PeerStreams::open(const core::model::WatchPeers& asked, const std::string& from,

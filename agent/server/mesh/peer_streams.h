@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 
-#include "agent/server/mesh/time_slices.h"
 #include "agent/server/server_driver.h"
 #include "core/server/mesh/peer_feed.h"
 #include "net/rpc/dispatcher.h"
@@ -33,7 +32,6 @@ class PeerStreams {
   core::server::PeerFeed feed_;
   std::map<std::uint64_t, Stream> streams_;
   std::uint64_t opened_ = 0;
-  TimeSlices slices_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -52,7 +52,12 @@ Meters::Meters(core::metrics::Registry& registry)
       service(registry.sample("nomad.nomad.worker.invoke_scheduler.service")),
       batch(registry.sample("nomad.nomad.worker.invoke_scheduler.batch")),
       system(registry.sample("nomad.nomad.worker.invoke_scheduler.system")),
-      plan_submit(registry.sample("nomad.nomad.plan.submit")) {
+      plan_submit(registry.sample("nomad.nomad.plan.submit")),
+      loop_turn(registry.sample("nomad.nomad.loop.longest_turn")),
+      loop_wait(registry.sample("nomad.nomad.loop.longest_wait")),
+      loop_refused(registry.counter("nomad.nomad.loop.refused")) {
+  for (std::size_t i = 0; i < loop_busy.size(); ++i)
+    loop_busy[i] = registry.counter("nomad.nomad.loop.busy." + std::string(words(cs::Activity{})[i]));
   cs::CommandKinds::each([&]<class T>(std::type_identity<T>) {
     if (const char* name = name_of<T>()) commands[cs::CommandKinds::kIndexOf<T>] = registry.sample(name);
   });

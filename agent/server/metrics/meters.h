@@ -9,6 +9,7 @@
 
 #include "core/metrics/registry.h"
 #include "core/server/commands/command.h"
+#include "core/server/load/load.h"
 #include "core/server/queries/query.h"
 
 namespace agent::server {
@@ -37,6 +38,9 @@ struct Meters {
   std::array<core::metrics::Sample, core::server::QueryKinds::kCount> queries;
   core::metrics::Sample service, batch, system;
   core::metrics::Sample plan_submit;
+  core::metrics::Sample loop_turn, loop_wait;
+  core::metrics::Counter loop_refused;
+  std::array<core::metrics::Counter, core::server::kActivities> loop_busy;
 };
 
 }  // namespace agent::server

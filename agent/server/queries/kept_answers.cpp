@@ -16,15 +16,19 @@ using core::server::Query;
 using core::server::QueryAnswer;
 
 // The cache is emptied this long after its first entry, or after the last use of a list. The size limit is
-// for one list, and for all objects together.
+// for all lists together, and for all objects.
 constexpr core::Duration kKeep = std::chrono::seconds(10);
 constexpr std::size_t kKeptBytesMax = 16 * core::limits::kMiB;
 
-// The table on which the answer depends, if there is only one.
-std::optional<store::state::Table> only_table(const Query& query) {
-  if (query.is<core::server::ListNodes>()) return store::state::Table::nodes;
-  if (query.is<core::server::ListEvals>()) return store::state::Table::evals;
-  return std::nullopt;
+// The tables on which the answer depends; none if it is not kept.
+std::vector<store::state::Table> tables_read_by(const Query& query) {
+  using enum store::state::Table;
+  if (query.is<core::server::ListNodes>()) return {nodes};
+  if (query.is<core::server::ListEvals>()) return {evals};
+  if (query.is<core::server::ListJobAllocs, core::server::ListNodeAllocs>() &&
+      query.shape == core::model::Shape::current)
+    return {allocs, jobs, job_versions};
+  return {};
 }
 
 std::shared_ptr<const std::string> shared_json(std::string json) {
@@ -55,22 +59,32 @@ void KeptAnswers::stay() { timer_.arm(loop_.now() + kKeep); }
 void KeptAnswers::forget() {
   lists_.clear();
   objects_.clear();
-  object_bytes_ = 0;
+  list_bytes_ = object_bytes_ = 0;
 }
 
-const QueryAnswer* KeptAnswers::find(store::Connection& db, const Query& query) {
-  const auto table = only_table(query);
-  const auto kept = lists_.find(query.info().name);
-  if (!table || kept == lists_.end() || kept->second.key != cache_key(query)) return nullptr;
-  const auto index = store::state::last_index(db, *table);
-  if (!index.ok() || *index != kept->second.answer.index) return nullptr;
+std::optional<core::Index> KeptAnswers::version_of(store::Connection& db, const Query& query) {
+  std::optional<core::Index> version;
+  for (const auto table : tables_read_by(query)) {
+    const auto index = store::state::last_index(db, table);
+    if (!index.ok()) return std::nullopt;
+    version = std::max(version.value_or(*index), *index);
+  }
+  return version;
+}
+
+const QueryAnswer* KeptAnswers::find(const Query& query, core::Index version) {
+  const auto kept = lists_.find(cache_key(query));
+  if (kept == lists_.end() || kept->second.version != version) return nullptr;
   stay();
   return &kept->second.answer;
 }
 
-void KeptAnswers::keep(const Query& query, const QueryAnswer& answer) {
-  if (!only_table(query) || !answer.json || answer.json->size() > kKeptBytesMax) return;
-  lists_[query.info().name] = {cache_key(query), answer};
+void KeptAnswers::keep(const Query& query, core::Index version, const QueryAnswer& answer) {
+  if (!answer.json || answer.json->size() > kKeptBytesMax) return;
+  auto key = cache_key(query);
+  if (list_bytes_ > kKeptBytesMax) lists_.clear(), list_bytes_ = 0;
+  list_bytes_ += key.size() + sizeof(Kept) + answer.json->size();
+  lists_[std::move(key)] = {version, answer};
   stay();
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Caches answers for a while, because dashboards and clients repeat their queries: lists that depend on a
-// single table, until that table changes, and the JSON of single objects.
+// Caches answers for a while, because dashboards and clients repeat their queries: some lists, until
+// their tables change, and the JSON of single objects.
 #pragma once
 
 #include <map>
@@ -21,9 +21,12 @@ class KeptAnswers {
  public:
   explicit KeptAnswers(net::uv::Loop& loop);
 
+  // The last change of the tables that the query reads; none if its answers are not kept.
+  static std::optional<core::Index> version_of(store::Connection& db, const core::server::Query& query);
   // The answer to the same query, if it is still valid; otherwise null.
-  const core::server::QueryAnswer* find(store::Connection& db, const core::server::Query& query);
-  void keep(const core::server::Query& query, const core::server::QueryAnswer& answer);
+  const core::server::QueryAnswer* find(const core::server::Query& query, core::Index version);
+  // `version`: from before the read.
+  void keep(const core::server::Query& query, core::Index version, const core::server::QueryAnswer& answer);
   // Answers a query for a single object from memory, where a change is visible at once; the database may be
   // seconds behind. Nullopt: the database has to answer, also that the object is missing.
   std::optional<core::server::QueryAnswer> object(const core::model::StateView& view,
@@ -43,10 +46,11 @@ class KeptAnswers {
 
   net::uv::Loop& loop_;
   struct Kept {
-    std::string key;
+    core::Index version;
     core::server::QueryAnswer answer;
   };
-  std::map<std::string_view, Kept> lists_;  // by the name of the query's kind
+  std::map<std::string, Kept> lists_;  // by cache_key()
+  std::size_t list_bytes_ = 0;         // of JSON kept since lists_ was cleared
   struct Encoded {
     Objects objects;
     Json json;

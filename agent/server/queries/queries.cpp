@@ -39,10 +39,6 @@ core::Result<QueryAnswer> from_view(const core::model::StateView& view, const Qu
 // So many instances of a service are encoded in less time than a round trip to a thread takes.
 constexpr std::size_t kInstancesOnLoopMax = 64;
 
-InTurns::Lane lane_of(const Query& query) {
-  return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
-}
-
 }  // namespace
 
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
@@ -59,6 +55,7 @@ struct Queries::ListRead {
   std::string key;
   std::vector<Ticket> askers;
   bool in_memory = false;                                // one of them has not waited for the database
+  std::optional<core::Index> version;                    // set if the answer is to be kept
   std::optional<core::Result<QueryAnswer>> answer = {};  // set by the thread
 };
 
@@ -70,7 +67,6 @@ Queries::Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, co
       rng_(rng),
       reading_(rng_.fork()),
       dry_runs_(loop),
-      in_turns_(loop),
       kept_(loop),
       confirm_all_(loop, [this] { confirm_all(); }),
       timer_(loop, [this] { act_on_due(); }) {
@@ -92,6 +88,13 @@ core::Result<std::unique_ptr<Queries>> Queries::open(net::uv::Loop& loop, Server
   queries->own_ = std::make_unique<store::Connection>(std::move(own));
   TRY(queries->readers_, Readers::open(loop, driver.state_path()));
   return queries;
+}
+
+// A query that does not block is not the last behind thousands that did.
+template <class Work>
+void Queries::queue(Ticket ticket, Work work) {
+  const auto lane = open_.at(ticket).query.min_index == 0 ? cs::Lane::answers : cs::Lane::watches;
+  driver_.work().run(lane, lifetime_.guard(std::move(work)));
 }
 
 Queries::Ticket Queries::admit(Query&& query, Done&& done, bool reads) {
@@ -162,11 +165,12 @@ void Queries::start(Ticket ticket, Reading::Confirm) {
 
 // The queries of one turn share a barrier, which is asked for after all of them.
 void Queries::confirm_all() {
-  driver_.barrier(lifetime_.guard(
-      [this, tickets = std::exchange(unconfirmed_, {})](const core::Result<core::server::Answer>& current) {
-        const auto status = current.ok() ? core::ok_status() : current.error();
-        for (const auto ticket : tickets) act(ticket, reading_.confirmed(ticket, status, loop_.now()));
-      }));
+  driver_.barrier(lifetime_.guard([this, tickets = std::exchange(unconfirmed_, {})](
+                                      const core::Result<core::server::Answer>& current) {
+    const auto status = current.ok() ? core::ok_status() : current.error();
+    for (const auto ticket : tickets)
+      queue(ticket, [this, ticket, status] { act(ticket, reading_.confirmed(ticket, status, loop_.now())); });
+  }));
 }
 
 void Queries::start(Ticket ticket, const Reading::Read& read) {
@@ -187,7 +191,7 @@ void Queries::wake(Ticket ticket) {
   open_.at(ticket).blocked = false;
   auto next = reading_.woken(ticket, loop_.now());
   if (std::holds_alternative<Reading::Wait>(next)) return;
-  in_turns_.run(InTurns::blocking, [this, ticket, next = std::move(next)] { act(ticket, next); });
+  queue(ticket, [this, ticket, next = std::move(next)] { act(ticket, next); });
 }
 
 // A watch wakes as soon as a change is in memory, but the database may not have it yet. What only the
@@ -196,8 +200,7 @@ void Queries::wake(Ticket ticket) {
 void Queries::read(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   if (auto found = kept_.object(*driver_.view(), query)) return end_read(ticket, std::move(*found));
-  if (query.is<cs::GetService>())
-    return in_turns_.run(lane_of(query), [this, ticket] { read_service(ticket); });
+  if (query.is<cs::GetService>()) return queue(ticket, [this, ticket] { read_service(ticket); });
   if (const auto* record = query.request.get_if<cs::GetRecord>();
       record != nullptr && record->kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
@@ -212,7 +215,7 @@ void Queries::read(Ticket ticket) {
     const auto& asked = open_.at(ticket).query;
     if (!stored.ok() && is_for_view(asked)) return read_list(ticket, asked);
     if (!stored.ok() && !asked.stale) return end_read(ticket, stored.error());
-    in_turns_.run(lane_of(asked), [this, ticket, behind = !stored.ok()] {
+    queue(ticket, [this, ticket, behind = !stored.ok()] {
       if (const auto again = behind ? reading_.behind(ticket, loop_.now()) : std::nullopt)
         watch(ticket, *again);
       read_stored(ticket);
@@ -228,8 +231,9 @@ bool Queries::is_for_view(const Query& query) const {
 void Queries::read_stored(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   if (const auto begun = begin_view(); !begun.ok()) return end_read(ticket, begun.error());
-  if (const auto* kept = kept_.find(*own_, query)) return end_read(ticket, *kept);
-  if (query.info().source != ReadFrom::row) return read_list(ticket, query);
+  const auto version = KeptAnswers::version_of(*own_, query);
+  if (const auto* kept = version ? kept_.find(query, *version) : nullptr) return end_read(ticket, *kept);
+  if (query.info().source != ReadFrom::row) return read_list(ticket, query, version);
   end_read(ticket, from_rows(*own_, query));
 }
 
@@ -245,7 +249,7 @@ void Queries::read_service(Ticket ticket) {
   end_read(ticket, core::server::view_answer(view, query));
 }
 
-void Queries::read_list(Ticket ticket, const Query& query) {
+void Queries::read_list(Ticket ticket, const Query& query, std::optional<core::Index> version) {
   auto key = cache_key(query) + (query.state ? to_string(query.state->index()) : "");
   if (const auto same = by_key_.find(key); same != by_key_.end()) {
     same->second->in_memory |= is_for_view(query);
@@ -261,7 +265,7 @@ void Queries::read_list(Ticket ticket, const Query& query) {
     return end_read(ticket,
                     core::Error{core::Errc::busy, "too many queries are waiting: the limit is " +
                                                       std::to_string(queued_max) + "; try again later"});
-  const auto read = std::make_shared<ListRead>(ListRead{query, key, {ticket}, is_for_view(query)});
+  const auto read = std::make_shared<ListRead>(ListRead{query, key, {ticket}, is_for_view(query), version});
   by_key_.emplace(std::move(key), read);
   readers_->submit(lane, {.begin = [this, read] { return begin_list_read(read); },
                           .done = [this, read] { end_list_read(*read); }});
@@ -278,9 +282,8 @@ Readers::Work Queries::begin_list_read(const std::shared_ptr<ListRead>& read) {
 
 void Queries::end_list_read(const ListRead& read) {
   const auto& answer = *read.answer;
-  if (answer.ok()) kept_.keep(read.query, *answer);
-  for (const auto ticket : read.askers)
-    in_turns_.run(lane_of(open_.at(ticket).query), [this, ticket, answer] { end_read(ticket, answer); });
+  if (answer.ok() && read.version) kept_.keep(read.query, *read.version, *answer);
+  for (const auto ticket : read.askers) queue(ticket, [this, ticket, answer] { end_read(ticket, answer); });
 }
 
 void Queries::dry_run(Ticket ticket, const Query& query) {

@@ -3,8 +3,8 @@
 // loop, lists on reader threads (readers.h), plans and simulations in child processes (dry_runs.h).
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
-// that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
-// the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h), and
+// that wakes thousands of blocking queries costs one read. WorkQueue spreads the answers over several turns
+// of the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h), and
 // so are their lists while the database is far behind (store/state/read/from_view.h).
 #pragma once
 
@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "agent/server/queries/dry_runs.h"
-#include "agent/server/queries/in_turns.h"
 #include "agent/server/queries/kept_answers.h"
 #include "agent/server/queries/readers.h"
 #include "agent/server/secrets.h"
@@ -79,7 +78,10 @@ class Queries {
   bool is_for_view(const core::server::Query& query) const;
   void read_stored(Ticket ticket);
   void read_service(Ticket ticket);
-  void read_list(Ticket ticket, const core::server::Query& query);
+  // `version`: see KeptAnswers.
+  void read_list(Ticket ticket, const core::server::Query& query, std::optional<core::Index> version = {});
+  template <class Work>
+  void queue(Ticket ticket, Work work);
   Readers::Work begin_list_read(const std::shared_ptr<ListRead>& read);
   void end_list_read(const ListRead& read);
   void dry_run(Ticket ticket, const core::server::Query& query);
@@ -104,7 +106,6 @@ class Queries {
   std::unordered_map<std::string, std::shared_ptr<ListRead>> by_key_;
   std::unique_ptr<Readers> readers_;
   DryRuns dry_runs_;
-  InTurns in_turns_;
   KeptAnswers kept_;
   std::vector<Ticket> unconfirmed_;  // they need a barrier, which is not asked for yet
   net::uv::Deferred confirm_all_;
