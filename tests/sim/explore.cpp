@@ -32,12 +32,13 @@
 #include "tests/sim/gossip/history.h"
 #include "tests/sim/history.h"
 #include "tests/sim/log_forwarding.h"
+#include "tests/sim/overload/overload.h"
 #include "tests/sim/pool.h"
 #include "tests/sim/shrinking.h"
 
 namespace {
 
-constexpr std::uint64_t kTwiceEvery = 4;
+constexpr std::uint64_t kTwiceEvery = 4, kOverloadEvery = 10;
 
 struct Asked {
   std::uint64_t seeds = 200, from = 1, servers = 0, jobs = std::max(1u, std::thread::hardware_concurrency());
@@ -113,6 +114,11 @@ auto with_history(std::uint64_t seed, const sim::Setup& setup, Use use) {
   return use(sim::History(seed, setup));
 }
 
+std::string overload_of(std::uint64_t seed, const sim::Setup& setup) {
+  const bool has_one = setup.subject == sim::Subject::servers && seed % kOverloadEvery == 1;
+  return has_one ? sim::check_overload(seed, setup.talk) : "";
+}
+
 std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
   const auto run = [](auto&& history) {
     const auto outcome = history.run();
@@ -122,6 +128,7 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
     for (const auto check :
          {sim::check_log_forwarding, sim::check_firewall, sim::check_traffic, sim::check_interruptions})
       if (auto broken = check(seed); !broken.empty()) return broken;
+  if (auto broken = overload_of(seed, setup); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;
   return first == with_history(seed, setup, run) ? "" : "two runs of the seed differ";
@@ -156,7 +163,7 @@ int replay(const Asked& asked) {
     const auto outcome = history.run();
     std::printf("seed %lu: %s, history %s\n", asked.seed, words(outcome).c_str(),
                 core::to_hex(outcome.history).c_str());
-    return outcome.broken;
+    return outcome.broken.empty() ? overload_of(asked.seed, asked.setup(true)) : outcome.broken;
   });
   const bool good = broken.empty();
   if (!good) std::printf("seed %lu: %s\n", asked.seed, broken.c_str());

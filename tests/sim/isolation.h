@@ -11,6 +11,8 @@
 
 namespace sim {
 
+class BeatingClient;
+
 class Isolation {
  public:
   Isolation(World& world, Cluster& cluster);
@@ -20,7 +22,6 @@ class Isolation {
   void run();
 
  private:
-  class Client;
   void isolate(const std::vector<Node*>& minority);
   // Fails the run if a node is not ready according to the leader.
   void check_nodes();
@@ -28,7 +29,7 @@ class Isolation {
   World& world_;
   Cluster& cluster_;
   core::Rng rng_;
-  std::vector<std::unique_ptr<Client>> clients_;
+  std::vector<std::unique_ptr<BeatingClient>> clients_;
 };
 
 }  // namespace sim

@@ -2,6 +2,7 @@
 // What happens to one server: power failures, pauses, and a disk that fails or is full.
 #include <utility>
 
+#include "tests/sim/overload/processor.h"
 #include "tests/sim/server/node.h"
 
 namespace sim {
@@ -46,9 +47,9 @@ void Node::resume() {
 }
 
 void Node::when_awake(std::function<void()> event, const std::string& source) {
-  if (!paused_) return event();
+  if (!paused_) return processor_ != nullptr ? processor_->post(std::move(event)) : event();
   held_[source].push_back([this, life = life_, event = std::move(event)] {
-    if (life == life_) event();
+    if (life == life_) when_awake(event);
   });
 }
 

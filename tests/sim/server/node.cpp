@@ -20,6 +20,7 @@ core::server::Config config_for(const core::ServerId& id, const Options& options
   config.raft.election_timeout = options.election_timeout();
   config.raft.heartbeat_interval = options.heartbeat_interval();
   config.raft.news_wait = options.election / 200;
+  config.pulse = 2 * options.heartbeat_interval();
   config.raft.tail_bytes = kTailBytes;
   config.raft.snapshot_chunk_bytes = 16 * 1024;
   if (options.append_bytes != 0) config.raft.append_bytes = options.append_bytes;

@@ -30,6 +30,8 @@ namespace sim {
 inline constexpr std::size_t kTailBytes = 64 * 1024;
 inline constexpr core::Duration kHeartbeatGrace = std::chrono::seconds(5);
 
+class Processor;
+
 class Node {
  public:
   using Send = std::function<void(const core::ServerId& from, const core::raft::Envelope& envelope)>;
@@ -83,6 +85,8 @@ class Node {
   // queues of different senders are processed in random order, and timers run before or after them.
   void pause() { paused_ = paused_ || alive(); }
   void resume();
+  // From now on its work takes time. REQUIRES: the server does not end any more.
+  void run_on(Processor& processor) { processor_ = &processor; }
   // No more faults will occur on this server.
   void calm();
 
@@ -187,6 +191,7 @@ class Node {
     std::optional<core::ServerId> asked;  // the server that is to answer it
   };
   core::server::Leadership leadership() const;
+  void admit(const Write& write);
   void take(Write write);
   void act(core::server::Ticket ticket, core::server::Forwarding::Move move);
   void act_on_due();
@@ -274,6 +279,7 @@ class Node {
   std::int64_t drift_per_mille_ = 0;
   bool paused_ = false;
   bool calm_ = false;
+  Processor* processor_ = nullptr;
   core::Instant stalled_until_{};
   std::map<std::string, std::vector<std::function<void()>>> held_;  // by source, until resume()
   OnChange watcher_;

@@ -2,6 +2,8 @@
 // Writes of users and clients: does what core/server/forwarding decides, as agent/server/forwarder does.
 #include <utility>
 
+#include "core/server/rpc/command_wire.h"
+#include "tests/sim/overload/processor.h"
 #include "tests/sim/server/node.h"
 
 namespace sim {
@@ -14,13 +16,13 @@ using core::server::Forwarding;
 
 void Node::submit(Command command, AnswerDone done) {
   if (!alive()) return;
-  when_awake([this, write = Write{std::move(command), std::move(done), {}, false, 0, {}}] { take(write); },
+  when_awake([this, write = Write{std::move(command), std::move(done), {}, false, 0, {}}] { admit(write); },
              kClients);
 }
 
 void Node::take_over(const core::ServerId& from, Command command, core::RequestId id, AnswerDone done) {
   if (!alive()) return done(Error{Errc::unavailable, name_ + " is down"});
-  when_awake([this, write = Write{std::move(command), std::move(done), id, true, 0, {}}] { take(write); },
+  when_awake([this, write = Write{std::move(command), std::move(done), id, true, 0, {}}] { admit(write); },
              from.text);
 }
 
@@ -33,6 +35,16 @@ core::server::Leadership Node::leadership() const {
           .alone = configuration.voters() == 1 && configuration.is_voter(id_),
           .applying = server_->applying(),
           .takes_heartbeats = server_->takes_heartbeats()};
+}
+
+void Node::admit(const Write& write) {
+  if (processor_ == nullptr) return take(write);
+  const auto [method, body] = core::server::to_wire(write.command);
+  const auto lane = core::server::lane_of_method(method, write.passed_on);
+  if (!lane) return take(write);
+  processor_->admit(*lane, [this, write](const core::Status& admitted) {
+    admitted.ok() ? take(write) : write.done(admitted.error());
+  });
 }
 
 void Node::take(Write write) {
