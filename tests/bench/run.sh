@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # bench: prints the table and what changed against the saved baseline; bench-save: makes it the baseline;
 # bench-compare: the scenarios that need only the HTTP API, in turn with this agent and the one named by PEER;
-# bench-quick and bench-released: five rows, or a million allocations, in turn with the last release.
+# bench-quick and bench-released: five rows and the counts of instructions, or a million allocations, in turn with the last release.
 set -eu
 mode=$1
 baseline=build/bench.medians
@@ -29,20 +29,22 @@ bench-released)
   exit
   ;;
 bench-quick)
+  tests/deps.sh valgrind
   # `timeout` signals its whole process group, and so the agents too. check_all.py shows the file again.
   runner="timeout 280"
   export BENCH_ROUNDS="${BENCH_ROUNDS:-1}" # three take longer than that
   mkdir -p build
-  { beside "$NOMAD_RELEASED_BIN" quick 2>&1 || echo "the comparison with the last release did not finish"; } |
+  { beside "$NOMAD_RELEASED_BIN" quick counts 2>&1 || echo "the comparison with the last release did not finish"; } |
     tee build/bench-quick.txt
   exit
   ;;
 esac
 echo "median [lowest, highest] of ${BENCH_ROUNDS:-3} rounds"
 rm -f "$table"
-BENCH_TABLE=$table NOMAD_BIN=$ours build/release/nomad-load
+BENCH_TABLE=$table NOMAD_BIN=$ours build/release/nomad-load || echo "a round has failed"
 BENCH_TABLE=$table build/release/bench --benchmark-samples 30
 NOMAD_BIN=$ours python3 -B tests/bench/containers.py
+NOMAD_BIN=$ours python3 -B tests/bench/compose_up.py
 NOMAD_BIN=$ours python3 -B tests/bench/usage.py
 NOMAD_BIN=$ours python3 -B tests/bench/volume_move.py
 NOMAD_BIN=$ours python3 -B tests/bench/volume_standby.py

@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 using agent::client::ServerRounds;
 
 constexpr core::Duration kRetry = 1s;
-constexpr std::uint64_t kRegisteringAtOnce = 8;
+constexpr std::uint64_t kRegisteringAtOnce = 32;
 // The pause of core/client/names/names.cpp after a change.
 constexpr core::Duration kNamesPause = 10ms, kNamesPausePerEntry = 5us;
 
@@ -146,6 +146,7 @@ class Player {
             .tls = tls_},
         rng_.fork());
     rounds_.emplace(loop_, *pool_, rng_.fork(), core::Logger());
+    pool_->on_up([this](const auto&, const auto&) { ++counts_.dialed; });
     pool_->on_failed([this](const net::uv::Address& server, const core::Error& error) {
       if (!rounds_->asking() && server == rounds_->in_use() && error.code != core::Errc::busy &&
           core::client::blames_server(error.code))
@@ -171,7 +172,8 @@ class Player {
     rounds_->begin({.servers = servers_,
                     .method = cs::kMethodOf<Request>,
                     .body = core::to_compact_json(request),
-                    .ttl = ttl_},
+                    .ttl = ttl_,
+                    .grace = grace_},
                    [this, done = std::move(done)](const ServerRounds::Outcome& outcome) {
                      if (outcome.server) settle(*outcome.server);
                      done(outcome);
@@ -197,10 +199,12 @@ class Player {
   void beat() {
     if (!pool_) open_pool();
     const auto answered = [this](const ServerRounds::Outcome& outcome) {
+      ++(outcome.body.ok() ? counts_.beats : counts_.failed);
       if (!outcome.body.ok()) return beat_timer_.arm(loop_.now() + kRetry + rng_.jitter(kRetry));
       const auto answer = decoded<cs::Answer>(*outcome.body);
       if (std::exchange(registered_, true) && answer.index != core::Index{}) ++counts_.revived;
       ttl_ = answer.heartbeat_ttl;
+      grace_ = answer.heartbeat_grace;
       beat_timer_.arm(loop_.now() + std::max(outcome.verdict.next_beat(ttl_), kRetry));
       watch();
       work();
@@ -267,6 +271,7 @@ class Player {
     working_ = true;
     ask(request, [this, then = std::move(then)](const core::Result<core::Bytes>& body) {
       working_ = false;
+      counts_.failed += body.ok() ? 0 : 1;
       if (!body.ok()) return tasks_timer_.arm(loop_.now() + kRetry);
       then(*body);
       work();
@@ -318,7 +323,7 @@ class Player {
   std::string secret_;
   std::vector<net::uv::Address> servers_;  // in this client's own order
   std::shared_ptr<const net::rpc::Tls> tls_;
-  core::Duration ttl_{};
+  core::Duration ttl_{}, grace_{};
   bool registered_ = false, working_ = false, has_peers_ = false, fetching_names_ = false;
   net::rpc::CallId watch_ = 0, peers_ = 0;
   std::optional<std::size_t> watched_at_;  // the server that has sent an assignment for `watch_`

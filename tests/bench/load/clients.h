@@ -30,6 +30,9 @@ class Clients {
   struct Counts {
     std::atomic<std::uint64_t> connected = 0;  // times that a client got the first assignment of a watch
     std::atomic<std::uint64_t> revived = 0;    // heartbeats that changed a status: the node had been down
+    std::atomic<std::uint64_t> dialed = 0;     // connections that were made
+    std::atomic<std::uint64_t> failed = 0;     // heartbeats, fetches and reports
+    std::atomic<std::uint64_t> beats = 0;      // that were answered
     std::atomic<std::uint64_t> healthy = 0;    // allocations that the servers have accepted as that
     std::atomic<std::uint64_t> following = 0;  // clients with a stream of the network's peers
     std::array<std::atomic<std::uint64_t>, 3> watching{};  // clients that have their assignment, by server

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 #include <list>
 #include <thread>
@@ -71,6 +72,29 @@ net::tls::ContextPtr dialing(const std::string& authority, const net::tls::Certi
       .value();
 }
 
+// Another program may not read the data.
+std::string place_of_enrolled(std::uint64_t clients) {
+  static const integration::Directory kOwn;
+  const char* asked = std::getenv("BENCH_ENROLLED");
+  return fmt::format("{}/{}-{}", asked != nullptr ? asked : kOwn.path(),
+                     core::hex(core::sha256(integration::nomad({})[0]).substr(0, 4)), clients);
+}
+
+// Each of several threads makes a function, and calls it with numbers below `count` until one returns false.
+template <class MakeWork>
+bool side_by_side(std::uint64_t count, MakeWork make_work) {
+  std::atomic<std::uint64_t> next = 0, failed = 0;
+  std::vector<std::jthread> threads;
+  while (threads.size() < kJoiningAtOnce)
+    threads.emplace_back([&] {
+      auto work = make_work();
+      for (auto number = next++; number < count && failed == 0; number = next++)
+        if (!work(number)) ++failed;
+    });
+  threads.clear();
+  return failed == 0;
+}
+
 }  // namespace
 
 std::string text_member(const std::string& json, const std::string& name) {
@@ -86,17 +110,50 @@ std::size_t count_of(const std::string& text, const std::string& part) {
   return count;
 }
 
-Cluster::Cluster(Kind kind, Round& round, const std::string& more) : kind_(kind), round_(round) {
+Cluster::Cluster(Kind kind, Round& round, const std::string& more, std::uint64_t clients)
+    : kind_(kind), round_(round) {
   allow_open_files();
   std::vector<Ports> ports(kind == Kind::plain ? 1 : 3);
   std::ranges::generate(ports, integration::free_ports);
-  kind == Kind::initialized ? initialize(ports, more) : configure(ports, more);
+  const auto kept = kind == Kind::initialized && clients > 0 ? place_of_enrolled(clients) : "";
+  const bool copied = !kept.empty() && std::filesystem::exists(kept + "/origin");
+  copied                      ? copy_from(kept, more)
+  : kind == Kind::initialized ? initialize(ports, more)
+                              : configure(ports, more);
   for (const auto& one : servers_) one->start();
   if (!round_.valid()) return;
   const auto first_token = R"({"BootstrapSecret":")" + management_token_ + "\"}";
   if (kind == Kind::portable)
     await([&] { return User(api(0)).ask("/v1/acl/bootstrap", first_token).ok(); }, kStartPatience);
   if (round_.expect(await_voters(), "the start of the servers") && kind != Kind::plain) make_user();
+  if (kept.empty() || copied || !round_.valid()) return;
+  enroll(clients);
+  if (round_.valid()) keep_at(kept);
+}
+
+// The servers' configuration has their ports and their directory.
+void Cluster::keep_at(const std::string& kept) {
+  for (const auto& one : servers_) one->signal(SIGKILL);
+  for (const auto& one : servers_) one->wait();
+  std::filesystem::create_directories(kept);
+  if (round_.expect(run_and_read({"/bin/cp", "-aT", files_.path(), kept}, {}).ok, "copying the cluster")) {
+    std::ofstream origin(kept + "/origin");
+    origin << files_.path();
+    for (const auto& one : servers_) origin << ' ' << one->ports().http;
+  }
+  for (const auto& one : servers_) one->start();
+  round_.expect(await_voters(), "the restart of the servers");
+}
+
+void Cluster::copy_from(const std::string& kept, const std::string& more) {
+  std::ifstream origin(kept + "/origin");
+  std::string directory;
+  origin >> directory;
+  for (int port = 0; origin >> port;) add_initialized({port, port + 1, port + 2}, more);
+  const std::string script = R"(cp -aT "$1" "$3" && sed -i "s,$2,$3,g" "$3"/server-?/config/*.hcl)";
+  if (round_.expect(run_and_read({"/bin/sh", "-c", script, "sh", kept, directory, files_.path()}, {}).ok,
+                    "copying the cluster"))
+    read_credentials();
 }
 
 // A server that is asked to end would wait for its clients, and one that is stopped would not answer.
@@ -166,6 +223,16 @@ void Cluster::configure(const std::vector<Ports>& ports, const std::string& more
   }
 }
 
+void Cluster::add_initialized(const Ports& ports, const std::string& more) {
+  const auto directory = files_.path() + "/server-" + std::to_string(size());
+  servers_.push_back(
+      std::make_unique<Agent>(Agent::Options{.arguments = {"-config", directory + "/config"},
+                                             .config = common_config() + "server {\n" + more + "}\n",
+                                             .data_dir = "",
+                                             .ports = ports,
+                                             .patience = 5min}));
+}
+
 // The commands refuse further configuration files. So their agents are ended, and started again with one.
 void Cluster::initialize(const std::vector<Ports>& ports, const std::string& more) {
   std::list<integration::OtherProcess> commands;
@@ -174,12 +241,7 @@ void Cluster::initialize(const std::vector<Ports>& ports, const std::string& mor
     const auto name = "server-" + std::to_string(size());
     const auto directory = files_.path() + "/" + name;
     const bool first = servers_.empty();
-    servers_.push_back(
-        std::make_unique<Agent>(Agent::Options{.arguments = {"-config", directory + "/config"},
-                                               .config = common_config() + "server {\n" + more + "}\n",
-                                               .data_dir = "",
-                                               .ports = own,
-                                               .patience = 5min}));
+    add_initialized(own, more);
     if (!round_.valid()) continue;
     auto words = integration::nomad({"cluster", first ? "init" : "join", "-foreground", "-no-client",
                                      "-advertise", "127.0.0.1", "-name", name, "-dir", directory, "-port",
@@ -198,7 +260,10 @@ void Cluster::initialize(const std::vector<Ports>& ports, const std::string& mor
       ::kill(pid, SIGKILL);
       await([&] { return ::kill(pid, 0) != 0; });
     }
-  if (!round_.valid()) return;
+  if (round_.valid()) read_credentials();
+}
+
+void Cluster::read_credentials() {
   authority_.certificate = net::tls::read_pem(files_.path() + "/server-0/config/tls/ca.pem").value();
   files_.file("ca.pem", authority_.certificate);
   trust_ = net::tls::Context::of_client({.ca_pem = authority_.certificate}).value();
@@ -244,6 +309,14 @@ Seconds Cluster::cpu() const {
   return sum;
 }
 
+std::uint64_t Cluster::term() const {
+  std::uint64_t highest = 0;
+  for (std::size_t i = 0; i < size(); ++i)
+    highest = std::max<std::uint64_t>(
+        highest, std::stoull("0" + text_member(User(managed_api(i)).ask("/v1/agent/self").body, "term")));
+  return highest;
+}
+
 Target Cluster::api(std::size_t number) const { return {server(number).ports().http, trust_, user_token_}; }
 
 Target Cluster::managed_api(std::size_t number) const {
@@ -265,35 +338,35 @@ Output Cluster::command(std::size_t number, std::vector<std::string> arguments) 
        "XDG_CONFIG_HOME=" + files_.path(), "XDG_CACHE_HOME=" + files_.path()});
 }
 
-std::vector<net::tls::ContextPtr> Cluster::certify_clients(std::uint64_t count) {
-  std::vector<net::tls::ContextPtr> out(kind_ == Kind::plain ? 0 : count);
-  if (kind_ != Kind::initialized) {
-    for (auto& one : out) one = dialing(authority_.certificate, client_);
-    return out;
-  }
+void Cluster::enroll(std::uint64_t count) {
   const auto issued = User(managed_api(leader_)).ask("/v1/cluster/tickets", R"({"Role":"client"})");
   const auto ticket = core::server::parse_ticket(ticket_in(issued.body, "client"));
-  if (!round_.expect(ticket.ok(), "making a ticket")) return {};
-  std::atomic<std::uint64_t> next = 0, failed = 0;
-  std::vector<std::jthread> machines;
-  while (machines.size() < kJoiningAtOnce)
-    machines.emplace_back([&] {
-      User user({server(leader_).ports().http, trust_});
-      for (auto number = next++; number < count && failed == 0; number = next++) {
-        const auto key = net::tls::make_key();
-        const core::server::AskCertificate ask{core::hex(ticket->secret), "node-" + std::to_string(number),
-                                               node_ip(number) + ":4646",
-                                               net::tls::public_key_of(key).value()};
-        const auto admission =
-            core::from_json<core::server::Admission>(user.ask("/v1/cluster/join", core::to_json(ask)).body);
-        if (admission.ok())
-          out[number] = dialing(authority_.certificate, {admission->certificate, key});
-        else
-          ++failed;
-      }
-    });
-  machines.clear();
-  if (!round_.expect(failed == 0, "joining the clients")) out.clear();
+  if (!round_.expect(ticket.ok(), "making a ticket")) return;
+  const auto machine = [&] {
+    return [&, user = User({server(leader_).ports().http, trust_})](std::uint64_t number) mutable {
+      const auto key = net::tls::make_key(), name = "node-" + std::to_string(number);
+      const core::server::AskCertificate ask{core::hex(ticket->secret), name, node_ip(number) + ":4646",
+                                             net::tls::public_key_of(key).value()};
+      const auto admission =
+          core::from_json<core::server::Admission>(user.ask("/v1/cluster/join", core::to_json(ask)).body);
+      if (admission.ok()) files_.file(name + ".pem", admission->certificate + key);
+      return admission.ok();
+    };
+  };
+  round_.expect(side_by_side(count, machine), "joining the clients");
+}
+
+std::vector<net::tls::ContextPtr> Cluster::certify_clients(std::uint64_t count) const {
+  std::vector<net::tls::ContextPtr> out;
+  while (kind_ != Kind::plain && round_.valid() && out.size() < count) {
+    auto own = client_;
+    if (kind_ == Kind::initialized) {
+      const auto both = net::tls::read_pem(fmt::format("{}/node-{}.pem", files_.path(), out.size())).value();
+      const auto key = both.rfind("-----BEGIN");
+      own = {both.substr(0, key), both.substr(key)};
+    }
+    out.push_back(dialing(authority_.certificate, own));
+  }
   return out;
 }
 

@@ -23,8 +23,9 @@ class Cluster {
     initialized  // three servers that `cluster init` and `cluster join` have set up
   };
   // Returns when all servers vote. Failures go to `round`, also later ones. `more` is added to the server
-  // block.
-  Cluster(Kind kind, Round& round, const std::string& more = "");
+  // block. An initialized cluster admits `clients` with a ticket. That takes long, so later clusters begin as
+  // a copy of the first: in this process, or in any with the same directory BENCH_ENROLLED.
+  Cluster(Kind kind, Round& round, const std::string& more = "", std::uint64_t clients = 0);
   ~Cluster();
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
@@ -39,6 +40,8 @@ class Cluster {
   std::vector<int> rpc_ports() const;
   // The processor time of all servers so far.
   Seconds cpu() const;
+  // The highest of Raft's terms; each election raises it.
+  std::uint64_t term() const;
 
   // With a token whose policy lets it run jobs and read nodes.
   Target api(std::size_t server) const;
@@ -48,15 +51,19 @@ class Cluster {
   // Runs `nomad <arguments>` as the user of api().
   Output command(std::size_t server, std::vector<std::string> arguments) const;
 
-  // What played clients dial with, one for each; none for a plain cluster. An initialized cluster admits each
-  // with a ticket.
-  std::vector<net::tls::ContextPtr> certify_clients(std::uint64_t count);
+  // What played clients dial with, one for each; none for a plain cluster.
+  std::vector<net::tls::ContextPtr> certify_clients(std::uint64_t count) const;
   // HCL that lets a real client into a plain or portable cluster; `more` is added to its client block.
   std::string client_config(const std::string& more) const;
 
  private:
   void configure(const std::vector<integration::Ports>& ports, const std::string& more);
   void initialize(const std::vector<integration::Ports>& ports, const std::string& more);
+  void add_initialized(const integration::Ports& ports, const std::string& more);
+  void read_credentials();
+  void enroll(std::uint64_t count);
+  void keep_at(const std::string& kept);
+  void copy_from(const std::string& kept, const std::string& more);
   void make_certificates();
   std::string secured_config(const std::string& role) const;
   void make_user();

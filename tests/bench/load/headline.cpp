@@ -204,6 +204,17 @@ void first_list() {
   };
   list("leader", at_leader);
   list("follower", at_follower);
+  const auto node = text_member(at_leader.ask("/v1/job/job-0/allocations").body, "NodeID");
+  for (const auto& one : {std::pair<std::string, std::string>{"job", "job-0"}, {"node", node}}) {
+    const HttpRequest request{"/v1/" + one.first + "/" + one.second + "/allocations", ""};
+    const auto reads = http_load(
+        cluster.api(cluster.leader()), kUnlimited, 8, [&](auto) { return HttpRequest(request); }, kLoadLasts);
+    round.expect(reads.failed == 0, "reading allocations");
+    round.add("secured: repeated reads of a " + one.first + "'s allocations, in allocations",
+              reads.per_second *
+                  static_cast<double>(count_of(at_leader.ask(request.target).body, "\"ClientStatus\"")),
+              "/s");
+  }
 }
 
 void quick() {

@@ -15,10 +15,12 @@
 #include "core/server/rpc/methods.h"
 #include "tests/bench/load/api_load.h"
 #include "tests/bench/load/consensus.h"
+#include "tests/bench/load/counts.h"
 #include "tests/bench/load/crowd.h"
 #include "tests/bench/load/headline.h"
 #include "tests/bench/load/history.h"
 #include "tests/bench/load/measure.h"
+#include "tests/bench/load/overload.h"
 #include "tests/bench/load/placing.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/recovery.h"
@@ -338,6 +340,8 @@ void run_beside(const std::string& program, void (*scenario)()) {
 int main(int argc, char** argv) {
   const std::vector<std::pair<std::string, void (*)()>> scenarios{{"secured", secured},
                                                                   {"secured-place", secured_placement},
+                                                                  {"overload", overload},
+                                                                  {"counts", counts},
                                                                   {"year", after_a_year},
                                                                   {"portable", portable},
                                                                   {"first-list", first_list},
@@ -407,7 +411,8 @@ int main(int argc, char** argv) {
     }
   if (!beside.empty()) print_comparison_head();
   for (const auto& [name, run] : scenarios) {
-    const bool only_if_named = run == history_of_ten_million || run == portable || run == quick;
+    const bool only_if_named =
+        run == history_of_ten_million || run == portable || run == quick || run == counts;
     if (names.empty() ? only_if_named : std::ranges::find(names, name) == names.end()) continue;
     const bool long_one = run == long_log || run == large_state || run == history_of_a_million ||
                           run == history_of_ten_million || run == after_a_year;
@@ -417,5 +422,5 @@ int main(int argc, char** argv) {
     }
     beside.empty() ? print_rows() : print_comparison();
   }
-  return 0;
+  return Round::any_failed() ? 1 : 0;
 }

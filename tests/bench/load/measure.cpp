@@ -119,6 +119,7 @@ std::string with_commas(std::uint64_t number) {
 
 bool Round::expect(bool ok, const std::string& what) {
   if (!ok && valid()) note_ = "NOT VALID: " + what + " failed";
+  any_failed_ = any_failed_ || (!ok && !measuring_beside);
   return ok;
 }
 

@@ -46,10 +46,13 @@ class Round {
   // Returns `ok`.
   bool expect(bool ok, const std::string& what);
   bool valid() const { return note_.empty(); }
+  // Any round of this process, except those of the other program of a comparison.
+  static bool any_failed() { return any_failed_; }
   void add(const std::string& name, double value, const std::string& unit) const;
 
  private:
   std::string note_;
+  static inline bool any_failed_ = false;
 };
 
 // The value below which `percent` percent of the samples are.

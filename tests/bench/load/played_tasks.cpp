@@ -33,21 +33,6 @@ struct Fetched {
   }
 };
 
-// With the events that a real client has reported by then.
-model::AllocClientUpdate running(const core::AllocId& id, core::WallTime started) {
-  model::AllocClientUpdate out;
-  out.id = id;
-  out.client_status = model::ClientStatus::running;
-  out.client_description = "Tasks are running";
-  auto& task = out.task_states["t"];
-  task.state = model::TaskStatus::running;
-  task.started_at = {started};
-  task.events = {{"Received", started, "Task received by client", {}},
-                 {"Task Setup", started, "Building Task Directory", {}},
-                 {"Started", started, "Task started by client", {}}};
-  return out;
-}
-
 void end(model::AllocClientUpdate& update, core::WallTime now, bool stopped) {
   update.client_status = model::ClientStatus::complete;
   update.client_description = "All tasks have completed";
@@ -60,6 +45,20 @@ void end(model::AllocClientUpdate& update, core::WallTime now, bool stopped) {
 }
 
 }  // namespace
+
+model::AllocClientUpdate report_of_running(const core::AllocId& id, core::WallTime started) {
+  model::AllocClientUpdate out;
+  out.id = id;
+  out.client_status = model::ClientStatus::running;
+  out.client_description = "Tasks are running";
+  auto& task = out.task_states["t"];
+  task.state = model::TaskStatus::running;
+  task.started_at = {started};
+  task.events = {{"Received", started, "Task received by client", {}},
+                 {"Task Setup", started, "Building Task Directory", {}},
+                 {"Started", started, "Task started by client", {}}};
+  return out;
+}
 
 void PlayedTasks::on_assigned(const core::server::Assignment& assignment, core::Instant now) {
   for (const auto& [id, index] : assignment.allocs) {
@@ -102,7 +101,8 @@ PlayedTasks::Report PlayedTasks::take_due(core::Instant now, core::WallTime wall
     if (at <= now) due.push_back(id);
   for (const auto& id : due) {
     due_.erase(id);
-    lifelike_ ? advance(id, tasks_.at(id), now, wall, out) : out.allocs.push_back(running(id, wall));
+    lifelike_ ? advance(id, tasks_.at(id), now, wall, out)
+              : out.allocs.push_back(report_of_running(id, wall));
     if (!lifelike_ && tasks_end_) end(out.allocs.back(), wall, false);
   }
   return out;
@@ -113,7 +113,7 @@ void PlayedTasks::advance(const core::AllocId& id, Task& task, core::Instant now
   if (task.next == Next::start && waiting_.contains(id)) return;
   const bool in_mesh = task.job.starts_with(kMeshJobs);
   if (!task.started.set()) task.started = wall;
-  auto& update = out.allocs.emplace_back(running(id, task.started));
+  auto& update = out.allocs.emplace_back(report_of_running(id, task.started));
   auto& state = update.task_states["t"];
   const auto service = model::services_prefix(id) + "group-g-" + task.job + "-http";
   const auto then = [&](Next next) {

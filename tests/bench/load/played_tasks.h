@@ -64,4 +64,7 @@ class PlayedTasks {
   std::uint32_t addresses_given_ = 0, mesh_groups_ = 0;
 };
 
+// With the events that a real client has reported by then.
+core::model::AllocClientUpdate report_of_running(const core::AllocId& id, core::WallTime started);
+
 }  // namespace bench

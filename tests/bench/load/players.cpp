@@ -81,28 +81,6 @@ class Driver {
   std::vector<double> samples_;
 };
 
-void send(net::http::Client& client, const Target& server, HttpRequest request,
-          net::uv::Done<net::http::Response> done) {
-  if (server.retries > 0)
-    done = [&client, server, request, last = done](core::Result<net::http::Response> response) {
-      if (response.ok() && response->status == 200) return last(std::move(response));
-      std::fprintf(stderr, "repeating %s: %s\n", request.target.c_str(),
-                   (response.ok() ? response->body.text() : response.error().detail).c_str());
-      auto again = server;
-      --again.retries;
-      send(client, again, request, last);
-    };
-  net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
-                          .target = std::move(request.target)};
-  out.body = std::move(request.body);
-  out.tls = server.tls;
-  if (!server.token.empty()) out.headers.set("X-Nomad-Token", server.token);
-  if (request.connect_anew) out.headers.set("Connection", "close");
-  out.connect_anew = request.connect_anew;
-  out.timeout = 5min;
-  client.send({"127.0.0.1", static_cast<std::uint16_t>(server.port)}, std::move(out), std::move(done));
-}
-
 Rate http_driven(const Target& server, std::uint64_t count,
                  const std::function<HttpRequest(std::uint64_t)>& make,
                  const std::function<Rate(Driver&)>& run) {
@@ -148,6 +126,28 @@ void follow(net::http::Client& client, const Target& server, const std::string& 
 }
 
 }  // namespace
+
+void send(net::http::Client& client, const Target& server, HttpRequest request,
+          net::uv::Done<net::http::Response> done) {
+  if (server.retries > 0)
+    done = [&client, server, request, last = done](core::Result<net::http::Response> response) {
+      if (response.ok() && response->status == 200) return last(std::move(response));
+      std::fprintf(stderr, "repeating %s: %s\n", request.target.c_str(),
+                   (response.ok() ? response->body.text() : response.error().detail).c_str());
+      auto again = server;
+      --again.retries;
+      send(client, again, request, last);
+    };
+  net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
+                          .target = std::move(request.target)};
+  out.body = std::move(request.body);
+  out.tls = server.tls;
+  if (!server.token.empty()) out.headers.set("X-Nomad-Token", server.token);
+  if (request.connect_anew) out.headers.set("Connection", "close");
+  out.connect_anew = request.connect_anew;
+  out.timeout = 5min;
+  client.send({"127.0.0.1", static_cast<std::uint16_t>(server.port)}, std::move(out), std::move(done));
+}
 
 User::Answer User::ask(const std::string& path, const std::string& body) {
   Answer answer;

@@ -50,11 +50,14 @@ class User {
   net::http::Client client_{loop_};
 };
 
-// Sends `count` requests, `in_flight` at a time, over persistent connections. After `limit` it sends no more.
 struct HttpRequest {
   std::string target, body;  // PUT with a body, GET without
   bool connect_anew = false;
 };
+void send(net::http::Client& client, const Target& server, HttpRequest request,
+          net::uv::Done<net::http::Response> done);
+
+// Sends `count` requests, `in_flight` at a time, over persistent connections. After `limit` it sends no more.
 Rate http_load(const Target& server, std::uint64_t count, std::size_t in_flight,
                const std::function<HttpRequest(std::uint64_t)>& make,
                std::chrono::seconds limit = std::chrono::hours(1));

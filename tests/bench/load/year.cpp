@@ -299,7 +299,7 @@ class Year : public Round {
   const Clock::time_point begun_ = Clock::now();
   const std::uint64_t nodes_ = scaled(5000), jobs_ = std::max<std::uint64_t>(scaled(20'000), 200);
   const std::string what_ = with_commas(nodes_) + " nodes, " + with_commas(jobs_) + " jobs: ";
-  Cluster cluster_{Cluster::Kind::initialized, *this};
+  Cluster cluster_{Cluster::Kind::initialized, *this, "", nodes_};
   std::optional<Clients> clients_;
   std::atomic<std::uint64_t> updates_ = 0;
 };
