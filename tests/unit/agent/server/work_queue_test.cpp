@@ -6,12 +6,15 @@
 #include "core/base/limits/load.h"
 #include "tests/support/test_loop.h"
 
-namespace agent::server {
+using namespace agent::server;
+
 namespace {
 
 void keep_busy(const net::uv::Loop& loop, core::Duration time) {
   for (const auto until = loop.now() + time; loop.now() < until;) continue;
 }
+
+}  // namespace
 
 TEST_CASE("queued work keeps its order, and lets the loop turn in between", "[server][load]") {
   support::TestLoop t;
@@ -44,6 +47,3 @@ TEST_CASE("a slow turn of the real loop is measured", "[server][load]") {
   t.run();
   CHECK(longest >= kSlow);
 }
-
-}  // namespace
-}  // namespace agent::server

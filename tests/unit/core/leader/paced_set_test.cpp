@@ -5,7 +5,8 @@
 
 #include "core/model/view.h"
 
-namespace core::leader {
+using namespace core;
+using namespace core::leader;
 
 TEST_CASE("a large subject is followed by a pause, and then by the others", "[leader][load]") {
   PacedSet<NodeId> set(1ms);
@@ -21,5 +22,3 @@ TEST_CASE("a large subject is followed by a pause, and then by the others", "[le
   CHECK_FALSE(set.take(now + 500ms));
   CHECK_FALSE(set.next_deadline());
 }
-
-}  // namespace core::leader

@@ -6,7 +6,9 @@
 #include "core/server/load/stuck.h"
 #include "core/server/load/turn_meter.h"
 
-namespace core::server {
+using namespace core;
+using namespace core::server;
+
 namespace {
 
 // A loop whose clock moves only by the cost of its work. A refusal costs nothing.
@@ -35,6 +37,8 @@ struct BusyLoop {
   std::map<Lane, int> served, refused;
   Duration last_wait{};
 };
+
+}  // namespace
 
 TEST_CASE("a turn ends after its slice, and no request overtakes its lane", "[server][load]") {
   BusyLoop loop;
@@ -137,6 +141,3 @@ TEST_CASE("overload is a problem only while it lasts", "[server][load]") {
   CHECK(is_problem_after(5s, slight));
   CHECK_FALSE(is_problem_after(10s, slight));
 }
-
-}  // namespace
-}  // namespace core::server

@@ -5,7 +5,8 @@
 #include "core/leader/plan_check.h"
 #include "tests/unit/store/state/lone_leader.h"
 
-namespace lone_leader {
+using namespace lone_leader;
+
 namespace {
 
 void add_nodes(Leader& leader, std::uint64_t count) {
@@ -20,6 +21,8 @@ std::vector<model::AllocPtr> live(const Leader& leader, const char* job) {
 JobBuilder small_job(const std::string& id, std::int64_t count) {
   return JobBuilder(id).group("g", count).task("t", 20, 10);
 }
+
+}  // namespace
 
 TEST_CASE("a large job is placed and stopped in parts", "[server][load]") {
   constexpr auto kCount = 2 * leader::PlanCheck::kChangesMax + 1;
@@ -135,6 +138,3 @@ TEST_CASE("while the schedulers are behind, only more urgent jobs are admitted",
   leader.settle();
   CHECK(admits(small_job("late", 0)));
 }
-
-}  // namespace
-}  // namespace lone_leader
