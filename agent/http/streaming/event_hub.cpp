@@ -24,6 +24,8 @@ constexpr core::Duration kEventHeartbeat = 30s;
 // New events are gathered for kWaitForEach per stream, but at most for kWaitMost, before all streams
 // are served.
 constexpr core::Duration kWaitForEach = 10us, kWaitMost = 100ms;
+// A burst of writes fills the connection even of a fast reader. The ring keeps its next events for so long.
+constexpr core::Duration kDrainWait = 2s;
 
 // Topics of Nomad for which there are no events here. Requests for them are accepted.
 constexpr std::string_view kQuietTopics[] = {"*", "Operator"};
@@ -111,6 +113,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     }
   }
 
+  bool is_draining() const { return full_ && !behind_ && hub_->loop_.now() < written_at_ + kDrainWait; }
   bool has_work() const { return hub_ != nullptr && !full_ && !behind_ && next_ < hub_->ring_.end(); }
 
   // `named`: the keys of all events of this pass, which began at position `from`.
@@ -193,6 +196,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     auto text = line(batch);
     if (text.empty() || hub_ == nullptr) return;
     quiet_ = false;
+    written_at_ = hub_->loop_.now();
     if (!call_.responder().write(std::move(text))) full_ = true;
   }
 
@@ -238,11 +242,12 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   EventHub* hub_;  // null once the stream has ended
   Call call_;
   Topics topics_;
-  std::uint64_t next_ = 0;                // position in the ring
-  std::optional<core::Index> behind_;     // set while it catches up: the next write
-  bool started_ = false;                  // the head is sent
-  bool full_ = false;                     // the client has not taken all that was sent
-  bool quiet_ = false;                    // nothing was sent since the last heartbeat
+  std::uint64_t next_ = 0;             // position in the ring
+  std::optional<core::Index> behind_;  // set while it catches up: the next write
+  bool started_ = false;               // the head is sent
+  bool full_ = false;                  // the client has not taken all that was sent
+  bool quiet_ = false;                 // nothing was sent since the last heartbeat
+  core::Instant written_at_;
   std::optional<net::uv::Timer> expiry_;  // of the token
 };
 
@@ -274,7 +279,7 @@ void EventHub::pulse() {
     due_.front()->pour();
   if (!due_.empty() || std::ranges::any_of(streams_, &Stream::has_work)) return pulse_soon();
   served_ = ring_.end();
-  ring_.trim();
+  if (std::ranges::none_of(streams_, &Stream::is_draining)) ring_.trim();
 }
 
 void EventHub::begin_pass() {
