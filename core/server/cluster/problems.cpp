@@ -61,18 +61,19 @@ Problem overload_problem(const ServerContact& server) {
   const auto& load = *server.overload;
   const auto& name = server.name.empty() ? server.id.text : server.name;
   const auto rounded = [](Duration time) { return format_duration(time - time % 1ms); };
-  std::string detail = load.refuses ? "It refuses some requests. " : "";
+  std::string detail = load.refuses ? "It refuses requests. When this was found, " : "When this was found, ";
   if (!load.busiest.empty())
-    detail += "A turn of its event loop takes up to " + rounded(load.turn) + ", mostly for " +
-              quoted(load.busiest) + ". ";
-  return health::identified({.kind = health::ObjectKind::server,
-                             .name = name,
-                             .object_id = server.id.text,
-                             .cause = CauseKind::server_overloaded,
-                             .summary = "server " + name + " is overloaded",
-                             .detail = detail + "Writes wait " + rounded(load.unapplied) + " to be applied.",
-                             .remedy = "Send fewer requests, or give it more processor time or a faster "
-                                       "disk: see docs/reference/overload.md"});
+    detail += "a turn of its event loop took up to " + rounded(load.turn) + ", mostly for " +
+              quoted(load.busiest) + ", and ";
+  return health::identified(
+      {.kind = health::ObjectKind::server,
+       .name = name,
+       .object_id = server.id.text,
+       .cause = CauseKind::server_overloaded,
+       .summary = "server " + name + " is overloaded",
+       .detail = detail + "writes waited " + rounded(load.unapplied) + " to be applied.",
+       .remedy = "Send fewer requests, or give it more processor time or a faster "
+                 "disk: see docs/reference/overload.md"});
 }
 
 std::optional<Problem> backup_problem(const ServerFacts& facts,

@@ -58,7 +58,11 @@ void on_load(State& s, const LoadReported& input, Output& out) {
 void report_load(State& s, Output& out) {
   auto load = s.loading || s.disk_full ? std::nullopt : s.pressure.take_report(s.now);
   if (!load) return;
+  const bool known = s.pressure.any_far_behind(s.now);
   s.pressure.on_report(s.config.raft.self, *load, s.now);
+  if (!known && s.pressure.any_far_behind(s.now))
+    LOG(s.log, info, "this server is far behind with its work", {"refuses", load->refuses},
+        {"mostly", load->busiest}, {"unapplied", load->unapplied});
   if (!s.elected) out.load = LoadReported{s.config.raft.self, std::move(*load)};
   if (s.duties && s.pressure.any_far_behind(s.now))
     s.duties->problems.look_at(leader::ProblemTracker::Part::servers, s.now + 1s);
