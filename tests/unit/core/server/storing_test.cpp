@@ -171,8 +171,10 @@ TEST_CASE("a few large entries are far behind too", "[storing]") {
   apply(storing, 1);
   gather(storing, 1, kStart + 100ms);
   storing.add(entries(48, 1 << 20));
-  REQUIRE(is<Storing::Apply>(storing.next(kStart + 100ms)));
-  storing.applied(Index{49}, kStart + 100ms);
+  for (std::uint64_t last = 5; last <= 49; last += 4) {  // a batch has 4 MiB
+    REQUIRE(is<Storing::Apply>(storing.next(kStart + 100ms)));
+    storing.applied(Index{last}, kStart + 100ms);
+  }
   storing.add(entries(1));
   CHECK(is<Storing::Rest>(storing.next(kStart + 100ms)));
   finish(storing, kStart + 150ms);
