@@ -8,6 +8,7 @@
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "core/base/limits/load.h"
+#include "core/base/rng.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
 #include "core/model/log/stripped_job.h"
