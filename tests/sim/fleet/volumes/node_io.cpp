@@ -34,7 +34,8 @@ VolumeIo::VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Te
       keeper_(
           machine.fleet.world,
           [this](Keeper::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
-          machine.node.id, offer_at_start(machine), !machine.volumes.marked.empty(), core::Logger{}),
+          machine.node.id, offer_at_start(machine),
+          !machine.volumes.marked.empty() || !machine.standby_orders.empty(), core::Logger{}),
       mover_(
           machine.fleet.world,
           [this](Mover::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },

@@ -102,7 +102,7 @@ void VolumeOwner::on_volume(const Volume& volume, bool removed) {
     if (volume.purge && disk.directories.contains(volume.id))
       fleet_.volumes.waive(disk.directories.at(volume.id));
   }
-  if (!volume.origin || !adopted_.insert(volume.generation.id).second) return;
+  if (!volume.origin || !adopted_.insert(volume.id + volume.generation.id).second) return;
   fleet_.world.say("volume " + volume.name + " " + volume.id.substr(0, 8) + " is adopted on " +
                    machine_name(volume.node) + " " + volume.origin->trash);
   const bool chosen =

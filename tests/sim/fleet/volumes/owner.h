@@ -82,7 +82,7 @@ class VolumeOwner {
   std::map<std::string, Volume> deleting_;         // by id, until they are gone
   std::map<std::string, Volume> given_up_;         // by id, until they are brought back
   std::map<std::string, int> unnoticed_;           // by id: for so many looks a node has not noticed a write
-  std::set<std::string> adopted_;                  // generations
+  std::set<std::string> adopted_;                  // each a volume and its generation
   std::map<std::string, core::Instant> choosing_;  // by name: when the owner has last asked for other data
   std::map<core::model::RecordKey, int> unsettled_;  // for so many looks
 };
