@@ -131,6 +131,9 @@ void VolumeMover::on_failed(Entry& entry, const Error& error) {
     LOG(log_, error, "cannot do this node's part of a move", {"move_id", move.id}, {"error", error});
     return tell(entry, error.detail);
   }
+  // A pass from a standby exchanges the directories, and may have failed between the two.
+  if (move.stage == MoveStage::finishing && error.code == Errc::busy)
+    entry.made.resize(std::get<Working>(entry.state).volume);
   if (error.code == Errc::unavailable) entry.through_servers = !entry.through_servers;
   if (error.code != Errc::busy && !first)
     LOG(log_, warn, "a step of a move has failed, and is repeated", {"move_id", move.id}, {"error", error});
