@@ -73,7 +73,7 @@ core::Result<core::client::DiskCopy::Located> Migration::located(core::ByteView 
   }
   const auto& source = fetched.sources.front();
   previous_ = source.previous;
-  TRY(peer_, copy::peer_at(source.node, source.address, source.token, other_agents_));
+  TRY(peer_, peer_at(source.node, source.address, source.token, other_agents_));
   return source.node.empty() ? port_only : with_tunnel;
 }
 
@@ -87,9 +87,9 @@ void Migration::carry_out(core::CallId call, const DiskCopy::Ask& ask) {
   const net::uv::Done<DiskCopy::Asked> done = steps_.reply_to<DiskCopy::Replied>(call);
   auto request = request_for("");
   request.headers.set(copy::kPassesHeader, "1");
-  if (ask.briefly) request.timeout = copy::PeerPort::kAnswersWithin;
+  if (ask.briefly) request.timeout = PeerPort::kAnswersWithin;
   loop_.defer([old = port_] {});  // it may still be executing its callback
-  port_ = std::make_shared<copy::PeerPort>(loop_, link_, peer_, ask.through_servers);
+  port_ = std::make_shared<PeerPort>(loop_, link_, peer_, ask.through_servers);
   port_->send(std::move(request),
               lifetime_.guard([this, done](const core::Result<net::http::Response>& answer) {
                 answer.ok() ? done(asked(*answer)) : done(answer.error());

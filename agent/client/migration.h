@@ -55,8 +55,8 @@ class Migration {
   net::tls::ContextPtr other_agents_;
   Done done_;
   core::AllocId previous_;
-  copy::Peer peer_;
-  std::shared_ptr<copy::PeerPort> port_;
+  PeerAgent peer_;
+  std::shared_ptr<PeerPort> port_;
   DataList list_;
   std::size_t at_ = 0;        // position in the list
   std::uint64_t offset_ = 0;  // position in that file

@@ -41,7 +41,7 @@ void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
     status.ok() ? done(Mover::Sent{}) : done(status.error());
   };
   if (replicas_.pass(call, order.move, pulled)) return;
-  auto peer = copy::peer_at(order.move.source, order.address, order.token, node_.other_agents());
+  auto peer = peer_at(order.move.source, order.address, order.token, node_.other_agents());
   if (!peer.ok()) return done(peer.error());
   const auto id = copy::copy_id(order.move.id, pass.volume.id);
   auto& receiver = receivers_[id];

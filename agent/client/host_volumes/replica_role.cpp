@@ -71,7 +71,7 @@ void ReplicaRole::finish(core::CallId call, core::Result<Response> result) {
 
 ReplicaRole::Exchange* ReplicaRole::connect(core::CallId call, const Replica::Order& order,
                                             bool through_servers) {
-  auto peer = copy::peer_at(order.standby.primary, order.standby.address, order.token, node_.other_agents());
+  auto peer = peer_at(order.standby.primary, order.standby.address, order.token, node_.other_agents());
   if (!peer.ok()) return finish(call, peer.error()), nullptr;
   auto& exchange = *(exchanges_[call] = std::make_shared<Exchange>());
   exchange.call = call;

@@ -5,9 +5,9 @@
 #include <map>
 #include <memory>
 
-#include "agent/client/host_volumes/copy/peer_port.h"
 #include "agent/client/host_volumes/standby_wire.h"
 #include "agent/client/host_volumes/volume_tools.h"
+#include "agent/client/link/peer_port.h"
 #include "agent/client/node_driver.h"
 #include "core/client/standby/replica.h"
 #include "net/uv/step_driver.h"
@@ -31,7 +31,7 @@ class ReplicaRole {
   struct Exchange {
     core::CallId call = 0;
     std::string pairing;
-    std::optional<copy::PeerPort> port;
+    std::optional<PeerPort> port;
     std::optional<Replica::Pull> pull;
     pool::Snapshot snapshot;
     std::uint64_t offset = 0;

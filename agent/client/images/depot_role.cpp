@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/images/depot_role.h"
 
-#include "agent/client/alloc_dir/alloc_data.h"
 #include "agent/client/images/layer_ids.h"
-#include "agent/client/link/server_link.h"
+#include "agent/client/link/peer_port.h"
 #include "core/base/limits/images.h"
 #include "net/http/target.h"
 #include "net/http/zip.h"
@@ -155,28 +154,21 @@ void DepotRole::begin(core::CallId call, const depot::Sweep& request) {
 }
 
 void DepotRole::begin(core::CallId call, const depot::Copy& request) {
-  const auto url = net::http::parse_url(request.source.address, 4646, net::http::Schemes::http_and_https);
-  if (!url.ok()) return store_part(call, request, url.error());
+  const auto peer =
+      peer_at(request.source.node, request.source.address, request.source.tokens.at(request.blob.digest),
+              other_agents_ ? other_agents_() : nullptr);
+  if (!peer.ok()) return store_part(call, request, peer.error());
   net::http::Outgoing outgoing;
   outgoing.target = "/v1/client/images/blob?namespace=" + net::http::percent_encode(request.ns) +
                     "&digest=" + net::http::percent_encode(request.blob.digest) +
                     "&offset=" + std::to_string(request.offset) + "&length=" + std::to_string(request.length);
-  outgoing.headers.set(kDataTokenHeader, request.source.tokens.at(request.blob.digest));
   outgoing.timeout = request.timeout;
   outgoing.body_bytes_max = core::limits::kImagePieceBytesMax;
-  if (url->https && other_agents_) outgoing.tls = other_agents_();
-  if (url->https && !outgoing.tls)
-    return store_part(call, request,
-                      core::invalid("the node uses HTTPS, and this agent has no usable tls.ca_file"));
-  outgoing.only_detour = request.through_servers;
-  if (request.through_servers)
-    outgoing.detour = [this, node = request.source.node](net::uv::Done<net::uv::Stream> made) {
-      link_.tunnel(node, std::move(made));
-    };
+  address_to(*peer, link_, request.through_servers, outgoing);
   // Nodes behind different NATs may have one address.
-  outgoing.connect_anew = request.through_servers;
+  outgoing.only_detour = outgoing.connect_anew = request.through_servers;
   (request.through_servers ? tunneled_ : direct_)
-      .send(url->server, std::move(outgoing),
+      .send(peer->url.server, std::move(outgoing),
             [this, call, request](const core::Result<net::http::Response>& answer) {
               store_part(call, request, answer);
             });

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "agent/client/host_volumes/copy/peer_port.h"
 #include "agent/client/host_volumes/copy/tree_receiver.h"
+#include "agent/client/link/peer_port.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/worker.h"
 
@@ -17,7 +17,7 @@ class TreeCopy {
  public:
   struct Pass {
     std::string id;
-    Peer peer;
+    PeerAgent peer;
     bool through_servers = false;
     bool last = false;
     std::shared_ptr<TreeReceiver> receiver;
