@@ -16,7 +16,7 @@
 #include "cli/commands.h"
 #include "core/base/limits.h"
 #include "net/http/client/client.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 #include "net/uv/signal.h"
 #include "net/uv/timer.h"
 

@@ -2,9 +2,6 @@
 #include "cli/cluster/launcher.h"
 
 #include <fcntl.h>
-#include <poll.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -20,11 +17,13 @@
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "net/uv/processes/child.h"
 
 namespace cli::enroll {
 namespace {
 
-constexpr int kLogPipeBytes = 1 << 20, kChildPollMs = 100;
+constexpr int kLogPipeBytes = 1 << 20;
+constexpr core::Duration kChildPoll = std::chrono::milliseconds(100);
 constexpr core::Duration kAgentEndPoll = std::chrono::milliseconds(50);
 constexpr int kAgentEndPolls = 1200;
 constexpr std::size_t kLastLines = 8;
@@ -41,67 +40,17 @@ std::string own_program() {
 }
 
 // A process in a group of its own, so that a terminal's signal reaches it only through this one.
-class ChildProcess {
- public:
-  explicit ChildProcess(const std::vector<std::string>& command) {
-    std::vector<char*> words;
-    for (const auto& word : command) words.push_back(const_cast<char*>(word.c_str()));
-    words.push_back(nullptr);
-    std::array<int, 2> pipe{};
-    if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return;
-    ::fcntl(pipe[0], F_SETPIPE_SZ, kLogPipeBytes);
-    pid_ = ::fork();
-    if (pid_ == 0) {
-      ::setpgid(0, 0);
-      ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-      ::dup2(pipe[1], STDOUT_FILENO);
-      ::dup2(pipe[1], STDERR_FILENO);
-      ::execvp(words[0], words.data());
-      ::_exit(127);
-    }
-    ::close(pipe[1]);
-    output_ = pipe[0];
-  }
-  ChildProcess(const ChildProcess&) = delete;
-  ~ChildProcess() { ::close(output_); }
-
-  bool runs() {
-    if (int status = 0; pid_ > 0 && ::waitpid(pid_, &status, WNOHANG) == pid_) {
-      pid_ = -1;
-      code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 1;
-    }
-    return pid_ > 0;
-  }
-  void signal(int number) {
-    if (runs()) ::kill(pid_, number);
-  }
-  // Returns the child's output since the last call. Waits up to `milliseconds` for the first byte.
-  std::string read(int milliseconds) {
-    std::string out;
-    std::array<char, 4096> piece{};
-    for (pollfd ready{output_, POLLIN, 0}; ::poll(&ready, 1, out.empty() ? milliseconds : 0) == 1;) {
-      const auto size = ::read(output_, piece.data(), piece.size());
-      if (size <= 0) break;
-      out.append(piece.data(), static_cast<std::size_t>(size));
-    }
-    return out;
-  }
-  std::string wait() {
-    std::string out;
-    while (runs()) out += read(kChildPollMs);
-    return out + read(0);
-  }
-  int code() const { return code_; }
-
- private:
-  pid_t pid_ = -1;
-  int output_ = -1, code_ = 127;
-};
+core::Result<net::uv::Child> start_apart(const std::vector<std::string>& command) {
+  using net::uv::Child;
+  return Child::start(
+      {command, {}, {Child::kNull, Child::kOutput, Child::kOutput}, Child::Own::group, SIGTERM});
+}
 
 core::Result<std::string> run_program(const std::vector<std::string>& command) {
-  ChildProcess child(command);
-  std::string reported(core::ascii::trim(child.wait()));
-  if (child.code() == 0) return reported;
+  TRY(auto child, start_apart(command));
+  TRY(const auto output, child.read_all());
+  std::string reported(core::ascii::trim(output));
+  if (child.wait().ok()) return reported;
   return core::Error{core::Errc::io, command[0] + " " + command[1] + ": " + reported};
 }
 
@@ -109,15 +58,17 @@ class Foreground final : public Launcher {
  public:
   Foreground(const Call& call, std::string configuration)
       : call_(call), configuration_(std::move(configuration)) {}
+  ~Foreground() override { agent_.let_run(); }  // it gets SIGTERM when this process ends
 
   core::Status check() override { return core::ok_status(); }
   core::Status start() override {
-    agent_.emplace(std::vector<std::string>{own_program(), "agent", "-config", configuration_});
+    TRY(agent_, start_apart({own_program(), "agent", "-config", configuration_}));
+    ::fcntl(agent_.output(), F_SETPIPE_SZ, kLogPipeBytes);
     return core::ok_status();
   }
-  bool runs() override { return agent_ && agent_->runs(); }
+  bool runs() override { return agent_.runs(); }
   std::string log_tail() override {
-    const auto log = agent_ ? agent_->read(0) : "";
+    const auto log = new_log({});
     const auto lines = core::ascii::fields(log, "\n");
     std::string out;
     for (const auto line : std::span(lines).last(std::min(kLastLines, lines.size())))
@@ -125,28 +76,37 @@ class Foreground final : public Launcher {
     return out;
   }
   void undo() override {
-    if (!agent_) return;
-    agent_->signal(SIGKILL);
-    agent_->wait();
+    agent_.signal(SIGKILL);
+    agent_.wait();
   }
   core::Status keep() override { return core::ok_status(); }
   int follow() override {
-    agent_->read(0);  // the log of the start would push the instructions off the screen
+    new_log({});  // the log of the start would push the instructions off the screen
     for (bool more = true; more;) {
-      more = agent_->runs();
+      more = agent_.runs();
       if (const int number = caught_signal; number != 0) {
         caught_signal = 0;
-        agent_->signal(number);
+        agent_.signal(number);
       }
-      call_.context.ui.raw_err(agent_->read(more ? kChildPollMs : 0));
+      call_.context.ui.raw_err(new_log(more ? kChildPoll : core::Duration()));
     }
-    return agent_->code();
+    const auto exit = agent_.wait();
+    return exit.signal != 0 ? 1 : static_cast<int>(exit.status);
   }
 
  private:
+  // `patience` is for the first byte.
+  std::string new_log(core::Duration patience) {
+    std::string out;
+    for (auto piece = agent_.read(patience); piece.ok() && !piece->empty();
+         piece = agent_.read(core::Duration()))
+      out += *piece;
+    return out;
+  }
+
   const Call& call_;
   std::string configuration_;
-  std::optional<ChildProcess> agent_;
+  net::uv::Child agent_;
 };
 
 class Service final : public Launcher {

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/common/web_page.h"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <unistd.h>
-
 #include "net/uv/address.h"
+#include "net/uv/processes/child.h"
 
 namespace cli {
 
@@ -25,17 +22,11 @@ std::string variable_page(std::string_view path, std::string_view ns) {
 }
 
 core::Status open_browser(const std::string& address) {
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_addopen(&files, file, "/dev/null", O_RDWR, 0);
-  std::string program = "xdg-open", argument = address;
-  char* arguments[] = {program.data(), argument.data(), nullptr};
-  pid_t browser = 0;
-  const int failed = ::posix_spawnp(&browser, program.c_str(), &files, nullptr, arguments, environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (failed == 0) return core::ok_status();
-  return core::Error{core::Errc::not_found, "Cannot open a browser: xdg-open is not installed"};
+  auto browser = net::uv::Child::start({{"xdg-open", address}, {}, std::vector(3, net::uv::Child::kNull)});
+  if (!browser.ok())
+    return core::Error{core::Errc::not_found, "Cannot open a browser: xdg-open is not installed"};
+  browser->let_run();
+  return core::ok_status();
 }
 
 void offer_page(const Call& call, std::string_view path) {

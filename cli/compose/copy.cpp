@@ -4,7 +4,9 @@
 #include <cstdio>
 #include <filesystem>
 
+#include <fcntl.h>
 #include <unistd.h>
+#include <array>
 #include <cstdlib>
 #include <cstring>
 
@@ -12,6 +14,7 @@
 #include "cli/common/alloc_files.h"
 #include "cli/compose/commands.h"
 #include "cli/compose/stack.h"
+#include "net/uv/processes/child.h"
 
 namespace cli::compose {
 namespace {
@@ -63,16 +66,6 @@ CopyEnd copy_end(const std::string& word) {
   return {word.substr(0, colon), (word[colon + 1] == '/' ? "" : "/") + word.substr(colon + 1)};
 }
 
-std::string shell_line(const std::vector<std::string>& words) {
-  std::string out = "exec";
-  for (const auto& word : words) {
-    out += " '";
-    for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
-    out += "'";
-  }
-  return out;
-}
-
 // The local script takes the place of this process's input or output.
 core::Status copy_with(const Call& call, const Container& container, const CopyEnd& from, const CopyEnd& to) {
   const bool uploads = from.service.empty(), owners = call.has("archive");
@@ -86,10 +79,15 @@ core::Status copy_with(const Call& call, const Container& container, const CopyE
                                             {"user", call.has("user") ? call.text("user") : "0"},
                                             {"command", core::to_json(uploads ? receive : send)}},
                              .input = uploads};
-  auto* const local = ::popen(shell_line(uploads ? send : receive).c_str(), uploads ? "re" : "we");
-  if (local == nullptr) return core::Error{core::Errc::io, "cannot start a shell"};
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return core::Error{core::Errc::io, std::strerror(errno)};
+  net::uv::Descriptor reading(ends[0]), writing(ends[1]);
+  using net::uv::Child;
+  TRY(auto local, uploads ? Child::start({send, {}, {STDIN_FILENO, writing.number()}})
+                          : Child::start({receive, {}, {reading.number()}}));
   const int stream = uploads ? STDIN_FILENO : STDOUT_FILENO, saved = ::dup(stream);
-  ::dup2(::fileno(local), stream);
+  ::dup2((uploads ? reading : writing).number(), stream);
+  for (auto* end : {&reading, &writing}) *end = net::uv::Descriptor(-1);
   int code = 0;
   const auto ran = on_node(call.api, container.alloc.node_id, [&](const Api& agent) -> core::Status {
     TRY(code, run_remotely(agent, remote, call.context.ui));
@@ -98,9 +96,9 @@ core::Status copy_with(const Call& call, const Container& container, const CopyE
   std::fflush(stdout);
   saved < 0 ? ::close(stream) : ::dup2(saved, stream);
   ::close(saved);
-  const int local_code = ::pclose(local);
+  const auto local_exit = local.wait();
   if (!ran.ok()) return core::within("Error copying", ran.error());
-  if (code == 0 && local_code == 0) return core::ok_status();
+  if (code == 0 && local_exit.ok()) return core::ok_status();
   return core::Error{core::Errc::io, code == 126 || code == 127
                                          ? "Error copying: the image needs sh, stat, cat and tar"
                                          : "Error copying " + from.path};
@@ -115,9 +113,10 @@ core::Status download_copy(const Call& call, const Container& container, const C
   if (::mkdtemp(staging.data()) == nullptr)
     return core::Error{core::Errc::io, "Error copying to " + to + ": " + std::strerror(errno)};
   auto copied = copy_with(call, container, from, {"", staging + "/copy"});
-  if (copied.ok() &&
-      std::system(shell_line({"sh", "-c", kPlaceScript, "cp", staging + "/copy", to}).c_str()) != 0)
-    copied = core::Error{core::Errc::io, "Error copying to " + to};
+  if (copied.ok())
+    if (auto placing = net::uv::Child::start({{"sh", "-c", kPlaceScript, "cp", staging + "/copy", to}});
+        !placing.ok() || !placing->wait().ok())
+      copied = core::Error{core::Errc::io, "Error copying to " + to};
   std::filesystem::remove_all(staging, problem);
   return copied;
 }

@@ -2,8 +2,6 @@
 #include "cli/image/builder.h"
 
 #include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -12,7 +10,7 @@
 #include <fstream>
 
 #include "core/base/text/ascii.h"
-#include "net/uv/pipe.h"
+#include "net/uv/processes/child.h"
 
 namespace cli::image {
 namespace {
@@ -91,42 +89,23 @@ core::Result<std::string> search_docker_hub(const Context& context, const Scratc
 }
 
 core::Status run_builder(const Context& context, const Words& words, bool quiet) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return core::Error{core::Errc::io, std::strerror(errno)};
-  const net::uv::Descriptor output(ends[0]);
-  auto copies = words;
-  std::vector<char*> arguments;
-  for (auto& word : copies) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  for (const int file : {STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_adddup2(&files, ends[1], file);
-  pid_t child = 0;
-  const int failed = ::posix_spawnp(&child, arguments[0], &files, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  ::close(ends[1]);
-  if (failed != 0)
-    return core::Error{core::Errc::not_found,
-                       words[0] + ": " + (failed == ENOENT ? "not installed" : std::strerror(failed))};
-  std::string said, buffer(1 << 14, '\0');
-  for (;;) {
-    const auto n = ::read(output.number(), buffer.data(), buffer.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) break;
-    const std::string_view piece(buffer.data(), static_cast<std::size_t>(n));
-    quiet ? (void)said.append(piece) : (void)context.ui.raw_err(piece);
+  using net::uv::Child;
+  auto builder = Child::start({words, {}, {Child::kNull, Child::kOutput, Child::kOutput}});
+  if (!builder.ok() && builder.error().code == core::Errc::not_found)
+    return core::Error{core::Errc::not_found, words[0] + ": not installed"};
+  if (!builder.ok()) return builder.error();
+  std::string said;
+  for (auto piece = builder->read(); piece.ok() && !piece->empty(); piece = builder->read()) {
+    quiet ? (void)said.append(*piece) : (void)context.ui.raw_err(*piece);
     said.erase(0, said.size() - std::min(said.size(), kBuilderTailBytes));
   }
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;
-  if (status == 0) return core::ok_status();
+  const auto exit = builder->wait();
+  if (exit.ok()) return core::ok_status();
   said.erase(said.find_last_not_of(" \r\n") + 1);
-  return core::Error{core::Errc::io, (WIFEXITED(status) ? "the builder ended with exit code " +
-                                                              std::to_string(WEXITSTATUS(status))
-                                                        : "the builder was killed") +
-                                         (said.empty() ? "" : ":\n" + said)};
+  return core::Error{core::Errc::io,
+                     (exit.signal == 0 ? "the builder ended with exit code " + std::to_string(exit.status)
+                                       : "the builder was killed") +
+                         (said.empty() ? "" : ":\n" + said)};
 }
 
 std::string scratch_root(const Context& context) {

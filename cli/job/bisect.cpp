@@ -6,7 +6,7 @@
 #include "cli/moment.h"
 #include "core/base/text/integer.h"
 #include "core/history/bisection.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace cli {
 namespace {

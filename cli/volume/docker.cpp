@@ -1,16 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/volume/docker.h"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <csignal>
 #include <cstring>
 
 #include "core/base/digests/digest.h"
@@ -22,8 +16,7 @@ namespace {
 constexpr core::Duration kDockerAwaited = std::chrono::seconds(30);
 
 core::Error docker_failure(int number) {
-  return {number == ENOENT ? core::Errc::not_found : core::Errc::io,
-          std::string("cannot run docker: ") + std::strerror(number)};
+  return {core::Errc::io, std::string("cannot run docker: ") + std::strerror(number)};
 }
 
 }  // namespace
@@ -35,48 +28,19 @@ bool may_be_there(const Context& context) {
          ::access((settings + "/contexts").c_str(), F_OK) == 0;
 }
 
-Run::~Run() {
-  if (child_ == 0) return;
-  ::kill(child_, SIGKILL);
-  ::waitpid(child_, nullptr, 0);
-}
-
 core::Status Run::start(Words words, int input) {
-  std::array<int, 2> ends{};
   errors_ = net::uv::Descriptor(::memfd_create("errors", MFD_CLOEXEC));
-  if (errors_.number() < 0 || ::pipe2(ends.data(), O_CLOEXEC) != 0) return docker_failure(errno);
-  output_ = net::uv::Descriptor(ends[0]);
-  const net::uv::Descriptor its_output(ends[1]), nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+  if (errors_.number() < 0) return docker_failure(errno);
   words.insert(words.begin(), "docker");
-  std::vector<char*> arguments(words.size() + 1);
-  std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  for (int to = 0;
-       const int from : {input < 0 ? nothing.number() : input, its_output.number(), errors_.number()})
-    ::posix_spawn_file_actions_adddup2(&files, from, to++);
-  const int failed = ::posix_spawnp(&child_, "docker", &files, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (failed == 0) return core::ok_status();
-  child_ = 0;
-  return docker_failure(failed);
+  TRY(child_,
+      net::uv::Child::start({std::move(words), {}, {input, net::uv::Child::kOutput, errors_.number()}}));
+  return core::ok_status();
 }
 
-core::Result<std::string> Run::finish(core::Duration patience) {
-  const auto milliseconds = static_cast<int>(patience / std::chrono::milliseconds(1));
-  std::string out, buffer(1 << 14, '\0');
-  for (ssize_t n = 1; n != 0;) {
-    pollfd waiting{output_.number(), POLLIN, 0};
-    if (::poll(&waiting, 1, milliseconds > 0 ? milliseconds : -1) == 0)
-      return core::Error{core::Errc::timeout, "docker does not answer"};
-    n = ::read(output_.number(), buffer.data(), buffer.size());
-    if (n < 0 && errno != EINTR) return docker_failure(errno);
-    if (n > 0) out.append(buffer, 0, static_cast<std::size_t>(n));
-  }
-  int status = -1;
-  while (::waitpid(child_, &status, 0) < 0 && errno == EINTR) continue;
-  child_ = 0;
-  if (status == 0) return out;
+core::Result<std::string> Run::finish(std::optional<core::Duration> patience) {
+  auto out = child_.read_all(patience);
+  if (!out.ok()) return core::within("docker", out.error());
+  if (child_.wait().ok()) return out;
   return core::Error{core::Errc::unavailable,
                      "docker: " + (complaint().empty() ? "it has failed" : complaint())};
 }

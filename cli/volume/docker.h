@@ -8,7 +8,7 @@
 
 #include "cli/command.h"
 #include "core/compose/job/docker_data.h"
-#include "net/uv/pipe.h"
+#include "net/uv/processes/child.h"
 
 namespace cli::docker {
 
@@ -21,20 +21,16 @@ bool may_be_there(const Context& context);
 // One run of `docker`. Its destruction kills it.
 class Run {
  public:
-  Run() = default;
-  Run(const Run&) = delete;
-  Run& operator=(const Run&) = delete;
-  ~Run();
   // `input`: its standard input, or -1. Errc::not_found: Docker is not installed.
   core::Status start(Words words, int input = -1);
-  int output() const { return output_.number(); }
+  int output() const { return child_.output(); }
   std::string complaint() const;  // what it has written to stderr
-  // Returns the rest of its output. Zero waits for as long as it takes.
-  core::Result<std::string> finish(core::Duration patience = {});
+  // Returns the rest of its output.
+  core::Result<std::string> finish(std::optional<core::Duration> patience = {});
 
  private:
-  net::uv::Descriptor output_{-1}, errors_{-1};
-  pid_t child_ = 0;
+  net::uv::Descriptor errors_{-1};
+  net::uv::Child child_;
 };
 // The lines that a short command prints.
 core::Result<Words> ask(Words words, int input = -1);

@@ -3,10 +3,8 @@
 #include "net/isolate/isolate.h"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,6 +16,7 @@
 #include "net/isolate/channel.h"
 #include "net/isolate/started.h"
 #include "net/uv/pipe.h"
+#include "net/uv/processes/child.h"
 
 namespace net::isolate {
 namespace {
@@ -33,9 +32,6 @@ constexpr int kYieldedNiceness = 5;
 class Supervisor {
  public:
   explicit Supervisor(Limits limits) : limits_(std::move(limits)) {}
-  ~Supervisor() {
-    if (pid_ > 0) reap();
-  }
 
   core::Status prepare() {
     TRY(interruption());
@@ -54,29 +50,22 @@ class Supervisor {
     sigset_t all, before;
     ::sigfillset(&all);
     ::pthread_sigmask(SIG_SETMASK, &all, &before);
-    pid_ = ::fork();
-    if (pid_ == 0) {
+    const int pid = ::fork();
+    if (pid == 0) {
       ::dup2(their_channel_.number(), STDIN_FILENO);
       for (const int fd : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(their_stderr_.number(), fd);
       run_child(child_limits(), work);
     }
     const int error = errno;
     ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-    return started(pid_ < 0 ? error : 0);
+    return pid < 0 ? cannot_start(error) : started(uv::Child(pid));
   }
 
-  // Unlike fork, posix_spawn does not copy the page tables.
   core::Status spawn(const std::string& program) {
-    posix_spawn_file_actions_t actions;
-    ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawn_file_actions_adddup2(&actions, their_channel_.number(), STDIN_FILENO);
-    for (const int fd : {STDOUT_FILENO, STDERR_FILENO})
-      ::posix_spawn_file_actions_adddup2(&actions, their_stderr_.number(), fd);
-    char name[] = "nomad", command[] = "compute";
-    char* const words[] = {name, command, nullptr};
-    const int error = ::posix_spawn(&pid_, program.c_str(), &actions, nullptr, words, environ);
-    ::posix_spawn_file_actions_destroy(&actions);
-    return started(error);
+    return started(
+        uv::Child::start({.args = {"nomad", "compute"},
+                          .stdio = {their_channel_.number(), their_stderr_.number(), their_stderr_.number()},
+                          .file = program}));
   }
 
   // If the child is gone, result() finds out why.
@@ -108,16 +97,16 @@ class Supervisor {
 
  private:
   Output conclude(std::optional<Message> last) {
-    const int status = reap();
+    const auto exit = child_.kill();
     if (last) return std::move(*last).output();
-    return failure(status);
+    return failure(exit);
   }
 
   ChildLimits child_limits() const { return {limits_.processor_time.count(), limits_.memory_bytes}; }
   Channel channel() const {
     return Channel(channel_.number(), [this] {
       if (std::chrono::steady_clock::now() - created_ > kYieldAfter)
-        ::setpriority(PRIO_PROCESS, static_cast<id_t>(pid_),
+        ::setpriority(PRIO_PROCESS, static_cast<id_t>(child_.pid()),
                       ::getpriority(PRIO_PROCESS, 0) + kYieldedNiceness);
       return !interruption().ok();
     });
@@ -126,10 +115,13 @@ class Supervisor {
   Error cannot_start(int error) const {
     return {Errc::io, "cannot start a process for " + limits_.what + ": " + std::strerror(error)};
   }
-  core::Status started(int error) {
+  core::Status started(core::Result<uv::Child> child) {
     their_channel_ = uv::Descriptor(-1);
     their_stderr_ = uv::Descriptor(-1);
-    return error == 0 ? core::ok_status() : core::Status(cannot_start(error));
+    if (!child.ok())
+      return Error{Errc::io, "cannot start a process for " + limits_.what + ": " + child.error().detail};
+    child_ = std::move(*child);
+    return core::ok_status();
   }
 
   core::Status interruption() const {
@@ -140,23 +132,13 @@ class Supervisor {
                  limits_.what + " did not end within " + core::format_duration(limits_.elapsed_time)};
   }
 
-  // The signal does not change the status of a child that is exiting already.
-  int reap() {
-    const pid_t pid = std::exchange(pid_, -1);
-    ::kill(pid, SIGKILL);
-    int status = 0;
-    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    return status;
-  }
-
   Error exceeded(const std::string& limit) const {
     return core::invalid(limits_.what + " exceeded its limit of " + limit);
   }
 
   // A failed allocation ends the child with a line on stderr, from operator new or from a sanitizer.
-  Error failure(int status) const {
-    const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  Error failure(uv::ProcessExit exit) const {
+    const int signal = exit.signal;
     if (const auto running = interruption(); !running.ok()) return running.error();
     if (signal == SIGPROF)
       return exceeded(core::format_duration(limits_.processor_time) + " of processor time");
@@ -167,8 +149,8 @@ class Supervisor {
     for (const auto words : {"out of memory", "failed to allocate"})
       if (reported.find(words) != reported.npos)
         return exceeded(std::to_string(limits_.memory_bytes >> 20) + " MiB of memory");
-    const auto how = signal != 0 ? "signal " + std::to_string(signal)
-                                 : "exit status " + std::to_string(WEXITSTATUS(status));
+    const auto how =
+        signal != 0 ? "signal " + std::to_string(signal) : "exit status " + std::to_string(exit.status);
     return {Errc::io,
             "the process for " + limits_.what + " ended with " + how +
                 (reported.empty() ? "" : ": " + std::string(reported.substr(0, reported.find('\n'))))};
@@ -177,7 +159,7 @@ class Supervisor {
   const Limits limits_;
   const std::chrono::steady_clock::time_point created_ = std::chrono::steady_clock::now();
   uv::Descriptor channel_{-1}, their_channel_{-1}, stderr_{-1}, their_stderr_{-1};
-  pid_t pid_ = -1;
+  uv::Child child_;
 };
 
 }  // namespace

@@ -19,5 +19,6 @@ forbid 'remove_tree|remove_all|\.ask_to_delete\(' "only the trash deletes a volu
   agent/client/host_volumes/*.*
 except=
 forbid 'remove_tree\((volume|place|[a-z_.>-]*host_path)' 'a restore removes only what it has fetched' agent/client/backups
+forbid 'posix_spawn|\bpopen\(|std::system\(' 'start programs with net/uv/processes/child.h or process.h' core store net agent cli
 forbid 'using namespace std;' 'name it' core store net agent cli tests
 exit $bad

@@ -29,7 +29,7 @@ allowed="$allowed|alloc_dir/alloc_data.cpp:.*::open\(dir.path\(\).c_str|client_r
 allowed="$allowed|executor/lease/[a-z]*.cpp:.*\"/proc/"
 allowed="$allowed|executor/supervisor.cpp:.*::open\(begun|(executor/lease/|drivers/docker/lease_)guard.cpp:.*\(mark" # in the control directory
 allowed="$allowed|backups/(steps|volume_files).cpp:.*(make_directories\((state|volumes_)|open_directory\(paths::through)"
-allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:"
+allowed="$allowed|artifacts/authorities.h:"
 allowed="$allowed|drivers/oci/engine_choice.cpp:.*(kind.endpoint|\"/etc/docker/)|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
 

@@ -19,7 +19,7 @@
 #include "core/model/job/artifact_source.h"
 #include "core/model/job/containers.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client {
 namespace {

@@ -3,9 +3,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -20,6 +18,7 @@
 #include "agent/client/posix.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/url_login.h"
+#include "net/uv/processes/child.h"
 
 namespace agent::client {
 namespace {
@@ -39,13 +38,6 @@ constexpr std::array<std::string_view, 9> kFinal = {"not found",
                                                     "Remote branch",
                                                     "not a git repository",
                                                     "not appear to be a git repository"};
-
-std::vector<char*> pointers(std::vector<std::string>& words) {
-  std::vector<char*> out;
-  for (auto& word : words) out.push_back(word.data());
-  out.push_back(nullptr);
-  return out;
-}
 
 // Finds the line with the reason: the last one with such a prefix, or else the last line.
 std::string reason(std::string_view text) {
@@ -121,50 +113,24 @@ class Git {
 
   Status run(std::vector<std::string> args) {
     args.insert(args.begin(), "git");
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) return posix::failure("pipe");
-    const posix::Descriptor read(ends[0]);
-    posix::Descriptor write(ends[1]);
-    const int parent = ::getpid(), pid = ::fork();
-    if (pid < 0) return posix::failure("fork");
-    if (pid == 0) become(args, write.number(), parent);
-    write = posix::Descriptor(-1);
-    const auto said = read_all(read.number());
-    int status = 0;
-    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return core::ok_status();
-    if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
+    using net::uv::Child;
+    auto git = Child::start({.args = std::move(args),
+                             .env = environment_,
+                             .stdio = {Child::kNull, Child::kNull, Child::kOutput},
+                             .death_signal = SIGKILL});
+    if (!git.ok() && git.error().code == Errc::not_found)
       return Error{Errc::unsupported, "git is not installed on this node (Debian package git)"};
+    if (!git.ok()) return git.error();
+    std::string said;
+    for (auto piece = git->read(); piece.ok() && !piece->empty(); piece = git->read())
+      if (said.append(*piece).size() > 1 << 20) said.erase(0, said.size() / 2);  // the end is what matters
+    if (git->wait().ok()) return core::ok_status();
     const bool final = std::any_of(kFinal.begin(), kFinal.end(),
                                    [&](auto words) { return said.find(words) != std::string::npos; });
     return Error{final ? Errc::not_found : Errc::unavailable, "git: " + reason(said)};
   }
 
  private:
-  [[noreturn]] void become(std::vector<std::string>& args, int err, int parent) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-    if (::getppid() != parent) ::_exit(126);
-    const int nothing = ::open("/dev/null", O_RDWR);
-    ::dup2(nothing, 0);
-    ::dup2(nothing, 1);
-    ::dup2(err, 2);
-    ::execvpe("git", pointers(args).data(), pointers(environment_).data());
-    ::_exit(127);
-  }
-
-  static std::string read_all(int from) {
-    std::string text;
-    char buffer[4096];
-    for (;;) {
-      const auto n = ::read(from, buffer, sizeof buffer);
-      if (n < 0 && errno == EINTR) continue;
-      if (n <= 0) return text;
-      text.append(buffer, static_cast<std::size_t>(n));
-      if (text.size() > 1 << 20) text.erase(0, text.size() / 2);  // the end is what matters
-    }
-  }
-
   Status write(const std::string& name, std::string_view text) const {
     TRY(const auto home, paths::open_root(home_));
     return paths::replace_file(home.number(), name, text, {.mode = 0600, .uid = {}, .gid = {}});

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client {
 

@@ -11,7 +11,7 @@
 #include "net/uv/done.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client {
 

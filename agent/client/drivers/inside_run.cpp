@@ -9,7 +9,7 @@
 #include "agent/client/executor/inside.h"
 #include "core/base/limits.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client {
 namespace {

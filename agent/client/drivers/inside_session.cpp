@@ -9,7 +9,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 #include "net/uv/timer.h"
 
 namespace agent::client {

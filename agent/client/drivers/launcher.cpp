@@ -4,9 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -14,9 +12,9 @@
 
 #include "agent/client/executor/executor.h"
 #include "agent/client/executor/inside.h"
-#include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
 #include "agent/process/open_files.h"
+#include "net/uv/processes/child.h"
 
 extern char** environ;
 
@@ -30,32 +28,8 @@ using net::uv::Descriptor;
 
 namespace {
 
-constexpr int kTrialMs = 30'000;  // a mount that hangs must not prevent the agent's start
-
-std::vector<char*> to_vector(std::vector<std::string>& words) {
-  std::vector<char*> out;
-  for (auto& word : words) out.push_back(word.data());
-  out.push_back(nullptr);
-  return out;
-}
-
-// Reads from the child until it closes its end.
-Result<std::string> read_all(const Descriptor& from) {
-  std::string text;
-  char buffer[1024];
-  for (;;) {
-    pollfd ready{from.number(), POLLIN, 0};
-    const int polled = ::poll(&ready, 1, kTrialMs);
-    if (polled < 0 && errno == EINTR) continue;
-    if (polled <= 0)
-      return Error{Errc::unavailable,
-                   "the isolation check timed out after " + std::to_string(kTrialMs / 1000) + " seconds"};
-    const auto n = ::read(from.number(), buffer, sizeof buffer);
-    if (n < 0) return posix::failure("read");
-    if (n == 0) return text;
-    text.append(buffer, static_cast<std::size_t>(n));
-  }
-}
+constexpr core::Duration kTrialPatience =
+    std::chrono::seconds(30);  // a mount that hangs must not prevent the agent's start
 
 }  // namespace
 
@@ -94,26 +68,16 @@ const Trial& Launcher::host() {
 }
 
 Result<std::string> Launcher::ask_host() const {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return posix::failure("pipe");
-  const Descriptor ours(ends[0]);
-  Descriptor theirs(ends[1]);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, theirs.number(), STDOUT_FILENO);
+  using net::uv::Child;
   auto words = options_.args;
   words.emplace_back(kTry);
-  auto environment = loader_environment();
-  pid_t pid = 0;
-  const int failed = ::posix_spawn(&pid, options_.file.c_str(), &actions, nullptr, to_vector(words).data(),
-                                   to_vector(environment).data());
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (failed != 0) return Error{Errc::io, "start " + options_.file + ": " + std::strerror(failed)};
-  theirs = Descriptor(-1);
-  auto text = read_all(ours);
-  if (!text.ok()) signal_process(pid, SIGKILL);
-  while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  TRY(auto child, Child::start({.args = words,
+                                .env = loader_environment(),
+                                .stdio = {Child::kNull, Child::kOutput},
+                                .file = options_.file}));
+  auto text = child.read_all(kTrialPatience);
+  if (!text.ok()) return core::within("the isolation check", text.error());
+  child.wait();
   return text;
 }
 

@@ -11,7 +11,7 @@
 #include "agent/client/executor/wire.h"
 #include "core/base/log.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client {
 

@@ -2,11 +2,9 @@
 // The text protocol of https://www.wireguard.com/xplatform/.
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -23,6 +21,7 @@
 #include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
 #include "net/secure/sealed_box.h"
+#include "net/uv/processes/child.h"
 
 namespace agent::client::mesh {
 
@@ -103,35 +102,14 @@ bool available() { return !find_system_program(kUserspaceProgram).empty(); }
 // The program makes the device and the socket, starts a copy of itself that serves them, and exits. That copy
 // must have no descriptor and no session of the agent.
 core::Status start(const std::string& device) {
-  auto program = find_system_program(kUserspaceProgram);
-  auto argument = device, search = "PATH=" + program_path();
-  const std::array<char*, 3> words{program.data(), argument.data(), nullptr};
-  const std::array<char*, 2> environment{search.data(), nullptr};
+  using net::uv::Child;
   const posix::Descriptor said(::memfd_create(kUserspaceProgram, MFD_CLOEXEC));
   if (said.number() < 0) return posix::failure("memfd_create");
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  for (const int output : {STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_adddup2(&actions, said.number(), output);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-  ::posix_spawn_file_actions_addchdir_np(&actions, "/");
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::posix_spawnattr_setsigmask(&attributes, &none);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
-  pid_t pid = 0;
-  errno = ::posix_spawn(&pid, program.c_str(), &actions, &attributes, words.data(), environment.data());
-  const auto started = errno == 0 ? core::ok_status() : posix::failure("start wireguard-go");
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&actions);
-  TRY(started);
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (status == 0) return core::ok_status();
+  TRY(auto child, Child::start({{find_system_program(kUserspaceProgram), device},
+                                std::vector{"PATH=" + program_path()},
+                                {Child::kNull, said.number(), said.number()},
+                                Child::Own::session}));
+  if (child.wait().ok()) return core::ok_status();
   // Its last line has the cause, after a time that would make each failure look new.
   const auto text = posix::read_file("/proc/self/fd/" + std::to_string(said.number()));
   const auto all = text.ok() ? *text : std::string();

@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/nft_session.h"
 
-#include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
-#include <cstring>
 
 #include "agent/client/networks/program.h"
 
 namespace agent::client {
 namespace {
 
-constexpr int kScriptDescriptor = 3;
 // nft prints nothing after a success. So a second command follows, whose output is known.
 constexpr std::string_view kRunScript = "include \"/proc/self/fd/3\"\ndescribe ct direction\n",
                            kScriptEnded = "ct_dir";
@@ -25,7 +20,6 @@ constexpr std::string_view kRunScript = "include \"/proc/self/fd/3\"\ndescribe c
 }  // namespace
 
 core::Result<std::unique_ptr<NftSession>> NftSession::start() {
-  auto program = find_system_program("nft");
   std::unique_ptr<NftSession> out(new NftSession);
   out->script_ = posix::Descriptor(::memfd_create("rules", MFD_CLOEXEC));
   std::array<int, 2> ends{};
@@ -33,29 +27,13 @@ core::Result<std::unique_ptr<NftSession>> NftSession::start() {
     return posix::failure("prepare nft");
   out->line_ = posix::Descriptor(ends[0]);
   const posix::Descriptor theirs(ends[1]);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_adddup2(&actions, theirs.number(), standard);
-  ::posix_spawn_file_actions_adddup2(&actions, out->script_.number(), kScriptDescriptor);
-  std::string interactive = "-i", no_history = "HOME=/nonexistent", language = "LC_ALL=C";
-  const std::array<char*, 3> command{program.data(), interactive.data(), nullptr},
-      environment{no_history.data(), language.data(), nullptr};
-  pid_t pid = 0;
-  const int failed =
-      ::posix_spawn(&pid, program.c_str(), &actions, nullptr, command.data(), environment.data());
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (failed != 0)
-    return core::Error{core::Errc::not_found, std::string("start nft: ") + std::strerror(failed)};
-  out->pid_ = pid;
+  TRY(out->child_,
+      net::uv::Child::start(
+          {.args = {"nft", "-i"},
+           .env = std::vector<std::string>{"HOME=/nonexistent", "LC_ALL=C"},  // so it keeps no history
+           .stdio = {theirs.number(), theirs.number(), theirs.number(), out->script_.number()},
+           .file = find_system_program("nft")}));
   return out;
-}
-
-NftSession::~NftSession() {
-  if (pid_ == 0) return;
-  ::kill(pid_, SIGKILL);
-  while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-  }
 }
 
 core::Status NftSession::run(const std::string& script, core::Duration patience) {

@@ -3,23 +3,19 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
-#include <cstring>
 #include <utility>
 
 #include "agent/client/executor/attended.h"
-#include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
+#include "net/uv/processes/child.h"
 
 namespace agent::client {
 namespace {
@@ -57,13 +53,6 @@ class Deadline {
   int leaving_;
   std::chrono::steady_clock::time_point end_;
 };
-
-std::vector<char*> to_pointers(const std::vector<std::string>& words) {
-  std::vector<char*> out;
-  for (const auto& word : words) out.push_back(const_cast<char*>(word.c_str()));
-  out.push_back(nullptr);
-  return out;
-}
 
 // A file in memory holds input of any size without blocking the writer.
 Result<Descriptor> file_with(const std::string& text) {
@@ -120,49 +109,29 @@ bool await_end(pid_t pid, Deadline& deadline) {
 
 }  // namespace
 
-Result<int> start_program(const std::vector<std::string>& command,
-                          const std::vector<std::string>& environment, const std::array<int, 3>& stdio) {
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  for (int to = 0; const int from : stdio) ::posix_spawn_file_actions_adddup2(&actions, from, to++);
-  // A process group of its own, so that what it started can be killed with it.
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  pid_t pid = 0;
-  const int failed = ::posix_spawnp(&pid, command.front().c_str(), &actions, &attributes,
-                                    to_pointers(command).data(), to_pointers(environment).data());
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (failed != 0) return Error{Errc::not_found, "start " + command.front() + ": " + std::strerror(failed)};
-  return pid;
-}
-
 Result<ProgramEnd> run_program(const std::vector<std::string>& command,
                                const std::vector<std::string>& environment, const std::string& input,
                                const ProgramRules& rules) {
   TRY(const auto in, file_with(input));
-  TRY(auto out, open_pipe());
   TRY(auto errors, open_pipe());
-  TRY(const pid_t pid,
-      start_program(command, environment,
-                    {in.number(), out.theirs.number(), (rules.errors_apart ? errors : out).theirs.number()}));
-  out.theirs = Descriptor(-1);
+  using net::uv::Child;
+  TRY(auto child, Child::start({command,
+                                environment,
+                                {in.number(), Child::kOutput,
+                                 rules.errors_apart ? errors.theirs.number() : Child::kOutput},
+                                Child::Own::group}));
   errors.theirs = Descriptor(-1);
   ProgramEnd end;
   Deadline deadline(rules);
   const bool in_time =
-      read_to_end({{out.ours.number(), &end.out}, {errors.ours.number(), &end.err}}, deadline) &&
-      await_end(pid, deadline);
+      read_to_end({{child.output(), &end.out}, {errors.ours.number(), &end.err}}, deadline) &&
+      await_end(child.pid(), deadline);
   end.cut = end.out.size() >= kOutputMax;
-  if (!in_time) signal_process_group(pid, SIGKILL);
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
   if (!in_time)
     return Error{Errc::timeout,
                  command.front() + " timed out after " + core::format_duration(rules.patience)};
-  end.code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+  const auto exit = child.wait();
+  end.code = exit.signal != 0 ? 128 + exit.signal : static_cast<int>(exit.status);
   return end;
 }
 

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include <array>
 #include "core/base/result.h"
 #include "core/base/time.h"
 
@@ -27,10 +26,6 @@ struct ProgramRules {
 core::Result<ProgramEnd> run_program(const std::vector<std::string>& command,
                                      const std::vector<std::string>& environment,
                                      const std::string& input = "", const ProgramRules& rules = {});
-
-// Only starts it, in a process group of its own. The caller must wait for the process, whose id it gets.
-core::Result<int> start_program(const std::vector<std::string>& command,
-                                const std::vector<std::string>& environment, const std::array<int, 3>& stdio);
 
 // The agent's PATH, and the directories of the system's programs, which it may lack.
 std::string program_path();

@@ -17,7 +17,7 @@
 #include "core/client/task_events.h"
 #include "core/model/job/connect/connect.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 #include "net/uv/timer.h"
 
 namespace agent::client::services {

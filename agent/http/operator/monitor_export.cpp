@@ -17,7 +17,7 @@
 #include "core/base/limits.h"
 #include "core/base/time.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::http {
 namespace {

@@ -8,7 +8,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/engine.h"
 #include "core/client/container/inspection.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client::docker {
 

@@ -8,13 +8,11 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/statfs.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
 
 #include "agent/client/executor/attended.h"
-#include "agent/client/executor/signals.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/paths/entries.h"
 #include "agent/client/paths/remove_tree.h"
@@ -106,16 +104,12 @@ core::Result<std::unique_ptr<Stream>> Stream::start(std::vector<std::string> arg
   self->pipe_ = paths::Descriptor(ends[receives ? 1 : 0]);
   ::fcntl(self->pipe_.number(), F_SETPIPE_SZ, kPipeBytes);
   ::fcntl(self->pipe_.number(), F_SETFL, O_NONBLOCK);
-  TRY(self->pid_,
-      start_program(arguments, {},
-                    {receives ? theirs.number() : errors, receives ? errors : theirs.number(), errors}));
+  TRY(self->child_, net::uv::Child::start(
+                        {std::move(arguments),
+                         std::vector<std::string>(),
+                         {receives ? theirs.number() : errors, receives ? errors : theirs.number(), errors},
+                         net::uv::Child::Own::group}));
   return self;
-}
-
-Stream::~Stream() {
-  if (pid_ == 0) return;
-  signal_process_group(pid_, SIGKILL);
-  (void)finish();
 }
 
 core::Result<std::optional<std::string>> Stream::read() {
@@ -150,16 +144,12 @@ core::Status Stream::write(std::string_view data) {
 }
 
 core::Status Stream::finish() {
-  ASSERT(pid_ > 0);
+  ASSERT(child_.pid() > 0);
   pipe_ = paths::Descriptor(-1);
-  if (const paths::Descriptor life(open_life(pid_));
+  if (const paths::Descriptor life(open_life(child_.pid()));
       life.number() >= 0 && !is_ready(life.number(), POLLIN, kReceiverAwaitedMs))
-    signal_process_group(pid_, SIGKILL);
-  int status = -1;
-  while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
-  }
-  pid_ = 0;
-  if (status == 0) return core::ok_status();
+    child_.kill();
+  if (child_.wait().ok()) return core::ok_status();
   std::string tail(kErrorTailBytes, '\0');
   const auto from =
       std::max<off_t>(::lseek(errors_.number(), 0, SEEK_END) - static_cast<off_t>(tail.size()), 0);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/client/paths/beneath.h"
+#include "net/uv/processes/child.h"
 
 namespace agent::client::pool {
 
@@ -29,9 +30,6 @@ core::Status remove_snapshots(int parent, const std::string& name);
 class Stream {
  public:
   static core::Result<std::unique_ptr<Stream>> start(std::vector<std::string> arguments, bool receives);
-  Stream(const Stream&) = delete;
-  Stream& operator=(const Stream&) = delete;
-  ~Stream();
 
   // What comes within a moment, which may be nothing. Unset: the process has sent all, and succeeded.
   core::Result<std::optional<std::string>> read();
@@ -44,7 +42,7 @@ class Stream {
 
   std::string name_;
   paths::Descriptor pipe_{-1}, errors_{-1};
-  int pid_ = 0;
+  net::uv::Child child_;
 };
 
 }  // namespace agent::client::pool

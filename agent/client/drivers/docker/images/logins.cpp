@@ -9,7 +9,7 @@
 #include "core/base/text/base64.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 #include "net/uv/timer.h"
 
 namespace agent::client::docker {

@@ -16,7 +16,7 @@
 #include "core/base/limits.h"
 #include "core/oci/manifest.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client::docker {
 namespace {

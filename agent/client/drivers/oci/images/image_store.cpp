@@ -10,7 +10,7 @@
 #include "agent/client/drivers/oci/images/registry_sources.h"
 #include "agent/client/posix.h"
 #include "net/uv/pipe.h"
-#include "net/uv/process.h"
+#include "net/uv/processes/process.h"
 
 namespace agent::client::images {
 namespace {
