@@ -10,7 +10,7 @@
 #include <filesystem>
 
 #include "core/base/limits.h"
-#include "core/oci/manifest.h"
+#include "core/oci/saved.h"
 #include "core/oci/tar.h"
 #include "net/http/zip.h"
 #include "net/uv/pipe.h"
@@ -40,28 +40,6 @@ struct ArchivedConfig {
     visit("rootfs", &ArchivedConfig::root);
   }
 };
-struct LayoutEntry {
-  std::string digest;
-  std::optional<core::oci::Platform> platform;
-  std::map<std::string, std::string> annotations;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("digest", &LayoutEntry::digest);
-    visit("platform", &LayoutEntry::platform);
-    visit("annotations", &LayoutEntry::annotations);
-  }
-};
-struct LayoutIndex {
-  std::vector<LayoutEntry> manifests;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("manifests", &LayoutIndex::manifests);
-  }
-};
-
-std::string archive_path(const std::string& path) {
-  return (std::filesystem::path("/") / path).lexically_normal().string();
-}
 
 class ArchiveMembers {
  public:
@@ -71,11 +49,9 @@ class ArchiveMembers {
       TRY(const auto entry, reader.next());
       if (!entry) return core::ok_status();
       using Type = core::oci::TarEntry::Type;
-      const auto path = archive_path(entry->name);
-      // `docker save` writes links for layers that occur twice.
-      if (entry->type == Type::hard_link) links_[path] = archive_path(entry->link);
-      if (entry->type == Type::symbolic_link)
-        links_[path] = archive_path(entry->link.starts_with('/') ? entry->link : path + "/../" + entry->link);
+      const auto path = core::oci::MemberLinks::normal(entry->name);
+      if (entry->type == Type::hard_link || entry->type == Type::symbolic_link)
+        links_.add(path, entry->link, entry->type == Type::symbolic_link);
       if (entry->type != Type::file) continue;
       TRY(files_[path], entry->size == 0 ? Result<std::string_view>("") : reader.content(entry->size));
       if (files_[path].size() != entry->size)
@@ -84,9 +60,7 @@ class ArchiveMembers {
   }
 
   Result<std::string_view> file(const std::string& name) const {
-    auto path = archive_path(name);
-    for (int depth = 0; depth < 8 && links_.contains(path); ++depth) path = links_.at(path);
-    const auto found = files_.find(path);
+    const auto found = files_.find(links_.follow(name));
     if (found == files_.end()) return core::invalid("it lacks " + core::quoted(name));
     return found->second;
   }
@@ -107,7 +81,7 @@ class ArchiveMembers {
 
  private:
   std::map<std::string, std::string_view> files_;
-  std::map<std::string, std::string> links_;
+  core::oci::MemberLinks links_;
   std::map<const char*, std::string> digests_;
 };
 
@@ -134,55 +108,6 @@ Result<ArchivedImage> archived_image(ArchiveMembers& members, const core::oci::S
     out.content.layers.push_back(layer);
   }
   TRY(core::model::check_content(out.content));
-  return out;
-}
-
-std::string layout_path(const std::string& digest) { return "blobs/sha256/" + core::oci::hex_of(digest); }
-
-// An image for one platform is taken whatever that is.
-Result<core::oci::SavedImage> layout_image(const ArchiveMembers& members, const std::string& path,
-                                           const std::string& architecture) {
-  auto at = path;
-  for (int depth = 0; depth < 4; ++depth) {
-    TRY(const auto text, members.file(at));
-    if (at != "index.json")
-      TRY(core::oci::verify(text, "sha256:" + at.substr(at.rfind('/') + 1), "the image's manifest"));
-    TRY(auto manifest, core::oci::parse_manifest(text));
-    if (manifest.config) {
-      core::oci::SavedImage out{layout_path(manifest.config->digest), {}, {}};
-      for (const auto& layer : manifest.layers) out.layers.push_back(layout_path(layer.digest));
-      return out;
-    }
-    std::erase_if(manifest.manifests, [&](const core::oci::Descriptor& one) {
-      return (one.platform && one.platform->os == "unknown") || !members.file(layout_path(one.digest)).ok();
-    });
-    if (manifest.manifests.size() == 1) manifest.manifests.front().platform.reset();
-    TRY(const auto chosen, core::oci::choose_manifest(manifest, architecture));
-    at = layout_path(chosen.digest);
-  }
-  return core::invalid("its indexes are nested too deeply");
-}
-
-// The entries of index.json are images with names, or one image for several platforms.
-Result<std::vector<core::oci::SavedImage>> layout_images(const ArchiveMembers& members, std::string_view text,
-                                                         const std::string& architecture) {
-  TRY(auto index, core::from_json<LayoutIndex>(text));
-  std::vector<core::oci::SavedImage> out;
-  for (auto& entry : index.manifests) {
-    // The standard annotation often has only a tag.
-    auto name = entry.annotations["io.containerd.image.name"];
-    if (const auto& reference = entry.annotations["org.opencontainers.image.ref.name"];
-        name.empty() && reference.find_first_of(":/") != std::string::npos)
-      name = reference;
-    if (name.empty()) continue;
-    TRY(auto image, layout_image(members, layout_path(entry.digest), architecture));
-    image.tags = {name};
-    out.push_back(std::move(image));
-  }
-  if (out.empty()) {
-    TRY(auto image, layout_image(members, "index.json", architecture));
-    out.push_back(std::move(image));
-  }
   return out;
 }
 
@@ -226,12 +151,11 @@ Result<std::vector<ArchivedImage>> images_in(std::string_view archive, const std
       return core::invalid("it is compressed, and not with gzip; decompress it into \"nomad image push -\"");
   ArchiveMembers members;
   TRY(members.read(archive));
-  const auto manifest = members.file("manifest.json"), index = members.file("index.json");
-  if (!manifest.ok() && !index.ok())
-    return core::invalid("it has neither manifest.json nor index.json; make it with \"docker save\"");
-  TRY(const auto saved, manifest.ok() ? core::from_json<std::vector<core::oci::SavedImage>>(*manifest)
-                                      : layout_images(members, *index, architecture));
-  if (saved.empty()) return core::invalid("it holds no image");
+  const auto read = [&](const std::string& path) -> Result<std::string> {
+    TRY(const auto bytes, members.file(path));
+    return std::string(bytes.substr(0, core::limits::kManifestBytesMax + 1));
+  };
+  TRY(const auto saved, core::oci::saved_images(read, architecture));
   std::vector<ArchivedImage> out;
   for (const auto& one : saved) {
     TRY(auto image, archived_image(members, one));

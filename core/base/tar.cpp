@@ -12,7 +12,7 @@ constexpr std::size_t kTarBlock = 512;
 
 }  // namespace
 
-std::string tar_file(std::string_view name, std::string_view content, unsigned mode, WallTime modified) {
+std::string tar_header(std::string_view name, std::uint64_t size, unsigned mode, WallTime modified) {
   // Offsets of the header's fields. Numbers are octal.
   constexpr std::size_t kMode = 100, kUid = 108, kGid = 116, kSize = 124, kTime = 136, kChecksum = 148,
                         kType = 156, kMagic = 257, kVersion = 263;
@@ -23,7 +23,12 @@ std::string tar_file(std::string_view name, std::string_view content, unsigned m
   put(kMode, fmt::format("{:07o}", mode));
   put(kUid, "0000000");
   put(kGid, "0000000");
-  put(kSize, fmt::format("{:011o}", content.size()));
+  if (size < std::uint64_t{1} << 33) {
+    put(kSize, fmt::format("{:011o}", size));
+  } else {  // GNU's binary form
+    out[kSize] = '\x80';
+    for (std::size_t i = 0; i < 8; ++i) out[kTime - 1 - i] = static_cast<char>(size >> (8 * i));
+  }
   put(kTime, fmt::format("{:011o}", modified.ns / 1'000'000'000));
   put(kChecksum, "        ");
   put(kType, "0");
@@ -32,9 +37,15 @@ std::string tar_file(std::string_view name, std::string_view content, unsigned m
   const auto sum =
       std::accumulate(out.begin(), out.end(), 0U, [](unsigned all, unsigned char c) { return all + c; });
   put(kChecksum, fmt::format("{:06o}", sum) + '\0');
-  out += content;
-  out.resize((out.size() + kTarBlock - 1) / kTarBlock * kTarBlock, '\0');
   return out;
+}
+
+std::string tar_padding(std::uint64_t size) {
+  return tar_end().substr(0, (kTarBlock - size % kTarBlock) % kTarBlock);
+}
+
+std::string tar_file(std::string_view name, std::string_view content, unsigned mode, WallTime modified) {
+  return tar_header(name, content.size(), mode, modified).append(content) + tar_padding(content.size());
 }
 
 std::string tar_end() { return std::string(2 * kTarBlock, '\0'); }

@@ -9,7 +9,10 @@
 
 namespace core {
 
-// The blocks of one file. REQUIRES: at most 100 bytes of name.
+// What comes before and after the content of a file. REQUIRES: at most 100 bytes of name.
+std::string tar_header(std::string_view name, std::uint64_t size, unsigned mode, WallTime modified);
+std::string tar_padding(std::uint64_t size);
+// The blocks of one file.
 std::string tar_file(std::string_view name, std::string_view content, unsigned mode, WallTime modified);
 // The blocks that end an archive.
 std::string tar_end();

@@ -102,16 +102,4 @@ using GetDocument = std::function<Result<std::string>(bool is_blob, const std::s
 Result<ResolvedImage> resolve_image(std::string reference, const std::string& architecture,
                                     const GetDocument& get);
 
-// An entry of the manifest.json that `docker save` writes.
-struct SavedImage {
-  std::string config;
-  Texts tags, layers;  // paths in the archive
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Config", &SavedImage::config);
-    visit("RepoTags", &SavedImage::tags);
-    visit("Layers", &SavedImage::layers);
-  }
-};
-
 }  // namespace core::oci

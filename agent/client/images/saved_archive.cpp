@@ -2,44 +2,16 @@
 #include "agent/client/images/saved_archive.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "agent/client/posix.h"
-#include "core/oci/manifest.h"
+#include "core/base/tar.h"
+#include "core/oci/saved.h"
 
 namespace agent::client::images {
 namespace {
 
-constexpr std::size_t kSavedBlock = 512, kSavedPieceBytes = 256 << 10;
-
-// In GNU's format, which has a binary size for files of 8 GiB and more.
-core::Bytes saved_member_header(const std::string& name, std::uint64_t size) {
-  core::Bytes out(kSavedBlock, '\0');
-  const auto put = [&](std::size_t at, std::string_view text) { out.replace(at, text.size(), text); };
-  put(0, name);
-  put(100, "0000644");
-  for (const std::size_t owner : {108U, 116U}) put(owner, "0000000");
-  if (size < std::uint64_t{1} << 33) {
-    put(124, fmt::format("{:011o}", size));
-  } else {
-    out[124] = '\x80';
-    for (std::size_t i = 0; i < 8; ++i) out[135 - i] = static_cast<char>(size >> (8 * i));
-  }
-  put(136, "00000000000");
-  put(148, "        0");
-  put(257, "ustar  ");
-  unsigned sum = 0;
-  for (const char c : out) sum += static_cast<unsigned char>(c);
-  put(148, fmt::format("{:06o}", sum) + '\0');
-  return out;
-}
-
-core::Bytes saved_member_padding(std::uint64_t size) {
-  core::Bytes out;
-  out.resize((kSavedBlock - size % kSavedBlock) % kSavedBlock);
-  return out;
-}
+constexpr std::size_t kSavedPieceBytes = 256 << 10;
 
 }  // namespace
 
@@ -59,16 +31,15 @@ core::Result<std::shared_ptr<SavedArchive>> SavedArchive::open(const Supplied& i
     const auto path = image.directory + "/" + core::oci::hex_of(blob.digest);
     net::uv::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (file.number() < 0) return posix::failure("open " + path);
-    out->add_text(saved_member_header(member(blob), blob.size));
+    out->add_text(core::tar_header(member(blob), blob.size, 0644, {}));
     if (blob.size > 0) out->parts_.push_back({.file = std::move(file), .left = blob.size});
     out->bytes_ += blob.size;
-    out->add_text(saved_member_padding(blob.size));
+    out->add_text(core::tar_padding(blob.size));
   }
   core::oci::SavedImage saved{member(content.config), {name}, {}};
   for (const auto& layer : content.layers) saved.layers.push_back(member(layer));
-  const auto manifest = core::to_json(std::vector{saved});
-  out->add_text(saved_member_header("manifest.json", manifest.size()) + manifest +
-                saved_member_padding(manifest.size()) + core::Bytes(2 * kSavedBlock, '\0'));
+  out->add_text(core::tar_file("manifest.json", core::to_json(std::vector{saved}), 0644, {}) +
+                core::tar_end());
   return out;
 }
 

@@ -7,14 +7,14 @@
 #include <unistd.h>
 
 #include <csignal>
-#include <set>
 
 #include "agent/client/artifacts/checksum.h"
 #include "agent/client/artifacts/confinement.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
-#include "core/oci/manifest.h"
+#include "core/base/tar.h"
+#include "core/oci/saved.h"
 #include "net/uv/pipe.h"
 #include "net/uv/processes/process.h"
 
@@ -39,39 +39,21 @@ struct RepackReport {
   }
 };
 
-// "./a/b/../c" is "a/c".
-std::string member_name(std::string_view path) {
-  std::string out;
-  for (std::size_t at = 0; at <= path.size();) {
-    const auto part = path.substr(at, path.find('/', at) - at);
-    at += part.size() + 1;
-    if (part == "..")
-      out.erase(out.rfind('/') == out.npos ? 0 : out.rfind('/'));
-    else if (!part.empty() && part != ".")
-      out.append(out.empty() ? "" : "/").append(part);
-  }
-  return out;
-}
-
 class Repacker {
  public:
   Repacker(int from, int to) : from_(from), to_(to) {}
 
   Result<std::string> run(const ImageName& name) {
     TRY(each_member([this](const std::string& path, archive_entry& entry) { return note(path, entry); }));
-    TRY(auto image, member("manifest.json") != nullptr ? saved_image(name) : image_in_layout());
+    TRY(auto image, saved_image(name));
     std::map<std::size_t, std::string> copies;  // by the member's number
     const auto rename = [&](std::string& path, const char* suffix) -> Status {
-      const auto* found = member(path);
-      if (found == nullptr) return core::invalid("the image archive lacks " + core::quoted(path));
+      TRY(const auto* found, member(path));
       path = copies.try_emplace(found->number, std::to_string(copies.size()) + suffix).first->second;
       return core::ok_status();
     };
     TRY(rename(image.config, ".json"));
     for (auto& layer : image.layers) TRY(rename(layer, ".tar"));
-    archive_write_set_format_gnutar(out_.get());
-    archive_write_set_bytes_per_block(out_.get(), 0);
-    TRY(written(archive_write_open_fd(out_.get(), to_)));
     TRY(each_member([&](const std::string&, archive_entry& entry) {
       const auto copy = copies.find(number_);
       return copy == copies.end() ? core::ok_status() : copy_member(copy->second, entry);
@@ -81,17 +63,15 @@ class Repacker {
     std::erase_if(title, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
     image.tags = {std::string(kLoadedPrefix) + (title.empty() ? "image" : title) + ":" +
                   core::oci::hex_of(core::oci::digest_of(sum + core::to_json(image.layers)))};
-    const auto manifest = core::to_json(std::vector{image});
-    TRY(begin_member("manifest.json", static_cast<std::int64_t>(manifest.size())));
-    TRY(written(archive_write_data(out_.get(), manifest.data(), manifest.size())));
-    TRY(written(archive_write_close(out_.get())));
+    TRY(write(core::tar_file("manifest.json", core::to_json(std::vector{image}), 0644, {}) +
+              core::tar_end()));
     return image.tags.front();
   }
 
  private:
   struct Member {
     std::size_t number = 0;
-    std::string link = {}, json = {};  // the content only of a small JSON document
+    std::string json = {};  // the content only of a small JSON document
   };
 
   Error unreadable() const {
@@ -99,10 +79,8 @@ class Repacker {
     return core::invalid(std::string("the image archive cannot be read: ") +
                          (why != nullptr ? why : "damaged"));
   }
-  Status written(std::int64_t result) const {
-    if (result >= 0) return core::ok_status();
-    errno = archive_errno(out_.get());
-    return posix::failure("copy the image archive");
+  Status write(std::string_view bytes) const {
+    return posix::write_all(to_, bytes, "the copy of the image archive");
   }
 
   Status each_member(const std::function<Status(const std::string&, archive_entry&)>& visit) {
@@ -119,18 +97,19 @@ class Repacker {
       const int next = archive_read_next_header(in_.get(), &entry);
       if (next == ARCHIVE_EOF) return core::ok_status();
       if (next != ARCHIVE_OK && next != ARCHIVE_WARN) return unreadable();
-      if (const char* path = archive_entry_pathname(entry)) TRY(visit(member_name(path), *entry));
+      if (const char* path = archive_entry_pathname(entry))
+        TRY(visit(core::oci::MemberLinks::normal(path), *entry));
     }
   }
 
-  // `docker save` writes links for layers that occur twice.
   Status note(const std::string& path, archive_entry& entry) {
     Member found{number_};
     const auto size = static_cast<std::size_t>(archive_entry_size(&entry));
-    if (const char* target = archive_entry_hardlink(&entry)) {
-      found.link = member_name(target);
-    } else if (const char* relative = archive_entry_symlink(&entry)) {
-      found.link = member_name(relative[0] == '/' ? relative : path + "/../" + relative);
+    const char* const hard = archive_entry_hardlink(&entry);
+    const char* const link = hard != nullptr ? hard : archive_entry_symlink(&entry);
+    if (link != nullptr) {
+      links_.add(path, link, hard == nullptr);
+      noted_bytes_ += path.size() + std::string_view(link).size();
     } else if (archive_entry_filetype(&entry) != AE_IFREG) {
       return core::ok_status();
     } else if (size <= core::limits::kManifestBytesMax) {
@@ -139,87 +118,63 @@ class Repacker {
         return unreadable();
       if (!core::json::parse(found.json).ok()) std::string().swap(found.json);
     }
-    noted_bytes_ += sizeof found + path.size() + found.link.size() + found.json.size();
+    noted_bytes_ += sizeof found + path.size() + found.json.size();
     if (noted_bytes_ > core::limits::kImageLayersMax * core::limits::kMiB)
       return Error{Errc::too_large, "the image archive has too many files"};
-    members_[path] = std::move(found);
+    if (link == nullptr) members_[path] = std::move(found);
     return core::ok_status();
   }
 
-  // Follows links. Null if there is no such file.
-  const Member* member(const std::string& path) const {
-    std::set<std::size_t> seen;
-    auto found = members_.find(member_name(path));
-    while (found != members_.end() && !found->second.link.empty() && seen.insert(found->second.number).second)
-      found = members_.find(found->second.link);
-    return found != members_.end() && found->second.link.empty() ? &found->second : nullptr;
+  Result<const Member*> member(const std::string& path) const {
+    const auto found = members_.find(links_.follow(path));
+    if (found == members_.end()) return core::invalid("the image archive lacks " + core::quoted(path));
+    return &found->second;
   }
 
   // Podman saves local images under "localhost/". An image without a name is named by its id.
   Result<core::oci::SavedImage> saved_image(const ImageName& name) const {
-    TRY(const auto all, core::from_json<std::vector<core::oci::SavedImage>>(member("manifest.json")->json));
+    const auto read = [this](const std::string& path) -> Result<std::string> {
+      TRY(const auto* found, member(path));
+      return found->json;
+    };
     const auto is_wanted = [&](const std::string& tag) {
       const auto claimed = parse_image_name(tag);
       return claimed.ok() && (full_name(*claimed) == full_name(name) || tag == "localhost/" + name.text());
     };
-    for (const auto& image : all)
-      if (const auto* config = member(image.config);
-          std::ranges::any_of(image.tags, is_wanted) ||
-          (config != nullptr && core::oci::digest_of(config->json).starts_with(name.text())))
-        return image;
-    return core::invalid("the image archive contains no image with the name in the option \"image\"");
-  }
-
-  Result<core::oci::SavedImage> image_in_layout() const {
-    if (member("index.json") == nullptr) return core::invalid("the archive holds no image");
-    const auto path_of = [](const std::string& digest) {
-      return "blobs/sha256/" + core::oci::hex_of(digest);
-    };
-    core::oci::SavedImage image;
-    const auto get = [&](bool is_config, const std::string& reference) -> Result<std::string> {
-      const auto path = reference == "index" ? "index.json" : path_of(reference);
-      if (is_config) image.config = path;
-      const auto* found = member(path);
-      if (found == nullptr) return core::invalid("the image archive lacks " + core::quoted(path));
-      return found->json;
-    };
-    TRY(const auto resolved, core::oci::resolve_image("index", architecture(), get));
-    for (const auto& layer : resolved.layers) image.layers.push_back(path_of(layer.digest));
-    return image;
-  }
-
-  Status begin_member(const std::string& path, std::int64_t size) {
-    const std::unique_ptr<archive_entry, decltype(&archive_entry_free)> entry(archive_entry_new(),
-                                                                              archive_entry_free);
-    archive_entry_set_pathname(entry.get(), path.c_str());
-    archive_entry_set_mode(entry.get(), AE_IFREG | 0644);
-    archive_entry_set_size(entry.get(), size);
-    return written(archive_write_header(out_.get(), entry.get()));
+    return core::oci::image_to_load(read, architecture(), [&](const core::oci::SavedImage& image) {
+      const auto config = read(image.config);
+      return std::ranges::any_of(image.tags, is_wanted) ||
+             (config.ok() && core::oci::digest_of(*config).starts_with(name.text()));
+    });
   }
 
   // A small archive may claim any size, and the client's records are on the same disk.
   Status copy_member(const std::string& path, archive_entry& entry) {
     struct statvfs disk {};
     if (::fstatvfs(to_, &disk) != 0) return posix::failure("copy the image archive");
-    const auto needed = static_cast<std::uint64_t>(::lseek(to_, 0, SEEK_CUR)) +
-                        2 * static_cast<std::uint64_t>(archive_entry_size(&entry));
-    if (needed > disk.f_bavail * disk.f_frsize)
+    const auto size = static_cast<std::uint64_t>(archive_entry_size(&entry));
+    const auto needed = static_cast<std::uint64_t>(::lseek(to_, 0, SEEK_CUR)) + 2 * size;
+    if (std::max(size, needed) > disk.f_bavail * disk.f_frsize)
       return Error{Errc::no_space,
                    "the image would take more than half of the free space in the client's state_dir"};
-    TRY(begin_member(path, archive_entry_size(&entry)));
-    for (;;) {
-      const auto n = archive_read_data(in_.get(), buffer_.data(), buffer_.size());
-      if (n <= 0) return n == 0 ? core::ok_status() : unreadable();
-      TRY(written(archive_write_data(out_.get(), buffer_.data(), static_cast<std::size_t>(n))));
+    TRY(write(core::tar_header(path, size, 0644, {})));
+    // Further bytes would be members of the new archive.
+    for (auto left = size; left > 0;) {
+      const auto n =
+          archive_read_data(in_.get(), buffer_.data(), std::min<std::uint64_t>(left, buffer_.size()));
+      if (n <= 0) return unreadable();
+      TRY(write({buffer_.data(), static_cast<std::size_t>(n)}));
+      left -= static_cast<std::uint64_t>(n);
     }
+    return write(core::tar_padding(size));
   }
 
   int from_, to_;
   std::unique_ptr<archive, decltype(&archive_read_free)> in_{nullptr, archive_read_free};
-  std::unique_ptr<archive, decltype(&archive_write_free)> out_{archive_write_new(), archive_write_free};
   std::vector<char> buffer_ = std::vector<char>(1 << 18);
   std::size_t number_ = 0, noted_bytes_ = 0;
   std::map<std::string, Member> members_;
+  core::oci::MemberLinks links_;
 };
 
 class Repacking final : public SetupStep {
@@ -272,14 +227,10 @@ Result<std::string> repack_without_rights(const char* image) {
   const auto user =
       ::geteuid() == 0 ? std::optional(Identity{kUnprivilegedId, kUnprivilegedId, {}}) : std::nullopt;
   TRY(give_up_rights(user, ::getppid(), {}));
-  return write_repacked(STDIN_FILENO, name, kRepackedDescriptor);
+  return Repacker(STDIN_FILENO, kRepackedDescriptor).run(name);
 }
 
 }  // namespace
-
-Result<std::string> write_repacked(int from, const ImageName& name, int to) {
-  return Repacker(from, to).run(name);
-}
 
 std::unique_ptr<SetupStep> repack(net::uv::Loop& loop, int archive, const ImageName& name,
                                   const std::string& control_dir, net::uv::Done<Repacked> done) {

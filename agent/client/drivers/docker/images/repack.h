@@ -26,9 +26,6 @@ struct Repacked {
 std::unique_ptr<SetupStep> repack(net::uv::Loop& loop, int archive, const ImageName& name,
                                   const std::string& control_dir, net::uv::Done<Repacked> done);
 
-// Writes the new archive to the empty file `to`, and returns the name of the image in it. Blocking.
-core::Result<std::string> write_repacked(int from, const ImageName& name, int to);
-
 // `nomad repack IMAGE`: the child.
 int repack_main(const char* image);
 

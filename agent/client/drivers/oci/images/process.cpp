@@ -25,6 +25,7 @@
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/oci/saved.h"
 #include "net/http/client/proxy.h"
 
 namespace agent::client::images {
@@ -276,40 +277,26 @@ class Pull {
   }
 
   // The image's layers are paths in the archive at first.
-  Result<Image> saved_image(const std::string& directory, const std::string& manifest) const {
-    TRY(const auto all, core::from_json<std::vector<oci::SavedImage>>(manifest));
+  Result<Image> saved_image(const std::string& directory) const {
     const auto is_wanted = [&](const std::string& tag) {
       const auto name = docker::parse_image_name(tag);
       return name.ok() && full_name(*name) == request_.name;
     };
-    for (const auto& saved : all) {
-      if (std::ranges::none_of(saved.tags, is_wanted) || saved.layers.size() > core::limits::kImageLayersMax)
-        continue;
-      TRY(const auto text, read_member(directory, saved.config));
-      TRY(auto config, oci::parse_config(text, architecture()));
-      return Image{"", oci::digest_of(text), saved.layers, std::move(config)};
-    }
-    return core::invalid("the image archive contains no image with the name in the option \"image\"");
-  }
-
-  static Result<Image> image_in_layout(const std::string& directory) {
-    const auto path_of = [](const std::string& digest) { return "blobs/sha256/" + oci::hex_of(digest); };
-    TRY(auto found, oci::resolve_image("index", architecture(), [&](bool, const std::string& reference) {
-          return read_member(directory, reference == "index" ? "index.json" : path_of(reference));
-        }));
-    Image image{"", found.digest, {}, std::move(found.config)};
-    for (const auto& layer : found.layers) image.layers.push_back(path_of(layer.digest));
-    return image;
+    TRY(auto saved, oci::image_to_load(std::bind_front(read_member, directory), architecture(),
+                                       [&](const oci::SavedImage& one) {
+                                         return std::ranges::any_of(one.tags, is_wanted) &&
+                                                one.layers.size() <= core::limits::kImageLayersMax;
+                                       }));
+    TRY(const auto text, read_member(directory, saved.config));
+    TRY(auto config, oci::parse_config(text, saved.has_platform ? "" : architecture()));
+    return Image{"", oci::digest_of(text), std::move(saved.layers), std::move(config)};
   }
 
   // The record's name contains the digest of the archive's content, so a job cannot pass its image off as
   // another's.
   Result<Image> load_from(const std::string& directory) const {
     TRY(unpack_confined(kArchiveDescriptor, directory, request_.layer_bytes_max));
-    const auto manifest = read_member(directory, "manifest.json");
-    if (!manifest.ok() && !read_member(directory, "index.json").ok())
-      return core::invalid("the archive holds no image");
-    TRY(auto image, manifest.ok() ? saved_image(directory, *manifest) : image_in_layout(directory));
+    TRY(auto image, saved_image(directory));
     for (auto& layer : image.layers) {
       TRY(const auto blob, open_member(directory, layer));
       TRY(const auto sum, checksum_of(blob.number(), "sha256"));
