@@ -57,7 +57,7 @@ void Migration::carry_out(DiskCopy::Output& out) {
 void Migration::carry_out(core::CallId call, const DiskCopy::Locate&) {
   const net::uv::Done<DiskCopy::Located> done = steps_.reply_to<DiskCopy::Replied>(call);
   const cs::FetchAllocs request{.node = node_, .secret_id = secret_, .allocs = {alloc_->id}, .waits = true};
-  link_.pool().request(link_.servers(), cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(request),
+  link_.pool().request(link_.servers(), cs::FetchAllocs::kMethod, core::to_compact_json(request),
                        {.timeout = kLocatedWithin, .repeatable = true},
                        lifetime_.guard([this, done](const core::Result<core::Bytes>& body) {
                          body.ok() ? done(located(*body)) : done(body.error());

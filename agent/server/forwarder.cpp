@@ -102,13 +102,13 @@ void Forwarder::send(Ticket ticket, Asked& asked, const Forwarding::Send& how) {
                             .body = core::model::with_origin(std::move(body), asked.origin),
                             .request_high = how.id.high,
                             .request_low = how.id.low};
-  asked.call = pool_for(asked.command)
-                   .request({*address}, core::server::kMethodOf<Forwarded>, core::to_compact_json(forwarded),
-                            {.timeout = how.timeout},
-                            lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
-                              open_.at(ticket).call = 0;
-                              settle(ticket, net::rpc::decoded<Answer>(reply));
-                            }));
+  asked.call =
+      pool_for(asked.command)
+          .request({*address}, Forwarded::kMethod, core::to_compact_json(forwarded), {.timeout = how.timeout},
+                   lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
+                     open_.at(ticket).call = 0;
+                     settle(ticket, net::rpc::decoded<Answer>(reply));
+                   }));
 }
 
 void Forwarder::settle(Ticket ticket, core::Result<Answer> answer) {
@@ -139,7 +139,7 @@ void Forwarder::act_on_due() {
 }
 
 void Forwarder::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<Forwarded>, net::rpc::kServers,
+  dispatcher.on_request(Forwarded::kMethod, net::rpc::kServers,
                         lifetime_.guard([this](const net::rpc::Inbound& inbound) { receive(inbound); }));
 }
 

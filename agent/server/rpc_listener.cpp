@@ -26,7 +26,7 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
         request.method, net::rpc::kAnyone,
         service.driver().work().queued([self](Inbound inbound) { self->on_request(std::move(inbound)); }));
   self->dispatcher_.on_request(
-      cs::kMethodOf<cs::WatchAssignment>, net::rpc::kAgents,
+      cs::WatchAssignment::kMethod, net::rpc::kAgents,
       service.driver().work().queued([self](Inbound inbound) { self->on_watch(std::move(inbound)); }));
   serve_peers(self->dispatcher_);
   self->server_ = std::make_unique<net::rpc::Server>(loop, self->dispatcher_, std::move(options));
@@ -69,7 +69,7 @@ void RpcListener::turned_away(const std::string& sentence, const net::uv::Addres
 
 void RpcListener::on_request(Inbound inbound) {
   std::shared_ptr<cs::Cancellation> cancellation;
-  if (inbound.method == cs::kMethodOf<cs::Query>) {
+  if (inbound.method == cs::Query::kMethod) {
     cancellation = std::make_shared<cs::Cancellation>();
     inbound.reply.on_cancelled([cancellation] { cancellation->cancel(cs::Cancellation::Mode::drop); });
   }
@@ -77,7 +77,7 @@ void RpcListener::on_request(Inbound inbound) {
                                 const core::Result<core::Bytes>& body) {
     body.ok() ? reply.ok(*body) : reply.fail(body.error());
   };
-  if (inbound.method == cs::kMethodOf<cs::RegisterNode>)
+  if (inbound.method == cs::RegisterNode::kMethod)
     answer = lifetime_.guard([this, from = inbound.peer.address, answer](core::Result<core::Bytes> body) {
       if (!body.ok() &&
           (body.error().code == core::Errc::in_use || body.error().code == core::Errc::rejected))

@@ -61,8 +61,7 @@ net::rpc::ServerOptions listener_options(const config::Config& config, const Pro
   options.connections_per_address_max = static_cast<std::size_t>(
       config.limits.rpc_max_conns_per_client.value_or(core::limits::kRpcConnectionsPerClient));
   options.handshake_timeout = config::limit_of(config.limits.rpc_handshake_timeout);
-  options.reserved = {core::server::kMethodOf<core::server::UpdateNodeStatus>,
-                      core::server::kMethodOf<core::server::RegisterNode>};
+  options.reserved = {core::server::UpdateNodeStatus::kMethod, core::server::RegisterNode::kMethod};
   return options;
 }
 

@@ -60,9 +60,9 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   driver_.meters().rpc_requests.add();
   if (acl_.enforced() && cs::caller_of(method) == cs::Caller::none)
     return done(Error{Errc::denied, "Permission denied"});
-  if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(cancellation), std::move(done));
-  if (method == cs::kMethodOf<cs::FetchAllocs>) return fetch(body, std::move(done));
-  if (method == cs::kMethodOf<cs::AskStatus>) {
+  if (method == cs::Query::kMethod) return query(body, std::move(cancellation), std::move(done));
+  if (method == cs::FetchAllocs::kMethod) return fetch(body, std::move(done));
+  if (method == cs::AskStatus::kMethod) {
     // `cluster join` takes an answer as proof of membership, and the listener learns of a revocation up to a
     // second late.
     if (is_removed_member(*driver_.view(), sender.member.id))
@@ -70,19 +70,19 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
           Error{Errc::denied, "the certificate belongs to a machine that was removed from the cluster"});
     return status(body, std::move(done));
   }
-  if (method == cs::kMethodOf<cs::SignIdentities>) return sign(body, std::move(done));
-  if (method == cs::kMethodOf<cs::DeriveVaultToken>) return derive(body, std::move(done));
-  if (method == cs::kMethodOf<cs::ClaimCsiVolume>) return claim(body, std::move(done));
-  if (method == cs::kMethodOf<cs::FetchCsiWork>) return fetch_csi_work(body, std::move(done));
-  if (method == cs::kMethodOf<cs::FetchOrders>) return fetch_host_volumes(body, std::move(done));
-  if (method == cs::kMethodOf<cs::FetchAttachments>) return fetch_attachments(body, std::move(done));
+  if (method == cs::SignIdentities::kMethod) return sign(body, std::move(done));
+  if (method == cs::DeriveVaultToken::kMethod) return derive(body, std::move(done));
+  if (method == cs::ClaimCsiVolume::kMethod) return claim(body, std::move(done));
+  if (method == cs::FetchCsiWork::kMethod) return fetch_csi_work(body, std::move(done));
+  if (method == cs::FetchOrders::kMethod) return fetch_host_volumes(body, std::move(done));
+  if (method == cs::FetchAttachments::kMethod) return fetch_attachments(body, std::move(done));
   if (is_image_request(method)) return answer_image_request(driver_, queries_, method, body, std::move(done));
-  if (method == cs::kMethodOf<core::model::FetchNames>) {
+  if (method == core::model::FetchNames::kMethod) {
     const auto asked = decode_body<core::model::FetchNames>(body);
     if (!asked.ok()) return done(asked.error());
     return names_.fetch(*asked, loop_.now() + core::model::kNamesWait, done);
   }
-  if (method == cs::kMethodOf<cs::FetchBackupOrders>) {
+  if (method == cs::FetchBackupOrders::kMethod) {
     auto asked = decode_body<cs::FetchBackupOrders>(body);
     return asked.ok() ? answer_backup_orders(secrets_, driver_, std::move(*asked), std::move(done))
                       : done(asked.error());

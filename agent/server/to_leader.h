@@ -27,8 +27,7 @@ void pass_to_leader(const ServerDriver& driver, RaftWire& wire, net::rpc::Client
   const auto address = address_of_leader(driver, wire);
   const auto passed = core::server::for_leader(std::move(ask), address.has_value());
   if (!passed.ok()) return done(passed.error());
-  pool.request({*address}, core::server::kMethodOf<Ask>, core::to_compact_json(*passed), options,
-               std::move(done));
+  pool.request({*address}, Ask::kMethod, core::to_compact_json(*passed), options, std::move(done));
 }
 
 }  // namespace agent::server

@@ -39,7 +39,7 @@ core::Status greet_as_client(const core::HostPort& server, const std::string& re
   pool.on_down([&](const net::uv::Address&, const core::Error& error) { end(error); });
   const net::uv::Resolve lookup(loop, server, [&](core::Result<std::vector<net::uv::Address>> found) {
     if (!found.ok()) return end(found.error());
-    pool.request(std::move(*found), core::server::kMethodOf<core::server::AskStatus>,
+    pool.request(std::move(*found), core::server::AskStatus::kMethod,
                  core::to_compact_json(core::server::AskStatus{false}), {.timeout = kStandingTimeout},
                  [&](const core::Result<core::Bytes>& answer) {
                    end(answer.ok() ? core::ok_status() : answer.error());

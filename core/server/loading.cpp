@@ -76,8 +76,8 @@ struct NameTouched {
 // AskStatus answers from Raft, or needs a barrier, which is refused.
 Status check_while_loading(std::uint16_t method) {
   for (const auto without_state :
-       {kMethodOf<UpdateNodeStatus>, kMethodOf<Forwarded>, kMethodOf<AskStatus>, kMethodOf<Greeting>,
-        kMethodOf<FetchEntries>, kMethodOf<FetchSnapshot>, kAskMachine})
+       {UpdateNodeStatus::kMethod, Forwarded::kMethod, AskStatus::kMethod, Greeting::kMethod,
+        FetchEntries::kMethod, FetchSnapshot::kMethod, kAskMachine})
     if (method == without_state) return ok_status();
   return Error{Errc::unavailable, kStillLoading};
 }

@@ -92,7 +92,7 @@ std::vector<Bytes> commands() {
   std::vector<Bytes> all;
   core::server::CommandKinds::each([&]<class T>(std::type_identity<T>) {
     core::Writer out;
-    out.u16(core::server::kMethodOf<T>);
+    out.u16(T::kMethod);
     out.raw(core::to_json(T{}));
     all.push_back(out.take());
   });

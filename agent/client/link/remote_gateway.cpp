@@ -59,7 +59,7 @@ void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done)
 void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command command,
                                  net::uv::Done<cs::Answer> done) {
   auto [method, body] = cs::to_wire(command);
-  if (method == cs::kMethodOf<cs::RegisterJob>) body = cs::with_own_level(std::move(body));
+  if (method == cs::RegisterJob::kMethod) body = cs::with_own_level(std::move(body));
   call(method, core::model::with_origin(std::move(body), origin), false,
        [done = std::move(done)](core::Result<core::Bytes> answer) {
          done(net::rpc::decoded<cs::Answer>(answer));
@@ -77,7 +77,7 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
   query.sender.secret_id = secret_;
   const auto cancellation = std::exchange(query.cancellation, nullptr);
   const auto wire = cs::to_wire(query);
-  const auto id = call(cs::kMethodOf<cs::Query>, core::to_compact_json(wire), true,
+  const auto id = call(cs::Query::kMethod, core::to_compact_json(wire), true,
                        lifetime_.guard([this, blocks, cancellation, done,
                                         selects = cs::selects(wire)](const core::Result<core::Bytes>& body) {
                          blocking_ -= blocks;
@@ -95,7 +95,7 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
 }
 
 void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {
-  call(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{stale}), true,
+  call(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{stale}), true,
        [done = std::move(done)](core::Result<core::Bytes> body) {
          auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());
@@ -140,7 +140,7 @@ void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::I
 }
 
 void RemoteGateway::peers(net::uv::Done<std::vector<std::string>> done) {
-  call(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), true,
+  call(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), true,
        [done = std::move(done)](core::Result<core::Bytes> body) {
          auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());

@@ -47,7 +47,7 @@ net::rpc::PoolOptions pool_options(const std::string& region,
   // Often there is only one server, so reconnect soon after it returns. core::client spreads the requests of
   // many clients.
   options.backoff_max = std::chrono::seconds(3);
-  options.reserved = {cs::kMethodOf<cs::UpdateNodeStatus>, cs::kMethodOf<cs::RegisterNode>};
+  options.reserved = {cs::UpdateNodeStatus::kMethod, cs::RegisterNode::kMethod};
   options.hello = {.role = net::rpc::Role::client,
                    .cluster = region,
                    .name = "client",
@@ -99,7 +99,7 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
 // unreadable answer, the server counts as one without a cluster.
 void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
   // The connection calls back only while it exists.
-  server.request(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), kRequestTimeout,
+  server.request(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), kRequestTimeout,
                  [this, done, &server](const core::Result<core::Bytes>& body) {
                    if (!body.ok() && cs::unanswered(body.error().code)) return done(body.error());
                    const auto said = net::rpc::decoded<cs::ClusterStatus>(body);
@@ -118,7 +118,7 @@ void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Uni
 void ServerLink::ask_for_node(net::rpc::Connection& server, const cs::ClusterStatus& cluster,
                               const core::Error& refusal, const net::uv::Done<core::Unit>& done) {
   const cs::FetchAllocs nothing{.node = node_.id, .secret_id = node_.secret_id, .allocs = {}};
-  server.request(cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(nothing), kRequestTimeout,
+  server.request(cs::FetchAllocs::kMethod, core::to_compact_json(nothing), kRequestTimeout,
                  [=, this, address = server.peer().address](const core::Result<core::Bytes>& known) {
                    if (!known.ok() || !rounds_.lost()) return done(refusal);
                    home_.move_to(cluster.cluster_id);
@@ -177,7 +177,7 @@ void ServerLink::learn(const cs::ClusterStatus& cluster, const net::uv::Address&
 void ServerLink::search() {
   if (rounds_.asking()) return;
   rounds_.begin({.servers = candidates(),
-                 .method = cs::kMethodOf<cs::AskStatus>,
+                 .method = cs::AskStatus::kMethod,
                  .body = core::to_compact_json(cs::AskStatus{false}),
                  .ttl = ttl_,
                  .grace = has_leases_ ? core::Duration() : grace_},
@@ -224,7 +224,7 @@ std::vector<net::uv::Address> ServerLink::servers() const { return in_use_first(
 template <class Request>
 void ServerLink::call(const Request& request, net::uv::Done<core::Bytes> done) {
   // All these requests report the current state, so sending them twice is safe.
-  ask(cs::kMethodOf<Request>, core::to_compact_json(request), kRequestTimeout, std::move(done));
+  ask(Request::kMethod, core::to_compact_json(request), kRequestTimeout, std::move(done));
 }
 
 void ServerLink::ask(std::uint16_t method, core::Bytes body, core::Duration timeout,
@@ -286,7 +286,7 @@ void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> d
   if (names_.looking())
     return unsent_.push_back([this, request, done = std::move(done)] { report_life(request, done); });
   rounds_.begin({.servers = candidates(),
-                 .method = cs::kMethodOf<Request>,
+                 .method = Request::kMethod,
                  .body = core::to_compact_json(request),
                  .ttl = ttl_,
                  .grace = has_leases_ ? core::Duration() : grace_},
@@ -339,7 +339,7 @@ void ServerLink::on(const cc::Watch&) {
                                     .additions = true,
                                     .instance = core::model::instance_of(node_)};
   watch_ = pool_.open(
-      servers(), cs::kMethodOf<cs::WatchAssignment>, core::to_compact_json(request),
+      servers(), cs::WatchAssignment::kMethod, core::to_compact_json(request),
       {.timeout = core::Duration::zero()},
       [this, whole = std::make_shared<std::map<core::AllocId, core::Index>>()](core::ByteView item) {
         auto assignment = core::from_json<cs::Assignment>(item, {.bytes = core::limits::kFrameBytesMax});

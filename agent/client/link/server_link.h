@@ -61,7 +61,7 @@ class ServerLink {
   void ask(Request request, core::Duration timeout, net::uv::Done<core::Bytes> done) {
     request.node = node_.id;
     request.secret_id = node_.secret_id;
-    ask(core::server::kMethodOf<Request>, core::to_compact_json(request), timeout, std::move(done));
+    ask(Request::kMethod, core::to_compact_json(request), timeout, std::move(done));
   }
   void ask(std::uint16_t method, core::Bytes body, core::Duration timeout, net::uv::Done<core::Bytes> done);
   // Begins with the servers that an earlier run has learned, and calls `keep` when it learns others.

@@ -69,7 +69,7 @@ struct MeshRole::Running {
     close_stream();
     request.known = known;
     stream = servers.pool().open(
-        servers.servers(), core::server::kMethodOf<core::model::WatchPeers>, core::to_compact_json(request),
+        servers.servers(), core::model::WatchPeers::kMethod, core::to_compact_json(request),
         {.timeout = core::Duration::zero()},
         [this](core::ByteView item) {
           auto news = core::from_json<core::model::PeerNews>(item, {.bytes = core::limits::kFrameBytesMax});

@@ -61,14 +61,14 @@ void Formation::add(const std::string& peer) {
 }
 
 void Formation::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<Greeting>, net::rpc::kServers,
+  dispatcher.on_request(Greeting::kMethod, net::rpc::kServers,
                         lifetime_.guard([this](net::rpc::Inbound inbound) {
                           const auto asker = core::from_json<Greeting>(inbound.body);
                           if (!asker.ok()) return inbound.reply.fail(asker.error());
                           if (judge(*asker, inbound.peer.address).ok()) note(*asker, inbound.peer.hello);
                           inbound.reply.ok(core::to_compact_json(forming_.answer_to(*asker, known())));
                         }));
-  dispatcher.on_request(core::server::kMethodOf<JoinCluster>, net::rpc::kServers,
+  dispatcher.on_request(JoinCluster::kMethod, net::rpc::kServers,
                         lifetime_.guard([this](net::rpc::Inbound inbound) {
                           const auto who = core::from_json<JoinCluster>(inbound.body);
                           if (who.ok())
@@ -104,8 +104,7 @@ void Formation::greet(const std::string& peer) {
 }
 
 void Formation::greet(const net::uv::Address& address) {
-  pool_.request({address}, core::server::kMethodOf<Greeting>,
-                core::to_compact_json(forming_.greeting(known())),
+  pool_.request({address}, Greeting::kMethod, core::to_compact_json(forming_.greeting(known())),
                 {.timeout = kGreetTimeout, .repeatable = true},
                 lifetime_.guard([this, address](core::Result<core::Bytes> body) {
                   if (!body.ok()) return;  // it will be greeted again
@@ -135,8 +134,7 @@ void Formation::met(const Greeting& greeting, const net::uv::Address& address) {
 // Only errors of the connection count as failure. If the server answers with anything but a greeting, it runs
 // an earlier release or is repairing its data: accept it.
 void Formation::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-  server.request(core::server::kMethodOf<Greeting>, core::to_compact_json(forming_.greeting(known())),
-                 kGreetTimeout,
+  server.request(Greeting::kMethod, core::to_compact_json(forming_.greeting(known())), kGreetTimeout,
                  lifetime_.guard([this, done, peer = server.peer()](const core::Result<core::Bytes>& body) {
                    if (!body.ok() && core::server::unanswered(body.error().code)) return done(body.error());
                    const auto greeting =
@@ -172,8 +170,8 @@ void Formation::correct(core::raft::UpdateAddress correction) {
 }
 
 void Formation::ask_to_join(const net::uv::Address& member) {
-  pool_.request({member}, core::server::kMethodOf<JoinCluster>,
-                core::to_compact_json(forming_.join_request()), {.timeout = kJoinTimeout, .repeatable = true},
+  pool_.request({member}, JoinCluster::kMethod, core::to_compact_json(forming_.join_request()),
+                {.timeout = kJoinTimeout, .repeatable = true},
                 lifetime_.guard([this](core::Result<core::Bytes> answer) {
                   forming_.joined(answer.ok());
                   if (!answer.ok())

@@ -56,7 +56,7 @@ void Membership::on_leader(Ask ask, net::uv::Done<Answer> done) {
   const bool passed_on = std::exchange(ask.passed_on, true);
   requests_.submit(
       {.passed_on = passed_on,
-       .method = core::server::kMethodOf<Ask>,
+       .method = Ask::kMethod,
        .body = core::to_compact_json(ask),
        .options = {.timeout = kTimeout, .repeatable = std::is_same_v<Ask, AskAutopilot>},
        .carry_out = [this, ask, done] { carry_out(ask, done); },
@@ -119,7 +119,7 @@ void Membership::carry_out(const AskAutopilot&, net::uv::Done<AutopilotReport> d
 
 template <class Answer, class Ask>
 void Membership::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<Ask>, net::rpc::kServers,
+  dispatcher.on_request(Ask::kMethod, net::rpc::kServers,
                         lifetime_.guard([this](const net::rpc::Inbound& inbound) {
                           auto ask = core::from_json<Ask>(inbound.body);
                           if (!ask.ok()) return inbound.reply.fail(ask.error());

@@ -54,7 +54,7 @@ void answer_with_records(const FetchReplicated& asked, const net::rpc::Reply& re
 void serve_replication(net::rpc::Dispatcher& dispatcher, ServerDriver& driver, Queries& queries,
                        Identities& identities) {
   dispatcher.on_request(
-      core::server::kMethodOf<FetchReplicated>, net::rpc::kNeighbours, [&](const net::rpc::Inbound& inbound) {
+      FetchReplicated::kMethod, net::rpc::kNeighbours, [&](const net::rpc::Inbound& inbound) {
         const auto asked = core::from_json<FetchReplicated>(inbound.body);
         if (!asked.ok()) return inbound.reply.fail(asked.error());
         if_manages(identities, asked->token, inbound.reply, [&, asked = *asked, reply = inbound.reply] {
@@ -85,7 +85,7 @@ void Replicator::ask() {
       .seen = seen_,
       .wait = kReplicationWait,
       .digest = core::server::digest_of_records(core::server::replicated_records(*driver_.view()))};
-  regions_.request(options_.authority, core::server::kMethodOf<FetchReplicated>, core::to_json(question),
+  regions_.request(options_.authority, FetchReplicated::kMethod, core::to_json(question),
                    2 * kReplicationWait,
                    lifetime_.guard([this](const core::Result<core::Bytes>& body) { heard(body); }));
 }

@@ -51,10 +51,9 @@ void answer_registry_login(ServerDriver& driver, Queries& queries, core::ByteVie
 }  // namespace
 
 bool is_image_request(std::uint16_t method) {
-  return method == core::server::kMethodOf<core::model::ListNodeImages> ||
-         method == core::server::kMethodOf<core::model::LocateImage> ||
-         method == core::server::kMethodOf<core::model::FindObsoleteContainers> ||
-         method == core::server::kMethodOf<core::model::FetchRegistryLogin>;
+  return method == core::model::ListNodeImages::kMethod || method == core::model::LocateImage::kMethod ||
+         method == core::model::FindObsoleteContainers::kMethod ||
+         method == core::model::FetchRegistryLogin::kMethod;
 }
 
 void answer_image_request(ServerDriver& driver, Queries& queries, std::uint16_t method, core::ByteView body,
@@ -63,18 +62,18 @@ void answer_image_request(ServerDriver& driver, Queries& queries, std::uint16_t 
   using core::model::ListNodeImages;
   using core::model::LocateImage;
   using View = core::model::StateView;
-  if (method == core::server::kMethodOf<ListNodeImages>)
+  if (method == ListNodeImages::kMethod)
     return answer_about_images<ListNodeImages>(
         driver, body, done, [](const View& view, const ListNodeImages& asked) -> core::Result<core::Bytes> {
           return core::to_json(core::server::images_on(view, asked.node));
         });
-  if (method == core::server::kMethodOf<LocateImage>)
+  if (method == LocateImage::kMethod)
     return answer_about_images<LocateImage>(
         driver, body, done, [](const View& view, const LocateImage& asked) -> core::Result<core::Bytes> {
           TRY(const auto located, core::server::locate_image(view, asked.image, asked.node));
           return core::to_compact_json(located);
         });
-  if (method == core::server::kMethodOf<FindObsoleteContainers>)
+  if (method == FindObsoleteContainers::kMethod)
     return answer_about_images<FindObsoleteContainers>(
         driver, body, done,
         [](const View& view, const FindObsoleteContainers& asked) -> core::Result<core::Bytes> {

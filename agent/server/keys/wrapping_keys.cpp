@@ -139,7 +139,7 @@ void WrappingKeys::share(net::uv::Done<std::size_t> done) {
   round->asked = others.size();
   if (others.empty()) return lent_.loop.defer(lifetime_.guard([this, round] { ended(round); }));
   for (const auto& [address, votes] : others)
-    lent_.pool.request({address}, core::server::kMethodOf<ShareWrapping>, body, {.timeout = kShareWithin},
+    lent_.pool.request({address}, ShareWrapping::kMethod, body, {.timeout = kShareWithin},
                        lifetime_.guard([this, round, votes = votes](const core::Result<core::Bytes>& answer) {
                          const auto theirs = answer.ok() ? core::from_json<ShareWrapping>(*answer)
                                                          : core::Result<ShareWrapping>(answer.error());
@@ -188,19 +188,17 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
 }
 
 void WrappingKeys::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<ShareWrapping>, net::rpc::kServers,
-                        lifetime_.guard([this](net::rpc::Inbound inbound) {
-                          const auto theirs = core::from_json<ShareWrapping>(inbound.body);
-                          if (!theirs.ok())
-                            return inbound.reply.fail({Errc::invalid, "invalid list of encryption keys"});
-                          adopt(theirs->keys,
-                                lifetime_.guard([this, reply = inbound.reply](const core::Status& adopted) {
-                                  if (adopted.ok())
-                                    reply.ok(core::to_compact_json(ShareWrapping{spelled(keys_)}));
-                                  else
-                                    reply.fail(adopted.error());
-                                }));
-                        }));
+  dispatcher.on_request(
+      ShareWrapping::kMethod, net::rpc::kServers, lifetime_.guard([this](net::rpc::Inbound inbound) {
+        const auto theirs = core::from_json<ShareWrapping>(inbound.body);
+        if (!theirs.ok()) return inbound.reply.fail({Errc::invalid, "invalid list of encryption keys"});
+        adopt(theirs->keys, lifetime_.guard([this, reply = inbound.reply](const core::Status& adopted) {
+          if (adopted.ok())
+            reply.ok(core::to_compact_json(ShareWrapping{spelled(keys_)}));
+          else
+            reply.fail(adopted.error());
+        }));
+      }));
 }
 
 }  // namespace agent::server

@@ -11,7 +11,7 @@ PeerStreams::PeerStreams(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop
 }
 
 void PeerStreams::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<core::model::WatchPeers>, net::rpc::kAgents,
+  dispatcher.on_request(core::model::WatchPeers::kMethod, net::rpc::kAgents,
                         [this](const net::rpc::Inbound& inbound) { on_request(inbound); });
 }
 

@@ -58,7 +58,7 @@ void LogRepair::ask(std::size_t nth) {
   if (nth == others_.size()) return on_all_asked();
   const auto address = wire_.find(others_[nth]);
   if (!address) return ask(nth + 1);
-  pool_.request({*address}, core::server::kMethodOf<FetchEntries>, core::to_compact_json(hole_->question()),
+  pool_.request({*address}, FetchEntries::kMethod, core::to_compact_json(hole_->question()),
                 {.timeout = kAnswerTimeout, .repeatable = true},
                 lifetime_.guard(
                     [this, nth, by = *address](core::Result<core::Bytes> body) { answered(nth, by, body); }));

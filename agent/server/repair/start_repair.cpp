@@ -32,8 +32,7 @@ core::Bytes body_of(const LossQuestion& question) {
 }
 
 net::rpc::Method method_of(const LossQuestion& question) {
-  return std::visit([](const auto& ask) { return core::server::kMethodOf<std::decay_t<decltype(ask)>>; },
-                    question);
+  return std::visit([](const auto& ask) { return std::decay_t<decltype(ask)>::kMethod; }, question);
 }
 
 }  // namespace
@@ -85,8 +84,8 @@ core::Result<std::vector<std::string>> StartRepair::peers(const config::Config& 
 // ---- requests of other servers ---------------------------------------------------------------------
 
 void StartRepair::serve() {
-  serve<FetchEntries>(core::server::kMethodOf<FetchEntries>);
-  serve<FetchSnapshot>(core::server::kMethodOf<FetchSnapshot>);
+  serve<FetchEntries>(FetchEntries::kMethod);
+  serve<FetchSnapshot>(FetchSnapshot::kMethod);
   const auto not_yet = [](const net::rpc::Inbound& inbound) {
     inbound.reply.fail(Error{Errc::no_leader, "No cluster leader: this server repairs its data first"});
   };

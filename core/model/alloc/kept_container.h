@@ -4,6 +4,7 @@
 // servers which of those that do not run are obsolete.
 #pragma once
 
+#include "core/model/caller.h"
 #include "core/model/view.h"
 
 namespace core::model {
@@ -54,6 +55,8 @@ std::optional<KeptContainer> kept_container_of(const Allocation& alloc, const Ta
 
 struct FindObsoleteContainers {  // answer: their names, as a list
   static constexpr const char* kName = "Alloc.FindObsoleteContainers";
+  static constexpr std::uint16_t kMethod = 240;
+  static constexpr auto kCaller = Caller::node;
   std::vector<KeptContainer> idle;
   NodeId node = {};
   std::string secret_id = {};

@@ -5,12 +5,15 @@
 // lists them, fetches what it lacks from other nodes, and reports the result (ReportImage).
 #pragma once
 
+#include "core/model/caller.h"
 #include "core/model/images/pushed_image.h"
 
 namespace core::model {
 
 struct ListNodeImages {  // answer: ListedNodeImages
   static constexpr const char* kName = "Image.ListForNode";
+  static constexpr std::uint16_t kMethod = 203;
+  static constexpr auto kCaller = Caller::node;
   NodeId node;
   std::string secret_id;
   template <class Visit>
@@ -29,6 +32,8 @@ struct ListedNodeImages {
 
 struct LocateImage {  // answer: LocatedImage
   static constexpr const char* kName = "Image.Locate";
+  static constexpr std::uint16_t kMethod = 204;
+  static constexpr auto kCaller = Caller::node;
   ImageKey image;
   NodeId node = {};
   std::string secret_id = {};
@@ -69,6 +74,8 @@ inline std::string blob_token(std::string_view node_secret, const std::string& n
 
 struct FetchRegistryLogin {  // answer: RegistryLogin
   static constexpr const char* kName = "Registry.FetchLogin";
+  static constexpr std::uint16_t kMethod = 205;
+  static constexpr auto kCaller = Caller::node;
   AllocId alloc;
   std::string registry;
   NodeId node = {};

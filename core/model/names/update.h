@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/model/caller.h"
 #include "core/model/names/member.h"
 
 namespace core::model {
@@ -26,6 +27,8 @@ struct NamesPlace {
 
 struct FetchNames {
   static constexpr const char* kName = "Node.FetchNames";
+  static constexpr std::uint16_t kMethod = 165;
+  static constexpr auto kCaller = Caller::node;
   NodeId node;
   std::string secret_id;
   NamesPlace place;

@@ -27,6 +27,7 @@ struct PeerPosition {
 
 struct WatchPeers {
   static constexpr const char* kName = "Node.WatchPeers";
+  static constexpr std::uint16_t kMethod = 161;
   NodeId node;
   std::string secret_id = {};
   PeerPosition known = {};  // index 0: the node wants the whole list

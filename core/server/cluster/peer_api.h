@@ -17,6 +17,7 @@ namespace core::server {
 // Request and answer: each side says who it is.
 struct Greeting {
   static constexpr const char* kName = "Server.Greet";
+  static constexpr std::uint16_t kMethod = 40;
   ServerId id;
   std::string address;       // "host:port" of its RPC, as others should dial it
   std::uint64_t expect = 0;  // bootstrap_expect; 0: it never founds a cluster, only joins one
@@ -39,6 +40,7 @@ struct Greeting {
 // A server asks to join the cluster, or reports its new address. Answered once the change is committed.
 struct JoinCluster {
   static constexpr const char* kName = "Server.Join";
+  static constexpr std::uint16_t kMethod = 41;
   ServerId id;
   std::string address;
   bool passed_on = false;   // forwarded by a follower: not to be forwarded again
@@ -66,6 +68,7 @@ struct ServerName {
 // An operator removes a server from the cluster. Answered once the change is committed.
 struct RemoveServer {
   static constexpr const char* kName = "Server.Remove";
+  static constexpr std::uint16_t kMethod = 43;
   ServerName which;
   bool passed_on = false;  // as in JoinCluster
   template <class Visit>
@@ -79,6 +82,7 @@ struct RemoveServer {
 // Answered with HandedOver.
 struct HandOver {
   static constexpr const char* kName = "Server.HandOver";
+  static constexpr std::uint16_t kMethod = 44;
   ServerName to;
   bool passed_on = false;
   template <class Visit>
@@ -101,6 +105,7 @@ struct HandedOver {
 // Asks the leader how it judges the servers, and by which settings. Answered with AutopilotReport.
 struct AskAutopilot {
   static constexpr const char* kName = "Server.Autopilot";
+  static constexpr std::uint16_t kMethod = 47;
   bool passed_on = false;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -165,6 +170,7 @@ struct AutopilotReport {
 // other servers answer Errc::no_leader.
 struct Forwarded {
   static constexpr const char* kName = "Server.Forward";
+  static constexpr std::uint16_t kMethod = 42;
   std::uint16_t method = 0;
   std::string body;
   std::uint64_t request_high = 0, request_low = 0;  // a RequestId
@@ -183,6 +189,7 @@ struct Forwarded {
 // previous index matter: the asking server checks the entries against the chain of digests in its own log.
 struct FetchEntries {
   static constexpr const char* kName = "Server.FetchEntries";
+  static constexpr std::uint16_t kMethod = 45;
   Index first, last;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -196,6 +203,7 @@ struct FetchEntries {
 // later. Errc::not_found if there is none.
 struct FetchSnapshot {
   static constexpr const char* kName = "Server.FetchSnapshot";
+  static constexpr std::uint16_t kMethod = 46;
   Index at_least;
   Index index;
   Term term;
@@ -214,6 +222,7 @@ struct FetchSnapshot {
 // only.
 struct ShareWrapping {
   static constexpr const char* kName = "Keyring.Share";
+  static constexpr std::uint16_t kMethod = 74;
   std::vector<std::string> keys;
   template <class Visit>
   static void fields(Visit&& visit) {

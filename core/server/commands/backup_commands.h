@@ -8,6 +8,7 @@ namespace core::server {
 
 struct NoteBackup {
   static constexpr const char* kName = "Cluster.NoteBackup";
+  static constexpr std::uint16_t kMethod = 120;
   model::BackupNoted noted;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -16,6 +17,7 @@ struct NoteBackup {
 };
 struct SealRecoveryKit {
   static constexpr const char* kName = "Cluster.SealRecoveryKit";
+  static constexpr std::uint16_t kMethod = 121;
   model::RecoveryKitSealed sealed;
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -12,6 +12,7 @@ namespace core::server {
 // Begins a rotation, unless one is under way.
 struct RotateCa {
   static constexpr const char* kName = "Cluster.RotateCA";
+  static constexpr std::uint16_t kMethod = 132;
   std::string present;  // the certificate of the CA that signs now, in PEM
   std::string next;     // that of its successor, whose key the sender has stored; empty: begin none
   bool force = false;   // the present phase may end without the machines that do not answer
@@ -26,6 +27,7 @@ struct RotateCa {
 // Only in the first phase, while the new CA has signed nothing.
 struct CancelCaRotation {
   static constexpr const char* kName = "Cluster.CancelCARotation";
+  static constexpr std::uint16_t kMethod = 133;
   template <class Visit>
   static void fields(Visit&&) {}
 };
@@ -33,6 +35,7 @@ struct CancelCaRotation {
 // A server sends it for itself, or for the client whose certificate has named the member.
 struct CompleteCaStep {
   static constexpr const char* kName = "Cluster.CompleteCAStep";
+  static constexpr std::uint16_t kMethod = 134;
   std::string member;
   std::uint64_t step = 0;
   template <class Visit>

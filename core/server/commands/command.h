@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/containers/one_of.h"
+#include "core/model/caller.h"
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
 #include "core/model/request.h"
@@ -35,6 +36,7 @@ using Ticket = std::uint64_t;
 
 struct DeleteEvals {  // finished or not, while nothing is scheduled
   static constexpr const char* kName = "Eval.Delete";
+  static constexpr std::uint16_t kMethod = 64;
   std::vector<EvalId> evals;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -43,6 +45,8 @@ struct DeleteEvals {  // finished or not, while nothing is scheduled
 };
 struct RegisterNode {
   static constexpr const char* kName = "Node.Register";
+  static constexpr std::uint16_t kMethod = 4;
+  static constexpr auto kCaller = model::Caller::anyone;  // a node that is known already must show its secret
   model::Node node;
   bool was_duplicate = false;  // this agent was refused as one, and has not been registered since
   Witnessed witnessed = {};
@@ -55,6 +59,8 @@ struct RegisterNode {
 };
 struct UpdateNodeStatus {  // a client's heartbeat
   static constexpr const char* kName = "Node.UpdateStatus";
+  static constexpr std::uint16_t kMethod = 5;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   model::NodeStatus status = model::NodeStatus::ready;
@@ -74,6 +80,8 @@ struct UpdateNodeStatus {  // a client's heartbeat
 };
 struct DrainNode {
   static constexpr const char* kName = "Node.UpdateDrain";
+  static constexpr std::uint16_t kMethod = 6;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::optional<model::DrainStrategy> drain;  // the leader sets its times; unset: stop draining
   bool mark_eligible = false;
@@ -90,6 +98,8 @@ struct DrainNode {
 };
 struct SetEligibility {
   static constexpr const char* kName = "Node.UpdateEligibility";
+  static constexpr std::uint16_t kMethod = 7;
+  static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   model::Eligibility eligibility = model::Eligibility::eligible;
   template <class Visit>
@@ -100,6 +110,8 @@ struct SetEligibility {
 };
 struct EvaluateNode {
   static constexpr const char* kName = "Node.Evaluate";
+  static constexpr std::uint16_t kMethod = 8;
+  static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -108,6 +120,8 @@ struct EvaluateNode {
 };
 struct PurgeNode {
   static constexpr const char* kName = "Node.Deregister";
+  static constexpr std::uint16_t kMethod = 9;
+  static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -116,6 +130,8 @@ struct PurgeNode {
 };
 struct UpdateAllocs {  // what a client reports of its allocations
   static constexpr const char* kName = "Node.UpdateAllocs";
+  static constexpr std::uint16_t kMethod = 10;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::vector<model::AllocClientUpdate> allocs;
@@ -128,6 +144,8 @@ struct UpdateAllocs {  // what a client reports of its allocations
 };
 struct StopAlloc {
   static constexpr const char* kName = "Alloc.Stop";
+  static constexpr std::uint16_t kMethod = 11;
+  static constexpr auto kCaller = model::Caller::none;
   AllocId alloc;
   bool no_shutdown_delay = false;
   bool reschedule = false;  // it counts as failed: its replacement goes elsewhere, by the job's policy
@@ -140,6 +158,7 @@ struct StopAlloc {
 };
 struct MoveAllocs {  // to other nodes, where there is room
   static constexpr const char* kName = "Alloc.Move";
+  static constexpr std::uint16_t kMethod = 65;
   std::vector<AllocId> allocs;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -148,6 +167,8 @@ struct MoveAllocs {  // to other nodes, where there is room
 };
 struct UpdateServices {  // registrations for service discovery on a client
   static constexpr const char* kName = "ServiceRegistration.Update";
+  static constexpr std::uint16_t kMethod = 18;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   bool whole = false;  // `services` are all that the node has
@@ -164,6 +185,8 @@ struct UpdateServices {  // registrations for service discovery on a client
 };
 struct DeleteService {  // an operator removes a stale registration
   static constexpr const char* kName = "ServiceRegistration.DeleteByID";
+  static constexpr std::uint16_t kMethod = 19;
+  static constexpr auto kCaller = model::Caller::none;
   std::string ns = "default", name, id;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -174,6 +197,7 @@ struct DeleteService {  // an operator removes a stale registration
 };
 struct ChangeRecords {  // namespaces, node pools, ACLs
   static constexpr const char* kName = "Record.Change";
+  static constexpr std::uint16_t kMethod = 35;
   model::RecordsChanged change;
   bool copied = false;  // from the authoritative region, which has checked the records
                         // (core/server/commands/replication.h)
@@ -189,6 +213,7 @@ constexpr std::array<std::string_view, 5> words(DeploymentVerb) {
 }
 struct ChangeDeployment {  // an operator's action
   static constexpr const char* kName = "Deployment.Change";
+  static constexpr std::uint16_t kMethod = 60;
   DeploymentId deployment;
   DeploymentVerb verb = DeploymentVerb::fail;
   std::vector<std::string> groups;  // to promote; empty: all
@@ -201,6 +226,7 @@ struct ChangeDeployment {  // an operator's action
 };
 struct SetAllocHealth {
   static constexpr const char* kName = "Deployment.SetAllocHealth";
+  static constexpr std::uint16_t kMethod = 61;
   model::AllocHealthSet health;  // the leader adds its evaluations
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -215,6 +241,7 @@ constexpr std::array<std::string_view, 7> words(CsiOperation) {
 }
 struct ChangeCsiVolume {
   static constexpr const char* kName = "CSIVolume.Change";
+  static constexpr std::uint16_t kMethod = 84;
   CsiOperation operation = CsiOperation::enroll;
   model::CsiVolume volume;       // register, create: all of it; others: namespace and id; `list`: plugin too
   bool force = false;            // deregister
@@ -237,12 +264,15 @@ struct ChangeCsiVolume {
 };
 struct CollectGarbage {
   static constexpr const char* kName = "System.GarbageCollect";
+  static constexpr std::uint16_t kMethod = 12;
+  static constexpr auto kCaller = model::Caller::none;
   template <class Visit>
   static void fields(Visit&&) {}
 };
 // An operator restores a snapshot: first the pieces of its database, then the command to use them.
 struct SendSnapshotPiece {
   static constexpr const char* kName = "Operator.SnapshotPiece";
+  static constexpr std::uint16_t kMethod = 13;
   model::SnapshotPieceSent piece;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -251,6 +281,7 @@ struct SendSnapshotPiece {
 };
 struct RestoreSnapshot {
   static constexpr const char* kName = "Operator.SnapshotRestore";
+  static constexpr std::uint16_t kMethod = 14;
   model::SnapshotRestored snapshot;
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 #include "core/model/job/resources/csi.h"
 
 namespace core::server {
@@ -31,6 +32,8 @@ namespace core::server {
 // again; after any other error the allocation fails.
 struct ClaimCsiVolume {
   static constexpr const char* kName = "CSIVolume.Claim";
+  static constexpr std::uint16_t kMethod = 80;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;
@@ -59,6 +62,8 @@ struct ClaimedCsiVolume {
 // repeated until it is answered. Succeeds also if there is no such claim.
 struct UnpublishCsiVolume {
   static constexpr const char* kName = "CSIVolume.Unpublish";
+  static constexpr std::uint16_t kMethod = 81;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;
@@ -146,6 +151,8 @@ struct CsiWork {
 // minute.
 struct FetchCsiWork {
   static constexpr const char* kName = "CSIController.Fetch";
+  static constexpr std::uint16_t kMethod = 82;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   Index min_index;
@@ -189,6 +196,8 @@ struct CsiListed {  // an entry of ListVolumes
 // The result of one piece of work. A report about work that is no longer wanted succeeds, too.
 struct ReportCsiWork {
   static constexpr const char* kName = "CSIController.Report";
+  static constexpr std::uint16_t kMethod = 83;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::string id;                                      // of the work

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 #include "core/model/volume/orders.h"
 
 namespace core::server {
@@ -31,6 +32,7 @@ constexpr std::array<std::string_view, 5> words(HostVolumeOperation) {
 // The answer does not wait for the node: the volume's state tells how it went.
 struct ChangeHostVolume {
   static constexpr const char* kName = "HostVolume.Change";
+  static constexpr std::uint16_t kMethod = 90;
   HostVolumeOperation operation = HostVolumeOperation::create;
   model::MadeVolume volume;  // remove, give_back: namespace and id; remove: `purge`
   bool force = false;        // remove: also if its node is away, which then keeps the data
@@ -47,6 +49,8 @@ struct ChangeHostVolume {
 // The answer is a model::NodeOrders.
 struct FetchOrders {
   static constexpr const char* kName = "HostVolume.Fetch";
+  static constexpr std::uint16_t kMethod = 91;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   template <class Visit>
@@ -66,6 +70,8 @@ void add_standby_orders(const model::StateView& view, const NodeId& node, model:
 // succeeds, too, and has no effect.
 struct ReportHostVolume {
   static constexpr const char* kName = "HostVolume.Report";
+  static constexpr std::uint16_t kMethod = 92;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::string ns, id;

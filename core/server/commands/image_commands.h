@@ -2,6 +2,7 @@
 // The commands about pushed images.
 #pragma once
 
+#include "core/model/caller.h"
 #include "core/model/images/user_api.h"
 
 namespace core::server {
@@ -10,6 +11,7 @@ namespace core::server {
 // that the node has got the blobs of a known image.
 struct PushImage {
   static constexpr const char* kName = "Image.Push";
+  static constexpr std::uint16_t kMethod = 200;
   std::string ns;
   model::ImagePush push;
   template <class Visit>
@@ -22,6 +24,7 @@ struct PushImage {
 // Deletes a name. Errc::conflict while a job uses the image, unless `force` is set.
 struct DeleteImage {
   static constexpr const char* kName = "Image.Delete";
+  static constexpr std::uint16_t kMethod = 201;
   std::string ns, name;
   bool force = false;
   template <class Visit>
@@ -35,6 +38,8 @@ struct DeleteImage {
 // A node has verified its copy, or cannot make one.
 struct ReportImage {
   static constexpr const char* kName = "Image.Report";
+  static constexpr std::uint16_t kMethod = 202;
+  static constexpr auto kCaller = model::Caller::node;
   model::ImageKey image;
   std::string error;  // empty: the copy is complete
   NodeId node = {};

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/ingress/records.h"
+#include "core/model/caller.h"
 #include "core/usage/traffic.h"
 
 namespace core::server {
@@ -15,6 +16,7 @@ namespace core::server {
 // Replaces the settings. The leader then starts, updates or stops the proxies.
 struct ConfigureIngress {
   static constexpr const char* kName = "Ingress.Configure";
+  static constexpr std::uint16_t kMethod = 170;
   ingress::Settings settings;
   std::optional<model::Items> environment = {};  // of lego; unset: it stays
   bool clears_environment = false;
@@ -49,6 +51,7 @@ constexpr std::array<std::string_view, 4> words(CertificateVerb) {
 }
 struct ChangeCertificate {
   static constexpr const char* kName = "Ingress.ChangeCertificate";
+  static constexpr std::uint16_t kMethod = 171;
   CertificateVerb verb = CertificateVerb::add;
   std::string name = {};  // for `add` it is taken from the certificate
   CertificateFiles files = {};
@@ -63,6 +66,8 @@ struct ChangeCertificate {
 // From the node on which lego has ended. Has no effect if that order is over.
 struct ReportOrder {
   static constexpr const char* kName = "Ingress.ReportOrder";
+  static constexpr std::uint16_t kMethod = 172;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;
@@ -87,6 +92,8 @@ struct ReportOrder {
 // From the node of a proxy that has had requests. The leader keeps it in memory only.
 struct ReportTraffic {
   static constexpr const char* kName = "Ingress.ReportTraffic";
+  static constexpr std::uint16_t kMethod = 173;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::vector<usage::RouteSample> routes = {};

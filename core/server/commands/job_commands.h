@@ -7,12 +7,15 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 #include "core/model/log/event_jobs.h"
 
 namespace core::server {
 
 struct RegisterJob {
   static constexpr const char* kName = "Job.Register";
+  static constexpr std::uint16_t kMethod = 1;
+  static constexpr auto kCaller = model::Caller::none;
   model::Job job;
   bool enforce_index = false;
   Index job_modify_index;
@@ -45,6 +48,8 @@ struct RegisterJob {
 };
 struct DeregisterJob {
   static constexpr const char* kName = "Job.Deregister";
+  static constexpr std::uint16_t kMethod = 2;
+  static constexpr auto kCaller = model::Caller::none;
   model::JobKey job;
   bool purge = false;
   std::int64_t eval_priority = 0;  // 0: the job's
@@ -59,6 +64,7 @@ struct DeregisterJob {
 };
 struct ForcePeriodic {  // starts a child of a periodic job now
   static constexpr const char* kName = "Periodic.Force";
+  static constexpr std::uint16_t kMethod = 15;
   model::JobKey job;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -67,6 +73,7 @@ struct ForcePeriodic {  // starts a child of a periodic job now
 };
 struct DispatchJob {  // starts a child of a parameterized job
   static constexpr const char* kName = "Job.Dispatch";
+  static constexpr std::uint16_t kMethod = 16;
   model::JobKey job;
   model::Dispatch dispatch;  // the leader sets its id
   bool by_management = false;
@@ -81,6 +88,7 @@ struct DispatchJob {  // starts a child of a parameterized job
 };
 struct SetJobStability {
   static constexpr const char* kName = "Job.Stable";
+  static constexpr std::uint16_t kMethod = 17;
   model::JobStabilitySet version;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -89,6 +97,7 @@ struct SetJobStability {
 };
 struct TagJobVersion {
   static constexpr const char* kName = "Job.TagVersion";
+  static constexpr std::uint16_t kMethod = 62;
   model::JobVersionTagged tag;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -97,6 +106,7 @@ struct TagJobVersion {
 };
 struct NoteScaling {
   static constexpr const char* kName = "Job.NoteScaling";
+  static constexpr std::uint16_t kMethod = 63;
   model::JobScalingNoted note;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -105,6 +115,8 @@ struct NoteScaling {
 };
 struct EvaluateJob {
   static constexpr const char* kName = "Job.Evaluate";
+  static constexpr std::uint16_t kMethod = 3;
+  static constexpr auto kCaller = model::Caller::none;
   model::JobKey job;
   bool force_reschedule = false;  // replaces failed allocations at once, whatever the job's policy
   template <class Visit>

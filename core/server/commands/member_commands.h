@@ -13,6 +13,7 @@ namespace core::server {
 
 struct IssueTicket {
   static constexpr const char* kName = "Cluster.IssueTicket";
+  static constexpr std::uint16_t kMethod = 100;
   model::JoinTicket ticket;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -21,6 +22,7 @@ struct IssueTicket {
 };
 struct RevokeTicket {
   static constexpr const char* kName = "Cluster.RevokeTicket";
+  static constexpr std::uint16_t kMethod = 101;
   std::string ticket;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -29,6 +31,7 @@ struct RevokeTicket {
 };
 struct AdmitMember {  // afterwards the member's record has its name, role and node pool
   static constexpr const char* kName = "Cluster.AdmitMember";
+  static constexpr std::uint16_t kMethod = 102;
   std::string digest;  // ticket_digest() of the secret that the machine has shown
   model::ClusterMember member;
   std::string from;  // the IP address of the request
@@ -41,6 +44,7 @@ struct AdmitMember {  // afterwards the member's record has its name, role and n
 };
 struct RenewMember {
   static constexpr const char* kName = "Cluster.RenewMember";
+  static constexpr std::uint16_t kMethod = 103;
   model::ClusterMember member;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -49,6 +53,7 @@ struct RenewMember {
 };
 struct RevokeMember {
   static constexpr const char* kName = "Cluster.RevokeMember";
+  static constexpr std::uint16_t kMethod = 104;
   std::string member;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -57,6 +62,7 @@ struct RevokeMember {
 };
 struct ReportDuplicate {  // a registration was refused with Errc::in_use
   static constexpr const char* kName = "Node.ReportDuplicate";
+  static constexpr std::uint16_t kMethod = 105;
   NodeId node;
   std::string address;  // the IP address that it came from
   template <class Visit>
@@ -68,6 +74,7 @@ struct ReportDuplicate {  // a registration was refused with Errc::in_use
 
 struct AddSilence {
   static constexpr const char* kName = "Alert.AddSilence";
+  static constexpr std::uint16_t kMethod = 106;
   health::Silence silence;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -76,6 +83,7 @@ struct AddSilence {
 };
 struct RemoveSilence {
   static constexpr const char* kName = "Alert.RemoveSilence";
+  static constexpr std::uint16_t kMethod = 107;
   std::string silence;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -84,6 +92,7 @@ struct RemoveSilence {
 };
 struct StoreLedger {
   static constexpr const char* kName = "Alert.StoreLedger";
+  static constexpr std::uint16_t kMethod = 108;
   std::string rule;  // the name of the `alert` block
   health::Ledger ledger;
   Index only_if;  // the modify index of the ledger that it replaces; 0: there is none

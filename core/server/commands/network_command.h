@@ -12,6 +12,7 @@ namespace core::server {
 // switched off nor get another range.
 struct SwitchNetwork {
   static constexpr const char* kName = "Cluster.SwitchNetwork";
+  static constexpr std::uint16_t kMethod = 160;
   bool enabled = false;
   std::string range = {};         // empty: the present or last one if it fits, or else a usual one
   model::HostRoutes routes = {};  // of the server that was asked

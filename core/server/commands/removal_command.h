@@ -12,6 +12,7 @@ namespace core::server {
 // way it changes only what is given. Errc::conflict: data would be lost, and `force` is not set.
 struct RemoveMachine {
   static constexpr const char* kName = "Cluster.RemoveMachine";
+  static constexpr std::uint16_t kMethod = 110;
   model::MachineIds machine;
   std::optional<Duration> deadline = {};  // as DrainStrategy::deadline; unset: kRemovalDeadline
   bool force = false;

@@ -14,6 +14,7 @@ namespace core::server {
 
 struct FetchReplicated {
   static constexpr const char* kName = "Record.Replicate";
+  static constexpr std::uint16_t kMethod = 36;
   std::string token;  // of management
   Index seen;         // wait until a record changes after this index, but not longer than `wait`
   Duration wait{};

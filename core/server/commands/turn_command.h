@@ -6,6 +6,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/id.h"
+#include "core/model/caller.h"
 
 namespace core::server {
 
@@ -13,6 +14,8 @@ namespace core::server {
 // nothing. Errc::conflict: not yet.
 struct TakeTurn {
   static constexpr const char* kName = "Alloc.TakeTurn";
+  static constexpr std::uint16_t kMethod = 95;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 #include "core/model/log/event_variables.h"
 
 namespace core::server {
@@ -14,6 +15,8 @@ namespace core::server {
 // before the command goes on to the leader and the log.
 struct SetVariable {
   static constexpr const char* kName = "Variables.Apply";
+  static constexpr std::uint16_t kMethod = 70;
+  static constexpr auto kCaller = model::Caller::none;
   model::VariableKey variable;
   model::Items items;
   model::SealedItems sealed;
@@ -34,6 +37,8 @@ struct SetVariable {
 };
 struct DeleteVariable {
   static constexpr const char* kName = "Variables.Delete";
+  static constexpr std::uint16_t kMethod = 71;
+  static constexpr auto kCaller = model::Caller::none;
   model::VariableDeleted variable;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -42,6 +47,7 @@ struct DeleteVariable {
 };
 struct RenewLock {  // of a variable; writes nothing
   static constexpr const char* kName = "Variables.RenewLock";
+  static constexpr std::uint16_t kMethod = 77;
   model::VariableKey variable;
   std::string lock_id;
   template <class Visit>
@@ -52,6 +58,7 @@ struct RenewLock {  // of a variable; writes nothing
 };
 struct ReleaseLock {
   static constexpr const char* kName = "Variables.ReleaseLock";
+  static constexpr std::uint16_t kMethod = 78;
   model::VariableKey variable;
   std::string lock_id;
   template <class Visit>
@@ -62,6 +69,8 @@ struct ReleaseLock {
 };
 struct AddRootKey {  // between servers
   static constexpr const char* kName = "Keyring.Update";
+  static constexpr std::uint16_t kMethod = 72;
+  static constexpr auto kCaller = model::Caller::none;
   model::RootKeyAdded key;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -70,6 +79,8 @@ struct AddRootKey {  // between servers
 };
 struct RemoveRootKey {
   static constexpr const char* kName = "Keyring.Delete";
+  static constexpr std::uint16_t kMethod = 73;
+  static constexpr auto kCaller = model::Caller::none;
   model::RootKeyRemoved key;
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/model/caller.h"
 #include "core/model/volume/backups.h"
 
 namespace core::server {
@@ -29,6 +30,7 @@ inline constexpr const char* kAnyNode = "*";
 // how it went.
 struct RunVolumeBackup {
   static constexpr const char* kName = "HostVolume.Backup";
+  static constexpr std::uint16_t kMethod = 193;
   BackupWish wish = BackupWish::backup;
   std::string ns, volume;
   std::string run;          // its id, a new UUID
@@ -48,6 +50,8 @@ struct RunVolumeBackup {
 // The method of release 0.4 for NodeOrders::backups. The answer is the JSON of that list.
 struct FetchBackupOrders {
   static constexpr const char* kName = "HostVolume.FetchBackups";
+  static constexpr std::uint16_t kMethod = 191;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   template <class Visit>
@@ -60,6 +64,8 @@ struct FetchBackupOrders {
 // A report about a stage that is over succeeds, and has no effect.
 struct ReportVolumeBackup {
   static constexpr const char* kName = "HostVolume.ReportBackup";
+  static constexpr std::uint16_t kMethod = 192;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   model::BackupReport report;

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/model/caller.h"
 #include "core/model/volume/copies.h"
 #include "core/model/volume/standby.h"
 
@@ -11,6 +12,8 @@ namespace core::server {
 
 struct ReportCopies {
   static constexpr const char* kName = "HostVolume.ReportCopies";
+  static constexpr std::uint16_t kMethod = 210;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   model::NodeCopies copies;
@@ -25,6 +28,7 @@ struct ReportCopies {
 // Makes the copy on that node the volume. Its other copies go to the trash.
 struct AdoptCopy {
   static constexpr const char* kName = "HostVolume.Adopt";
+  static constexpr std::uint16_t kMethod = 211;
   std::string ns, volume;
   NodeId node;
   template <class Visit>
@@ -38,6 +42,7 @@ struct AdoptCopy {
 // Answered once the volume is pending.
 struct UndeleteVolume {
   static constexpr const char* kName = "HostVolume.Undelete";
+  static constexpr std::uint16_t kMethod = 212;
   std::string ns, entry;
   bool replace = false;  // also if the volume has other data now, which then goes to the trash
   template <class Visit>
@@ -50,6 +55,7 @@ struct UndeleteVolume {
 
 struct EraseTrash {
   static constexpr const char* kName = "HostVolume.EraseTrash";
+  static constexpr std::uint16_t kMethod = 213;
   std::string ns, entry;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -61,6 +67,7 @@ struct EraseTrash {
 // core/server/volume_standby decides these two.
 struct FailOverVolume {
   static constexpr const char* kName = "HostVolume.FailOver";
+  static constexpr std::uint16_t kMethod = 230;
   std::string ns, volume;
   std::string id;  // of the failover
   bool cancel = false;
@@ -77,6 +84,8 @@ struct FailOverVolume {
 
 struct ReportStandby {
   static constexpr const char* kName = "HostVolume.ReportStandby";
+  static constexpr std::uint16_t kMethod = 231;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   model::StandbyReport report;

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "core/model/caller.h"
 #include "core/model/volume/volume_move.h"
 
 namespace core::server {
@@ -13,6 +14,7 @@ namespace core::server {
 // Answered once the move is stored.
 struct MoveVolume {
   static constexpr const char* kName = "HostVolume.Move";
+  static constexpr std::uint16_t kMethod = 180;
   std::string ns, volume;
   std::string id;      // for the move
   NodeId target = {};  // empty: the servers choose
@@ -27,6 +29,7 @@ struct MoveVolume {
 
 struct CancelVolumeMove {
   static constexpr const char* kName = "HostVolume.CancelMove";
+  static constexpr std::uint16_t kMethod = 181;
   std::string ns, volume;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -39,6 +42,7 @@ struct CancelVolumeMove {
 // leader of release 0.3 would ignore.
 struct DrainWithVolumes {
   static constexpr const char* kName = "Node.DrainWithVolumes";
+  static constexpr std::uint16_t kMethod = 182;
   NodeId node;
   model::DrainStrategy drain;
   std::map<std::string, std::string> meta = {};
@@ -53,6 +57,8 @@ struct DrainWithVolumes {
 // A result for a stage that the move has left succeeds, and has no effect.
 struct ReportVolumeMove {
   static constexpr const char* kName = "HostVolume.ReportMove";
+  static constexpr std::uint16_t kMethod = 183;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   model::MoveResult result;

@@ -8,20 +8,20 @@ namespace core::server {
 
 std::optional<Lane> lane_of_method(std::uint16_t method, bool forwarded) {
   switch (method) {
-    case kMethodOf<UpdateNodeStatus>:
-    case kMethodOf<AskStatus>:
+    case UpdateNodeStatus::kMethod:
+    case AskStatus::kMethod:
       return std::nullopt;
-    case kMethodOf<RenewLock>:
-    case kMethodOf<TakeTurn>:
-    case kMethodOf<FetchOrders>:
-    case kMethodOf<ReportStandby>:
+    case RenewLock::kMethod:
+    case TakeTurn::kMethod:
+    case FetchOrders::kMethod:
+    case ReportStandby::kMethod:
       return Lane::prompt;
-    case kMethodOf<RegisterNode>:
+    case RegisterNode::kMethod:
       return forwarded ? Lane::forwarded : Lane::registrations;
-    case kMethodOf<UpdateAllocs>:
-    case kMethodOf<UpdateServices>:
+    case UpdateAllocs::kMethod:
+    case UpdateServices::kMethod:
       return forwarded ? Lane::forwarded : Lane::reports;
-    case kMethodOf<WatchAssignment>:
+    case WatchAssignment::kMethod:
       return Lane::fetches;
     default:
       return caller_of(method) == Caller::none ? Lane::writes : forwarded ? Lane::forwarded : Lane::fetches;

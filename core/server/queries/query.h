@@ -11,6 +11,7 @@
 
 #include "core/base/fields.h"
 #include "core/model/access/workload.h"
+#include "core/model/caller.h"
 #include "core/model/shape.h"
 #include "core/server/queries/cancellation.h"
 #include "core/server/queries/query_kinds.h"
@@ -30,6 +31,8 @@ struct QuerySender {
 
 struct Query {
   static constexpr const char* kName = "State.Query";
+  static constexpr std::uint16_t kMethod = 20;
+  static constexpr auto kCaller = model::Caller::by_query;
   QueryRequest request = {};
   std::string ns = "default";                  // "*": all namespaces, for lists
   std::string prefix = {};                     // of ids, for lists
@@ -70,6 +73,8 @@ struct QueryAnswer {
 // Asks for the leader and the voters, by their RPC addresses.
 struct AskStatus {
   static constexpr const char* kName = "Status.Peers";
+  static constexpr std::uint16_t kMethod = 23;
+  static constexpr auto kCaller = model::Caller::anyone;
   bool stale = false;  // do not wait for a leader
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -6,11 +6,14 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 
 namespace core::server {
 
 struct FetchAttachments {
   static constexpr const char* kName = "Alloc.FetchAttachments";
+  static constexpr std::uint16_t kMethod = 190;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;

@@ -9,6 +9,7 @@
 
 #include "core/base/fields.h"
 #include "core/model/alloc/alloc.h"
+#include "core/model/caller.h"
 #include "core/model/cluster/predecessors.h"
 
 namespace core::server {
@@ -16,6 +17,7 @@ namespace core::server {
 // A stream: the assignment now, and again whenever it changed (assignment_stream.h).
 struct WatchAssignment {
   static constexpr const char* kName = "Node.WatchAllocs";
+  static constexpr std::uint16_t kMethod = 21;
   NodeId node;
   std::string secret_id;
   bool additions = false;     // the client understands Assignment::added
@@ -52,6 +54,8 @@ struct Assignment {
 
 struct FetchAllocs {
   static constexpr const char* kName = "Alloc.GetAllocs";
+  static constexpr std::uint16_t kMethod = 22;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::vector<AllocId> allocs;
@@ -91,6 +95,8 @@ struct IdentityWanted {
 };
 struct SignIdentities {
   static constexpr const char* kName = "Alloc.SignIdentities";
+  static constexpr std::uint16_t kMethod = 75;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   std::vector<IdentityWanted> identities;

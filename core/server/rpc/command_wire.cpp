@@ -10,11 +10,11 @@ template class core::OneOf<core::server::CommandKinds>;
 namespace core::server {
 
 WireCommand to_wire(const Command& command) {
-  return command.visit([]<class T>(const T& c) { return WireCommand{kMethodOf<T>, to_compact_json(c)}; });
+  return command.visit([]<class T>(const T& c) { return WireCommand{T::kMethod, to_compact_json(c)}; });
 }
 
 Result<Command> command_from_wire(std::uint16_t method, ByteView body) {
-  auto command = Command::first_where([&]<class T>(std::type_identity<T>) { return kMethodOf<T> == method; });
+  auto command = Command::first_where([&]<class T>(std::type_identity<T>) { return T::kMethod == method; });
   if (!command) return Error{Errc::unsupported, "unknown method " + std::to_string(method)};
   TRY(const auto document, json::parse(body, {.bytes = limits::kFrameBytesMax}));
   TRY(command->visit([&](auto& c) { return decode(document.root(), c); }));

@@ -4,63 +4,46 @@
 #include <algorithm>
 
 #include "core/model/alloc/kept_container.h"
+#include "core/server/commands/replication.h"
 #include "core/server/rpc/methods.h"
 
 namespace core::server {
 namespace {
 
-template <class Request>
-constexpr RpcRequest rpc_request(Caller caller) {
-  return {kMethodOf<Request>, Request::kName, caller};
-}
+// The requests that are no commands.
+using OtherRequests =
+    Kinds<Query, WatchAssignment, FetchAllocs, AskStatus, FetchReplicated, Greeting, JoinCluster, Forwarded,
+          RemoveServer, HandOver, AskAutopilot, FetchEntries, FetchSnapshot, ShareWrapping, SignIdentities,
+          DeriveVaultToken, FetchCsiWork, FetchOrders, model::ListNodeImages, model::LocateImage,
+          model::FetchRegistryLogin, model::FindObsoleteContainers, model::WatchPeers, model::FetchNames,
+          FetchAttachments, FetchBackupOrders>;
 
-constexpr RpcRequest kRpcRequests[] = {
-    rpc_request<model::FetchNames>(Caller::node),
-    rpc_request<AskStatus>(Caller::anyone),
-    rpc_request<FetchAttachments>(Caller::node),
-    rpc_request<model::FindObsoleteContainers>(Caller::node),
-    rpc_request<FetchBackupOrders>(Caller::node),
-    rpc_request<ReportVolumeBackup>(Caller::node),
-    rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret
-    rpc_request<UpdateNodeStatus>(Caller::node),
-    rpc_request<DrainNode>(Caller::node),
-    rpc_request<FetchAllocs>(Caller::node),
-    rpc_request<UpdateAllocs>(Caller::node),
-    rpc_request<UpdateServices>(Caller::node),
-    rpc_request<SignIdentities>(Caller::node),
-    rpc_request<DeriveVaultToken>(Caller::node),
-    rpc_request<ClaimCsiVolume>(Caller::node),
-    rpc_request<UnpublishCsiVolume>(Caller::node),
-    rpc_request<FetchCsiWork>(Caller::node),
-    rpc_request<ReportCsiWork>(Caller::node),
-    rpc_request<FetchOrders>(Caller::node),
-    rpc_request<ReportVolumeMove>(Caller::node),
-    rpc_request<ReportCopies>(Caller::node),
-    rpc_request<ReportStandby>(Caller::node),
-    rpc_request<ReportHostVolume>(Caller::node),
-    rpc_request<TakeTurn>(Caller::node),
-    rpc_request<ReportOrder>(Caller::node),
-    rpc_request<ReportTraffic>(Caller::node),
-    rpc_request<Query>(Caller::by_query),
-    rpc_request<RegisterJob>(Caller::none),
-    rpc_request<DeregisterJob>(Caller::none),
-    rpc_request<EvaluateJob>(Caller::none),
-    rpc_request<SetEligibility>(Caller::none),
-    rpc_request<EvaluateNode>(Caller::none),
-    rpc_request<PurgeNode>(Caller::none),
-    rpc_request<StopAlloc>(Caller::none),
-    rpc_request<CollectGarbage>(Caller::none),
-    rpc_request<DeleteService>(Caller::none),
-    rpc_request<SetVariable>(Caller::none),
-    rpc_request<DeleteVariable>(Caller::none),
-    rpc_request<AddRootKey>(Caller::none),
-    rpc_request<RemoveRootKey>(Caller::none),
-    // Pushed images.
-    rpc_request<ReportImage>(Caller::node),
-    rpc_request<model::ListNodeImages>(Caller::node),
-    rpc_request<model::LocateImage>(Caller::node),
-    rpc_request<model::FetchRegistryLogin>(Caller::node),
+constexpr bool has_distinct_methods() {
+  std::array<int, 256> uses{};
+  for (const auto method : {kServersNotice, kHttpRequest, kOpenTunnel, kResolveProof, kAskMachine,
+                            kRenewCertificate, kAskStanding, kFetchAuthorityKey, kRaftMessage, kLoadNotice})
+    ++uses.at(method);
+  const auto count = [&]<class Request>(std::type_identity<Request>) { ++uses.at(Request::kMethod); };
+  CommandKinds::each(count);
+  OtherRequests::each(count);
+  return std::ranges::max(uses) == 1;
+}
+static_assert(has_distinct_methods());
+
+template <class Request>
+concept ForClients = requires {
+  Request::kCaller;
 };
+
+std::vector<RpcRequest> list_rpc_requests() {
+  std::vector<RpcRequest> out;
+  const auto add = [&]<class Request>(std::type_identity<Request>) {
+    if constexpr (ForClients<Request>) out.push_back({Request::kMethod, Request::kName, Request::kCaller});
+  };
+  CommandKinds::each(add);
+  OtherRequests::each(add);
+  return out;
+}
 
 // Enough to tell whether the beginning of an id is unique.
 constexpr std::uint64_t kIdsForNodeMax = 2;
@@ -148,10 +131,13 @@ void write_placement(json::Writer& w, json::Value alloc) {
 
 }  // namespace
 
-std::span<const RpcRequest> rpc_requests() { return kRpcRequests; }
+std::span<const RpcRequest> rpc_requests() {
+  static const auto all = list_rpc_requests();
+  return all;
+}
 
 Caller caller_of(std::uint16_t method) {
-  for (const auto& request : kRpcRequests)
+  for (const auto& request : rpc_requests())
     if (request.method == method) return request.caller;
   return Caller::none;
 }

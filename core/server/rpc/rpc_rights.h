@@ -7,18 +7,13 @@
 #include <span>
 #include <string_view>
 
+#include "core/model/caller.h"
 #include "core/model/view.h"
 #include "core/server/queries/query.h"
 
 namespace core::server {
 
-// The senders that a request allows while ACLs are enabled. Without them anyone may send all.
-enum class Caller : std::uint8_t {
-  anyone,
-  node,      // the request has a node's id and secret, which are checked where it is carried out
-  by_query,  // check_query() decides
-  none,      // the HTTP API of a client passes such requests on to a server instead, with their token
-};
+using model::Caller;
 
 struct RpcRequest {
   std::uint16_t method;

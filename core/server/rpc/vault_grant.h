@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/model/caller.h"
 #include "core/vault/token.h"
 
 namespace core::server {
@@ -13,6 +14,8 @@ namespace core::server {
 // Answered by vault::Grant.
 struct DeriveVaultToken {
   static constexpr const char* kName = "Node.DeriveVaultToken";
+  static constexpr std::uint16_t kMethod = 76;
+  static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
   AllocId alloc;

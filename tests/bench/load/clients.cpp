@@ -131,7 +131,7 @@ class Player {
  private:
   void open_pool() {
     const auto vet = [](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-      server.request(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), 30s,
+      server.request(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), 30s,
                      [done](const core::Result<core::Bytes>& body) {
                        done(body.ok() ? core::ok_status() : body.error());
                      });
@@ -142,7 +142,7 @@ class Player {
             .hello = {.role = net::rpc::Role::client, .cluster = "global", .name = "load", .version = "0"},
             .vet = vet,
             .backoff_max = 3s,
-            .reserved = {cs::kMethodOf<cs::UpdateNodeStatus>, cs::kMethodOf<cs::RegisterNode>},
+            .reserved = {cs::UpdateNodeStatus::kMethod, cs::RegisterNode::kMethod},
             .tls = tls_},
         rng_.fork());
     rounds_.emplace(loop_, *pool_, rng_.fork(), core::Logger());
@@ -163,14 +163,14 @@ class Player {
 
   template <class Request>
   void ask(const Request& request, net::uv::Done<core::Bytes> done, core::Duration timeout = 30s) {
-    pool_->request(in_use_first(), cs::kMethodOf<Request>, core::to_compact_json(request),
+    pool_->request(in_use_first(), Request::kMethod, core::to_compact_json(request),
                    {.timeout = timeout, .repeatable = true}, std::move(done));
   }
 
   template <class Request>
   void round(const Request& request, std::function<void(const ServerRounds::Outcome&)> done) {
     rounds_->begin({.servers = servers_,
-                    .method = cs::kMethodOf<Request>,
+                    .method = Request::kMethod,
                     .body = core::to_compact_json(request),
                     .ttl = ttl_,
                     .grace = grace_},
@@ -222,7 +222,7 @@ class Player {
     };
     if (watch_ == 0)
       watch_ = pool_->open(
-          in_use_first(), cs::kMethodOf<cs::WatchAssignment>,
+          in_use_first(), cs::WatchAssignment::kMethod,
           core::to_compact_json(cs::WatchAssignment{.node = id_, .secret_id = secret_, .additions = true}),
           {.timeout = 0s}, [this](core::ByteView bytes) { on_assignment(decoded<cs::Assignment>(bytes)); },
           [this, retry](auto) {
@@ -231,7 +231,7 @@ class Player {
           });
     if (place_ && peers_ == 0)
       peers_ = pool_->open(
-          in_use_first(), cs::kMethodOf<model::WatchPeers>,
+          in_use_first(), model::WatchPeers::kMethod,
           core::to_compact_json(model::WatchPeers{id_, secret_, place_->peers}), {.timeout = 0s},
           [this](core::ByteView bytes) {
             place_->peers = decoded<NetworkNews>(bytes).peers;

@@ -34,13 +34,13 @@ constexpr std::uint64_t kNodes = 512;
 RpcRequest write(std::uint64_t number) {
   const auto eligible =
       number / kNodes % 2 == 0 ? core::model::Eligibility::ineligible : core::model::Eligibility::eligible;
-  return {cs::kMethodOf<cs::SetEligibility>,
+  return {cs::SetEligibility::kMethod,
           core::to_compact_json(cs::SetEligibility{core::NodeId{uuid(number % kNodes)}, eligible})};
 }
 
 void measure(const std::string& what, int port, std::uint64_t few) {
   rpc_load(port, kNodes, 64, [](std::uint64_t number) {
-    return RpcRequest{cs::kMethodOf<cs::RegisterNode>, core::to_compact_json(cs::RegisterNode{node(number)})};
+    return RpcRequest{cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{node(number)})};
   });
   for (const std::size_t clients : {1, 64, 256}) {
     const auto rate = rpc_load(port, clients == 1 ? few : few * 8, clients, write);

@@ -88,7 +88,7 @@ std::vector<RpcRequest> reports_of(const std::string& list, std::uint64_t nodes)
   const auto now = net::uv::Loop().wall();
   if (const auto allocs = core::from_json<std::vector<Listed>>(list, {.bytes = list.size()}); allocs.ok())
     for (const auto& alloc : *allocs)
-      out.push_back({cs::kMethodOf<cs::UpdateAllocs>,
+      out.push_back({cs::UpdateAllocs::kMethod,
                      core::to_compact_json(cs::UpdateAllocs{
                          alloc.node, secrets.at(alloc.node), {report_of_running(alloc.id, now)}})});
   return out;
@@ -102,7 +102,7 @@ void counts() {
   const auto api = server.cluster.api(0);
   const auto rpc = server.cluster.rpc_ports()[0];
   rpc_load(rpc, kFewNodes, 1, [](std::uint64_t number) {
-    return RpcRequest{cs::kMethodOf<cs::RegisterNode>, core::to_compact_json(cs::RegisterNode{node(number)})};
+    return RpcRequest{cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{node(number)})};
   });
   const Jobs empty{.name = "empty", .count = 0}, large{.name = "large", .count = kTimes};
   server.count("a placement", kTimes, [&] {

@@ -35,7 +35,7 @@ struct RetainingServer {
                .patience = std::chrono::seconds(120)}) {
     start();
     rpc_load(agent.ports().rpc, 200, 16, [](std::uint64_t number) {
-      return RpcRequest{core::server::kMethodOf<core::server::RegisterNode>,
+      return RpcRequest{core::server::RegisterNode::kMethod,
                         core::to_compact_json(core::server::RegisterNode{node(number)})};
     });
   }

@@ -171,18 +171,16 @@ void heartbeats() {
   const auto port = server.agent.ports().rpc;
   const auto self = node(1);
   rpc_load(port, 1, 1, [&](auto) {
-    return RpcRequest{cs::kMethodOf<cs::RegisterNode>, core::to_compact_json(cs::RegisterNode{self})};
+    return RpcRequest{cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{self})};
   });
   const auto body =
       core::to_compact_json(cs::UpdateNodeStatus{self.id, self.secret_id, core::model::NodeStatus::ready});
   throughput(server.agent, "heartbeats over RPC, 64 in flight", [&] {
-    return rpc_load(port, 400000, 64, [&](auto) {
-      return RpcRequest{cs::kMethodOf<cs::UpdateNodeStatus>, body};
-    });
+    return rpc_load(port, 400000, 64, [&](auto) { return RpcRequest{cs::UpdateNodeStatus::kMethod, body}; });
   });
   throughput(server.agent, "node registrations, 64 in flight", [&] {
     return rpc_load(port, 40000, 64, [&](std::uint64_t number) {
-      return RpcRequest{cs::kMethodOf<cs::RegisterNode>,
+      return RpcRequest{cs::RegisterNode::kMethod,
                         core::to_compact_json(cs::RegisterNode{node(10 + number)})};
     });
   });
@@ -201,7 +199,7 @@ void connected_nodes() {
 void reads() {
   Server server;
   rpc_load(server.agent.ports().rpc, 5000, 64, [&](std::uint64_t number) {
-    return RpcRequest{cs::kMethodOf<cs::RegisterNode>, core::to_compact_json(cs::RegisterNode{node(number)})};
+    return RpcRequest{cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{node(number)})};
   });
   const auto port = server.agent.ports().http;
   const auto list = http_load(port, 300, 1, [](auto) { return HttpRequest{"/v1/nodes", ""}; });

@@ -51,7 +51,7 @@ double cpu_at_hundred_thousand() {
 void restart(Site& site, const std::string& what) {
   const auto self = node(0);
   const RpcRequest heartbeat{
-      cs::kMethodOf<cs::UpdateNodeStatus>,
+      cs::UpdateNodeStatus::kMethod,
       core::to_compact_json(cs::UpdateNodeStatus{self.id, self.secret_id, core::model::NodeStatus::ready})};
   site.agent.signal(SIGKILL);
   site.agent.wait();
@@ -194,7 +194,7 @@ void lost_node() {
       core::to_compact_json(cs::UpdateNodeStatus{lost.id, lost.secret_id, core::model::NodeStatus::down});
   site.begin();
   const auto set = rpc_load(site.agent.ports().rpc, 1, 1, [&](std::uint64_t) {
-    return RpcRequest{cs::kMethodOf<cs::UpdateNodeStatus>, down};
+    return RpcRequest{cs::UpdateNodeStatus::kMethod, down};
   });
   site.expect(set.failed == 0, "setting the node's status");
   site.add("a node with 1,000 allocations is down, until all are replaced", site.until(jobs, replaced) * 1000,

@@ -275,12 +275,11 @@ void with_clients(int port, std::uint64_t count, const std::function<void()>& th
         loop, net::rpc::PoolOptions{.hello = hello(), .dial_timeout = 60s}, core::Rng(i)));
     auto* pool = pools.back().get();
     const auto self = node(i);
-    pool->request({local(port)}, cs::kMethodOf<cs::RegisterNode>,
-                  core::to_compact_json(cs::RegisterNode{self}), {.timeout = 120s},
-                  [&, pool, self](auto registered) {
+    pool->request({local(port)}, cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{self}),
+                  {.timeout = 120s}, [&, pool, self](auto registered) {
                     if (!registered.ok()) return loop.stop();
                     pool->open(
-                        {local(port)}, cs::kMethodOf<cs::WatchAssignment>,
+                        {local(port)}, cs::WatchAssignment::kMethod,
                         core::to_compact_json(cs::WatchAssignment{self.id, self.secret_id}), {.timeout = 0s},
                         [&](core::ByteView) {
                           if (++subscribed == count) loop.stop();

@@ -95,7 +95,7 @@ void register_nodes(int port, std::uint64_t count, std::int64_t times_as_large) 
     made.resources.cpu *= times_as_large;
     made.resources.memory_mb *= times_as_large;
     made.resources.disk_mb *= times_as_large;
-    return RpcRequest{cs::kMethodOf<cs::RegisterNode>, core::to_compact_json(cs::RegisterNode{made})};
+    return RpcRequest{cs::RegisterNode::kMethod, core::to_compact_json(cs::RegisterNode{made})};
   });
 }
 
@@ -183,8 +183,8 @@ void long_log() {
   rpc_load(agent.ports().rpc, kEntries, 256, [](std::uint64_t number) {
     const auto eligible =
         number / kNodes % 2 == 0 ? core::model::Eligibility::ineligible : core::model::Eligibility::eligible;
-    return RpcRequest{cs::kMethodOf<cs::SetEligibility>, core::to_compact_json(cs::SetEligibility{
-                                                             core::NodeId{uuid(number % kNodes)}, eligible})};
+    return RpcRequest{cs::SetEligibility::kMethod, core::to_compact_json(cs::SetEligibility{
+                                                       core::NodeId{uuid(number % kNodes)}, eligible})};
   });
   rows_of_restarts(agent, data, "1,000,000 entries since the snapshot");
 }

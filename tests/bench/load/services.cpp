@@ -38,7 +38,7 @@ std::string isolated() {
 
 template <class Command>
 RpcRequest request_of(const Command& command) {
-  return {cs::kMethodOf<Command>, core::to_compact_json(command)};
+  return {Command::kMethod, core::to_compact_json(command)};
 }
 
 struct Placed {
@@ -154,8 +154,8 @@ class WatchingClients {
   }
   void watch(net::rpc::ClientPool& pool, std::uint64_t index) {
     cs::Query query{.request = cs::GetService{"s0"}, .stale = true, .min_index = index, .wait = 5min};
-    pool.request({server()}, cs::kMethodOf<cs::Query>, core::to_compact_json(cs::to_wire(query)),
-                 {.timeout = 6min}, [this, &pool](const core::Result<core::Bytes>& body) {
+    pool.request({server()}, cs::Query::kMethod, core::to_compact_json(cs::to_wire(query)), {.timeout = 6min},
+                 [this, &pool](const core::Result<core::Bytes>& body) {
                    const auto reply = body.ok() ? core::from_json<cs::QueryReply>(*body) : body.error();
                    if (!reply.ok()) return;
                    if (reply->json.find(address_) != std::string::npos)

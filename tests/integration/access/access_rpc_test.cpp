@@ -56,7 +56,7 @@ class RpcCaller {
     return *answer;
   }
   std::string ask(const cs::WireQuery& query) {
-    const auto text = send(cs::kMethodOf<cs::Query>, core::to_json(query));
+    const auto text = send(cs::Query::kMethod, core::to_json(query));
     const auto reply = core::from_json<cs::QueryReply>(text);
     return reply.ok() ? reply->json : text;
   }
@@ -90,8 +90,7 @@ TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[inte
   CHECK(open == std::set<std::string_view>{cs::AskStatus::kName, cs::RegisterNode::kName});
 
   const auto own = test::NodeBuilder(1).build();
-  REQUIRE(
-      caller.send(cs::kMethodOf<cs::RegisterNode>, core::to_json(cs::RegisterNode{own})).starts_with("{"));
+  REQUIRE(caller.send(cs::RegisterNode::kMethod, core::to_json(cs::RegisterNode{own})).starts_with("{"));
   const auto of_node = [&](cs::QueryRequest request) {
     return cs::to_wire({.request = std::move(request), .sender = {own.id, own.secret_id}});
   };
@@ -172,7 +171,7 @@ TEST_CASE("agents enforce the ACLs of their cluster until a manager turns them o
   server.start();
   REQUIRE(server.says("although its configuration lacks acl.enabled"));
   CHECK(server.get("/v1/jobs").status == 403);
-  CHECK(RpcCaller(server).send(cs::kMethodOf<cs::CollectGarbage>, "{}") == "Permission denied");
+  CHECK(RpcCaller(server).send(cs::CollectGarbage::kMethod, "{}") == "Permission denied");
   CHECK(server.remove("/v1/acl/enforcement").status == 403);
   server.ask_with(kManager);
   REQUIRE(server.remove("/v1/acl/enforcement").status == 200);

@@ -43,7 +43,7 @@ class StorageNode {
 
   template <class Request>
   void begin(const Request& request, std::function<void(core::Result<core::Bytes>)> done) {
-    pool_.request({server_}, cs::kMethodOf<Request>, core::to_json(request), {}, std::move(done));
+    pool_.request({server_}, Request::kMethod, core::to_json(request), {}, std::move(done));
   }
   template <class Request>
   core::Result<core::Bytes> ask(const Request& request) {

@@ -26,8 +26,8 @@ TEST_CASE("a long list of allocations is the same in pieces, compressed, and rea
   net::rpc::ClientPool pool(t.loop, {.hello = {net::rpc::Role::client, "global", "large", "1"}},
                             core::Rng(1));
   pool.request({{"127.0.0.1", static_cast<std::uint16_t>(agent.ports().rpc)}},
-               core::server::kMethodOf<core::server::RegisterNode>,
-               core::to_json(core::server::RegisterNode{node}), {}, [&](const auto&) { t.stop(); });
+               core::server::RegisterNode::kMethod, core::to_json(core::server::RegisterNode{node}), {},
+               [&](const auto&) { t.stop(); });
   t.run();
   auto job = api_job("many", "exit 0", 10);
   REQUIRE(agent.put("/v1/jobs", job.replace(job.find("\"Count\":1"), 9, "\"Count\":3000")).status == 200);

@@ -207,9 +207,9 @@ TEST_CASE("a server with an outline holds readers until it is loaded, or for som
 }
 
 TEST_CASE("requests of nodes that need the state are refused as by a server that is down", "[loading]") {
-  CHECK(cs::check_while_loading(cs::kMethodOf<cs::UpdateNodeStatus>).ok());
-  for (const auto method : {cs::kMethodOf<cs::WatchAssignment>, cs::kMethodOf<cs::FetchAllocs>,
-                            cs::kMethodOf<cs::Query>, cs::kMethodOf<cs::RegisterNode>, cs::kHttpRequest})
+  CHECK(cs::check_while_loading(cs::UpdateNodeStatus::kMethod).ok());
+  for (const auto method : {cs::WatchAssignment::kMethod, cs::FetchAllocs::kMethod, cs::Query::kMethod,
+                            cs::RegisterNode::kMethod, cs::kHttpRequest})
     CHECK(cs::check_while_loading(method).error().code == Errc::unavailable);
 }
 

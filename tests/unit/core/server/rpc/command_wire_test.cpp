@@ -44,7 +44,7 @@ TEST_CASE("a command's fields travel", "[server][wire]") {
 }
 
 TEST_CASE("what is no command is refused", "[server][wire]") {
-  CHECK(command_from_wire(kMethodOf<Query>, "{}").error().code == Errc::unsupported);
-  CHECK(command_from_wire(kMethodOf<RegisterJob>, "{").error().code == Errc::invalid);
-  CHECK_FALSE(command_from_wire(kMethodOf<DrainNode>, R"({"NodeID":5})").ok());
+  CHECK(command_from_wire(Query::kMethod, "{}").error().code == Errc::unsupported);
+  CHECK(command_from_wire(RegisterJob::kMethod, "{").error().code == Errc::invalid);
+  CHECK_FALSE(command_from_wire(DrainNode::kMethod, R"({"NodeID":5})").ok());
 }
