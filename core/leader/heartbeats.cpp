@@ -22,14 +22,16 @@ Duration HeartbeatTracker::ttl_for(std::size_t nodes) const {
 }
 
 Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
+  const auto due = unheard_.contains(node) ? std::nullopt : deadlines_.find(node);
   if (unheard_.erase(node) > 0)
     returning_until_ =
         std::min(now + std::max(config_.min_ttl, config_.grace), expected_at_ + limits::kNodesReturnMax);
-  else if (const auto due = deadlines_.find(node);
-           due && now + config_.grace > *due + config_.grace / kGraceParts)
+  else if (due && now + config_.grace > *due + config_.grace / kGraceParts)
     note_late_beat(now);
-  auto ttl = ttl_for(deadlines_.size());
-  ttl += rng_.jitter(ttl);
+  const auto least = ttl_for(deadlines_.size());
+  auto ttl = least + rng_.jitter(least);
+  // Two requests of a node can overtake each other, and the node may go by either answer.
+  if (due && *due - config_.grace - now < 2 * least) ttl = std::max(ttl, *due - config_.grace - now);
   if (suspects_.contains(node)) ttl = short_ttl();
   deadlines_.set(node, now + ttl + config_.grace);
   return ttl;

@@ -31,6 +31,14 @@ TEST_CASE("a node is told a time between once and twice the shortest", "[leader]
   CHECK(tracker.next_deadline() == kStart + ttl + 10s);
 }
 
+TEST_CASE("a request that arrives late does not shorten the time that a node was told",
+          "[leader][heartbeats]") {
+  HeartbeatTracker tracker({}, Rng(GENERATE(range(1, 20))));
+  const auto told = tracker.beat(node(1), kStart);
+  CHECK(tracker.beat(node(1), kStart + 1s) < 20s);
+  CHECK(tracker.take_expired(kStart + told + 9s, 5s).empty());
+}
+
 TEST_CASE("the more nodes, the longer their time", "[leader][heartbeats]") {
   HeartbeatTracker tracker({.max_per_second = 10.0}, Rng(1));
   tracker.expect(nodes(1000), kStart);
