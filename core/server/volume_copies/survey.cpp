@@ -85,10 +85,16 @@ class Surveyor {
     if (copy.report->epoch != epoch_ || mark.unfilled || mark.dropped || mark.state == MarkState::torn ||
         (leaving && !has_reported(mark.target)))
       return false;
+    // The target of a further move knows that this one had switched. That does not count if no task has had
+    // its copy.
+    const bool unused = std::ranges::any_of(survey.copies, [&](const FoundCopy& other) {
+      return other.report->node == mark.target && other.mark->state == MarkState::abandoned &&
+             other.mark->generation().id == mark.procedure;
+    });
     const auto knows_later = [&](const FoundCopy& other) {
       const auto& theirs = other.mark->generation();
       return (other.mark->was_live() && mark.is_superseded_by(theirs)) ||
-             (leaving && theirs.supersedes(mark.procedure, {}));
+             (leaving && !unused && theirs.supersedes(mark.procedure, {}));
     };
     const auto is_replaced = [&](const FoundCopy& other) {
       return other.mark == &mark || other.mark->is_superseded_by(mark.generation());
