@@ -35,10 +35,6 @@ std::string target_of(const Places& places, const MountRecord& record) {
          target_path(record.alloc.text, record.volume_id, record.use);
 }
 
-std::string staging_of(const Places& places, const MountRecord& record) {
-  return places.mounts_of(record.plugin_id) + "/" + staging_path(record.ns, record.volume_id, record.use);
-}
-
 // The plugin creates the target directory itself, but needs its parents. Tasks of all users must be able to
 // pass through them.
 core::Status put_record(const Places& places, const MountRecord& record) {

@@ -20,8 +20,7 @@ core::Status remove_record(const Places& places, const MountRecord& record, bool
 // Files that cannot be read are logged and left unchanged.
 std::vector<MountRecord> read_records(const Places& places, core::Logger& log);
 
-// Paths on the node.
+// Its path on the node.
 std::string target_of(const Places& places, const MountRecord& record);
-std::string staging_of(const Places& places, const MountRecord& record);
 
 }  // namespace agent::client::csi

@@ -4,6 +4,7 @@
 // are gathered before each pass. A stream that begins before the ring first catches up from the log.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <set>
@@ -11,7 +12,6 @@
 #include <unordered_set>
 #include <vector>
 
-#include <deque>
 #include "agent/http/api.h"
 #include "core/server/events/event_ring.h"
 #include "net/uv/loop.h"

@@ -65,7 +65,4 @@ class TaskEnv {
 // starts.
 bool is_token_variable(std::string_view name);
 
-// Variables that must not leak from the agent's environment into tasks.
-bool withheld_from_tasks(std::string_view name);
-
 }  // namespace core::client
