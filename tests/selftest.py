@@ -14,6 +14,7 @@ from unittest import mock
 
 import check_all
 from check_all import ROOT, Step
+from soak.ledger import Ledger, Span, unannounced
 
 
 class WithFolder(unittest.TestCase):
@@ -42,6 +43,19 @@ class Skips(WithFolder):
         done = subprocess.run([ROOT / 'tests/run.sh', self.folder / 'program', 'false', '--beside', 'echo 2 passed, 0 failed'],
                               env={**os.environ, 'REQUIRE_PROGRAMS': '1'}, capture_output=True, text=True)
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, '3 passed, 2 failed'))
+
+
+class Soak(unittest.TestCase):
+    def test_a_missing_write_is_lost_unless_a_named_loss_covers_it(self):
+        book = Ledger({text: Span(at, at + 1) for text, at in {'kept': 0, 'before': 10, 'covered': 20, 'after': 30, 'unread': 40}.items()})
+        self.assertEqual(book.audit('rows', {'kept'}, 35, [Span(15, 25)]), ['before', 'after'])
+        self.assertEqual(book.named, {('rows', 'covered')})
+        self.assertEqual(book.audit('rows', {'unread'}, 50, []), ['kept'])
+
+    def test_a_long_outage_needs_an_alert_in_its_first_minutes(self):
+        outages = Ledger(answers=[0, 60, 400]).long_outages(1000)
+        self.assertEqual(outages, [Span(60, 400), Span(400, 1000)])
+        self.assertEqual(unannounced(outages, [Span(100, 390), Span(900)]), [Span(400, 1000)])
 
 
 class Libraries(WithFolder):

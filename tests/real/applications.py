@@ -96,7 +96,7 @@ class Days:
 
 def start(owner: Owner) -> None:
     owner.compose('up -d')
-    owner.install()
+    owner.install(owner.address)
 
 
 def move_in(all_owners: list[Owner], owner: Owner) -> None:

@@ -8,6 +8,7 @@ import xmlrpc.client
 from collections.abc import Callable
 from http.client import HTTPException
 from typing import Any
+from xml.parsers.expat import ExpatError
 
 import five_hosts
 import host
@@ -22,6 +23,9 @@ class Unavailable(Exception):
     pass
 
 
+FAILURES = (Unavailable, OSError, HTTPException, xmlrpc.client.Error, ExpatError)
+
+
 def patiently(what: str, attempt: Callable[[], Any]) -> Any:
     """Repeats the attempt until the application answers."""
     errors: list[Exception] = []
@@ -29,7 +33,7 @@ def patiently(what: str, attempt: Callable[[], Any]) -> Any:
     def once() -> list[Any]:
         try:
             return [attempt()]
-        except (Unavailable, OSError, HTTPException, xmlrpc.client.Error) as error:
+        except FAILURES as error:
             errors.append(error)
             return []
     try:
@@ -51,6 +55,7 @@ class Owner:
     port: int
     begins_under_docker = True
     source = ''  # its folder in projects/, if that has another name
+    clients = 'docker exec clients'  # runs a program of the Debian root
 
     def __init__(self, laptop: Machine) -> None:
         self.laptop, self.program = laptop, programs.path('docker-compose') if self.begins_under_docker else 'nomad compose'
@@ -105,7 +110,7 @@ class Owner:
         stores = patiently(f'{self.project} answers', lambda: self.get(self.address()))
         return {store: missing for store, kept in stores.items() if (missing := [text for text in self.acknowledged if text not in kept])}
 
-    def install(self) -> None:
+    def install(self, address: Callable[[], str]) -> None:
         """What the owner does once, after the first start."""
 
     def prepare_to_move(self) -> None:
@@ -122,10 +127,10 @@ class WordPress(Owner):
     project, services, port = 'blog', ['wordpress', 'db'], 80
     LOGIN = (1, 'ann', 'correct-horse')
 
-    def install(self) -> None:
+    def install(self, address: Callable[[], str]) -> None:
         _, user, password = self.LOGIN
         form = {'weblog_title': 'Notes', 'user_name': user, 'admin_password': password, 'admin_password2': password, 'admin_email': 'ann@example.com'}
-        patiently('WordPress is installed', lambda: fetch(f'http://{self.address()}/wp-admin/install.php?step=2', urllib.parse.urlencode(form).encode()))
+        patiently('WordPress is installed', lambda: fetch(f'http://{address()}/wp-admin/install.php?step=2', urllib.parse.urlencode(form).encode()))
 
     def put(self, address: str, text: str) -> None:
         api = xmlrpc.client.ServerProxy(f'http://{address}/xmlrpc.php').wp
@@ -134,8 +139,11 @@ class WordPress(Owner):
 
     def get(self, address: str) -> dict[str, list[str]]:
         api = xmlrpc.client.ServerProxy(f'http://{address}/xmlrpc.php').wp
-        return {'posts': [one['post_title'] for one in api.getPosts(*self.LOGIN, {'number': 100})],
-                'uploads': [host.http(one['link'])[1] for one in api.getMediaLibrary(*self.LOGIN)]}
+        files = [host.http(one['link']) for one in api.getMediaLibrary(*self.LOGIN)]
+        if troubles := {status for status, _ in files} - {200, 404}:
+            raise Unavailable(f'uploads: {troubles}')
+        return {'posts': [one['post_title'] for one in api.getPosts(*self.LOGIN, {'number': 1_000_000}, ['post_title'])],
+                'uploads': [text for _, text in files]}
 
 
 class Django(Owner):
@@ -160,10 +168,10 @@ class RabbitMq(Owner):
         (self.folder / 'compose.override.yaml').write_text(f'services:\n  rabbitmq:\n    hostname: "{name}"\n')
 
     def put(self, address: str, text: str) -> None:
-        self.ask(f'docker exec clients python3 /amqp.py {address.replace(":", " ")} {text}')
+        self.ask(f'{self.clients} python3 /amqp.py {address.replace(":", " ")} {text}')
 
     def get(self, address: str) -> dict[str, list[str]]:
-        return {'queue': self.ask(f'docker exec clients python3 /amqp.py {address.replace(":", " ")}').split()}
+        return {'queue': self.ask(f'{self.clients} python3 /amqp.py {address.replace(":", " ")}').split()}
 
 
 class NewRabbitMq(RabbitMq):
@@ -175,13 +183,14 @@ class Mosquitto(Owner):
     project, services, port = 'home', ['mosquitto'], 1883
 
     def put(self, address: str, text: str) -> None:
-        self.ask(f'docker exec clients mosquitto_pub -L mqtt://{address}/rooms/{text} -q 1 -r -m {text}')
+        self.ask(f'{self.clients} mosquitto_pub -L mqtt://{address}/rooms/{text} -q 1 -r -m {text}')
         # The broker saves after it has acknowledged, and before it serves the next client.
-        self.get(address)
+        if text not in self.get(address)['retained']:
+            raise Unavailable('the broker has ended before it saved the message')
 
     def get(self, address: str) -> dict[str, list[str]]:
         """MQTT does not mark the last retained message, so the subscriber ends at the first live one."""
-        said = self.ask(f"""docker exec clients sh -c 'while mosquitto_pub -L mqtt://{address}/rooms/end -m end; do sleep 0.2; done & publisher=$!
+        said = self.ask(f"""{self.clients} sh -c 'while mosquitto_pub -L mqtt://{address}/rooms/end -m end; do sleep 0.2; done & publisher=$!
             trap "kill $publisher" EXIT; mosquitto_sub -L "mqtt://{address}/rooms/#" --retained-only -W 30'""")
         return {'retained': said.split()}
 

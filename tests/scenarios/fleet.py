@@ -146,8 +146,8 @@ class Hook(http.server.BaseHTTPRequestHandler):
 class Receiver(http.server.ThreadingHTTPServer):
     URL = 'http://127.0.0.1:7000'
 
-    def __init__(self) -> None:
-        super().__init__(('127.0.0.1', 7000), Hook)
+    def __init__(self, address: str = '127.0.0.1') -> None:
+        super().__init__((address, 7000), Hook)
         self.taken: list[tuple[str, dict[str, str], str]] = []
         self.refused: list[tuple[str, dict[str, str], str]] = []
         self.refuses = False

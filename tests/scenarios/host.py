@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 """The machine of a scenario: its network, its files and its processes. All end with the namespaces."""
+import contextlib
 import json
 import os
 import pathlib
+import re
 import shutil
+import socket
 import ssl
 import subprocess
 import time
@@ -42,6 +45,13 @@ def start(name: str, *command: Any, **options: Any) -> subprocess.Popen[bytes]:
         return subprocess.Popen(command, stdout=log, stderr=log, cwd=WORK, **options)
 
 
+def thaw(groups: str) -> None:
+    """Takes lines of /proc/PID/cgroup. Under control groups v1 a task that a backup has frozen survives SIGKILL, and keeps its namespace."""
+    for group in set(re.findall(r':freezer:(/nomad/.+)', groups)):
+        with contextlib.suppress(OSError):
+            pathlib.Path(f'/sys/fs/cgroup/freezer{group}/freezer.state').write_text('THAWED')
+
+
 def print_logs() -> None:
     for log in sorted(WORK.glob('*.log')):
         print(f'--- {log.name}', *log.read_text(errors='replace').splitlines()[-8:], sep='\n')
@@ -64,7 +74,7 @@ def http(url: str, body: Any = None, method: str | None = None, headers: dict[st
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
     try:
         try:
-            answer = opener.open(request, timeout=60)
+            answer = opener.open(request, timeout=socket.getdefaulttimeout() or 60)
         except urllib.error.HTTPError as refusal:
             answer = refusal
         text = answer.read().decode(errors='replace')

@@ -31,9 +31,17 @@ class Computer(Machine):
 
     def power_off(self) -> None:
         """The kernel kills all processes of a namespace with its first one, and their mounts go with them."""
+        groups = self.run('cat /proc/[0-9]*/cgroup')[1]
         host.shell(f'ip link delete m{self.number}; kill $(cat /proc/{self.holder.pid}/task/{self.holder.pid}/children)')
-        self.holder.wait()
+
+        def has_ended() -> bool:
+            host.thaw(groups)
+            return self.holder.poll() is not None
+        host.until(f'{self.name} is off', has_ended)
 
     def boot(self) -> None:
         self.power_on()
+        self.start_agent()
+
+    def start_agent(self) -> None:
         self.agent = host.start(self.name, *self.words('exec nomad agent -config /etc/nomad.d'))

@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The course of a soak: a deployment on the last release, the upgrade, and rounds of one or two actions with an audit after each."""
+import collections
+import os
+import random
+import socket
+import time
+from collections.abc import Iterator
+
+import actions
+import applications
+import debian_root
+import journal
+import ledger
+import lost_machines
+import official
+import owners
+import programs
+import standby
+import tenants
+from actions import Action, Turn
+from applications import side_by_side
+from five_hosts import until
+from observers import NamedLosses, Pager, Visitor, use_of
+from premises import INGRESS, Premises
+from scenario import Results, Scenario
+
+SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
+
+
+def shuffled(dice: random.Random, cards: list[Action]) -> Iterator[Action]:
+    while True:
+        yield from dice.sample(cards, len(cards))
+
+
+def plan(dice: random.Random) -> Iterator[list[Action]]:
+    """Each action has its turn before any has a second one. ROUNDS="move+kill drain" names the rounds instead."""
+    if named := os.environ.get('ROUNDS'):
+        yield from ([getattr(actions, name) for name in one.split('+')] for one in named.split())
+        return
+    commands, faults = shuffled(dice, actions.COMMANDS), shuffled(dice, actions.FAULTS)
+    while True:
+        decks, = dice.choices([[commands], [faults], [commands, commands], [commands, faults], [faults, commands], [faults, faults]], [1, 1, 4, 6, 1, 1])
+        yield list(dict.fromkeys(map(next, decks)))
+
+
+class Soak:
+    def __init__(self, results: Results) -> None:
+        lost_machines.start_minio()
+        images = official.Registry()
+        for release in (1, 2):
+            images.publish(release)
+        self.results, self.pager, self.premises = results, Pager(), Premises()
+        self.tenants = {one.name: one for one in tenants.all_tenants(self.premises.laptop)}
+        self.volumes = {volume: tenant for tenant in self.tenants.values() for volume in tenant.volume_names()}
+        self.deploy_all()
+        socket.setdefaulttimeout(20)
+        self.full_disks: list[ledger.Span] = []
+        self.visitors = [Visitor(tenant, self.full_disks) for tenant in self.tenants.values()]
+        self.losses, self.began = NamedLosses(self.premises), time.time()
+        self.done: collections.Counter[str] = collections.Counter()
+        self.use: list[dict[str, int]] = []
+
+    def deploy_all(self) -> None:
+        side_by_side(lambda tenant: self.premises.insist('nomad compose up', tenant.owner.folder), list(self.tenants.values()))
+
+    def check(self, holds: bool, failure: str) -> None:
+        self.results.check(holds, failure)
+        if not holds:
+            journal.note(f'FAILURE: {failure}')
+
+    def upgrade(self) -> None:
+        """As docs/operating/upgrading.md says. The backups of the last release are restored later."""
+        self.audit('the first writes')
+        side_by_side(lambda volume: self.premises.insist(f'nomad volume backup {volume}'), list(self.volumes))
+        failed = sum(one.ledger.failed for one in self.visitors)
+        for machine in reversed(self.premises.machines):
+            journal.note(f'upgrade of {machine.name}')
+            machine.install(programs.OURS)
+            machine.restart_agent()
+            self.premises.await_cluster()
+            self.audit(f'the upgrade of {machine.name}')
+        journal.note(f'{sum(one.ledger.failed for one in self.visitors) - failed} requests have failed during the upgrade of the agents')
+        self.premises.laptop.install(programs.OURS)
+        self.premises.insist(f'{INGRESS} -keep-on-drain')
+        self.tenants['shop'].volumes['pgdata'] = tenants.BACKUP | tenants.STANDBY
+        for tenant in self.tenants.values():
+            tenant.updates += 1
+            tenant.save()
+        self.deploy_all()
+        self.settle('the first update')
+
+    def turns(self, chosen: list[Action], dice: random.Random) -> list[Turn]:
+        """The actions of a round meet at one volume, and mostly at its machine."""
+        premises, homes = self.premises, self.premises.homes()
+        machines = [one for one in premises.machines if one is not premises.veteran or actions.END_THE_AGENT.isdisjoint(chosen)]
+        volume = dice.choice([*self.volumes, 'shop_pgdata'])  # it has the standby
+        if homes[volume] not in machines and dice.random() < 0.8:
+            premises.type(f'nomad volume move {volume}')
+            homes = premises.homes()
+        targets = [homes[volume] if homes[volume] in machines and dice.random() < 0.75 else dice.choice(machines) for _ in chosen]
+        if set(chosen) == {actions.removal, actions.loss}:  # of two machines, they would leave no majority
+            targets[1] = targets[0]
+        elif len(set(chosen) & set(actions.FAULTS)) == 2:
+            targets[1] = dice.choice([one for one in machines if one is not targets[0]])
+        return [Turn(premises, self.losses, self.full_disks, self.volumes[volume], volume, one, random.Random(dice.random())) for one in targets]
+
+    def play(self, number: int, chosen: list[Action]) -> None:
+        dice = random.Random(f'{journal.SEED}/{number}')
+        turns = dict(zip(chosen, self.turns(chosen, dice), strict=True))
+        running = {action: action(turn) for action, turn in turns.items()}
+        delays = dict(zip(chosen, (0, dice.choice((0.3, 1, 2, 4, 8))), strict=False))
+        volume = turns[chosen[0]].volume
+        journal.note(f'round {number}, {volume} on {self.premises.homes()[volume].name}: '
+                     + ', '.join(f'{one.__name__} ({turns[one].machine.name}, at {delays[one]} s)' for one in chosen))
+
+        def begin(action: Action) -> None:
+            time.sleep(delays[action])
+            next(running[action])
+        side_by_side(begin, chosen)
+        for action in sorted(chosen, key=[*actions.COMMANDS, *actions.FAULTS].index, reverse=True):  # machines before projects
+            next(running[action], None)
+            self.done[action.__name__] += 1
+        self.settle(f'round {number}')
+
+    def settle(self, what: str) -> None:
+        for machine in self.premises.machines:
+            self.check(machine.has_agent(), f'the agent of {machine.name} has ended in {what}')
+            if not machine.has_agent():
+                machine.start_agent()
+        self.premises.await_cluster()
+        until('the procedures have ended', lambda: 'No procedure' in self.premises.laptop.run('nomad procedure list')[1])
+        self.audit(what)
+        self.use.append(use_of(self.premises.veteran))
+        journal.note(f'  {self.use[-1]}')
+
+    def audit(self, what: str) -> None:
+        def read(visitor: Visitor) -> None:
+            until(f'{visitor.tenant.name} takes writes after {what}', lambda: visitor.was_served_since(began))
+            found[visitor] = owners.patiently(f'{visitor.tenant.name} is read', lambda: (time.time(), visitor.tenant.owner.get(visitor.address())))
+        began = time.time()
+        found: dict[Visitor, tuple[float, dict[str, list[str]]]] = {}
+        side_by_side(read, self.visitors)
+        self.losses.read(set(self.volumes))
+        for visitor, (read_at, stores) in found.items():
+            for store, volumes in visitor.tenant.stores.items():
+                lost = visitor.ledger.audit(store, set(stores[store]), read_at, [span for one in volumes for span in list(self.losses.spans[one])])
+                self.check(not lost, f'after {what} the {store} of {visitor.tenant.name} lack {len(lost)} writes: {lost[:1]} to {lost[-1:]}')
+
+    def report(self) -> None:
+        now = time.time()
+        journal.note(f'seed {journal.SEED}, {(now - self.began) / 60:.0f} minutes: {dict(self.done)}')
+        for visitor in self.visitors:
+            book, name = visitor.ledger, visitor.tenant.name
+            silent = ledger.unannounced(book.long_outages(now), self.pager.about(name))
+            journal.note(f'{name}: {len(book.writes)} writes acknowledged, {len({text for _, text in book.lost})} lost, '
+                         f'{len({text for _, text in book.named})} in named losses; {book.failed} of {book.failed + len(book.answers)} requests failed; '
+                         f'longest outage {max((gap.end - gap.begin for gap in book.gaps(now)), default=0):.0f} s, '
+                         f'{len(book.long_outages(now))} over {ledger.ALERT_SECONDS} s, {len(silent)} of them without an alert '
+                         + ' '.join(f'({journal.clock(one.begin)} to {journal.clock(one.end)})' for one in silent))
+        for name in self.use[0] if self.use else []:
+            values = [one.get(name, 0) for one in self.use]
+            journal.note(f'{self.premises.veteran.name}, {name}: first {values[0]}, halfway {values[len(values) // 2]}, last {values[-1]}, most {max(values)}')
+
+    def run(self) -> None:
+        try:
+            self.upgrade()
+            for number, chosen in enumerate(plan(random.Random(journal.SEED)), 1):
+                if time.time() > self.began + SECONDS:
+                    break
+                self.play(number, chosen)
+        finally:
+            for words in ('why', 'procedure list -all', 'volume status -type host', 'history -since 24h', *(f'job status {name}' for name in self.tenants)):
+                self.premises.type(f'nomad {words} || true')
+            self.report()
+
+
+def soak(results: Results) -> None:
+    try:
+        Soak(results).run()
+    finally:
+        journal.keep_logs()
+
+
+NEEDS = [*(name for name in applications.NEEDS if name not in ('dockerd', 'docker-compose')), *standby.NEEDS, 'last-release', 'minio', 'restic', 'traefik', 'lego']
+SCENARIO = Scenario('soak', NEEDS, soak, lambda: standby.lacks_pool() or debian_root.build() or journal.begin(), SECONDS + 3600)
