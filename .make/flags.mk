@@ -142,7 +142,7 @@ PCH_test := $(PCH_MODEL) catch2/catch.hpp
 PROFILES := base model catching test
 
 else
-GROUPS := -v depth=2 -v most=96 -v most_tests=32
+GROUPS := -v depth=2 -v most=96 -v test_depth=4 -v most_tests=64
 SANITIZE := -fsanitize=$(SAN) -fno-sanitize-recover=all \
   -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore
 OPT := -O0 -g1 $(SANITIZE) -DSANITIZED
@@ -152,6 +152,7 @@ LINK += $(SANITIZE)
 COVERAGE := -fsanitize-coverage=inline-8bit-counters,pc-table,trace-cmp
 # Tests run these millions of times.
 HOT := core store tests/support tests/unit/core/gossip tests/unit/core/raft
+FOR_SIZE := agent cli net
 profile = $(if $(call catches,$(1)),catching,product)
 extra_flags = $(if $(call below,$(HOT),$(1)),-O1) \
   $(if $(call below,core store net agent,$(1)),$(COVERAGE))

@@ -35,7 +35,7 @@ $(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*)
 FIRST := $(filter-out $(call objects,$(FOR_SIZE)),$(call objects,$(PARTS))) \
   $(call objects,$(FOR_SPEED))
 PROGRAM_PARTS := $(FIRST) $(OUT)/cli/main.o $(call libs,cli agent net store core)
-$(OUT)/nomad: $(PROGRAM_PARTS)
+$(OUT)/nomad: $(PROGRAM_PARTS) $(if $(SAN),$(OUT)/tests/sanitizer_reports.o)
 	$(Q)$(CXX) $(LDFLAGS) $^ $(LIBS) -o $@
 
 # The commit that `nomad version` prints. Rewritten only when it has changed.

@@ -21,6 +21,7 @@ NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', 
 # Scenarios mostly wait. Their files are in memory.
 JOBS_PER_PROCESSOR = 3
 BYTES_PER_JOB = 2 << 30
+SANITIZER_REPORTS = pathlib.Path('/dev/shm/sanitizer-reports')  # tests/sanitizer_reports.cpp
 
 
 def one_line(error: Exception) -> str:
@@ -30,15 +31,21 @@ def one_line(error: Exception) -> str:
 
 
 def end_processes() -> None:
-    """A task that a backup has frozen under control groups v1 cannot be killed, and its namespace would never end."""
     if os.getpid() != 1:
         return
     with contextlib.suppress(ProcessLookupError):
         os.kill(-1, signal.SIGKILL)
     for groups in pathlib.Path('/proc').glob('[0-9]*/cgroup'):
         with contextlib.suppress(OSError):
-            for group in re.findall(r':freezer:(/nomad/.+)', groups.read_text()):
-                pathlib.Path(f'/sys/fs/cgroup/freezer{group}/freezer.state').write_text('THAWED')
+            host.thaw(groups.read_text())
+
+
+def sanitizer_findings() -> list[str]:
+    reports = SANITIZER_REPORTS.read_text(errors='replace') if SANITIZER_REPORTS.exists() else ''
+    findings = sorted(set(re.findall(r'SUMMARY: .*', reports)))
+    if findings:
+        print(reports[:100_000])
+    return findings
 
 
 def run_inside(scenario: Scenario) -> int:
@@ -46,10 +53,13 @@ def run_inside(scenario: Scenario) -> int:
     began = time.monotonic()
     try:
         host.prepare()
+        SANITIZER_REPORTS.touch()
+        SANITIZER_REPORTS.chmod(0o666)
         scenario.run(results)
     except Exception as error:
         traceback.print_exc(file=sys.stdout)
         results.check(False, one_line(error))
+    results.failures += sanitizer_findings()
     if results.failures:
         host.print_logs()
     for failure in results.failures:
