@@ -29,8 +29,10 @@ Test
   make check-all             the steps that are due, or ONLY=step: all of the
                              above, also on a fresh Debian 12 and 13, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
+  make soak SEED=7 MINUTES=60  real applications under commands and faults
   make guest-test              the package in a virtual machine
   make dist-test               `make dist` in bare Debian 12 and 13, and on ARM64
+  make install-test            the package and a clone, installed on a fresh Debian
   make mutants MUTANT=vote     deliberate bugs that the simulators must find
   make fuzz FUZZ=job-file      input that a parser fails on
   make standalone              each file compiles by itself

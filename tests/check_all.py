@@ -41,6 +41,10 @@ def make(name: str, *arguments: str) -> Step:
     return Step(name, ['make', *arguments])
 
 
+def suite(name: str, *arguments: str) -> Step:
+    return Step(name, ['make', *arguments], periods=3)
+
+
 def fresh(release: int, name: str, *goals: str) -> Step:
     return Step(f'debian-{release}-{name}', ['tests/fresh_machine.sh', str(release), 'make', *goals])
 
@@ -64,14 +68,16 @@ def all_steps() -> list[Step]:
     return [
         make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
-        make('real', 'test-real'), make('guest', 'guest-test'), *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
-        make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), make('arm64', 'ARCH=arm64', 'unit'),
+        suite('real', 'test-real'), suite('soak', 'soak'),
+        make('guest', 'guest-test'), *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
+        make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), make('install', 'install-test'), make('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),
         make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test-all` runs the first 50
         *(make(f'standalone-{part}', 'standalone', f'FILES={files}') for part, files in (
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
-        make('build-sanitized', SANITIZED, 'build/address-undefined/fuzz'), make('sanitized', SANITIZED, 'unit'),
+        make('build-sanitized', SANITIZED, 'program', 'build/address-undefined/fuzz'),
+        suite('sanitized-unit', SANITIZED, 'unit'), suite('sanitized-scenarios', SANITIZED, 'scenarios'),
         make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=5'),
         *mutant_steps(),
         make('build-bench', 'bench-programs'), make('build-bench-released', 'released-optimized'),

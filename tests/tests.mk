@@ -138,12 +138,18 @@ scenarios: $(PROGRAM) | released
 	@$(WITH_PROGRAM) tests/scenarios/run.py $(ONLY)
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
+soak: $(PROGRAM) | $(RELEASED)
+	@$(WITH_PROGRAM) SEED='$(SEED)' tests/soak/run.py
 
 guest-test: deb
 	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH)
 
 dist-test: dist
 	@tests/dist/run.sh $(DIST)
+install-test: deb
+	@tests/fresh_machine.sh 12 tests/dist/installed.sh package \
+	  3<"$$(ls -t $(DIST)/*_$(ARCH).deb | head -n 1)"
+	@tests/fresh_machine.sh 12 tests/dist/installed.sh clone
 
 # ---- fuzzing ----
 
@@ -191,5 +197,5 @@ check-all:
 .PHONY: released released-optimized test-deps bench-programs \
   simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
-  scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare \
-  bench-quick bench-released lint standalone check-all
+  scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \
+  bench-quick bench-released install-test lint standalone check-all
