@@ -15,10 +15,9 @@ using net::uv::ProcessExit;
 using namespace std::chrono_literals;
 
 Child shell(const std::string& script, Child::Own own = Child::Own::nothing, int death_signal = 0) {
-  return std::move(
-      Child::start(
-          {{"sh", "-c", script}, {}, {Child::kNull, Child::kOutput, Child::kOutput}, own, death_signal})
-          .value());
+  return Child::start(
+             {{"sh", "-c", script}, {}, {Child::kNull, Child::kOutput, Child::kOutput}, own, death_signal})
+      .value();
 }
 
 }  // namespace
