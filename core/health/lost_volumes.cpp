@@ -8,12 +8,12 @@
 #include <set>
 
 #include "core/base/limits/lost_machines.h"
+#include "core/health/split_volumes.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/standby.h"
-#include "core/model/volume/volume_history.h"
 
 namespace core::health {
 namespace {
@@ -33,15 +33,6 @@ std::optional<SpareCopy> newest_backup(const model::StateView& view, const model
   if (all->policy.to.starts_with('/') && (all->seen_on.empty() || all->seen_on == volume.node))
     out.doubt = "lost with the node, unless other machines have its directory";
   return out;
-}
-
-bool has_data_in(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
-                 const model::MadeVolume& volume) {
-  if (job.everywhere(group) || !model::asks_for_volume(group, volume.name) ||
-      std::cmp_greater_equal(model::name_index(volume.name).value_or(0), group.count.value_or(1)))
-    return false;
-  const auto history = model::volume_history(view, job, volume.name);
-  return history.volumes.empty() ? volume.created_by == job.id : history.has(volume.id);
 }
 
 // A sentence about the volume, and the command that lets its jobs go on.

@@ -15,6 +15,7 @@
 #include "core/health/placement.h"
 #include "core/health/problems.h"
 #include "core/health/runs.h"
+#include "core/health/split_volumes.h"
 #include "core/health/waits.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
@@ -102,9 +103,11 @@ class Judge {
     if (first.kind == CauseKind::none || !job_.parent_id.empty()) return;
     out_.problem = job_problem(job_, out_, first);
     if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
-    // Room on other nodes helps in neither case.
+    // Room on other nodes helps in none of these cases.
     if (auto remedy = lost_volumes_remedy(view_, job_, homeless_); !remedy.empty())
       out_.problem->remedy = std::move(remedy);
+    else if (auto split = split_volumes_remedy(view_, job_, homeless_); !split.empty())
+      out_.problem->remedy = "Bring its volumes together; " + split;
     else if (const auto alloc = first.kind == CauseKind::node_lost ? view_.alloc(first.alloc) : nullptr;
              alloc && model::may_return(*alloc) && model::absence(*alloc).awaits_reboot)
       out_.problem->remedy = fmt::format(

@@ -2,7 +2,6 @@
 """The owner's commands and the faults. Each runs up to its `yield` beside the other action of its round, and is then put right alone."""
 import dataclasses
 import random
-import re
 import time
 from collections.abc import Callable, Iterator
 
@@ -138,8 +137,7 @@ def loss(turn: Turn) -> Iterator[None]:
                 premises.type(f'nomad volume failover {volume["Name"]}')
         turn.losses.restored |= {volume for volume, home in premises.homes().items() if home is turn.machine}
         code, said = premises.type('nomad volume restore -lost')
-        for command in re.findall(r'nomad volume delete .*|nomad procedure cancel \w+', said):
-            premises.type(command)
+        premises.follow(said, r'volume delete .*|procedure cancel \w+')
         return code == 0
     until(f'no volume is left on {name}', nothing_is_left, 600)
     if name in until('the nodes are listed', lambda: applications.nodes(premises.laptop)):

@@ -3,6 +3,7 @@
 import itertools
 import os
 import pathlib
+import re
 import signal
 import time
 from typing import Any
@@ -90,13 +91,26 @@ class Premises:
         return code, said
 
     def insist(self, command: str, folder: pathlib.Path | None = None) -> str:
-        return str(until(f'{command} succeeds', lambda: (done := self.type(command, folder))[0] == 0 and done)[1])
+        def attempt() -> list[str]:
+            code, said = self.type(command, folder)
+            self.follow(said)
+            return [said] if code == 0 else []
+        return str(until(f'{command} succeeds', attempt)[0])
+
+    def follow(self, said: str, advice: str = r'volume move \w{8} \w{8}') -> None:
+        """By default the moves that bring the volumes of a service together again, after a restore or a revert."""
+        for command in re.findall(f'nomad (?:{advice})', said):
+            journal.note(f'  as advised: {command}')
+            self.type(command)
 
     def ask(self, path: str) -> Any:
         return until(f'the servers answer {path}', lambda: (answer := self.laptop.get(path)) is not None and [answer])[0]
 
     def await_cluster(self) -> None:
         applications.await_cluster(self.laptop)
+
+    def is_idle(self) -> bool:
+        return 'No procedure' in self.laptop.run('nomad procedure list')[1]
 
     def join(self, machine: Host) -> None:
         machine.enrol(join_command(self.insist('nomad cluster ticket -server'), 'server'))

@@ -129,14 +129,19 @@ class Soak:
             if not machine.has_agent():
                 machine.start_agent()
         self.premises.await_cluster()
-        until('the procedures have ended', lambda: 'No procedure' in self.premises.laptop.run('nomad procedure list')[1])
+        until('the procedures have ended', self.premises.is_idle)
         self.audit(what)
         self.use.append(use_of(self.premises.veteran))
         journal.note(f'  {self.use[-1]}')
 
     def audit(self, what: str) -> None:
+        def is_served(visitor: Visitor) -> bool:
+            if time.time() > began + 15:
+                self.premises.follow(self.premises.laptop.run(f'nomad why {visitor.tenant.name}')[1])
+            return visitor.was_served_since(began)
+
         def read(visitor: Visitor) -> None:
-            until(f'{visitor.tenant.name} takes writes after {what}', lambda: visitor.was_served_since(began))
+            until(f'{visitor.tenant.name} takes writes after {what}', lambda: is_served(visitor))
             found[visitor] = owners.patiently(f'{visitor.tenant.name} is read', lambda: (time.time(), visitor.tenant.owner.get(visitor.address())))
         began = time.time()
         found: dict[Visitor, tuple[float, dict[str, list[str]]]] = {}

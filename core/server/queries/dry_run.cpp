@@ -6,6 +6,7 @@
 
 #include "core/api/diff.h"
 #include "core/base/limits.h"
+#include "core/health/split_volumes.h"
 #include "core/model/cluster/overlay.h"
 #include "core/model/job/derived/children.h"
 #include "core/sched/remedy.h"
@@ -208,7 +209,9 @@ Remedies remedies_of(const model::StateView& view, const model::Job& job, const 
   for (std::size_t i = 0; i < job.groups.size() && tried < limits::kRemediedGroupsMax; ++i) {
     if (!decision.eval.failed_groups.contains(job.groups[i].name)) continue;
     ++tried;
-    if (auto found = sched::remedies(fleet, job, i, options, rng); !found.empty())
+    if (auto split = health::split_volumes_remedy(view, job, {&job.groups[i]}); !split.empty())
+      out[job.groups[i].name] = {"a move; " + split};
+    else if (auto found = sched::remedies(fleet, job, i, options, rng); !found.empty())
       out.emplace(job.groups[i].name, std::move(found));
   }
   return out;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <list>
 
+#include "core/health/split_volumes.h"
 #include "core/model/network/cluster_network.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
@@ -118,6 +119,14 @@ class VolumeHomes {
     const auto first = nodes.empty() ? ok_status() : check(*nodes.front());
     return restore_refused("no node can take volume " + quoted(volume_.name) +
                            (first.ok() ? "" : ": " + first.error().detail));
+  }
+
+  std::vector<std::string> splits(const model::Node& node) const {
+    std::vector<std::string> out;
+    for (const auto& [job, group] : groups_)
+      if (auto text = health::split_text(view_, *job, *group, volume_, node); !text.empty())
+        out.push_back(std::move(text));
+    return out;
   }
 
   bool in_host_network() const {
@@ -246,7 +255,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   const bool has_none = all.backups.empty() && all.listed && all.error.empty() && all.seen_on == node;
   if (has_none || !command.backup.empty() || model::cluster_level(s.view) < kLevel5)
     TRY(begin_fetching(backup_named(step, command.backup, s.now), step, s));
-  std::vector<std::string> warnings;
+  auto warnings = homes.splits(*s.view.node(node));
   if (const auto old = s.view.node(volume.node); old && old->away() && !model::is_trial(s.view))
     warnings.push_back(
         "node " + old->name +

@@ -4,12 +4,14 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/limits/instance_volumes.h"
+#include "core/health/split_volumes.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"
 #include "core/server/volume_copies/failover.h"
 #include "core/server/volume_copies/problems.h"
+#include "core/server/volume_copies/survey.h"
 #include "tests/unit/store/state/apply/moving_shop.h"
 
 using namespace core;
@@ -215,4 +217,51 @@ TEST_CASE("an instance leaves a dead node with unwritten volumes, and a late wri
     report({.digest = "brought back"});
   }
   CHECK(s.fed.view().get<GivenUpVolume>(old.id) == nullptr);
+}
+
+TEST_CASE("a group whose volumes are apart is told the move that brings them together", "[volumes][moves]") {
+  MovingShop s;
+  const auto tool = s.group("tool");
+  s.job.groups = {s.group("db"), s.group("cache")};
+  s.keep_off("db", "3");
+  s.keep_off("cache", "1");
+  s.keep_off("cache", "2");
+  s.run();
+  const auto a = s.volume("a"), b = s.volume("b");
+  CHECK_THAT(health::split_text(s.fed.view(), s.job, tool, a, *s.fed.view().node(a.node)),
+             Catch::Contains("has b beside a: nomad volume move " + b.id.substr(0, 8)));
+  CHECK(health::split_text(s.fed.view(), s.job, tool, a, *s.fed.view().node(b.node)).empty());
+  CHECK_THAT(health::split_volumes_remedy(s.fed.view(), s.job, {&s.group("db"), &tool}),
+             Catch::StartsWith("group tool"));
+  s.set_status(b.node, NodeStatus::down);
+  CHECK(health::split_volumes_remedy(s.fed.view(), s.job, {&tool}).empty());
+}
+
+TEST_CASE("the source of a forgotten move stays the volume only if no task has had the target",
+          "[volumes][moves]") {
+  ComposedShop s;
+  s.keep_off("tool", "2");
+  s.keep_off("tool", "3");
+  s.run();
+  auto volume = s.volume("a[0]");
+  const auto report = [&](std::uint64_t n, VolumeMark mark) {
+    mark.volume = volume;
+    mark.volume.node = MovingShop::node(n);
+    REQUIRE(s.ask(server::ReportCopies{mark.volume.node,
+                                       s.fed.view().node(mark.volume.node)->secret_id,
+                                       {.copies = {mark}, .digest = "one"}})
+                .empty());
+  };
+  report(1, {.state = MarkState::leaving,
+             .epoch = Index{7},
+             .procedure = s.move_id,
+             .target = MovingShop::node(2),
+             .fault = "moved"});
+  const bool used = GENERATE(false, true);
+  volume.generation = volume.generation.successor(s.move_id, Index{7});
+  report(2, {.state = used ? MarkState::gone : MarkState::abandoned});
+  volume.generation = volume.generation.successor(test::uuid(0xc001), Index{7});
+  report(3, {.state = MarkState::partial});
+  CHECK(server::survey_copies(s.fed.view()).at(made_volume_key(volume.ns, volume.id)).heir.has_value() ==
+        !used);
 }

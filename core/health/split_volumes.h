@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+// A group runs only where all of its host volumes are. A restore, an undelete or a revert can part them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/model/volume/made_volume.h"
+
+namespace core::health {
+
+bool has_data_in(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
+                 const model::MadeVolume& volume);
+
+// Says that the group cannot run with `volume` on `node`, and how its other volumes get there. Empty if no
+// node that is up keeps one of them.
+std::string split_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
+                       const model::MadeVolume& volume, const model::Node& node);
+
+// The same for the first of these groups whose volumes are apart now. The one that has changed last stays.
+std::string split_volumes_remedy(const model::StateView& view, const model::Job& job,
+                                 const std::vector<const model::TaskGroup*>& groups);
+
+}  // namespace core::health
