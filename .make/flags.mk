@@ -150,9 +150,10 @@ WARN := -w
 LINK += $(SANITIZE)
 # tests/fuzz finds new inputs by these counters.
 COVERAGE := -fsanitize-coverage=inline-8bit-counters,pc-table,trace-cmp
-# Tests run these millions of times.
-HOT := core store tests/support tests/unit/core/gossip tests/unit/core/raft
-FOR_SIZE := agent cli net
+# Tests run these millions of times. With sanitizers, optimizing is slow.
+FOR_SPEED := core/base core/gossip core/raft store/log
+FOR_SIZE := core store net agent cli
+HOT := $(FOR_SPEED) tests/unit/core/gossip tests/unit/core/raft
 profile = $(if $(call catches,$(1)),catching,product)
 extra_flags = $(if $(call below,$(HOT),$(1)),-O1) \
   $(if $(call below,core store net agent,$(1)),$(COVERAGE))
