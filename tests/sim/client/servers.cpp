@@ -78,7 +78,8 @@ void Servers::purge() {
 core::Status Servers::update_catalog(const core::client::services::CatalogSyncer::Update& update) {
   if (away()) return no_server();
   if (update.whole) catalog_.clear();
-  for (const auto& service : update.services) catalog_.insert(service.id);
+  for (const auto& service : update.services)
+    if (!allocs_.at(service.alloc_id).client_terminal()) catalog_.insert(service.id);
   for (const auto& id : update.removed) catalog_.erase(id);
   return core::ok_status();
 }
@@ -127,6 +128,9 @@ Input Servers::answer(const Report& report) {
     alloc.client_description = update.client_description;
     alloc.task_states = update.task_states;
     if (!alloc.health.healthy) alloc.health = update.health;
+    if (alloc.client_terminal())  // as the state machine does
+      std::erase_if(catalog_,
+                    [&](const auto& id) { return id.starts_with("_nomad-task-" + alloc.id.text + "-"); });
   }
   return ReportAccepted{};
 }
