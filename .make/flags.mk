@@ -145,11 +145,14 @@ else
 GROUPS := -v depth=2 -v most=96 -v test_depth=4 -v most_tests=64
 SANITIZE := -fsanitize=$(SAN) -fno-sanitize-recover=all \
   -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore
-OPT := -O0 -g1 $(SANITIZE) -DSANITIZED
+OPT := -O0 -g1 $(SANITIZE) -DSANITIZED -D_GLIBCXX_ASSERTIONS -fno-pie
+SECTIONS :=
 WARN := -w
-LINK += $(SANITIZE)
+# Relocations would delay each start of the program.
+LINK += $(SANITIZE) -no-pie
 # tests/fuzz finds new inputs by these counters.
-COVERAGE := -fsanitize-coverage=inline-8bit-counters,pc-table,trace-cmp
+COVERAGE := -fsanitize-coverage=inline-8bit-counters,pc-table,trace-cmp \
+  -fsanitize-coverage-ignorelist=tests/sanitizers.ignore
 # Tests run these millions of times. With sanitizers, optimizing is slow.
 FOR_SPEED := core/base core/gossip core/raft store/log
 FOR_SIZE := core store net agent cli
