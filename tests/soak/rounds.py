@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The course of a soak: a deployment on the last release, the upgrade, and rounds of one or two actions with an audit after each."""
 import collections
+import json
 import os
 import random
 import socket
@@ -21,7 +22,7 @@ import tenants
 from actions import Action, Turn
 from applications import side_by_side
 from five_hosts import until
-from observers import NamedLosses, Pager, Visitor, use_of
+from observers import NamedLosses, Pager, Visitor, moment, use_of
 from premises import INGRESS, Premises
 from scenario import Results, Scenario
 
@@ -59,6 +60,7 @@ class Soak:
         self.visitors = [Visitor(tenant, self.full_disks) for tenant in self.tenants.values()]
         self.losses, self.began = NamedLosses(self.premises), time.time()
         self.done: collections.Counter[str] = collections.Counter()
+        self.torn: set[tuple[str, ledger.Span]] = set()
         self.use: list[dict[str, int]] = []
 
     def deploy_all(self) -> None:
@@ -134,10 +136,24 @@ class Soak:
         self.use.append(use_of(self.premises.veteran))
         journal.note(f'  {self.use[-1]}')
 
+    def restore_torn(self, visitor: Visitor) -> None:
+        """Only if the application has not answered since a disk was full."""
+        volume, = visitor.tenant.volume_names()
+        for full in self.full_disks[-1:]:
+            if visitor.ledger.answers[-1] < full.end and (volume, full) not in self.torn:
+                self.torn.add((volume, full))
+                backups = json.loads(self.premises.insist(f'nomad volume backups -json {volume}'))['Backups']
+                journal.note(f'  {visitor.tenant.name} does not start after the full disk, so it is restored')
+                self.losses.restored.add(volume)
+                self.premises.insist(f'nomad volume restore {volume} {next(one["ID"] for one in backups if moment(one["Time"]) < full.begin)}')
+                self.premises.insist(f'nomad volume backup {volume}')
+
     def audit(self, what: str) -> None:
         def is_served(visitor: Visitor) -> bool:
             if time.time() > began + 15:
                 self.premises.follow(self.premises.laptop.run(f'nomad why {visitor.tenant.name}')[1])
+            if time.time() > began + 90 and visitor.tenant.tears_files:
+                self.restore_torn(visitor)
             return visitor.was_served_since(began)
 
         def read(visitor: Visitor) -> None:

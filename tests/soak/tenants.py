@@ -26,6 +26,7 @@ class Tenant:
     renamable: str  # a service with data
     port: int = 80  # that of the ingress, or a published one
     ignores_full_disk: bool = False  # the application acknowledges a write that it could not save
+    tears_files: bool = False  # it may be unable to read what it has written to a full disk
     renamed: bool = False
     updates: int = 0
     editing: threading.Lock = dataclasses.field(default_factory=threading.Lock)
@@ -64,7 +65,8 @@ def all_tenants(laptop: Host) -> list[Tenant]:
         Tenant(owners.Django(laptop), {'rows': ['shop_pgdata'], 'queue': ['shop_queue']},
                {'redis': {'volumes': ['queue:/data'], 'command': 'redis-server --appendonly yes --appendfsync always'}},
                {'pgdata': BACKUP, 'queue': BACKUP}, 'db'),
-        Tenant(owners.RabbitMq(laptop), {'queue': ['broker_data']}, {'rabbitmq': {'hostname': 'rabbit'}}, {'data': BACKUP}, 'rabbitmq', 5672),
+        Tenant(owners.RabbitMq(laptop), {'queue': ['broker_data']}, {'rabbitmq': {'hostname': 'rabbit'}}, {'data': BACKUP}, 'rabbitmq', 5672,
+               tears_files=True),
         Tenant(owners.Mosquitto(laptop), {'retained': ['home_dir_data']},
                {'mosquitto': {'volumes': [{'type': 'bind', 'source': './data', 'target': '/mosquitto/data', 'bind': {'create_host_path': True}, **BACKUP}]}},
                {}, 'mosquitto', 1883, ignores_full_disk=True)]
