@@ -12,10 +12,18 @@ constexpr Duration kRegisterRetry = 15s;
 constexpr Duration kRegisterSoon = 1s;  // a server that is starting or electing is back within seconds
 constexpr Duration kNodeChangeDelay = 5s;
 constexpr Duration kLongOutage = 30s;
+constexpr Duration kRegisterCopiedAfter = 250ms;  // then ServerChoice may ask a second server
+constexpr Duration kRegisterCopyLasts = 30s;      // longer than a server waits for a leader
 
 }  // namespace
 
-void Contact::send_register(std::vector<Request>& send) {
+void Contact::note_copies(Now now) {
+  if (now.at - register_sent_ >= kRegisterCopiedAfter)
+    copies_ = Copies{copies_ ? copies_->sent : register_sent_, now.at + kRegisterCopyLasts};
+}
+
+void Contact::send_register(Now now, std::vector<Request>& send) {
+  register_sent_ = now.at;
   waiting_ = Waiting::for_register;
   stale_ = false;
   deadline_.reset();
@@ -30,6 +38,7 @@ void Contact::send_heartbeat(std::vector<Request>& send) {
 }
 
 void Contact::on_registered(Duration ttl, Now now, std::vector<Request>& send) {
+  note_copies(now);
   registered_ = known_ = true;
   duplicate_ = false;
   register_at_ = Instant::min();
@@ -41,6 +50,7 @@ void Contact::on_registered(Duration ttl, Now now, std::vector<Request>& send) {
 // Retry often before the first registration: usually the whole cluster is being started. A registration takes
 // the place of a heartbeat, so a node that the servers know goes on with heartbeats until the next attempt.
 void Contact::on_register_failed(Now now) {
+  note_copies(now);
   waiting_ = Waiting::nothing;
   stale_ = true;
   const auto base = registered_ ? kRegisterRetry : kRegisterSoon;
@@ -67,7 +77,7 @@ void Contact::on_heartbeat_failed(const Error& error, Now now, std::vector<Reque
   waiting_ = Waiting::nothing;
   // Errc::in_use also follows the restore of a backup from before this machine's last boot.
   known_ = error.code != Errc::not_found && error.code != Errc::in_use;
-  if (!known_) return send_register(send);
+  if (!known_) return send_register(now, send);
   deadline_ = now.at + (error.code == Errc::no_leader ? kRegisterSoon + rng_.jitter(kRegisterSoon)
                                                       : after_failure(now));
 }
@@ -87,6 +97,7 @@ Duration Contact::after_failure(Now now) {
 }
 
 void Contact::on_node_changed(Now now) {
+  changed_at_ = now.at;
   if (!registered_ && waiting_ == Waiting::nothing) return;  // the next registration has the change
   stale_ = true;
   if (waiting_ == Waiting::nothing)
@@ -105,7 +116,11 @@ void Contact::on_settled(Index epoch, Now now) {
 void Contact::wake(Now now, std::vector<Request>& send) {
   if (!deadline_ || *deadline_ > now.at) return;
   ASSERT(waiting_ == Waiting::nothing);
-  if (stale_ && (!known_ || register_at_ <= now.at)) return send_register(send);
+  if (copies_ && now.at >= copies_->until) {
+    stale_ = stale_ || changed_at_ > copies_->sent;
+    copies_.reset();
+  }
+  if (stale_ && (!known_ || register_at_ <= now.at)) return send_register(now, send);
   send_heartbeat(send);
 }
 

@@ -40,7 +40,8 @@ class Contact {
 
  private:
   enum class Waiting { nothing, for_register, for_heartbeat };  // at most one request is out
-  void send_register(std::vector<Request>& send);
+  void send_register(Now now, std::vector<Request>& send);
+  void note_copies(Now now);
   void send_heartbeat(std::vector<Request>& send);
   Duration after_failure(Now now);
 
@@ -52,6 +53,13 @@ class Contact {
   bool duplicate_ = false;
   Instant register_at_ = Instant::min();  // after a failed registration, the time of the next
   Index settled_, told_;                  // the second is that of the last heartbeat
+  // A slow registration goes to several servers. One without a leader holds its copy, which may then replace
+  // a newer registration.
+  struct Copies {
+    Instant sent, until;
+  };
+  std::optional<Copies> copies_;
+  Instant register_sent_, changed_at_ = Instant::min();
   Duration ttl_{};
   std::optional<Instant> heard_at_;
   std::optional<Instant> deadline_ = Instant::min();

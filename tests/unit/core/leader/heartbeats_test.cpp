@@ -39,6 +39,24 @@ TEST_CASE("a request that arrives late does not shorten the time that a node was
   CHECK(tracker.take_expired(kStart + told + 9s, 5s).empty());
 }
 
+TEST_CASE("a node that changes after a slow registration repeats the change once", "[leader][heartbeats]") {
+  const bool slow = GENERATE(false, true), changes = GENERATE(false, true);
+  client::Contact contact(Rng(1));
+  std::vector<client::Request> sent;
+  contact.wake({kStart, {}}, sent);
+  int registrations = 0;
+  for (client::Now now{kStart + (slow ? 5000ms : 10ms), {}}; now.at < kStart + 5min;
+       contact.wake(now, sent)) {
+    if (std::holds_alternative<client::Register>(sent.back())) {
+      contact.on_registered(10s, now, sent);
+      if (++registrations == 1 && changes) contact.on_node_changed(now);
+    }
+    contact.on_heartbeat(10s, now);
+    now.at = contact.next_deadline().value();
+  }
+  CHECK(registrations == (!changes ? 1 : slow ? 3 : 2));
+}
+
 TEST_CASE("the more nodes, the longer their time", "[leader][heartbeats]") {
   HeartbeatTracker tracker({.max_per_second = 10.0}, Rng(1));
   tracker.expect(nodes(1000), kStart);
