@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose cp`. The same two scripts run on this machine and in the container, connected by `exec`.
-#include <csignal>
-#include <cstdio>
-#include <filesystem>
-
 #include <fcntl.h>
 #include <unistd.h>
+
 #include <array>
+#include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 
 #include "cli/alloc/remote_command.h"
 #include "cli/common/alloc_files.h"

@@ -160,11 +160,13 @@ class Repacker {
     TRY(write(core::tar_header(path, size, 0644, {})));
     // Further bytes would be members of the new archive.
     for (auto left = size; left > 0;) {
-      const auto n =
-          archive_read_data(in_.get(), buffer_.data(), std::min<std::uint64_t>(left, buffer_.size()));
-      if (n <= 0) return unreadable();
-      TRY(write({buffer_.data(), static_cast<std::size_t>(n)}));
-      left -= static_cast<std::uint64_t>(n);
+      const auto most = std::min<std::size_t>(left, buffer_.size());
+      const auto n = archive_read_data(in_.get(), buffer_.data(), most);
+      if (n < 0) return unreadable();
+      if (n == 0) std::ranges::fill(buffer_, '\0');  // a sparse file ends with a hole
+      const auto got = n == 0 ? most : static_cast<std::size_t>(n);
+      TRY(write({buffer_.data(), got}));
+      left -= got;
     }
     return write(core::tar_padding(size));
   }
