@@ -90,7 +90,7 @@ void traefik_texts(core::ByteView in) {
 
 std::vector<Target> routing_targets() {
   return {{"dns", dns_message, dns_examples},
-          {"traefik", traefik_texts, [] { return literals_of("core/ingress"); }}};
+          {"traefik", traefik_texts, [] { return literals_of("core/server/ingress"); }}};
 }
 
 }  // namespace fuzz
