@@ -27,6 +27,11 @@ from premises import INGRESS, Premises
 from scenario import Results, Scenario
 
 SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
+ROUNDS = [one.split('+') for one in os.environ.get('ROUNDS', '').split()]
+ACTIONS = {one.__name__: one for one in (*actions.COMMANDS, *actions.FAULTS)}
+for names in ROUNDS:
+    if len(names) > 2 or len(ACTIONS.keys() & names) != len(names):
+        raise SystemExit(f'ROUNDS: "{"+".join(names)}" must be one or two of these, joined by +: {" ".join(ACTIONS)}')
 
 
 def shuffled(dice: random.Random, cards: list[Action]) -> Iterator[Action]:
@@ -36,8 +41,8 @@ def shuffled(dice: random.Random, cards: list[Action]) -> Iterator[Action]:
 
 def plan(dice: random.Random) -> Iterator[list[Action]]:
     """Each action has its turn before any has a second one. ROUNDS="move+kill drain" names the rounds instead."""
-    if named := os.environ.get('ROUNDS'):
-        yield from ([getattr(actions, name) for name in one.split('+')] for one in named.split())
+    if ROUNDS:
+        yield from ([ACTIONS[name] for name in one] for one in ROUNDS)
         return
     commands, faults = shuffled(dice, actions.COMMANDS), shuffled(dice, actions.FAULTS)
     while True:
@@ -120,7 +125,7 @@ class Soak:
             time.sleep(delays[action])
             next(running[action])
         side_by_side(begin, chosen)
-        for action in sorted(chosen, key=[*actions.COMMANDS, *actions.FAULTS].index, reverse=True):  # machines before projects
+        for action in sorted(chosen, key=list(ACTIONS.values()).index, reverse=True):  # machines before projects
             next(running[action], None)
             self.done[action.__name__] += 1
         self.settle(f'round {number}')
