@@ -46,8 +46,8 @@ class AllocRunner {
   // It does not begin yet. `text` says why, in its status and as an event of its tasks.
   void wait(std::string text, Now now);
   // The first call but for wait(): has the directories prepared. Tasks of an earlier agent are looked for
-  // after that.
-  void begin(Now now, std::vector<Action>& then);
+  // after that. `survivors`: PrepareAlloc's.
+  void begin(Now now, std::vector<Action>& then, const std::vector<AllocId>& survivors = {});
   // The allocation as the servers have it now.
   void update(model::AllocPtr alloc, Now now, std::vector<Action>& then);
   // The servers confirm the version of the allocation that is known here, so lost tasks may be started

@@ -184,11 +184,9 @@ std::vector<AllocId> Client::survivors_for(const model::Allocation& alloc) const
 
 void Client::begin_fresh(AllocRunner& runner, Now now, Output& out) {
   const auto first = out.save.then.size();
-  runner.begin(now, out.save.then);
+  runner.begin(now, out.save.then, survivors_for(*runner.alloc()));
   auto* prepare = first < out.save.then.size() ? std::get_if<PrepareAlloc>(&out.save.then[first]) : nullptr;
-  if (prepare == nullptr) return;
-  prepare->survivors = survivors_for(*prepare->alloc);
-  if (prepare->survivors.empty()) return;
+  if (prepare == nullptr || prepare->survivors.empty()) return;
   const auto& alloc = *prepare->alloc;
   if (prepare->inherits && !allocs_.contains(*alloc.previous_allocation)) {
     // The job may have gone on elsewhere after the restore. Then its data comes from there, and strays stay.

@@ -29,7 +29,7 @@ void AllocRunner::resume_stop(Now now) {
     stop_from_ = now.at + stop_delay();
 }
 
-void AllocRunner::begin(Now now, std::vector<Action>& then) {
+void AllocRunner::begin(Now now, std::vector<Action>& then, const std::vector<AllocId>& survivors) {
   ASSERT(stage_ == Stage::preparing);
   waits_.clear();
   health_.begin(now);
@@ -43,9 +43,9 @@ void AllocRunner::begin(Now now, std::vector<Action>& then) {
     return settle(now, then);
   }
   const bool to_inherit = inherits();
-  then.push_back(PrepareAlloc{alloc_, to_inherit});
-  if (stop_wanted_ || to_inherit)
-    return;  // copying the data may take long, and is repeated if the agent dies meanwhile
+  then.push_back(PrepareAlloc{alloc_, to_inherit, survivors});
+  // No task is announced before the data is there: the next agent takes it over only for a fresh allocation.
+  if (stop_wanted_ || to_inherit || !survivors.empty()) return;
   for (auto& [name, member] : tasks_)
     if (may_begin(member)) member.runner.announce(now);
 }

@@ -77,6 +77,17 @@ TEST_CASE("a restored allocation starts on the data of the one that ran after it
   CHECK(node.take<RemoveAlloc>().value().alloc == AllocId{"new"});
 }
 
+TEST_CASE("an agent that dies before the data is taken over leaves that to the next", "[client][restore]") {
+  AfterRestore before;
+  before.restore(true);
+  before.exit(0, "main", "new");
+  REQUIRE(before.take<PrepareAlloc>());
+  Node node(before.disk);
+  node.join();
+  node.feed(Assigned{.index = kNewEpoch, .allocs = {{{"old"}, kNewEpoch}}, .epoch = kNewEpoch});
+  CHECK(node.take<PrepareAlloc>().value().survivors == std::vector{AllocId{"new"}});
+}
+
 TEST_CASE("an allocation stays stopped if the report of its end may reach the restored state",
           "[client][restore]") {
   Node node;
