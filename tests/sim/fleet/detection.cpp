@@ -26,8 +26,8 @@ void Detection::look() {
     steady_since_ = fleet_.world.now();
   for (const auto& machine : fleet_.machines) {
     const auto node = fleet_.observed.state().node(machine->node.id);
-    // A clone can bring back a node that is down. Then its silence begins anew.
-    if (machine->answers() || (node && node->away())) answered_at_[machine->name] = fleet_.world.now();
+    // A clone, or an agent that ends at once, can bring back a node. Then its silence begins anew.
+    if (machine->answers() || !node || node->away()) answered_at_[machine->name] = fleet_.world.now();
     fleet_.require(check_noticed(*machine));
     fleet_.require(check_not_early(*machine));
   }

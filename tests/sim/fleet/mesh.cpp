@@ -84,6 +84,9 @@ void Mesh::follow(const Node& server, const core::server::Applied& applied) {
   if (!news) return;
   if (const auto count = stored_peers(*applied.view).size(); news->count != count)
     fleet_.world.fail("network: " + server.name() + " has miscounted its peers");
+  // A machine that joins again can be a peer again before the next look.
+  for (const auto& site : sites_)
+    if (std::ranges::count(news->removed, site->machine.node.id) > 0) site->unsettled_at = fleet_.world.now();
   for (const auto& site : sites_)
     if (site->running && site->running->server == &server && site->running->server_life == server.life())
       deliver(*site, *news);
