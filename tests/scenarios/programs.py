@@ -13,7 +13,7 @@ OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
 RELEASES = {'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-35355046'),
             'release-0.3': os.environ.get('NOMAD_RELEASE_03_BIN', ROOT / 'build/nomad-9427ee0e')}
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
-CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'docker-compose': '5.5.1', 'minio': '2025.01.20.14.49.07'}
+CONDA = {'nomad': '1.11.3', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'docker-compose': '5.5.1', 'minio': '2025.01.20.14.49.07'}
 CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chromium', 'mmdebstrap': 'mmdebstrap',
           'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',

@@ -85,7 +85,7 @@ class Official {
 }  // namespace
 
 TEST_CASE("the official command line takes a user's tour", "[integration][cli]") {
-  const auto program = other_program("nomad", "1.11.2");
+  const auto program = other_program("nomad", "1.11.3");
   if (skipped(program.missing)) return;
   Directory data, files;
   Agent agent({.arguments = {"-dev"}, .config = "", .data_dir = data.path(), .ports = {}});
@@ -152,7 +152,7 @@ TEST_CASE("the official command line takes a user's tour", "[integration][cli]")
 }
 
 TEST_CASE("the official command line gives people their rights", "[integration][cli][acl]") {
-  const auto program = other_program("nomad", "1.11.2");
+  const auto program = other_program("nomad", "1.11.3");
   if (skipped(program.missing)) return;
   constexpr const char* kSecret = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
   Directory data, files;
