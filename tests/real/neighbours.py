@@ -4,6 +4,7 @@ import os
 import subprocess
 
 import host
+import policies
 import programs
 from agent import URL, Agent
 from scenario import Results, Scenario
@@ -61,10 +62,9 @@ def prometheus(results: Results) -> None:
 
 
 def podman(results: Results) -> None:
-    engine = [programs.path('podman'), '--root', host.WORK / 'podman', '--storage-driver', 'vfs', '--cgroup-manager', 'cgroupfs']
-    subprocess.run([*engine, 'import', '-q', host.image_archive(), 'localhost/' + host.IMAGE], check=True, capture_output=True)
-    host.start('podman', *engine, 'system', 'service', '--time', '0', 'unix:///run/podman.sock')
-    with Agent(False, more='plugin "podman" {\nconfig { socket_path = "unix:///run/podman.sock" }\n}') as agent:
+    policies.start_podman_with(host.write('registries.conf', ''))
+    host.shell(f'podman --url {policies.PODMAN} import -q {host.image_archive()} localhost/{host.IMAGE}')
+    with Agent(False, more=policies.plugin('podman', f'socket_path = "{policies.PODMAN}"')) as agent:
         agent.run('podman')
         results.equal('the output', agent.output('podman'), {
             'podman/bridge': 'complete', 'podman/bridge/task/own_name': 'found', 'podman/bridge/task/port_80': 'listens'})
@@ -72,4 +72,4 @@ def podman(results: Results) -> None:
 
 SCENARIOS = [Scenario('servers', ['nginx', 'redis-server', 'postgres', 'javac'], debian_servers),
              Scenario('traefik', ['traefik'], traefik), Scenario('prometheus', ['promtool'], prometheus),
-             Scenario('podman', ['podman'], podman)]
+             Scenario('podman', ['podman', 'dockerd'], podman)]
