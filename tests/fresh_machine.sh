@@ -34,7 +34,7 @@ chmod 755 "$machine/usr/sbin/policy-rc.d"
 touch "$machine/started"
 services() { (cd "$machine" && find etc -type l \( -path 'etc/systemd/*.wants/*' -o -path 'etc/rc*/S*' \) | sort && cat started); }
 services >"$work/services"
-git clone --quiet "file://$PWD" "$machine/root/nomad"
+git -c advice.detachedHead=false clone --quiet "file://$PWD" "$machine/root/nomad"
 git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
 mkdir -p "$cache" "$machine/root/.cache/ccache"
 

@@ -17,6 +17,7 @@
 #include "core/compose/job/schedule.h"
 #include "core/compose/read/print.h"
 #include "core/compose/read/scalars.h"
+#include "core/model/node/node.h"
 #include "core/model/settings/cluster_level.h"
 
 extern char** environ;
@@ -33,6 +34,7 @@ constexpr std::size_t kNodesAsked = 50;
 struct KnownNode {
   std::string id, name, status, eligibility;
   std::map<std::string, std::string> attributes, meta;
+  core::model::Drivers drivers;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &KnownNode::id);
@@ -41,6 +43,7 @@ struct KnownNode {
     visit("SchedulingEligibility", &KnownNode::eligibility);
     visit("Attributes", &KnownNode::attributes);
     visit("Meta", &KnownNode::meta);
+    visit("Drivers", &KnownNode::drivers);
   }
 };
 
@@ -56,7 +59,8 @@ core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
     facts.nodes.emplace();
     for (const auto& stub : *nodes) {
       TRY(auto node, call.read<KnownNode>("Error querying node", "/v1/node/" + path_id(stub.id)));
-      facts.nodes->push_back({node.name, std::move(node.attributes), std::move(node.meta), node.id});
+      facts.nodes->push_back({node.name, std::move(node.attributes), std::move(node.meta), node.id,
+                              node.drivers["oci"].health_description});
     }
   }
   // Volumes that are taken for absent could be replaced by empty ones.

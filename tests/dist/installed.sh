@@ -8,7 +8,9 @@ export DEBIAN_FRONTEND=noninteractive
 apt-get update -qq
 if [ "$1" = package ]; then
   cat <&3 >/tmp/nomad.deb
-  tests/without_services.sh apt-get install -qq --install-recommends /tmp/nomad.deb busybox-static >/dev/null
+  # As docs/reference/containers-without-engine.md says for a host with both kinds of control groups.
+  ! grep -qs . /sys/fs/cgroup/unified/cgroup.controllers || runtime=runc
+  tests/without_services.sh apt-get install -qq --install-recommends /tmp/nomad.deb busybox-static ${runtime:+"$runtime"} >/dev/null
 else
   make install
   tests/deps.sh runc golang-github-containers-common wireguard-go # as docs/start/installing.md says

@@ -175,6 +175,13 @@ void refuse_unmet(Draft& draft, Group& group, const Nodes& nodes, const std::str
                  "convert` shows them");
 }
 
+std::string engine_advice(const std::vector<NodeFacts>& nodes) {
+  for (const auto& node : nodes)
+    if (!node.oci_health.empty())
+      return node.name + " runs neither Docker nor Podman, and says: " + node.oci_health;
+  return "install crun, Docker or Podman on one, and run its agent as root";
+}
+
 // The driver "docker" also runs on nodes without an engine. A node lacks it if it has just Podman, or an
 // engine that is installed but does not run.
 std::string choose_driver(Draft& draft, Group& group) {
@@ -197,8 +204,7 @@ std::string choose_driver(Draft& draft, Group& group) {
       return driver;
     }
   draft.refuse(group.owner().node,
-               "no node that is ready can run containers; install crun, Docker or Podman on one, and run its "
-               "agent as root");
+               "no node that is ready can run containers; " + engine_advice(*draft.facts.nodes));
   return "docker";
 }
 

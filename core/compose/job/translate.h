@@ -29,6 +29,7 @@ struct NodeFacts {
   std::map<std::string, std::string> attributes;  // as GET /v1/node/:id has them
   std::map<std::string, std::string> meta = {};
   std::string id = {};
+  std::string oci_health = {};  // what its built-in engine says, such as the package that it lacks
 };
 
 // `compose run`: a batch job with only this service, in the project's networks and with its volumes. It has

@@ -174,6 +174,13 @@ TEST_CASE("a cluster with only Podman gets that driver", "[compose][job]") {
   CHECK(group.constraints.at(0).ltarget == "${attr.driver.podman.volumes.enabled}");
 }
 
+TEST_CASE("a node that cannot run containers says what it lacks", "[compose][job]") {
+  Shop shop;
+  shop.add_node({});
+  shop.facts.nodes->back().oci_health = "this node needs the Debian package runc";
+  CHECK_THAT(shop.refusal("init: true"), Contains("says: this node needs the Debian package runc"));
+}
+
 TEST_CASE("a redirect needs no port of its own", "[compose][job]") {
   const auto web =
       Shop().web("x-ingress: [{host: www.a.test, redirect: a.test}, {host: a.test, port: 8000}]");
