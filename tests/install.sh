@@ -33,6 +33,9 @@ check "fish has completions" grep -q '^complete ' "$to/share/fish/vendor_complet
 check "the manual is there" test -s "$to/share/doc/nomad/reference/cluster-by-hand.md"
 check "the files for monitoring are there" test -s "$to/share/doc/nomad/monitoring/alerts.yml"
 check "the example configuration is valid" "$to/bin/nomad" config validate "$root/etc/nomad.d"
+check "it is that of the earlier releases, so dpkg asks nothing" test "$(git hash-object "$root/etc/nomad.d/nomad.hcl")" = \
+  "$(git rev-parse 35355046:agent/package/config/nomad.hcl)"
+check "the page that it names is there" test -s "$to/share/doc/nomad/configuration.md"
 echo '# mine' >"$root/etc/nomad.d/nomad.hcl"
 put
 check "a configuration that is there stays" grep -qx '# mine' "$root/etc/nomad.d/nomad.hcl"

@@ -34,6 +34,8 @@ fill "$here/nomad.1" "$to/share/man/man1/nomad.1"
 fill "$here/nomad-agent.8" "$to/share/man/man8/nomad-agent.8"
 put 644 "$here/server-only.conf" "$to/$docs/examples/server-only.conf"
 (cd "$root" && find docs -type f) | while read -r page; do put 644 "$root/$page" "$to/$docs/${page#docs/}"; done
+# config/nomad.hcl names this path, and must not change: dpkg would stop each upgrade to ask whether to put it back.
+ln -sf reference/agent-configuration.md "$to/$docs/configuration.md"
 # The agent reads all of these files together, so ours would override the settings of a machine that has others.
 configured=
 for file in "$settings"/*.hcl "$settings"/*.json; do [ ! -e "$file" ] || configured=yes; done

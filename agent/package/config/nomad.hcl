@@ -1,5 +1,5 @@
 # A cluster of one machine, reached from this machine only. More machines: see the examples beside this file.
-# All settings: /usr/share/doc/nomad/reference/agent-configuration.md. After a change: systemctl reload nomad, or restart.
+# All settings: /usr/share/doc/nomad/configuration.md. After a change: systemctl reload nomad, or restart.
 
 data_dir  = "/var/lib/nomad"
 bind_addr = "127.0.0.1"
