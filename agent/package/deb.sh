@@ -25,8 +25,6 @@ DESTDIR=$tree PREFIX=/usr SYSCONFDIR=/etc "$here/install.sh" "$binary"
 find "$tree/usr/share/man" -type f -exec gzip -9n {} +
 docs=$tree/usr/share/doc/nomad-cpp
 install -D -m 644 "$here/copyright" "$docs/copyright"
-# dpkg forgets our earlier package, `nomad`, only if this one has every file of it.
-install -m 644 "$here/copyright" "$tree/usr/share/doc/nomad/copyright"
 [ -z "${LICENSES:-}" ] || gzip -9nc "$LICENSES" >"$docs/LICENSES.txt.gz"
 printf 'nomad-cpp (%s) unstable; urgency=medium\n\n  * See /usr/share/doc/nomad/operating/upgrading.md.\n\n -- %s  %s\n' \
   "$VERSION" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$docs/changelog.gz"
