@@ -6,6 +6,8 @@ CATCH_LIB := $(if $(DEBIAN_12),,-lCatch2)
 link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) $(CATCH_LIB) -o $@
 SUPPORT := $(call objects,tests/support)
 export NAME
+# Sanitizers make frames several times larger, and tests nest input to its limit.
+STACK := $(if $(SAN),ulimit -s 65536 &&)
 
 # Catch2's main is the same in all variants: sanitized it would take minutes.
 CATCH := build/catch$(if $(CROSS),-$(ARCH))/main.o
@@ -36,7 +38,7 @@ $(foreach folder,$(sort $(UNIT_PARTS) $(ONLY)),$(eval \
 UNIT_TESTS := $(foreach part,$(UNIT_PARTS),$(call unit_name,$(part)))
 
 unit: $(if $(ONLY),$(call unit_name,$(ONLY)),$(UNIT_TESTS))
-	@tests/run.sh $^
+	@$(STACK) tests/run.sh $^
 
 $(OUT)/transcripts: $(call objects,tests/transcripts) $(SUPPORT) \
   $(call libs,core)
@@ -160,7 +162,7 @@ $(OUT)/fuzz: $(call objects,tests/fuzz) $(SUPPORT) \
 	$(call link,-fsanitize=fuzzer $(LIBS))
 ifneq ($(SAN),)
 fuzz: $(OUT)/fuzz
-	@tests/fuzz/run.sh $< $(FUZZ_SECONDS) $(FUZZ)
+	@$(STACK) tests/fuzz/run.sh $< $(FUZZ_SECONDS) $(FUZZ)
 else
 fuzz:
 	@$(MAKE) --no-print-directory SAN=address,undefined fuzz
