@@ -20,6 +20,8 @@ void copy_report(const char* text) {
 }
 
 // The search for leaks needs ptrace and /proc, which confined processes lack; the unit tests have it.
+// To release memory, the allocator reads the clock, which deadlocks under faketime.
 const char* default_options() {
-  return "detect_leaks=0:handle_abort=1:quarantine_size_mb=64:malloc_context_size=12";
+  return "detect_leaks=0:handle_abort=1:quarantine_size_mb=64:malloc_context_size=12:"
+         "allocator_release_to_os_interval_ms=-1";
 }
