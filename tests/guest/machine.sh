@@ -7,6 +7,7 @@
 set -eu
 release=${RELEASE:-bookworm}
 words="root=/dev/vda rw console=ttyS0 no_timer_check quiet panic=1"  # on a busy host, the check of the timer would panic
+words+=" mitigations=off norandmaps init_on_alloc=0"  # these are slow on an emulated processor
 system=systemd,systemd-sysv,dbus,udev,kmod,iproute2,procps,curl,jq,netbase
 # A hook of mmdebstrap, whose apt knows the packages of the machine's release.
 download_kernel='cd "$1" && export APT_CONFIG=$MMDEBSTRAP_APT_CONFIG &&
@@ -94,7 +95,7 @@ run() {
   tar -cf "$work/errand" -C "$work/in" .
   truncate -s %512 "$work/errand"
   cp --sparse=always "$folder/disk" "$work/disk"
-  timeout -k 5 "${LIMIT:-1200}" qemu-system-x86_64 -accel "${ACCEL:-tcg,thread=multi}" -cpu max -smp 2 -m "${MEMORY:-1536}" \
+  timeout -k 5 "${LIMIT:-1200}" qemu-system-x86_64 -accel "${ACCEL:-tcg,thread=multi}" -cpu qemu64 -smp 2 -m "${MEMORY:-1536}" \
     -nodefaults -display none -kernel "$folder/kernel" -initrd "$folder/initrd" -append "$words" \
     -drive "file=$work/disk,format=raw,if=virtio,cache=unsafe" -drive "file=$work/errand,format=raw,if=virtio,readonly=on" \
     -netdev user,id=lan,restrict=on -device virtio-net-pci,netdev=lan,romfile= -device virtio-rng-pci \
