@@ -137,7 +137,8 @@ run-test-all: | test-deps
 	  $(SURFACE) tests/scenarios/run.py tests/install.sh tests/web/pages.sh
 
 scenarios: $(PROGRAM) | released
-	@$(WITH_PROGRAM) tests/scenarios/run.py $(ONLY)
+	@$(WITH_PROGRAM) $(if $(SAN),PATIENCE=3 JOBS=$$(nproc)) \
+	  tests/scenarios/run.py $(ONLY)
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 soak: $(PROGRAM) | $(RELEASED)

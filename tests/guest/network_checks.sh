@@ -37,7 +37,7 @@ mkdir /opt/test
 mv tests docs traefik /opt/test/
 read -ra names <scenarios
 for name in "${names[@]}"; do
-  (cd /opt/test && CERTIFICATE_SECONDS=900 NOMAD_BIN=/usr/local/bin/nomad OFFICIAL_TRAEFIK=/opt/test/traefik tests/scenarios/run.py "$name") 2>&1 | tee result
+  (cd /opt/test && PATIENCE=2 CERTIFICATE_SECONDS=900 NOMAD_BIN=/usr/local/bin/nomad OFFICIAL_TRAEFIK=/opt/test/traefik tests/scenarios/run.py "$name") 2>&1 | tee result
   ok "the scenario $name holds with the kernel's WireGuard" "1 passed, 0 failed" "$(tail -n 1 result)"
 done
 echo "all checks were made"

@@ -13,13 +13,13 @@ fail() { echo "FAILED $*"; echo "0 passed, 1 failed"; exit 1; }
 [ "$(id -u)" = 0 ] || skip "making a machine needs root"
 tests/deps.sh qemu-system-x86 mmdebstrap e2fsprogs || fail "cannot install the tools"
 
-# The same program in the package of the last release, which had another name, and in today's.
+# The same program in the package of release 0.2, which had another name, and in today's.
 packages=$folder/packages
 rm -rf "$packages"
 mkdir -p "$packages"
 released=$packages/released
 mkdir "$released"
-git archive 560dd308 agent/package core/base/version.h docs | tar -x -C "$released" || fail "the git history lacks the last release"
+git archive 560dd308 agent/package core/base/version.h docs | tar -x -C "$released" || fail "the git history lacks release 0.2"
 old=${previous:-$("$released/agent/package/deb.sh" "$binary" "$packages")} || fail "cannot pack $binary"
 new=$(agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
@@ -39,14 +39,14 @@ try_on() {  # RELEASE CHECKS [PACKAGES]
       { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
     echo "$made_of" >"$machine/made-of"
   fi
-  tests/guest/machine.sh run "$machine" tests/guest/{"$2",lib.sh,jobs} "$packages"/{old,new}.deb tests/demo/pack_busybox.sh | tr -d '\r' | tee "$out"
+  tests/guest/machine.sh run "$machine" tests/guest/{"$2",lib.sh,jobs} "$packages"/{old,new}.deb tests/demo/pack_busybox.sh | stdbuf -oL tr -d '\r' | tee "$out"
   passed=$((passed + $(grep -c '^ok ' "$out")))
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
   grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
 }
 try_on bookworm checks.sh "$needed_by_old"
 try_on trixie signal_checks.sh
-tests/guest/network.sh "$binary" | tee "$out" | grep -v ' passed, '
+tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
 passed=$((passed + $(grep -c '^ok ' "$out")))
 failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
 echo "$passed passed, $failed failed"

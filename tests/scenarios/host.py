@@ -20,6 +20,7 @@ import programs
 
 ADDRESS = '10.9.0.2'
 WORK = pathlib.Path('/run/work')
+PATIENCE = int(os.environ.get('PATIENCE', '1'))  # multiplies time limits, for a program under an emulator or sanitizers
 DOCKER = 'unix:///run/engine.sock'
 CONSUL = 'http://127.0.0.1:8500/v1'
 IMAGE = 'tools:1'
@@ -58,6 +59,7 @@ def print_logs() -> None:
 
 
 def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
+    seconds *= PATIENCE
     deadline = time.monotonic() + seconds
     while not (result := attempt()):
         if time.monotonic() > deadline:

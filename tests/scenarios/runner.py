@@ -80,7 +80,7 @@ def skip_reason(scenario: Scenario) -> str:
 
 def run_apart(scenario: Scenario) -> bool:
     """Runs a scenario in its namespaces, and then prints its output in one piece."""
-    name, seconds_max = scenario.name, scenario.seconds_max
+    name, seconds_max = scenario.name, scenario.seconds_max * host.PATIENCE
     with tempfile.TemporaryFile('w+', errors='replace') as output:
         try:
             code = subprocess.call([*NAMESPACES, sys.executable, '-uB', sys.argv[0], '--inside', name], stdin=subprocess.DEVNULL,
