@@ -78,7 +78,7 @@ def all_steps() -> list[Step]:
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
         make('build-sanitized', SANITIZED, 'program', 'build/address-undefined/fuzz'),
         suite('sanitized-unit', SANITIZED, 'unit'), suite('sanitized-scenarios', SANITIZED, 'scenarios'),
-        make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=5'),
+        make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=20'),
         *mutant_steps(),
         make('build-bench', 'bench-programs'), make('build-bench-released', 'released-optimized'),
         Step('bench-quick', ['make', 'bench-quick'], ROOT / 'build/bench-quick.txt')]

@@ -9,6 +9,8 @@
 #include <fstream>
 #include <iostream>
 
+#include <ctime>
+#include <filesystem>
 #include "core/base/log.h"
 #include "tests/fuzz/target.h"
 
@@ -28,10 +30,16 @@ std::vector<fuzz::Target> all_targets() {
   return all;
 }
 
+// Runs each example once. One that tests a limit is not kept: it would use up the time for mutations.
 [[noreturn]] void write_examples(const std::string& directory) {
   int number = 0;
-  for (const auto& example : target.examples())
-    std::ofstream(directory + "/example-" + std::to_string(++number), std::ios::binary) << example;
+  for (const auto& example : target.examples()) {
+    const auto path = directory + "/example-" + std::to_string(++number);
+    std::ofstream(path, std::ios::binary) << example;
+    const auto began = std::clock();
+    target.run(example);
+    if (std::clock() - began > CLOCKS_PER_SEC / 2) std::filesystem::remove(path);
+  }
   std::exit(number == 0 ? 1 : 0);
 }
 
