@@ -95,11 +95,18 @@ server_only() {
   systemctl stop nomad-server
 }
 
+# NAME FILE: of all that the package has made, only the allocations stay whose task wrote local/FILE.
+purge() {
+  ok "$1" "0 /var/lib/nomad/alloc" "$(dpkg -P nomad-cpp >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad/* 2>/dev/null)"
+  ok "... and there only directories with data" "$(ls /var/lib/nomad/alloc)" "$(cd /var/lib/nomad/alloc && dirname -- */*/local/"$2" | cut -d / -f 1)"
+  rm -rf /var/lib/nomad
+}
+
 removing() {
   ok "the package is removed" 0 "$(dpkg -r nomad-cpp >/dev/null 2>&1; echo $?)"
   ok "... with all that it ran, and not with its settings" "0 yes" \
     "$(pgrep -c 'nomad|sleep') $([ -e /etc/nomad.d/nomad.hcl ] && echo yes)"
-  ok "purged, nothing of it is left" "0 " "$(dpkg -P nomad-cpp >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad 2>/dev/null)"
+  purge "purged, it leaves only the data of tasks" began
 }
 
 # A package that has the name and the files of HashiCorp's.
@@ -127,7 +134,8 @@ secured() {
 
 one_file() {
   cp /usr/bin/nomad /usr/local/bin/
-  ok "purged, the secured cluster leaves nothing" "0 " "$(dpkg -P nomad-cpp >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad 2>/dev/null)"
+  rm /etc/nomad.d/docker.hcl
+  purge "purged, the secured cluster leaves only the data of tasks" index.html
   hash -r
   ok "the program alone writes its unit" "0 active" "$(nomad cluster init >init.out 2>&1; echo $?) $(systemctl is-active nomad)"
 }
