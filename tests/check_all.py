@@ -69,7 +69,8 @@ def all_steps() -> list[Step]:
         make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
         suite('real', 'test-real'), suite('soak', 'soak'),
-        suite('guest', 'guest-test'), *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
+        *(suite(f'guest-{part}', 'guest-test', f'ONLY={part}') for part in ('package', 'signals', 'network')),
+        *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), make('install', 'install-test'), make('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),

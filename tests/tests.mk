@@ -145,7 +145,7 @@ soak: $(PROGRAM) | $(RELEASED)
 	@$(WITH_PROGRAM) SEED='$(SEED)' tests/soak/run.py
 
 guest-test: deb
-	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH)
+	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH) '$(ONLY)'
 
 dist-test: dist
 	@tests/dist/run.sh $(DIST)

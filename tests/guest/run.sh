@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MPL-2.0
-# run.sh NOMAD: packs the program and tries the package on a machine of its own, see README.md. Ends with
+# run.sh NOMAD [PARTS]: packs the program and tries the package on a machine of its own, see README.md. Ends with
 # "N passed, N failed"; without root or on another processor than x86-64, "skipped: reason" comes before it.
 binary=$(realpath "$1")
 previous=${PREVIOUS:+$(realpath -m "$PREVIOUS")}
@@ -44,10 +44,17 @@ try_on() {  # RELEASE CHECKS [PACKAGES]
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
   grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
 }
-try_on bookworm checks.sh "$needed_by_old"
-try_on trixie signal_checks.sh
-tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
-passed=$((passed + $(grep -c '^ok ' "$out")))
-failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
+for part in ${2:-package signals network}; do
+  case $part in
+    package) try_on bookworm checks.sh "$needed_by_old" ;;
+    signals) try_on trixie signal_checks.sh ;;
+    network)
+      tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
+      passed=$((passed + $(grep -c '^ok ' "$out")))
+      failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
+      ;;
+    *) fail "no part is called $part; there are package, signals and network" ;;
+  esac
+done
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]
