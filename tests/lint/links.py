@@ -20,7 +20,7 @@ MANUAL_PATH = re.compile(r'(?:(?<![\w$/.-])(?:\.\./)*docs|@DOC@|share/doc/nomad)
 PAGE_NAME = re.compile(r'(?<![\w$@/.*-])[\w./-]*\w\.md\b(?:#[\w-]+)?')
 # The program prints its pages into this folder, so the links in its strings start there.
 GENERATED = 'docs/reference'
-INSTALLED_ONLY = ('examples', 'copyright')
+INSTALLED_ONLY = re.compile(r'examples(/.*)?|configuration[.]md')  # agent/package/install.sh makes them
 # Their paths are made up, or belong to other projects.
 UNCHECKED = re.compile(r'tests/lint/self_test\.py|tests/(?:.*/)?(?:data|corpus)/.*')
 
@@ -66,7 +66,7 @@ def references(path: pathlib.Path, text: str) -> Iterator[tuple[int, str | None]
             yield link.start(), fault(target, GENERATED)
     text = blank(LINK, text)
     for found in MANUAL_PATH.finditer(text):
-        if found[1].split('/')[0] not in INSTALLED_ONLY:
+        if not (found[0].startswith(('share', '@DOC@')) and INSTALLED_ONLY.fullmatch(found[1])):
             yield found.start(), fault(found[1], 'docs')
     if not is_page:
         for found in PAGE_NAME.finditer(blank(MANUAL_PATH, text)):
