@@ -8,15 +8,15 @@ seconds=$2
 shift 2
 [ $# != 0 ] || set -- $("$program")
 export program seconds
-# Short stack traces make allocations cheaper. Still, an input at the limits of a parser takes a minute.
+# Short stack traces make allocations cheaper.
 export ASAN_OPTIONS="${ASAN_OPTIONS:-malloc_context_size=8}"
 
 printf '%s\n' "$@" | xargs -P "$(nproc)" -I TARGET sh -c '
   folder=build/fuzz/TARGET
   mkdir -p "$folder/corpus"
   rm -f "$folder"/found-* "$folder/passed"
-  "$program" TARGET --examples "$folder/corpus" >"$folder/log" 2>&1 &&
-    "$program" TARGET "$folder/corpus" -seed=1 -max_total_time="$seconds" -max_len=16384 -timeout=180 -rss_limit_mb=4096 \
+  timeout 600 "$program" TARGET --examples "$folder/corpus" >"$folder/log" 2>&1 &&
+    "$program" TARGET "$folder/corpus" -seed=1 -max_total_time="$seconds" -max_len=16384 -timeout=30 -rss_limit_mb=4096 \
       -artifact_prefix="$folder/found-" >>"$folder/log" 2>&1 && touch "$folder/passed"'
 
 passed=0
