@@ -69,7 +69,8 @@ def all_steps() -> list[Step]:
         make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
         suite('real', 'test-real'), suite('soak', 'soak'),
-        *(suite(f'guest-{part}', 'guest-test', f'ONLY={part}') for part in ('package', 'signals', 'network')),
+        make('guest-package', 'guest-test', 'ONLY=package'), make('guest-signals', 'guest-test', 'ONLY=signals'),
+        suite('guest-network', 'guest-test', 'ONLY=network'),
         *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), suite('install', 'install-test'), make('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
