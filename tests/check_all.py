@@ -20,6 +20,7 @@ STEP_SECONDS_MAX = 30 * 60
 STOP_SECONDS = 60  # for a step to clean up after SIGTERM
 SANITIZED = 'SAN=address,undefined'
 MUTANTS_PER_STEP = 10
+SCENARIO_SHARDS = 8
 
 
 @dataclasses.dataclass
@@ -54,6 +55,15 @@ def fresh_steps(release: int) -> list[Step]:
             dataclasses.replace(fresh(release, 'test-all', 'test-all'), periods=3)]
 
 
+def sanitized_steps() -> list[Step]:
+    parts = sorted(path.name for path in (ROOT / 'tests/unit').iterdir() if path.is_dir())
+    return [make('build-sanitized', SANITIZED, 'program', 'build/address-undefined/fuzz'),
+            *((suite if part == 'core' else make)(f'sanitized-unit-{part}', SANITIZED, 'unit', f'ONLY={part}') for part in parts),
+            *(make(f'sanitized-scenarios-{number}', SANITIZED, 'scenarios', f'SHARD={number}/{SCENARIO_SHARDS}')
+              for number in range(1, SCENARIO_SHARDS + 1)),
+            make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=20')]
+
+
 def mutant_steps() -> list[Step]:
     steps = []
     for folder in sorted(path for path in (ROOT / 'tests/mutants').iterdir() if path.is_dir()):
@@ -78,10 +88,7 @@ def all_steps() -> list[Step]:
         make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test-all` runs the first 50
         *(make(f'standalone-{part}', 'standalone', f'FILES={files}') for part, files in (
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
-        make('build-sanitized', SANITIZED, 'program', 'build/address-undefined/fuzz'),
-        suite('sanitized-unit', SANITIZED, 'unit'), suite('sanitized-scenarios', SANITIZED, 'scenarios'),
-        make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=20'),
-        *mutant_steps(),
+        *sanitized_steps(), *mutant_steps(),
         make('build-bench', 'bench-programs'), make('build-bench-released', 'released-optimized'),
         Step('bench-quick', ['make', 'bench-quick'], ROOT / 'build/bench-quick.txt')]
 

@@ -98,11 +98,19 @@ def usual_jobs() -> int:
     return max(1, min(JOBS_PER_PROCESSOR * len(os.sched_getaffinity(0)), memory // BYTES_PER_JOB))
 
 
+def shard(text: str) -> slice:
+    number, count = map(int, text.split('/'))
+    if not 1 <= number <= count:
+        raise ValueError(text)
+    return slice(number - 1, None, count)
+
+
 def main(scenarios: list[Scenario]) -> int:
     by_name = {one.name: one for one in scenarios}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('names', nargs='*', help=f'default: all. Known: {" ".join(by_name)}')
     parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or usual_jobs(), help='how many run at a time; default: $JOBS, or %(default)s')
+    parser.add_argument('--shard', type=shard, default=os.environ.get('SHARD') or '1/1', help='2/8: the second of every eight; default: $SHARD, or all')
     parser.add_argument('--inside', help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.inside:
@@ -110,7 +118,7 @@ def main(scenarios: list[Scenario]) -> int:
     if unknown := set(options.names) - by_name.keys():
         parser.error(f'no scenario is called {", ".join(sorted(unknown))}')
     runnable = []
-    for name in options.names or by_name:
+    for name in (options.names or list(by_name))[options.shard]:
         if reason := skip_reason(by_name[name]):
             print(f'skipped: {name}: {reason}', flush=True)
         else:
