@@ -47,5 +47,8 @@ struct ChildLimits {
   std::uint64_t memory_bytes = 0;
 };
 [[noreturn]] void run_child(ChildLimits limits, const Closure& work);
+// For a process with one thread: SIGSYS ends it where it would wait for a lock. Does nothing if the kernel
+// has no seccomp.
+void die_on_deadlock();
 
 }  // namespace net::isolate

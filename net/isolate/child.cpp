@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: MPL-2.0
 // The child's side: puts itself under its limits, computes, sends the result and exits.
 #include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/futex.h>
+#include <linux/seccomp.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
+#include <cstddef>
 #include <cstdio>
 #include <cstring>
 #include <new>
@@ -101,6 +106,20 @@ void run_child(ChildLimits limits, const Closure& work) {
     result = Message::of(core::invalid("the result exceeds the limit of " +
                                        std::to_string(core::limits::kIsolatedResultBytesMax >> 20) + " MiB"));
   ::_exit(parent.send(result) ? 0 : 1);
+}
+
+void die_on_deadlock() {
+  sock_filter steps[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_futex, 0, 4),
+                         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args[1])),
+                         BPF_STMT(BPF_ALU | BPF_AND | BPF_K, static_cast<std::uint32_t>(FUTEX_CMD_MASK)),
+                         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FUTEX_WAIT, 2, 0),
+                         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FUTEX_WAIT_BITSET, 1, 0),
+                         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+                         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP)};
+  const sock_fprog filter{std::size(steps), steps};
+  ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);  // systemd's @system-service forbids seccomp(2)
 }
 
 void report_started() { channel_to_parent().send({.kind = Message::Kind::start}); }

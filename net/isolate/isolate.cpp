@@ -11,6 +11,7 @@
 #include <csignal>
 #include <cstring>
 #include <memory>
+#include <thread>
 #include <utility>
 
 #include "net/isolate/channel.h"
@@ -28,6 +29,8 @@ using core::Error;
 // so that a busy host does not delay ordinary requests.
 constexpr core::Duration kYieldAfter = std::chrono::seconds(2);
 constexpr int kYieldedNiceness = 5;
+// Between two forks. Each pause is twice as long as the one before.
+constexpr std::chrono::milliseconds kForkPauseMin{1}, kForkPauseMax{2048};
 
 class Supervisor {
  public:
@@ -54,6 +57,7 @@ class Supervisor {
     if (pid == 0) {
       ::dup2(their_channel_.number(), STDIN_FILENO);
       for (const int fd : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(their_stderr_.number(), fd);
+      die_on_deadlock();
       run_child(child_limits(), work);
     }
     const int error = errno;
@@ -95,10 +99,13 @@ class Supervisor {
     return conclude(std::move(message));
   }
 
+  bool deadlocked() const { return deadlocked_; }
+
  private:
   Output conclude(std::optional<Message> last) {
     const auto exit = child_.kill();
     if (last) return std::move(*last).output();
+    deadlocked_ = exit.signal == SIGSYS;
     return failure(exit);
   }
 
@@ -160,15 +167,23 @@ class Supervisor {
   const std::chrono::steady_clock::time_point created_ = std::chrono::steady_clock::now();
   uv::Descriptor channel_{-1}, their_channel_{-1}, stderr_{-1}, their_stderr_{-1};
   uv::Child child_;
+  bool deadlocked_ = false;
 };
 
 }  // namespace
 
+// A lock that another thread holds at the fork stays locked in the copy. No work can rule that out: the first
+// use of a static local takes a lock, and so do libraries. So such a copy ends, and `work` and its requests
+// begin again in a new one.
 Output run_forked(const Limits& limits, const Closure& work, const Service& service) {
-  Supervisor supervisor(limits);
-  TRY(supervisor.prepare());
-  TRY(supervisor.fork(work));
-  return supervisor.result(service);
+  for (auto pause = kForkPauseMin; pause <= kForkPauseMax; pause *= 2) {
+    Supervisor supervisor(limits);
+    TRY(supervisor.prepare());
+    TRY(supervisor.fork(work));
+    if (auto output = supervisor.result(service); !supervisor.deadlocked()) return output;
+    std::this_thread::sleep_for(pause);
+  }
+  return Error{Errc::io, limits.what + " needs a lock that the agent does not release"};
 }
 
 Output run_spawned(const Limits& limits, const std::string& program, std::string_view function,

@@ -9,6 +9,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <mutex>
 
 #include "net/isolate/pool.h"
 #include "tests/support/skip.h"
@@ -51,6 +52,25 @@ TEST_CASE("a fork reads its parent's memory, and returns values and errors", "[i
   CHECK((copied.value() == text + "y"));
   const core::Error refusal{Errc::denied, "no"};
   CHECK(error_of(run_forked(roomy(), [&](const Service&) -> Output { return refusal; })) == refusal);
+}
+
+TEST_CASE("a fork that has inherited a held lock is repeated", "[isolate]") {
+  if (emulated()) return;
+  std::mutex mutex;
+  std::unique_lock held(mutex);
+  int forks = 0;
+  const auto output = run_forked(
+      roomy(),
+      [&](const Service& parent) -> Output {
+        auto answer = parent("");
+        const std::lock_guard lock(mutex);
+        return answer;
+      },
+      [&](const std::string&) -> Output {
+        if (++forks == 2) held.unlock();
+        return std::to_string(forks);
+      });
+  CHECK(output.value() == "3");
 }
 
 TEST_CASE("a child has no descriptors of its parent, which reads for it", "[isolate]") {
