@@ -21,8 +21,13 @@ core::Status TarTarget::check(std::int64_t code) const {
 }
 
 core::Status TarTarget::begin() {
-  // Closing an archive that is given up would write over what the next attempt can use.
-  out_.reset(archive_write_new(), [](archive* out) { archive_write_fail(out), archive_write_free(out); });
+  // Only closing frees all of an archive. If it is given up, that must not write over what the next attempt
+  // can use.
+  out_.reset(archive_write_new(), [this](archive* out) {
+    file_ = -1;
+    archive_write_close(out);
+    archive_write_free(out);
+  });
   TRY(check(archive_write_set_format_pax(out_.get())));
   TRY(check(archive_write_set_options(out_.get(), "hdrcharset=BINARY,xattrheader=SCHILY")));
   TRY(check(archive_write_set_bytes_per_block(out_.get(), 0)));  // so `offset_` is that of the next byte
