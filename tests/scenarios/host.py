@@ -58,6 +58,15 @@ def print_logs() -> None:
         print(f'--- {log.name}', *log.read_text(errors='replace').splitlines()[-8:], sep='\n')
 
 
+def print_processes() -> None:
+    """Shows where a process hangs."""
+    print('--- processes: pid, name, state, parent, what it waits in')
+    for process in pathlib.Path('/proc').glob('[0-9]*'):
+        with contextlib.suppress(OSError):
+            head, _, rest = (process / 'stat').read_text(errors='replace').rpartition(')')
+            print(f'{head})', *rest.split()[:2], (process / 'wchan').read_text())
+
+
 def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
     seconds *= PATIENCE
     deadline = time.monotonic() + seconds

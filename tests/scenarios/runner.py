@@ -62,6 +62,7 @@ def run_inside(scenario: Scenario) -> int:
     results.failures += sanitizer_findings()
     if results.failures:
         host.print_logs()
+        host.print_processes()
     for failure in results.failures:
         print(f'failed: {scenario.name}: {failure}')
     print(f'{scenario.name}: {results.passed} checks hold, {len(results.failures)} do not ({time.monotonic() - began:.0f} s)')
