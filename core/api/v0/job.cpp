@@ -87,8 +87,11 @@ Result<bool> read_update(Value owner, UpdateStrategy& out) {
   if (!found.present || found.value.kind() != Kind::object) return false;
   UpdateStrategy alone;
   TRY(decode(found.value, alone));
-  const auto parallel = found.value.find("MaxParallel");
-  if (alone == UpdateStrategy{} && parallel.present && !parallel.value.is_null()) return false;
+  const auto has = [&](std::string_view name) {
+    const auto member = found.value.find(name);
+    return member.present && !member.value.is_null();
+  };
+  if (alone == UpdateStrategy{} && has("Stagger") && has("MaxParallel")) return false;
   MemberReader reader(found.value);
   UpdateStrategy::fields(reader.into(out));
   TRY(std::move(reader).status());

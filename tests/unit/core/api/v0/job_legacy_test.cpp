@@ -4,6 +4,7 @@
 #include "core/model/job/job.h"
 #include "core/model/job/later.h"
 #include "core/model/job/service.h"
+#include "core/model/job/usual_update.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 
@@ -72,8 +73,19 @@ TEST_CASE("what a client leaves open in an update block gets a default, and a ze
                                .healthy_deadline = 2min,
                                .progress_deadline = 0s,
                                .auto_revert = true});
-  CHECK(job->groups[1].update->max_parallel == 0);
+  CHECK(job->groups[1].update.value().max_parallel == 0);
   CHECK_FALSE(job->groups[2].update);
+}
+
+TEST_CASE("max_parallel = 0 alone turns deployments off, and a block of zeros does not", "[model][job]") {
+  const auto deploys = [](const std::string& update) {
+    auto job = read(R"({"ID":"a","TaskGroups":[{"Name":"g"}],"Update":)" + update + "}").value();
+    canonicalize(job, "global");
+    return update_of(job, job.groups[0]).has_value();
+  };
+  CHECK_FALSE(deploys(R"({"MaxParallel":0})"));
+  CHECK_FALSE(deploys(R"({"MaxParallel":0,"Stagger":null})"));
+  CHECK(deploys(R"({"MaxParallel":0,"Stagger":0})"));
 }
 
 TEST_CASE("a group's update block is read over the job's", "[model][job]") {
