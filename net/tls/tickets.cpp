@@ -200,7 +200,12 @@ SSL_TICKET_RETURN Tickets::judge(SSL* ssl, SSL_SESSION* session, const unsigned 
 
 std::optional<core::WallTime> Tickets::first_renewal(const SSL* ssl) const {
   if (SSL_version(ssl) < TLS1_3_VERSION || shared_secret_.empty()) return std::nullopt;
-  return renewal_after({SSL_SESSION_get_time(SSL_get_session(ssl)) * std::nano::den});
+#if OPENSSL_VERSION_PREREQ(3, 3)
+  const auto began = SSL_SESSION_get_time_ex(SSL_get_session(ssl));
+#else
+  const auto began = SSL_SESSION_get_time(SSL_get_session(ssl));
+#endif
+  return renewal_after({began * std::nano::den});
 }
 
 core::WallTime Tickets::renew(SSL* ssl, core::WallTime due) const {
