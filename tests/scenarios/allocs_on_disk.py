@@ -110,5 +110,5 @@ def lost_ended_row(results: Results) -> None:
     results.equal('the allocations after the rebuild', whole(server, 'done'), before)
 
 
-SCENARIOS = [Scenario('allocs-on-disk', [], allocs_on_disk), Scenario('allocs-on-disk-damaged', [], lost_row),
-             Scenario('allocs-on-disk-damaged-ended', [], lost_ended_row)]
+SCENARIOS = [Scenario('allocs-on-disk', [], allocs_on_disk), Scenario('allocs-on-disk-damaged', [], lost_row, aborts_in='Rows::give_up'),
+             Scenario('allocs-on-disk-damaged-ended', [], lost_ended_row, aborts_in='Rows::give_up')]

@@ -40,9 +40,10 @@ def end_processes() -> None:
             host.thaw(groups.read_text())
 
 
-def sanitizer_findings() -> list[str]:
+def sanitizer_findings(aborts_in: str) -> list[str]:
     reports = SANITIZER_REPORTS.read_text(errors='replace') if SANITIZER_REPORTS.exists() else ''
-    findings = sorted(set(re.findall(r'SUMMARY: .*', reports)))
+    findings = sorted({summary for stack, summary in re.findall(r'(?s)(.*?)(SUMMARY: [^\n]*|\Z)', reports)
+                       if summary and not (aborts_in and aborts_in in stack and ': ABRT ' in summary)})
     if findings:
         print(reports[:100_000])
     return findings
@@ -59,7 +60,7 @@ def run_inside(scenario: Scenario) -> int:
     except Exception as error:
         traceback.print_exc(file=sys.stdout)
         results.check(False, one_line(error))
-    results.failures += sanitizer_findings()
+    results.failures += sanitizer_findings(scenario.aborts_in)
     if results.failures:
         host.print_logs()
         host.print_processes()

@@ -25,3 +25,4 @@ class Scenario:
     run: Callable[[Results], None]
     prepare: Callable[[], str] = str  # runs before the scenario loses the network, and returns why it cannot run
     seconds_max: int = 900
+    aborts_in: str = ''  # the function in which it makes an agent abort

@@ -16,6 +16,8 @@ from scenario import Results, Scenario
 
 # `tail` keeps the endless line in memory until the kernel kills it.
 LOSES_A_CHILD = 'tail /dev/zero; exec sleep 7100'
+# The kernel kills the largest process. With less, that is the first process of an `exec` task under sanitizers.
+HUNGRY_MB = 128
 TOKEN = '0a9b8c7d-6e5f-4a3b-2c1d-0e9f8a7b6c5d'
 
 
@@ -56,7 +58,7 @@ def hidden_faults(results: Results) -> None:
           max = "200ms"
         }
     }'''))
-    submit(api, job('hungry', LOSES_A_CHILD, driver='exec'))
+    submit(api, job('hungry', LOSES_A_CHILD, driver='exec', memory=HUNGRY_MB))
     submit(api, job('stuck', 'sleep 7101 & wait'))
     submit(api, job('well'))
     api.wait('secret', 'running')
@@ -71,14 +73,14 @@ def hidden_faults(results: Results) -> None:
         host.until(f'why names the fault of {name}', lambda name=name, cause=cause: cause in api.command('why', name)[1])
     results.equal('the stored OOM kills', used(api, 'hungry')['Use']['OOMKills'], 1)
     said = api.command('top')[1]
-    results.check('memory = 64 (1 OOM kill)' in said, f'top suggests no more memory: {said}')
+    results.check('memory = 192 (1 OOM kill)' in said, f'top suggests no more memory: {said}')
     stop_jobs(api, 'secret', 'hungry', 'stuck', 'well')
 
 
 def faults_end(results: Results) -> None:
     cluster = Fleet(1, 1, patient=True)
     api, client = cluster.api, cluster.clients[0]
-    submit(api, job('hungry', f'[ -e local/ran ] && exec sleep 1000; touch local/ran; {LOSES_A_CHILD}', driver='exec'))
+    submit(api, job('hungry', f'[ -e local/ran ] && exec sleep 1000; touch local/ran; {LOSES_A_CHILD}', driver='exec', memory=HUNGRY_MB))
     submit(api, job('stuck', 'exec sleep 7101'))
     pid = stop_process('7101')
     kills = await_conditions(api, 'hungry', 'oom_kills')
