@@ -11,7 +11,6 @@
 #include <csignal>
 #include <cstring>
 #include <memory>
-#include <thread>
 #include <utility>
 
 #include "net/isolate/channel.h"
@@ -29,8 +28,6 @@ using core::Error;
 // so that a busy host does not delay ordinary requests.
 constexpr core::Duration kYieldAfter = std::chrono::seconds(2);
 constexpr int kYieldedNiceness = 5;
-// Between two forks. Each pause is twice as long as the one before.
-constexpr std::chrono::milliseconds kForkPauseMin{1}, kForkPauseMax{2048};
 
 class Supervisor {
  public:
@@ -174,16 +171,14 @@ class Supervisor {
 
 // A lock that another thread holds at the fork stays locked in the copy. No work can rule that out: the first
 // use of a static local takes a lock, and so do libraries. So such a copy ends, and `work` and its requests
-// begin again in a new one.
+// begin again in a new one, within the same limit of elapsed time.
 Output run_forked(const Limits& limits, const Closure& work, const Service& service) {
-  for (auto pause = kForkPauseMin; pause <= kForkPauseMax; pause *= 2) {
+  for (;;) {
     Supervisor supervisor(limits);
     TRY(supervisor.prepare());
     TRY(supervisor.fork(work));
     if (auto output = supervisor.result(service); !supervisor.deadlocked()) return output;
-    std::this_thread::sleep_for(pause);
   }
-  return Error{Errc::io, limits.what + " needs a lock that the agent does not release"};
 }
 
 Output run_spawned(const Limits& limits, const std::string& program, std::string_view function,

@@ -73,6 +73,18 @@ TEST_CASE("a fork that has inherited a held lock is repeated", "[isolate]") {
   CHECK(output.value() == "3");
 }
 
+TEST_CASE("forks are not repeated beyond the elapsed time", "[isolate]") {
+  std::mutex mutex;
+  const std::lock_guard held(mutex);
+  auto limits = roomy();
+  limits.elapsed_time = 100ms;
+  const auto output = run_forked(limits, [&](const Service& parent) {
+    const std::lock_guard lock(mutex);
+    return quick(parent);
+  });
+  CHECK(error_of(output).code == Errc::timeout);
+}
+
 TEST_CASE("a child has no descriptors of its parent, which reads for it", "[isolate]") {
   const int fd = ::open("/dev/null", O_RDONLY);
   const auto output = run_forked(
