@@ -32,8 +32,8 @@ Status check_network_unused(const model::StateView& view) {
 model::HostRoutes with_node_addresses(model::HostRoutes routes, const model::StateView& view) {
   view.each_node([&](const model::NodePtr& node) {
     const std::string_view advertised = node->http_addr;
-    for (const auto ip : {advertised.substr(0, advertised.rfind(':')),
-                          node->attributes.find("unique.network.ip-address").value_or("")})
+    const auto detected = node->attributes.find("unique.network.ip-address").value_or("");
+    for (const auto ip : {advertised.substr(0, advertised.rfind(':')), detected})
       if (model::ipv4_from_text(ip)) routes.push_back({std::string(ip) + "/32", "node " + node->name});
   });
   return routes;
