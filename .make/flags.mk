@@ -35,7 +35,8 @@ Q := $(if $(V),,@)
 FLAG_FILES := .make/flags.mk compile_flags.txt
 
 # Not looked up: on a new machine it is installed after this file has been read.
-CCACHE := ccache
+# LANG is part of its keys; with one value, all shells share their results.
+CCACHE := env LANG=C.UTF-8 ccache
 DEBIAN_12 := $(shell grep '^VERSION_ID="12"' /etc/os-release)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 export CCACHE_SLOPPINESS += ,include_file_mtime,include_file_ctime

@@ -39,7 +39,7 @@ git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
 mkdir -p "$cache" "$machine/root/.cache/ccache"
 
 # pivot_root and not chroot: container runtimes need the root to be that of the mount namespace.
-# LANG is passed on because it is part of the keys of the compiler cache.
+# LANG is passed on because it is part of the keys of the compiler cache when earlier releases are built.
 # shellcheck disable=SC2016  # for the inner shell
 MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-proc="$machine/proc" sh -ec '
   mount --rbind "$MACHINE" "$MACHINE"
