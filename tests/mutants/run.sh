@@ -37,14 +37,20 @@ simulate() {
   "$1" ${subject:+--$subject} --servers "${servers:-${members:-0}}" --from "$2" --seeds "$3" --jobs "$jobs" --failures 1 --shrink 0
 }
 
+# passes_unchanged SEED. Many bugs are found by the same seed, so the answer is kept until the simulator changes.
+passes_unchanged() {
+  stamp=$OUT/mutants/passed-$subject-$servers$members-$1
+  [ -n "$(find "$stamp" -newer "$OUT/sim" 2>/dev/null)" ] || { simulate "$OUT/sim" "$1" 1 >"$dir/unchanged" 2>&1 && touch "$stamp"; }
+}
+
 # Prints the table cells "seed | words", and fails unless the bug is found.
 verdict() {
   build >"$dir/build" 2>&1 || { echo "- | does not apply or build, see $dir/build"; return 1; }
-  ! simulate "$dir/sim" 1 "$seeds" >"$dir/out" 2>"$dir/err" || { echo "- | **not found** by $seeds seeds"; return 1; }
+  ! simulate "$dir/sim" "${first_seed:-1}" "$seeds" >"$dir/out" 2>"$dir/err" || { echo "- | **not found** by $seeds seeds"; return 1; }
   line=$(grep -m 1 '^seed [0-9]*: ' "$dir/out") || { echo "- | **the simulator fails without naming a seed**, see $dir/err"; return 1; }
   seed=${line%%:*}
   seed=${seed#seed }
-  simulate "$OUT/sim" "$seed" 1 >"$dir/unchanged" 2>&1 || { echo "$seed | **fails without the bug too**, see $dir/unchanged"; return 1; }
+  passes_unchanged "$seed" || { echo "$seed | **fails without the bug too**, see $dir/unchanged"; return 1; }
   echo "$seed | $(echo "${line#*: }" | sed 's,.*/mutants/[^/]*/,,')"
 }
 
@@ -57,6 +63,7 @@ for patch in tests/mutants/*/*.patch; do
   rm -rf "$dir"
   mkdir -p "$dir"
   servers=$(sed -n 's/^Servers: //p' "$patch")
+  first_seed=$(sed -n 's/^Seed: //p' "$patch")
   members=$(sed -n 's/^Members: //p' "$patch")
   subject=${members:+gossip}
   ! grep -q '^Clients: ' "$patch" || subject=client
