@@ -5,7 +5,8 @@ dist=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit 1
 if [ "$(id -u) $(uname -m)" != "0 x86_64" ]; then
   printf 'skipped: trying the release needs root on x86-64\n0 passed, 0 failed\n'
-  exit 0
+  [ -z "${REQUIRE_PROGRAMS:-}" ]
+  exit
 fi
 tests/deps.sh mmdebstrap lintian qemu-system-arm qemu-user podman runc || exit 1
 work=$PWD/build/dist-test
@@ -54,6 +55,13 @@ bare() {
 }
 check "a job runs on bare Debian 12" bare bookworm
 check "a job runs on bare Debian 13" bare trixie
+
+takeover() {
+  root=$work/takeover
+  rm -rf "$root" && cp -a "$work/bookworm.clean" "$root" && cp "$dist"/*_amd64.deb "$root/new.deb" &&
+    cp tests/dist/takeover.sh "$root" && inside chroot "$root" sh /takeover.sh
+}
+check "the scripts of the earlier package are disabled only by an installation that succeeds" takeover
 
 image() {
   podman=(podman --root "$work/podman" --runroot "$work/podman-run" --storage-driver vfs --cgroup-manager cgroupfs)
