@@ -6,7 +6,7 @@ binary=$(realpath "$1")
 previous=${PREVIOUS:+$(realpath -m "$PREVIOUS")}
 cd "$(dirname "$0")/../.." || exit 1
 folder=build/guest
-skip() { echo "skipped: $*"; echo "0 passed, 0 failed"; exit 0; }
+skip() { echo "skipped: $*"; echo "0 passed, 0 failed"; [ -z "${REQUIRE_PROGRAMS:-}" ]; exit; }
 fail() { echo "FAILED $*"; echo "0 passed, 1 failed"; exit 1; }
 
 [ "$(uname -m)" = x86_64 ] || skip "the machine for package tests is an x86_64 one"

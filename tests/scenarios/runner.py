@@ -119,13 +119,14 @@ def main(scenarios: list[Scenario]) -> int:
         return run_inside(by_name[options.inside])
     if unknown := set(options.names) - by_name.keys():
         parser.error(f'no scenario is called {", ".join(sorted(unknown))}')
-    runnable = []
-    for name in (options.names or list(by_name))[options.shard]:
+    names, runnable = (options.names or list(by_name))[options.shard], []
+    for name in names:
         if reason := skip_reason(by_name[name]):
             print(f'skipped: {name}: {reason}', flush=True)
         else:
             runnable.append(by_name[name])
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         passed = sum(pool.map(run_apart, runnable))
-    print(f'{passed} passed, {len(runnable) - passed} failed')
-    return 0 if passed == len(runnable) else 1
+    failed = len(names if os.environ.get('REQUIRE_PROGRAMS') else runnable) - passed
+    print(f'{passed} passed, {failed} failed')
+    return 1 if failed else 0
