@@ -48,14 +48,20 @@ class Skips(WithFolder):
 class Soak(unittest.TestCase):
     def test_a_missing_write_is_lost_unless_a_named_loss_covers_it(self):
         book = Ledger({text: Span(at, at + 1) for text, at in {'kept': 0, 'before': 10, 'covered': 20, 'after': 30, 'unread': 40}.items()})
-        self.assertEqual(book.audit('rows', {'kept'}, 35, [Span(15, 25)]), ['before', 'after'])
+        self.assertEqual(book.audit('rows', {'kept'}, 35, [Span(15, 25)], []), ['before', 'after'])
         self.assertEqual(book.named, {('rows', 'covered')})
-        self.assertEqual(book.audit('rows', {'unread'}, 50, []), ['kept'])
+        self.assertEqual(book.audit('rows', {'unread'}, 50, [], []), ['kept'])
 
-    def test_a_long_outage_needs_an_alert_in_its_first_minutes(self):
+    def test_a_write_that_has_survived_a_named_loss_or_a_full_disk_must_stay(self):
+        for losses, full_disks in (([Span(0, 9)], []), ([], [Span(0, 9)])):
+            book = Ledger({'gone': Span(1, 2), 'survivor': Span(3, 4)})
+            self.assertEqual(book.audit('rows', {'survivor'}, 10, losses, full_disks), [])
+            self.assertEqual(book.audit('rows', set(), 20, losses, full_disks), ['survivor'])
+
+    def test_a_long_outage_needs_an_alert_that_is_open_after_two_minutes(self):
         outages = Ledger(answers=[0, 60, 400]).long_outages(1000)
         self.assertEqual(outages, [Span(60, 400), Span(400, 1000)])
-        self.assertEqual(unannounced(outages, [Span(100, 390), Span(900)]), [Span(400, 1000)])
+        self.assertEqual(unannounced(outages, [Span(100, 430), Span(900)]), [Span(400, 1000)])
 
 
 class Libraries(WithFolder):

@@ -105,12 +105,8 @@ def reboot(turn: Turn) -> Iterator[None]:
 
 
 def partition(turn: Turn) -> Iterator[None]:
-    """Visitors still reach the machine, so a second writer there would acknowledge writes."""
-    others = [one.ip for one in turn.premises.machines if one is not turn.machine]
-    rules = [f'{chain} {ip} -j DROP' for ip in others for chain in ('PREROUTING -s', 'OUTPUT -d')]
-    turn.machine.ok('; '.join(f'iptables -t raw -A {rule}' for rule in rules))
-    turn.last()
-    turn.machine.ok('; '.join(f'iptables -t raw -D {rule}' for rule in rules))
+    with turn.premises.cut_off(turn.machine):
+        turn.last()
     yield
 
 

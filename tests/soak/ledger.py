@@ -16,6 +16,9 @@ class Span:
     def overlaps(self, other: 'Span') -> bool:
         return self.begin <= other.end and other.begin <= self.end
 
+    def contains(self, moment: float) -> bool:
+        return self.begin <= moment <= self.end
+
 
 @dataclasses.dataclass
 class Ledger:
@@ -25,13 +28,20 @@ class Ledger:
     failed: int = 0
     named: set[tuple[str, str]] = dataclasses.field(default_factory=set)  # store and text, like `lost`
     lost: set[tuple[str, str]] = dataclasses.field(default_factory=set)
+    unsaved: set[tuple[str, str]] = dataclasses.field(default_factory=set)  # by the application, on a full disk
+    audited: dict[str, float] = dataclasses.field(default_factory=dict)  # when each store was last read
 
-    def audit(self, store: str, kept: set[str], read_at: float, losses: list[Span]) -> list[str]:
-        """Returns the writes that are newly missing, and that none of the named losses covers."""
-        missing = {text: span for text, span in list(self.writes.items())
-                   if span.end < read_at and text not in kept and (store, text) not in self.named and (store, text) not in self.lost}
+    def audit(self, store: str, kept: set[str], read_at: float, losses: list[Span], full_disks: list[Span]) -> list[str]:
+        """Returns the writes that are newly missing, and that nothing since the last audit explains."""
+        since, self.audited[store] = self.audited.get(store, -math.inf), read_at
+        losses = [one for one in losses if one.end > since]
+        # A copy that was taken from a full disk lacks what the application has saved later.
+        full_disks = [one for one in full_disks if one.end > since or any(one.contains(loss.begin) for loss in losses)]
+        judged = self.named | self.unsaved | self.lost
+        missing = {text: span for text, span in list(self.writes.items()) if span.end < read_at and text not in kept and (store, text) not in judged}
         for text, span in missing.items():
-            (self.named if any(span.overlaps(loss) for loss in losses) else self.lost).add((store, text))
+            verdict = self.named if any(map(span.overlaps, losses)) else self.unsaved if any(map(span.overlaps, full_disks)) else self.lost
+            verdict.add((store, text))
         return [text for text in missing if (store, text) in self.lost]
 
     def gaps(self, now: float) -> list[Span]:
@@ -42,5 +52,5 @@ class Ledger:
 
 
 def unannounced(outages: list[Span], alerts: list[Span]) -> list[Span]:
-    """An alert must be open in the first minutes of an outage."""
-    return [one for one in outages if not any(alert.overlaps(Span(one.begin, one.begin + ALERT_SECONDS)) for alert in alerts)]
+    """An alert must be open when the outage has become a long one. One that is left from an earlier fault has ended by then."""
+    return [one for one in outages if not any(alert.contains(one.begin + ALERT_SECONDS) for alert in alerts)]

@@ -21,6 +21,8 @@ from machines import SWITCH
 from premises import Host, Premises
 from tenants import Tenant
 
+BACKUP_SECONDS_MAX = 60
+
 
 def repeat(seconds: float, work: Callable[[], None]) -> None:
     def loop() -> None:
@@ -36,8 +38,8 @@ def moment(text: str) -> float:
 class Visitor:
     """Like a load balancer, it takes the machines in turn, and skips those that accept no connection. It never asks the servers."""
 
-    def __init__(self, tenant: Tenant, full_disks: list[Span]) -> None:
-        self.tenant, self.full_disks, self.ledger = tenant, full_disks, Ledger()
+    def __init__(self, tenant: Tenant) -> None:
+        self.tenant, self.ledger = tenant, Ledger()
         self.hosts, self.numbers = collections.deque(tenant.hosts()), itertools.count(1)
         tenant.owner.install(self.address)
         repeat(3, self.write)
@@ -56,9 +58,7 @@ class Visitor:
         text, began = f'{self.tenant.name}-{next(self.numbers)}', time.time()
         try:
             self.tenant.owner.put(outcome := self.address(), text)
-            span = Span(began, time.time())
-            if not (self.tenant.ignores_full_disk and any(span.overlaps(full) for full in self.full_disks)):
-                self.ledger.writes[text] = span
+            span = self.ledger.writes[text] = Span(began, time.time())
             self.ledger.answers.append(span.end)
         except owners.FAILURES as error:
             self.ledger.failed += 1
@@ -98,6 +98,7 @@ class NamedLosses:
         self.premises = premises
         self.spans: dict[str, set[Span]] = collections.defaultdict(set)  # by volume
         self.restored: set[str] = set()  # the volumes that the owner has asked to restore in this round
+        self.round_began = time.time()
         repeat(20, self.read_failovers)  # a volume shows only its last one
 
     def add(self, volume: str, cause: str, span: Span) -> None:
@@ -111,14 +112,18 @@ class NamedLosses:
                 self.add(volume['Name'], 'failover', Span(moment(last['CopyTime']), moment(last['Changed'])))
 
     def read(self, volumes: set[str]) -> None:
-        """A restore outlives its command, so the servers are asked for its outcome."""
+        """A restore outlives its command, so the servers are asked for its outcome. It excuses no write that a backup
+        from before the round had."""
         self.read_failovers()
         restored, self.restored = self.restored, set()
+        began, self.round_began = self.round_began, time.time()
         for volume in restored & volumes:
             shown = json.loads(self.premises.insist(f'nomad volume backups -json {volume}'))
-            for outcome, backup in itertools.product(shown['Outcomes'], shown['Backups']):
-                if outcome.get('Restored') and not outcome['Error'] and outcome['BackupID'] == backup['ID']:
-                    self.add(volume, 'restore', Span(moment(backup['Time']), moment(outcome['Time'])))
+            times = {one['ID']: moment(one['Time']) for one in shown['Backups']}
+            finished = [at for at in times.values() if at < began - BACKUP_SECONDS_MAX]
+            for outcome in shown['Outcomes']:
+                if outcome.get('Restored') and not outcome['Error'] and moment(outcome['Time']) > began:
+                    self.add(volume, 'restore', Span(max([times[outcome['BackupID']], *finished]), moment(outcome['Time'])))
 
 
 def use_of(machine: Host) -> dict[str, int]:

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """Three servers that also run tasks, and the owner's computer. All begin with the last release."""
+import contextlib
 import itertools
 import os
 import pathlib
 import re
 import signal
 import time
+from collections.abc import Iterator
 from typing import Any
 
 import acme
@@ -119,6 +121,14 @@ class Premises:
         """The new machine has the address of the old one."""
         new = self.machines[self.machines.index(old)] = Host(next(self.names), old.number, programs.OURS)
         self.join(new)
+
+    @contextlib.contextmanager
+    def cut_off(self, machine: Host) -> Iterator[None]:
+        """Visitors still reach the machine, so a second writer there would acknowledge writes."""
+        rules = [f'{chain} {one.ip} -j DROP' for one in self.machines if one is not machine for chain in ('PREROUTING -s', 'OUTPUT -d')]
+        machine.ok('; '.join(f'iptables -t raw -A {rule}' for rule in rules))
+        yield
+        machine.ok('; '.join(f'iptables -t raw -D {rule}' for rule in rules))
 
     def homes(self) -> dict[str, Host]:
         """The machine of each volume."""

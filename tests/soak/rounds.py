@@ -7,6 +7,7 @@ import random
 import socket
 import time
 from collections.abc import Iterator
+from typing import Any
 
 import actions
 import applications
@@ -27,6 +28,9 @@ from premises import INGRESS, Premises
 from scenario import Results, Scenario
 
 SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
+WITH_STANDBY = 'shop_pgdata'
+# Before a cut: three intervals between copies. After it: the lease, and the grace of the tasks.
+COPY_AGE_MAX, LEASE_SECONDS = 30, 32
 ROUNDS = [one.split('+') for one in os.environ.get('ROUNDS', '').split()]
 ACTIONS = {one.__name__: one for one in (*actions.COMMANDS, *actions.FAULTS)}
 for names in ROUNDS:
@@ -62,7 +66,7 @@ class Soak:
         self.deploy_all()
         socket.setdefaulttimeout(20)
         self.full_disks: list[ledger.Span] = []
-        self.visitors = [Visitor(tenant, self.full_disks) for tenant in self.tenants.values()]
+        self.visitors = [Visitor(tenant) for tenant in self.tenants.values()]
         self.losses, self.began = NamedLosses(self.premises), time.time()
         self.done: collections.Counter[str] = collections.Counter()
         self.torn: set[tuple[str, ledger.Span]] = set()
@@ -97,11 +101,28 @@ class Soak:
         self.deploy_all()
         self.settle('the first update')
 
+    def fail_over(self) -> None:
+        """The seed may never choose this. Here the loss is bounded by the policy, whatever the failover names."""
+        def status() -> Any:
+            return next(one.get('StandbyStatus', {}) for one in self.premises.ask('/v1/volumes?type=host') if one['Name'] == WITH_STANDBY)
+        if self.premises.homes()[WITH_STANDBY] is self.premises.veteran:  # the owner's commands go there
+            self.premises.insist(f'nomad volume move {WITH_STANDBY}')
+            self.settle('the first move')
+        until('the standby is current', lambda: status().get('State') == 'current')
+        primary = self.premises.homes()[WITH_STANDBY]
+        journal.note(f'{primary.name}, which has {WITH_STANDBY}, is cut off')
+        with self.premises.cut_off(primary):
+            allowed = ledger.Span(time.time() - COPY_AGE_MAX, time.time() + LEASE_SECONDS)
+            until('the standby takes over', lambda: status().get('LastFailover', {}).get('Stage') == 'done')
+        self.settle('the failover')
+        beyond = [text for one in self.visitors for _, text in one.ledger.named if not one.ledger.writes[text].overlaps(allowed)]
+        self.check(not beyond, f'the failover has lost more than its policy allows: {beyond}')
+
     def turns(self, chosen: list[Action], dice: random.Random) -> list[Turn]:
         """The actions of a round meet at one volume, and mostly at its machine."""
         premises, homes = self.premises, self.premises.homes()
         machines = [one for one in premises.machines if one is not premises.veteran or actions.END_THE_AGENT.isdisjoint(chosen)]
-        volume = dice.choice([*self.volumes, 'shop_pgdata'])  # it has the standby
+        volume = dice.choice([*self.volumes, WITH_STANDBY])
         if homes[volume] not in machines and dice.random() < 0.8:
             premises.type(f'nomad volume move {volume}')
             homes = premises.homes()
@@ -170,7 +191,8 @@ class Soak:
         self.losses.read(set(self.volumes))
         for visitor, (read_at, stores) in found.items():
             for store, volumes in visitor.tenant.stores.items():
-                lost = visitor.ledger.audit(store, set(stores[store]), read_at, [span for one in volumes for span in list(self.losses.spans[one])])
+                named = [span for one in volumes for span in list(self.losses.spans[one])]
+                lost = visitor.ledger.audit(store, set(stores[store]), read_at, named, self.full_disks if visitor.tenant.ignores_full_disk else [])
                 self.check(not lost, f'after {what} the {store} of {visitor.tenant.name} lack {len(lost)} writes: {lost[:1]} to {lost[-1:]}')
 
     def report(self) -> None:
@@ -180,7 +202,8 @@ class Soak:
             book, name = visitor.ledger, visitor.tenant.name
             silent = ledger.unannounced(book.long_outages(now), self.pager.about(name))
             journal.note(f'{name}: {len(book.writes)} writes acknowledged, {len({text for _, text in book.lost})} lost, '
-                         f'{len({text for _, text in book.named})} in named losses; {book.failed} of {book.failed + len(book.answers)} requests failed; '
+                         f'{len({text for _, text in book.named})} in named losses, {len({text for _, text in book.unsaved})} unsaved on a full disk; '
+                         f'{book.failed} of {book.failed + len(book.answers)} requests failed; '
                          f'longest outage {max((gap.end - gap.begin for gap in book.gaps(now)), default=0):.0f} s, '
                          f'{len(book.long_outages(now))} over {ledger.ALERT_SECONDS} s, {len(silent)} of them without an alert '
                          + ' '.join(f'({journal.clock(one.begin)} to {journal.clock(one.end)})' for one in silent))
@@ -191,6 +214,8 @@ class Soak:
     def run(self) -> None:
         try:
             self.upgrade()
+            if not ROUNDS:
+                self.fail_over()
             for number, chosen in enumerate(plan(random.Random(journal.SEED)), 1):
                 if time.time() > self.began + SECONDS:
                     break
