@@ -371,8 +371,10 @@ std::span<const BlockText> group_blocks() {
        {{"size", "`300`",
          "The space that the scheduler reserves, in MiB; it must exceed what the `logs` of a task may take."},
         {"sticky", "`false`",
-         "A replacement prefers the same node, and takes over `alloc/data` and each task's `local` there."},
-        {"migrate", "`false`", "The data also follows a replacement to another node."}}},
+         "A replacement prefers the same node, and takes over `alloc/data` and each task's `local` there. "
+         "Without `migrate`, a job that was stopped starts empty."},
+        {"migrate", "`false`",
+         "The data also follows a replacement to another node, unless the old node is down."}}},
       {"volume",
        "Requests a [volume](volumes.md) for the group, which then runs only on nodes that can provide it. A "
        "`volume_mount` names the request by its label.",

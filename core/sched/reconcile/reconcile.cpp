@@ -123,10 +123,19 @@ class GroupPass {
       kept_.push_back(alloc);  // done, and stays done
     } else if (!alloc->server_terminal() && alloc->client_status == ClientStatus::failed) {
       sort_in_failed(alloc, kept_, failed_);
-    } else if (model::had_to_go(*alloc) &&
+    } else if ((model::had_to_go(*alloc) || was_stopped_in_hand_over(*alloc)) &&
                (stands_still(group_, setting_) || !is_older(*alloc, job_) || model::disk_migrates(*alloc))) {
       left_.push_back(alloc);
     }
+  }
+
+  // It had no task to interrupt, but is the only link to the data of a migrating disk.
+  bool was_stopped_in_hand_over(const Allocation& alloc) const {
+    if (alloc.previous_allocation->empty() || !model::disk_migrates(alloc) || alloc.task_states.started() ||
+        *alloc.desired_description != model::desired::kNotNeeded)
+      return false;
+    const auto previous = setting_.view().alloc(*alloc.previous_allocation);
+    return !previous || previous->terminal();
   }
 
   // With migrate.surge, an allocation runs on beside its replacement, which has its name and its place in the
