@@ -105,7 +105,9 @@ void AllocSetup::on_copied(Entry& entry, const Replied& in) {
   LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", entry.alloc->id},
       {"error", error});
   if (error.code == Errc::not_found && !entry.survivors.empty()) {
-    entry.note = fmt::format("Starting with the data of allocation {}", entry.survivors.back().text);
+    entry.note =
+        fmt::format("Starting with what allocation {} has left, without the data of allocation {}: {}",
+                    entry.survivors.back().text, previous, error.detail);
     return enter(entry, Stage::clearing, entry.survivors);
   }
   if (error.code == Errc::not_found) {

@@ -2,6 +2,7 @@
 #include "core/client/task_events.h"
 
 #include "core/base/limits.h"
+#include "core/model/alloc/hand_over.h"
 
 namespace core::client::events {
 namespace {
@@ -126,7 +127,8 @@ bool fails_task(const model::TaskEvent& event) {
 
 void append(model::TaskState& state, model::TaskEvent event) {
   state.events.push_back(std::move(event));
-  if (state.events.size() > limits::kTaskEventsKept) state.events.erase(state.events.begin());
+  if (state.events.size() <= limits::kTaskEventsKept) return;
+  state.events.erase(state.events.begin() + (model::tells_of_data_left_behind(state.events.front()) ? 1 : 0));
 }
 
 }  // namespace core::client::events

@@ -51,6 +51,10 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
       return "Provide what the task needs to start, or correct the job.";
     case node_lost:
       return "Bring the node back, or make room for a replacement on another node.";
+    case volume_missing:
+      return "Copy what you need from that allocation's directory. Then give the rest up: nomad job restart "
+             "-reschedule " +
+             job;
     case firewall_failed:
       return "Repair that node, or drain it.";
     case unplaced:

@@ -247,6 +247,7 @@ class Judge {
     auto instance = examine(*alloc, now_);
     if (instance.changes_at) recheck_at(*instance.changes_at);
     take(judge_firewall(view_, *alloc));
+    if (!alloc->terminal()) take(judge_disk(view_, *alloc, now_));
     if (instance.held && instance.condition == Condition::starting) note_hold(*alloc, instance);
     if (instance.condition == Condition::ready && instance.text.empty() && !job_.ends())
       take(judge_replacements(view_, *alloc, now_));

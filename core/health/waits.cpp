@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "core/model/alloc/hand_over.h"
 #include "core/model/job/containers.h"
 #include "core/model/job/job_records.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace core::health {
 namespace {
@@ -84,6 +86,20 @@ Findings judge_replacements(const model::StateView& view, const model::Allocatio
   auto cause = cause_of(*before, examine(*before, now));
   cause.text = "it runs, but is replaced again and again: " + cause.text;
   if (cause.kind != CauseKind::out_of_memory) cause.kind = CauseKind::recurring_crash;
+  out.all.push_back({model::Health::degraded, std::move(cause)});
+  return out;
+}
+
+Findings judge_disk(const model::StateView& view, const model::Allocation& alloc, WallTime now) {
+  constexpr Duration kShownFor = 24h;
+  Findings out;
+  const auto holder = model::data_left_behind_by(alloc, view);
+  if (!holder || model::cluster_level(view) < kLevel5 || out.reached(alloc.create_time + kShownFor, now))
+    return out;
+  auto cause = cause_of(alloc, {});
+  cause.kind = CauseKind::volume_missing;
+  cause.text = "it has started without its ephemeral disk, which is in allocation " +
+               holder->id.text.substr(0, 8) + " on node " + holder->node_name;
   out.all.push_back({model::Health::degraded, std::move(cause)});
   return out;
 }

@@ -29,6 +29,8 @@ Findings judge_outage(const model::StateView& view, const model::Allocation& all
                       WallTime now);
 // `alloc` runs, but its predecessors have crashed one after the other.
 Findings judge_replacements(const model::StateView& view, const model::Allocation& alloc, WallTime now);
+// `alloc` has lately started without the data of its migrating disk.
+Findings judge_disk(const model::StateView& view, const model::Allocation& alloc, WallTime now);
 // The node of `alloc` cannot apply the firewall rules on which its ports depend.
 Findings judge_firewall(const model::StateView& view, const model::Allocation& alloc);
 bool lacks_firewall(const model::Node& node);

@@ -149,7 +149,8 @@ class Collector {
 
   // Its client deletes the directory of an allocation that the servers no longer know.
   bool has_awaited_data(const model::Allocation& alloc) const {
-    return view_.node(alloc.node_id) && model::hand_over_of(alloc, view_) != model::HandOver::none;
+    return view_.node(alloc.node_id) && (model::hand_over_of(alloc, view_) != model::HandOver::none ||
+                                         model::has_data_left_behind(alloc, view_));
   }
 
   // Without it the scheduler would run a group again that may complete.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/disks/disk_copy.h"
 
+#include "core/model/alloc/hand_over.h"
+
 namespace core::client {
 namespace {
 
@@ -33,7 +35,7 @@ DiskCopy::Output DiskCopy::step(const Input& input, Now now) {
 void DiskCopy::on_located(Located located) {
   has_tunnel_ = located == Located::with_tunnel;
   if (located == Located::gone)
-    end_ = Error{Errc::not_found, "the previous allocation's node is gone"};
+    end_ = Error{Errc::not_found, model::kDataNodeGone};
   else if (located == Located::unknown)
     fail({Errc::unavailable, "the server does not know this allocation yet"});
   else

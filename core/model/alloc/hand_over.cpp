@@ -84,4 +84,26 @@ AllocPtr data_holder(const Allocation& alloc, const StateView& view) {
   return holder;
 }
 
+bool tells_of_data_left_behind(const TaskEvent& event) {
+  return event.type == "Task Setup" && event.display_message.ends_with(kDataNodeGone);
+}
+
+AllocPtr data_left_behind_by(const Allocation& alloc, const StateView& view) {
+  if (alloc.previous_allocation->empty() || !disk_migrates(alloc)) return nullptr;
+  auto at = view.alloc(*alloc.previous_allocation);
+  while (at && !has_ever_run(*at) && disk_migrates(*at) && !at->previous_allocation->empty())
+    at = view.alloc(*at->previous_allocation);
+  if (!at || !at->terminal() || at->node_id == alloc.node_id || !view.node(at->node_id)) return nullptr;
+  for (const auto& [name, task] : alloc.task_states.unpack())
+    if (std::ranges::any_of(task.events, tells_of_data_left_behind)) return at;
+  return nullptr;
+}
+
+// Replacements that never started are kept too, since they link the two.
+bool has_data_left_behind(const Allocation& alloc, const StateView& view) {
+  auto next = alloc.next_allocation->empty() ? nullptr : view.alloc(*alloc.next_allocation);
+  while (next && disk_migrates(*next) && !has_ever_run(*next)) next = view.alloc(*next->next_allocation);
+  return next && data_left_behind_by(*next, view);
+}
+
 }  // namespace core::model

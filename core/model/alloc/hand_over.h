@@ -27,4 +27,14 @@ HandOver hand_over_of(const Allocation& alloc, const StateView& view);
 // started and an earlier one still has the data. Null if no node that responds has it.
 AllocPtr data_holder(const Allocation& alloc, const StateView& view);
 
+// A replacement does not wait for a node that is down. It starts without the data, and has a task event that
+// ends with these words. That event is never dropped.
+inline constexpr const char* kDataNodeGone = "the previous allocation's node is gone";
+bool tells_of_data_left_behind(const TaskEvent& event);
+// The ended allocation whose data `alloc` has started without; null if there is none, or its node is removed.
+AllocPtr data_left_behind_by(const Allocation& alloc, const StateView& view);
+// Whether a replacement has started without this allocation's data. Until that replacement is collected,
+// neither the allocation nor its directory may be.
+bool has_data_left_behind(const Allocation& alloc, const StateView& view);
+
 }  // namespace core::model

@@ -53,6 +53,7 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
                            !job->everywhere(alloc.task_group) && !alloc.next_allocation->empty() &&
                            (alloc.client_status == model::ClientStatus::lost || !alloc.client_terminal());
   if (left_behind) return "the node cannot hand it over, so its replacement starts with an empty disk";
+  if (model::has_data_left_behind(alloc, view)) return "its replacement has started without it";
   if (!disk.migrate)
     return disk.sticky && is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
   const auto hand_over = model::hand_over_of(alloc, view);

@@ -53,7 +53,7 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   copying_ = false;
   for (const auto& alloc : allocs) {
     const auto data = model::hand_over_of(*alloc, view);
-    if (data != model::HandOver::none) kept.push_back(alloc->id);
+    if (data != model::HandOver::none || model::has_data_left_behind(*alloc, view)) kept.push_back(alloc->id);
     copying_ = copying_ || data == model::HandOver::copying;
   }
   const auto images = model::node_images_stamp(view, node_);
