@@ -27,20 +27,25 @@ std::string restore_section(const char* title, const std::vector<core::server::R
 
 }  // namespace
 
+std::vector<std::string> disk_warnings(const core::server::RestorePlan& plan) {
+  std::vector<std::string> out;
+  for (const auto& started : plan.start)
+    for (const auto& stopped : plan.stop)
+      if (started.keeps_disk && stopped.keeps_disk && started.ns == stopped.ns &&
+          started.name == stopped.name && started.node != stopped.node)
+        out.push_back(fmt::format(
+            "Warning: {} starts on node {} with old data or none. Its newest sticky disk stays on node {}.",
+            started.name, started.node, stopped.node));
+  return out;
+}
+
 std::string restore_plan_text(const core::server::RestorePlan& plan) {
   auto text =
       restore_section("Allocations to stop", plan.stop, "its sticky disk is kept", "releases volume ") +
       restore_section("Allocations to start", plan.start, "the newest sticky disk on its node",
                       "waits for all nodes to write to volume ") +
       fmt::format("Allocations that keep running: {}\n", plan.unchanged);
-  for (const auto& started : plan.start)
-    for (const auto& stopped : plan.stop)
-      if (started.keeps_disk && stopped.keeps_disk && started.ns == stopped.ns &&
-          started.name == stopped.name && started.node != stopped.node)
-        text += fmt::format(
-            "\nWarning: {} starts on node {} with old data or none. Its newest sticky disk stays on node "
-            "{}.\n",
-            started.name, started.node, stopped.node);
+  for (const auto& warning : disk_warnings(plan)) text += "\n" + warning + "\n";
   if (std::ranges::any_of(plan.stop, [](const auto& line) { return !line.keeps_disk; }))
     text += "\nNodes of release 0.3 delete the directories of the allocations to stop, also sticky disks.\n";
   if (!plan.unknown.empty())

@@ -8,6 +8,8 @@
 
 namespace cli {
 
+// One for each allocation that the restore separates from its sticky disk.
+std::vector<std::string> disk_warnings(const core::server::RestorePlan& plan);
 std::string restore_plan_text(const core::server::RestorePlan& plan);
 
 }  // namespace cli

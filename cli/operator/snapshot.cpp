@@ -120,14 +120,13 @@ void warn_of_old_root_keys(const Call& call, const std::string& path) {
       "after the restore. Replace it then with `nomad operator root keyring rotate -full`.");
 }
 
-core::Result<int> print_restore_plan(Call& call, std::uint64_t bytes, std::istream& file) {
+core::Result<core::server::RestorePlan> fetch_restore_plan(Call& call, std::uint64_t bytes) {
   constexpr std::string_view kFailing = "Error planning the restore";
+  std::ifstream file(call.word(0), std::ios::binary);
   const auto answer = call.api.upload("/v1/operator/snapshot/plan", bytes, file);
   if (!answer.ok()) return core::within(kFailing, answer.error());
   TRY(const auto document, core::json::parse(*answer, {.bytes = answer->size()}));
-  TRY(const auto plan, call.shown<core::server::RestorePlan>(kFailing, document.root()));
-  call.out(restore_plan_text(plan));
-  return 0;
+  return call.shown<core::server::RestorePlan>(kFailing, document.root());
 }
 
 core::Result<int> restore_snapshot(Call& call) {
@@ -137,12 +136,19 @@ core::Result<int> restore_snapshot(Call& call) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
   warn_of_old_root_keys(call, path);
-  if (call.has("plan")) return print_restore_plan(call, sound->bytes, file);
+  // A restore may be urgent, so a plan that fails does not stop it.
+  const auto plan = fetch_restore_plan(call, sound->bytes);
+  if (call.has("plan")) {
+    if (!plan.ok()) return plan.error();
+    return call.out(restore_plan_text(*plan)), 0;
+  }
   Api::Parameters parameters;
   if (call.has("without-keys")) parameters.emplace_back("without_keys", "true");
   if (auto restored = call.api.upload(kPath, sound->bytes, file, parameters); !restored.ok())
     return core::within("Error restoring snapshot", std::move(restored).error());
   call.out("Snapshot Restored");
+  if (plan.ok())
+    for (const auto& warning : disk_warnings(*plan)) call.err(warning);
   return 0;
 }
 

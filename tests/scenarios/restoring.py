@@ -25,9 +25,9 @@ def mover(node: str) -> str:
     return job('mover', f'echo up {node} >>{DIARY}; exec sleep 1000', top=on(node) + AT_ONCE, group=poststop)
 
 
-def wiki(version: int) -> str:
+def wiki(version: int, node: str = 'c0') -> str:
     return job('wiki', f'cd $NOMAD_ALLOC_DIR/data; echo {version} >>pages; xargs <pages >{host.WORK}/pages; exec sleep 1000',
-               top=on('c0') + AT_ONCE, group='ephemeral_disk { sticky = true }')
+               top=on(node) + AT_ONCE, group='ephemeral_disk { sticky = true }')
 
 
 def pages() -> str:
@@ -74,6 +74,11 @@ def restore(results: Results) -> None:
     results.equal('the diary', diary(), ['up c0', 'down c0', 'up c1', 'down c1', 'up c0'])
     results.equal('the sticky disk', pages(), '1 2 1')
     results.check((host.WORK / 'c1/alloc' / new).is_dir(), 'the directory of the newer allocation is deleted')
+
+    submit(api, wiki(3, 'c1'))
+    host.until('the job has moved', lambda: pages() == '3')
+    said = api.command('operator', 'snapshot', 'restore', 'backup')[1]
+    results.check('Its newest sticky disk stays on node c1' in said, f'a restore that separates a job from its disk says: {said}')
 
 
 SCENARIOS = [Scenario('restore', [], restore)]
