@@ -185,6 +185,8 @@ class VolumeTransfer {
   bool in_line_ = false;
 };
 
+constexpr const char* kPartialExportEnding = ".nomad-partial";
+
 // ---- import
 
 // The containers that can write to the source, each with the time of its last start. Errc::in_use if one
@@ -242,6 +244,8 @@ core::Result<agent::Imported> import_source(const Call& call, const agent::Trans
   std::error_code problem;
   const auto path = std::filesystem::canonical(call.word(1), problem);
   if (problem) return core::Error{core::Errc::not_found, problem.message()};
+  if (std::ranges::any_of(path, [](const auto& part) { return part.extension() == kPartialExportEnding; }))
+    return core::invalid("it is of an export that has not finished; repeat that export");
   if (std::filesystem::is_directory(path, problem)) {
     TRY(source_writers(call, "", path.string()));
     return agent::import_folder(path.string(), ends);
@@ -288,7 +292,7 @@ core::Result<int> import_volume(Call& call) {
 // The directory in which an export is collected, as "data". It stays only if that has something.
 class PartialExport {
  public:
-  explicit PartialExport(const std::string& beside) : path_(beside + ".nomad-partial") {}
+  explicit PartialExport(const std::string& beside) : path_(beside + kPartialExportEnding) {}
   PartialExport(const PartialExport&) = delete;
   PartialExport& operator=(const PartialExport&) = delete;
   ~PartialExport() {
@@ -382,6 +386,7 @@ core::Status export_to_path(const Call& call, bool as_archive, const agent::Tran
 core::Result<int> export_volume(Call& call) {
   const auto target = call.word(1), failing = "Error exporting to " + target;
   TRY(const auto volume, docker_volume_in(target));
+  if (target == "-") return call.misused("it cannot write to standard output; name a folder or a .tar file");
   for (const auto* ending : {".gz", ".tgz", ".bz2", ".xz", ".zst", ".zip"})
     if (volume.empty() && target.ends_with(ending))
       return call.misused("an archive ends with .tar; compress it afterwards");

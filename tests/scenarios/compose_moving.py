@@ -98,6 +98,9 @@ def moving_in(results: Results) -> None:
     results.equal('the files back in Docker', good(f"docker run --rm --network none -v shop_data_new:/data {host.IMAGE} sh -c '{SHOW}; ls new 2>/dev/null; true'"), files)
     refused('nomad volume export shop_data data.tar', 'exists already')
     refused('nomad volume export shop_data docker:shop_data', 'already')
+    refused('nomad volume export shop_data -', 'standard output')
+    good('mkdir -p cut/half.nomad-partial/data')
+    refused('nomad volume import half cut/half.nomad-partial/data', 'has not finished')
     refused('nomad volume export shop_data folder', 'FILE.tar')
     results.equal('what is left behind', good('ls /dev/shm . | grep partial; docker ps -a | grep transfer; docker images | grep transfer; true'), '')
 

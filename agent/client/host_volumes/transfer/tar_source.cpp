@@ -79,6 +79,8 @@ core::Status TarSource::start(int file) {
        {archive_read_support_filter_gzip, archive_read_support_filter_bzip2, archive_read_support_filter_xz,
         archive_read_support_filter_zstd, archive_read_support_format_tar})
     support(in_.get());
+  // Otherwise a header that was zeroed, or the end of the first of two archives, hides all that follows.
+  if (archive_read_set_options(in_.get(), "tar:read_concatenated_archives") != ARCHIVE_OK) return damaged();
   seen_.clear();
   lost_acls_ = 0;
   ended_ = false;

@@ -186,6 +186,9 @@ TEST_CASE("a faulty archive is refused before the node is asked", "[volume]") {
        {"tar -C /dev -cf bad.tar null", "device file"},
        {"tar -cf bad.tar f; truncate -s 1024 bad.tar", "cut off"},
        {"tar -czf bad.tar f; truncate -s 60 bad.tar", "damaged"},
+       {"cp f g; tar -cf bad.tar f g; dd if=/dev/zero of=bad.tar seek=2 count=1 conv=notrunc status=none",
+        "damaged"},
+       {"tar -cf one.tar f; cat one.tar one.tar >bad.tar", "occurs twice"},
        {"seq 1000 >bad.tar", "no tar archive"}}));
   TransferRig rig;
   rig.shell("echo text >f; " + script);
