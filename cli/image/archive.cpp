@@ -146,7 +146,7 @@ Result<net::uv::Descriptor> plain_copy(int from, const std::string& scratch) {
 
 Result<std::vector<ArchivedImage>> images_in(std::string_view archive, const std::string& architecture) {
   for (const std::string_view begins :
-       {kZstdBegins, std::string_view("\xfd\x37zXZ"), std::string_view("BZh9")})
+       {kZstdBegins, std::string_view("\xfd\x37zXZ"), std::string_view("BZh")})
     if (archive.starts_with(begins))
       return core::invalid("it is compressed, and not with gzip; decompress it into \"nomad image push -\"");
   ArchiveMembers members;

@@ -42,25 +42,22 @@ def layout(who: str, name: str) -> bytes:
 
     config, *layers = image_files(who)
     manifest = blob('manifest.v1+json', json.dumps({'schemaVersion': 2, 'config': blob('config.v1+json', config), 'layers': [
-        blob('layer.v1.tar+gzip', gzip.compress(one, 1)) for one in layers]}).encode())
+        blob('layer.v1.tar+gzip', gzip.compress(one, 1, mtime=0)) for one in layers]}).encode())
     index = {'schemaVersion': 2, 'manifests': [{**manifest, 'annotations': {'io.containerd.image.name': name}}]}
     return layer([*blobs, entry('index.json', json.dumps(index)), entry('oci-layout', '{"imageLayoutVersion":"1.0.0"}')])
 
 
-def loading(results: Results) -> None:
-    host.start_docker('--iptables=false', '--bridge=none')
-    docker, files = f'docker -H {host.DOCKER}', host.WORK / 'files'
+def load_each(results: Results, api: Member, more: dict[str, tuple[str, bytes, str]]) -> None:
+    """A case has the name of an image, an archive, and the output or a part of the error."""
+    files = host.WORK / 'files'
     files.mkdir()
-    (files / 'genuine').write_bytes(saved('genuine', 'payments:1'))
-    host.shell(f'{docker} load -i {files}/genuine')
     server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=files))
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    api = node('docker', 'gc { image_delay = "2s" }')
     cases = {'beside': ('tool:1', saved('beside', 'tool:1', 'payments:1'), 'beside'),
              'same': ('payments:1', gzip.compress(saved('same', 'docker.io/library/payments:1'), 1), 'same'),
              'layout': ('payments:1', layout('layout', 'docker.io/library/payments:1'), 'layout'),
              'other': ('payments:1', saved('other', 'tool:1'), 'contains no image with the name'),
-             'damaged': ('payments:1', saved('damaged', 'payments:1')[:100_000], 'cannot be read')}
+             'podman': ('tool:2', saved('podman', 'localhost/tool:2'), 'podman'), **more}
     for name, (image, archive, _) in cases.items():
         (files / name).write_bytes(archive)
         batch(api, name, 'cat /who', f'load = "{name}"\nnetwork_mode = "none"', image=image,
@@ -68,6 +65,22 @@ def loading(results: Results) -> None:
     for name, (*_, wanted) in cases.items():
         said = outcome(api, name)
         results.check(said == wanted or ('failed' in said and ' ' in wanted and wanted in said), f'{name}: {said}')
+
+
+def loading_builtin(results: Results) -> None:
+    top = gzip.compress(image_files('intact')[2], 1, mtime=0)
+    load_each(results, node('builtin'), {
+        'altered': ('payments:1', saved('intact', 'payments:1').replace(b'intact', b'broken'), "is not the one that the image's configuration lists"),
+        'altered-layout': ('payments:1', layout('intact', 'payments:1').replace(top, top[:-8] + bytes(8)), 'does not match its digest')})
+
+
+def loading(results: Results) -> None:
+    host.start_docker('--iptables=false', '--bridge=none')
+    docker = f'docker -H {host.DOCKER}'
+    (host.WORK / 'genuine').write_bytes(saved('genuine', 'payments:1'))
+    host.shell(f'{docker} load -i {host.WORK}/genuine')
+    api = node('docker', 'gc { image_delay = "2s" }')
+    load_each(results, api, {'damaged': ('payments:1', saved('damaged', 'payments:1')[:100_000], 'cannot be read')})
     batch(api, 'payments', 'cat /who', 'network_mode = "none"', image='payments:1')
     results.equal("the other job's image", outcome(api, 'payments'), 'genuine')
 
@@ -117,4 +130,4 @@ def updating(results: Results) -> None:
     deploy(api, guarded, 'plain', 'successful')
 
 
-SCENARIOS = [Scenario('loading', ['dockerd'], loading), Scenario('updating', NEEDS, updating)]
+SCENARIOS = [Scenario('loading', ['dockerd'], loading), Scenario('loading-builtin', NEEDS, loading_builtin), Scenario('updating', NEEDS, updating)]

@@ -10,5 +10,8 @@ namespace agent::client::images {
 // Errc::invalid unless each layer, plain or after gunzip, has the id that is listed for it. Blocking.
 core::Status check_layer_ids(const BlobStore& store, const std::string& ns,
                              const core::model::ImageContent& content);
+// The same for the layer at `index`, in a file with that digest. Other compressions than gzip are not read.
+core::Status check_layer_file(std::string_view config, std::size_t index, int file, const std::string& digest,
+                              std::uint64_t bytes_max);
 
 }  // namespace agent::client::images

@@ -214,7 +214,10 @@ core::Result<paths::Descriptor> open_archive(const std::string& path, const Task
   const auto found = paths::find_on_node(dirs.local + "/" + path);
   if (!found.ok() ||
       !(is_in(found->number(), dirs.place(dirs.task)) || is_in(found->number(), dirs.place(dirs.shared))))
-    return Error{Errc::not_found, "there is no archive " + core::quoted(path) + " in the task's directories"};
+    return Error{
+        Errc::not_found,
+        "there is no archive " + core::quoted(path) +
+            " in the task's directories; an artifact is unpacked unless it has options { archive = false }"};
   return paths::open_found(found->number(), O_RDONLY, core::quoted(path));
 }
 

@@ -20,6 +20,7 @@
 #include "agent/client/drivers/oci/images/registry.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/inherited.h"
+#include "agent/client/images/layer_ids.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
@@ -276,32 +277,41 @@ class Pull {
     return paths::read_all(file.number(), core::limits::kManifestBytesMax, path);
   }
 
-  // The image's layers are paths in the archive at first.
-  Result<Image> saved_image(const std::string& directory) const {
-    const auto is_wanted = [&](const std::string& tag) {
-      const auto name = docker::parse_image_name(tag);
+  Result<oci::SavedImage> saved_image(const std::string& directory) const {
+    const auto is_name = [&](const std::string& text) {
+      const auto name = docker::parse_image_name(text);
       return name.ok() && full_name(*name) == request_.name;
     };
-    TRY(auto saved, oci::image_to_load(std::bind_front(read_member, directory), architecture(),
-                                       [&](const oci::SavedImage& one) {
-                                         return std::ranges::any_of(one.tags, is_wanted) &&
-                                                one.layers.size() <= core::limits::kImageLayersMax;
-                                       }));
-    TRY(const auto text, read_member(directory, saved.config));
-    TRY(auto config, oci::parse_config(text, saved.has_platform ? "" : architecture()));
-    return Image{"", oci::digest_of(text), std::move(saved.layers), std::move(config)};
+    // Podman puts "localhost/" before the name of what it has built.
+    const auto is_wanted = [&](const std::string& tag) {
+      return is_name(tag) || (tag.starts_with("localhost/") && is_name(tag.substr(tag.find('/') + 1)));
+    };
+    return oci::image_to_load(std::bind_front(read_member, directory), architecture(),
+                              [&](const oci::SavedImage& one) {
+                                return std::ranges::any_of(one.tags, is_wanted) &&
+                                       one.layers.size() <= core::limits::kImageLayersMax;
+                              });
   }
 
   // The record's name contains the digest of the archive's content, so a job cannot pass its image off as
   // another's.
   Result<Image> load_from(const std::string& directory) const {
     TRY(unpack_confined(kArchiveDescriptor, directory, request_.layer_bytes_max));
-    TRY(auto image, saved_image(directory));
-    for (auto& layer : image.layers) {
-      TRY(const auto blob, open_member(directory, layer));
+    TRY(const auto saved, saved_image(directory));
+    TRY(const auto text, read_member(directory, saved.config));
+    TRY(auto config, oci::parse_config(text, saved.has_platform ? "" : architecture()));
+    Image image{"", oci::digest_of(text), {}, std::move(config)};
+    for (const auto& path : saved.layers) {
+      TRY(const auto blob, open_member(directory, path));
       TRY(const auto sum, checksum_of(blob.number(), "sha256"));
-      layer = "sha256:" + sum;
+      const auto layer = "sha256:" + sum;
+      if (!path.starts_with("blobs/sha256/"))
+        TRY(client::images::check_layer_file(text, image.layers.size(), blob.number(), layer,
+                                             request_.layer_bytes_max));
+      else if (!path.ends_with(sum))
+        return core::invalid("layer " + core::quoted(path) + " does not match its digest");
       TRY(with_layer_lock(layer, true, [&] { return install(blob.number(), layer); }));
+      image.layers.push_back(layer);
     }
     image.name =
         request_.name + " (archive " + oci::hex_of(oci::digest_of(core::to_json(image))).substr(0, 32) + ")";
