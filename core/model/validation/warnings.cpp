@@ -57,6 +57,9 @@ void check_services(const std::vector<Service>& services, const Notes& notes) {
 }
 
 void check_update(const UpdateStrategy& update, const Keyword<JobType>& type, const Notes& notes) {
+  notes.add(update.max_parallel == 0 && (update.canary > 0 || update.auto_revert),
+            "update canary and auto_revert have no effect with max_parallel = 0: all allocations are "
+            "replaced at once");
   if (type == JobType::service) return;
   if (type != JobType::system)
     return notes.add(update.max_parallel > 0, "update has no effect on a " + type.text() + " job");

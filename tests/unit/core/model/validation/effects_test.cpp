@@ -392,6 +392,8 @@ TEST_CASE("a system job may have canaries and revert itself, but no pause betwee
   job.groups[0].update->stagger = 1min;
   REQUIRE(warnings(job).size() == 1);
   CHECK(warnings(job)[0].find("update stagger has no effect") != std::string::npos);
+  job.groups[0].update->max_parallel = 0;
+  CHECK_THAT(warnings(job).at(0), Catch::Contains("no effect with max_parallel = 0"));
 }
 
 TEST_CASE("a zero byte is refused wherever a program would get it", "[model][job]") {
