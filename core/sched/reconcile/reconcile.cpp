@@ -132,10 +132,10 @@ class GroupPass {
   // It had no task to interrupt, but is the only link to the data of a migrating disk.
   bool was_stopped_in_hand_over(const Allocation& alloc) const {
     if (alloc.previous_allocation->empty() || !model::disk_migrates(alloc) || alloc.task_states.started() ||
-        *alloc.desired_description != model::desired::kNotNeeded)
+        !alloc.server_terminal())
       return false;
     const auto previous = setting_.view().alloc(*alloc.previous_allocation);
-    return !previous || previous->terminal();
+    return !previous || (previous->terminal() && *previous->next_allocation == alloc.id);
   }
 
   // With migrate.surge, an allocation runs on beside its replacement, which has its name and its place in the
