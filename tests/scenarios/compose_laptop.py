@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Working on a project from afar: forwarded ports, detached commands, schedules, and a node's permissions."""
 import concurrent.futures
+import errno
 import functools
 import json
 import os
@@ -53,7 +54,11 @@ def exchange(port: int, sent: bytes) -> bytes:
     with socket.create_connection(('127.0.0.1', port), timeout=90) as link, concurrent.futures.ThreadPoolExecutor(1) as pool:
         reading = pool.submit(link.makefile('rb').read)
         link.sendall(sent)
-        link.shutdown(socket.SHUT_WR)
+        try:
+            link.shutdown(socket.SHUT_WR)
+        except OSError as error:
+            if error.errno != errno.ENOTCONN:  # already reset: the result is what was read until then
+                raise
         return reading.result()
 
 
