@@ -86,12 +86,12 @@ FOR_SIZE := cli agent core/jobspec core/hcl core/client core/cron net/grpc \
 FOR_SPEED := agent/server agent/dns
 # These tests run for long, so they are optimized as the product is.
 LONG_TESTS := tests/sim tests/support tests/bench
-profile = $(strip \
+profile = $(or $(if $(filter %-mutable.o,$(1)),mutable),$(strip \
   $(if $(call catches,$(1)), \
     $(if $(call below,tests,$(1)), \
       $(if $(call below,$(LONG_TESTS),$(1)),catching,test),catching), \
     $(if $(call below,$(FOR_SIZE),$(1)), \
-      $(if $(call below,$(FOR_SPEED),$(1)),fast,small),fast)))
+      $(if $(call below,$(FOR_SPEED),$(1)),fast,small),fast))))
 FLAGS_fast := -fno-exceptions -g1
 # These passes take a quarter of the compiler's time and save 4 % of the size.
 FLAGS_small := -fno-exceptions -g1 -Os $(addprefix -fno-,code-hoisting \
@@ -99,11 +99,17 @@ FLAGS_small := -fno-exceptions -g1 -Os $(addprefix -fno-,code-hoisting \
   ipa-modref ipa-sra ipa-vrp partial-inlining schedule-insns2 thread-jumps \
   tree-pre tree-pta tree-vectorize tree-vrp)
 FLAGS_test := -O1
+# No call of an external function is inlined, so the linker can replace it with
+# a mutant's (tests/mutants/run.sh).
+FLAGS_mutable := -fno-exceptions -fPIC -fsemantic-interposition
+PCH_mutable := $(PCH_MODEL)
+# Most mutants fail within seconds, so compiling is the larger cost.
+MUTANT_OPT := -Og
 PCH_fast := $(PCH_BASE)
 PCH_small := $(PCH_BASE)
 PCH_catching := $(PCH_BASE)
 PCH_test := $(PCH_BASE) catch2/catch.hpp
-PROFILES := fast small catching test
+PROFILES := fast small catching test mutable
 
 else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
 COMPILER := clang++

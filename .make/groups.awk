@@ -5,7 +5,7 @@
 #   test_depth  if set, unit tests are grouped by so many levels
 #   most        files of the product in a group; most_tests: the same for tests
 #   apart       files that are compiled alone
-#   mutated     files that are taken out of their group, which then gets another name
+#   mutated     files whose groups get another name, and so other flags
 #   out         if set, the build folder: each group's list of files is kept there, and is rewritten when it
 #               changes, so that a file that went away is compiled out
 #
@@ -52,11 +52,11 @@ END {
     limit = sources[i] ~ "^tests/" ? most_tests : most
     groups = int((size[name] + limit - 1) / limit)
     group[i] = name (1 + int(taken[name]++ * groups / size[name]))
-    if (listed(mutated, sources[i])) reduced[group[i]] = 1
+    if (listed(mutated, sources[i])) mutable[group[i]] = 1
   }
   for (i = 1; i <= NR; ++i) {
-    object = group[i] (group[i] in reduced ? "-rest" : "")
-    if (group[i] == "" || listed(mutated, sources[i])) object = substr(sources[i], 1, length(sources[i]) - 4)
+    object = group[i] (group[i] in mutable ? "-mutable" : "")
+    if (group[i] == "") object = substr(sources[i], 1, length(sources[i]) - 4)
     if (!(object in members)) order[++last] = object
     members[object] = members[object] ":" sources[i]
   }

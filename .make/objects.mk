@@ -4,7 +4,7 @@
 # too. So names in their unnamed namespaces must differ, except in tests.
 
 PARTS := core store net agent cli
-# A mutant replaces the object of the file that it changes.
+# A mutant replaces the functions of the file that it changes.
 ifneq ($(filter mutants,$(MAKECMDGOALS)),)
 MUTATED := $(shell sed -n 's,^+++ b/,,p' tests/mutants/*/*.patch)
 endif

@@ -70,7 +70,8 @@ sim-client: $(OUT)/sim
 sim-cluster: $(OUT)/sim
 	$< --cluster --servers $(SERVERS) $(SEED_FLAGS)
 mutants: $(OUT)/sim
-	@COMPILE='$(call compiler,core/raft/raft.o)' LINK='$(CXX) $(LDFLAGS)' \
+	@COMPILE='$(call compiler,core/group-mutable.o) $(MUTANT_OPT)' \
+	  LINK='$(CXX) $(filter-out %--icf=safe,$(LDFLAGS))' \
 	  OBJECTS='$(SIM_OBJECTS)' LIBS='$(MIMALLOC) $(LIBS)' OUT='$(OUT)' \
 	  MUTANT='$(MUTANT)' tests/mutants/run.sh
 

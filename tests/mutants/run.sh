@@ -10,18 +10,18 @@ jobs=${JOBS:-$(nproc)}
 passed=0
 failed=0
 
-# No patched file is in a group (.make/objects.mk). The new objects stand before the archives, which then need not
-# give theirs.
+# Of two definitions the linker takes the first, so the new objects replace those functions in their groups. These are
+# compiled to allow that (.make/flags.mk).
 build() {
   files=$(sed -n 's,^+++ b/,,p' "$patch")
   # shellcheck disable=SC2086  # no file here has a space in its name
   cp --parents $files "$dir" && patch -s -F0 -p1 -d "$dir" <"$patch" || return 1
   objects=$OBJECTS
   for file in $files; do
-    objects="$dir/${file%.cpp}.o $(echo " $objects " | sed "s, $OUT/${file%.cpp}.o , ,")"
+    objects="$dir/${file%.cpp}.o $objects"
     $COMPILE -Wno-error -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
   done
-  $LINK $objects $LIBS -o "$dir/sim"
+  $LINK -Wl,--allow-multiple-definition $objects $LIBS -o "$dir/sim"
 }
 
 # MUTANT has parts of the paths of patches, separated by spaces; if it is empty, all are chosen.
