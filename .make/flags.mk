@@ -98,7 +98,8 @@ FLAGS_small := -fno-exceptions -g1 -Os $(addprefix -fno-,code-hoisting \
   devirtualize expensive-optimizations gcse ipa-bit-cp ipa-cp ipa-icf \
   ipa-modref ipa-sra ipa-vrp partial-inlining schedule-insns2 thread-jumps \
   tree-pre tree-pta tree-vectorize tree-vrp)
-FLAGS_test := -O1
+# Tests for another processor run once, so compiling is the larger cost.
+FLAGS_test := $(if $(CROSS),-O0 -U_FORTIFY_SOURCE,-O1)
 # No call of an external function is inlined, so the linker can replace it with
 # a mutant's (tests/mutants/run.sh).
 FLAGS_mutable := -fno-exceptions -fPIC -fsemantic-interposition
