@@ -37,8 +37,10 @@ $(foreach folder,$(sort $(UNIT_PARTS) $(ONLY)),$(eval \
   $(call unit_program,$(folder),$(firstword $(subst /, ,$(folder))))))
 UNIT_TESTS := $(foreach part,$(UNIT_PARTS),$(call unit_name,$(part)))
 
-unit: $(if $(ONLY),$(call unit_name,$(ONLY)),$(UNIT_TESTS))
-	@$(STACK) tests/run.sh $^
+CHOSEN_UNIT_TESTS := $(if $(ONLY),$(call unit_name,$(ONLY)),$(UNIT_TESTS))
+# tests/run.sh skips the agent's under an emulator, so they are not built for one.
+unit: $(filter-out $(if $(CROSS),$(OUT)/test-agent%),$(CHOSEN_UNIT_TESTS))
+	@$(STACK) tests/run.sh $(CHOSEN_UNIT_TESTS)
 
 $(OUT)/transcripts: $(call objects,tests/transcripts) $(SUPPORT) \
   $(call libs,core)
