@@ -125,6 +125,8 @@ std::string check_health(const Allocation& alloc, const Processes& processes, co
 std::string check_settled(const Allocation& alloc, const Processes& processes) {
   if ((alloc.job->ends() || alloc.server_terminal()) && !alloc.client_terminal())
     return alloc.id.text + " has not ended";
+  if (!alloc.terminal() && !waits_for_ever(alloc) && !processes.runs({alloc.id, kMain}))
+    return alloc.id.text + " neither runs nor has failed";
   if (group_of(alloc).update && !alloc.server_terminal() && !alloc.health.healthy && !waits_for_ever(alloc))
     return alloc.id.text + " is neither healthy nor unhealthy";
   const auto states = alloc.task_states.unpack();

@@ -31,8 +31,8 @@ std::string check_time_limit(const core::model::Allocation& alloc, const Host* h
 // Healthy only after min_healthy_time without a break; unhealthy only after a failure or healthy_deadline.
 std::string check_health(const core::model::Allocation& alloc, const Processes& processes,
                          core::WallTime now);
-// After healing: batch work and what was stopped have ended, services have their verdict, and the servers
-// know which tasks run.
+// After healing: batch work and what was stopped have ended, services run and have their verdict, and the
+// servers know which tasks run.
 std::string check_settled(const core::model::Allocation& alloc, const Processes& processes);
 
 }  // namespace sim::client

@@ -108,6 +108,10 @@ void History::user() {
 // The successor has the name or the port of the old allocation, and may itself be replaced before it starts.
 void History::replace(const core::model::Allocation& old) {
   auto next = draw();
+  // Only with the same driver can it take over a kept container.
+  const auto driver = [](const core::model::Allocation& one) { return group_of(one).tasks.front().driver; };
+  if (rng_.chance(700))
+    while (driver(next) != driver(old)) next = draw();
   if (rng_.chance(700))
     next.name = old.name;
   else

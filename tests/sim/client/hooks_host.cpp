@@ -138,7 +138,7 @@ void HooksHost::begin(core::CallId call, const hooks::Request& request) {
           },
           [&](const hooks::FetchAttachments&) {
             using Contents = core::Result<core::model::AttachmentContents>;
-            reply(machine_.servers.away()
+            reply(machine_.servers.away() || (machine_.processes.failing() && timers_.rng().chance(200))
                       ? Contents(no_server())
                       : Contents(Contents::Value{{"password", core::model::attached_value("secret")}}));
           },

@@ -66,10 +66,10 @@ void Host::supervise(const cc::StartTask& order, bool attached) {
            : report(cc::TaskStarted{order.task, order.run, {"{}"}});
 }
 
-// Half of the jobs are Compose projects.
+// Half of the instances belong to Compose projects.
 void Host::take_kept(const cc::StartTask& order, bool attaches) {
   release_kept(order.task);
-  if (order.alloc->job_id.text.back() % 2 != 0) return;
+  if (const auto& name = order.alloc->name; name[name.find('.') - 1] % 2 != 0) return;
   const Keeper::Kept wanted{.name = Engine::name_of(order.task),
                             .task = order.task.task,
                             .instance = order.alloc->name,
