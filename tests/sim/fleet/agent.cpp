@@ -91,6 +91,9 @@ void Agent::step(const cc::Input& input) {
   for (const auto& transition : out.transitions) volumes_.after_start(transition);
   for (const auto& [task, lease] : out.leases)
     machine_.keep_lease(task.alloc, cc::LeaseKeeper::Renewed{lease});
+  for (const auto& action : out.save.then)
+    if (const auto* kill = std::get_if<cc::KillTask>(&action); kill != nullptr && removed_)
+      machine_.fleet.require(check_plugin_stops_last(*client_.alloc(kill->task.alloc)->alloc(), machine_));
   if (!out.save.empty()) {
     in_turn([this, records = std::move(out.save.records)] {
       for (const auto& record : records) test::remember(machine_.disk, record);

@@ -187,6 +187,12 @@ std::string check_no_vote(const core::ServerId& server, const Fleet& fleet) {
   return listed ? "I23: a removed server is still one of the cluster's" : "";
 }
 
+std::string check_plugin_stops_last(const Allocation& stopped, const Machine& machine) {
+  return service_of(stopped) == Service::plugin && machine.runs(Service::csi)
+             ? "I24: " + machine.name + " stops its storage plugin while a task has a volume"
+             : "";
+}
+
 std::string check_tasks_ended(const Machine& machine, bool plugins_too) {
   auto running = machine.running();
   // A proxy has a longer kill_timeout than the other tasks, so it gets the time of the plugins.

@@ -31,6 +31,8 @@ std::string check_no_vote(const core::ServerId& server, const Fleet& fleet);
 
 // I24, some seconds after a machine has learned that it is removed: it runs nothing.
 std::string check_tasks_ended(const Machine& machine, bool plugins_too);
+// I24: a removed machine stops its storage plugin after the tasks whose volumes that has to unmount.
+std::string check_plugin_stops_last(const core::model::Allocation& stopped, const Machine& machine);
 // I24, when a clone is registered: the machine that it was made of was silent or down.
 std::string check_clone_admitted(const Machine& clone);
 // I24, at any time: no node belongs to two members.
