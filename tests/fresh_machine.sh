@@ -14,7 +14,7 @@ case $1 in
 esac
 [ "$(id -u)" = 0 ] || { echo "$0 needs root, to make a root file system and enter it" >&2; exit 2; }
 shift
-cd -P "$(dirname "$0")/.."
+cd "$(dirname "$0")/.."
 tests/deps.sh mmdebstrap
 cache=$(ccache --get-config cache_dir)
 work=$(mktemp -d)
@@ -34,21 +34,20 @@ chmod 755 "$machine/usr/sbin/policy-rc.d"
 touch "$machine/started"
 services() { (cd "$machine" && find etc -type l \( -path 'etc/systemd/*.wants/*' -o -path 'etc/rc*/S*' \) | sort && cat started); }
 services >"$work/services"
-# At the same path: what clang has compiled with a precompiled header is cached under that header's absolute paths.
-git -c advice.detachedHead=false clone --quiet "file://$PWD" "$machine$PWD"
-git diff --binary HEAD | git -C "$machine$PWD" apply --allow-empty
-mkdir -p "$cache" "$machine/root/.cache/ccache" "$machine/old-root"
+git -c advice.detachedHead=false clone --quiet "file://$PWD" "$machine/root/nomad"
+git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
+mkdir -p "$cache" "$machine/root/.cache/ccache"
 
 # pivot_root and not chroot: container runtimes need the root to be that of the mount namespace.
 # LANG is passed on because it is part of the keys of the compiler cache when earlier releases are built.
 # shellcheck disable=SC2016  # for the inner shell
-MACHINE=$machine CACHE=$cache CHECKOUT=$PWD unshare --mount --pid --fork --kill-child --mount-proc="$machine/proc" sh -ec '
+MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-proc="$machine/proc" sh -ec '
   mount --rbind "$MACHINE" "$MACHINE"
   cd "$MACHINE"
   mount --bind "$CACHE" root/.cache/ccache
   mount --rbind /dev dev
   mount --rbind /sys sys
-  pivot_root . old-root
-  umount --lazy /old-root
-  exec env -i -C "$CHECKOUT" HOME=/root ${LANG:+"LANG=$LANG"} PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
+  pivot_root . mnt
+  umount --lazy /mnt
+  exec env -i -C /root/nomad HOME=/root ${LANG:+"LANG=$LANG"} PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
 services | diff "$work/services" - || { echo "failed: these services were enabled or started"; exit 1; }
