@@ -81,7 +81,8 @@ TEST_CASE("a migration is waited for after its deployment has ended", "[compose]
 
 TEST_CASE("an image is looked for on several nodes, and the first failure is reported", "[compose]") {
   using State = model::ImageLookupState;
-  compose::ImageSearch search({.nodes = {{"a"}, {"b"}, {"c"}, {"d"}, {"e"}, {"f"}, {"g"}}});
+  compose::ImageSearch search(
+      {.id = "", .image = "", .driver = "", .nodes = {{"a"}, {"b"}, {"c"}, {"d"}, {"e"}, {"f"}, {"g"}}});
   CHECK(!search.take(State{.node = {"b"}, .node_name = "two", .error = "no such image"}));
   CHECK(!search.take(Error{Errc::unavailable, "down"}));
   CHECK(search.request().nodes.front() == NodeId{"c"});
