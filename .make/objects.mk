@@ -6,7 +6,7 @@
 PARTS := core store net agent cli
 # A mutant replaces the functions of the file that it changes.
 ifneq ($(filter mutants,$(MAKECMDGOALS)),)
-MUTATED := $(shell sed -n 's,^+++ b/,,p' tests/mutants/*/*.patch)
+MUTATED := $(shell sed -n 's,^+++ b/,,p; s,^Source: ,,p' tests/mutants/*/*.patch)
 endif
 # One word for each object, "object:source:source:...".
 OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' \

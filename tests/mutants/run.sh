@@ -13,13 +13,14 @@ failed=0
 # Of two definitions the linker takes the first, so the new objects replace those functions in their groups. These are
 # compiled to allow that (.make/flags.mk).
 build() {
-  files=$(sed -n 's,^+++ b/,,p' "$patch")
+  files=$(sed -n 's,^+++ b/,,p; s,^Source: ,,p' "$patch")
   # shellcheck disable=SC2086  # no file here has a space in its name
   cp --parents $files "$dir" && patch -s -F0 -p1 -d "$dir" <"$patch" || return 1
   objects=$OBJECTS
   for file in $files; do
+    case $file in *.h) continue ;; esac
     objects="$dir/${file%.cpp}.o $objects"
-    $COMPILE -Wno-error -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
+    $COMPILE -Wno-error -iquote "$dir" -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
   done
   $LINK -Wl,--allow-multiple-definition $objects $LIBS -o "$dir/sim"
 }
