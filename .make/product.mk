@@ -26,9 +26,13 @@ LIBS := -luv -lssl -lwslay -lnghttp2 -lmnl $(ARCHIVE_LIBS) -lz -lSQLiteCpp -lsql
 
 # $(call libs,parts): one thin archive for each.
 libs = $(patsubst %,$(OUT)/lib%.a,$(1))
-$(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*)
+$(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*) $(OUT)/mutated
 	@rm -f $@
-	@ar qcsT $@ $^
+	@ar qcsT $@ $(filter %.o,$^)
+# `make mutants` archives other objects, which must not stay for the next build.
+$(OUT)/mutated: FORCE
+	@mkdir -p $(@D)
+	@echo '$(MUTATED)' | cmp -s - $@ || echo '$(MUTATED)' >$@
 
 # Of a template's copies the linker keeps the first, so those compiled for
 # speed come before those compiled for size.
