@@ -120,6 +120,9 @@ DEPS := deps
 LINK := -fuse-ld=lld
 # Without a time stamp ccache can compare precompiled headers.
 PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp
+# clang names the files of a precompiled header by their absolute paths, which
+# would keep another checkout from using this one's results.
+export CCACHE_BASEDIR := $(CURDIR)
 
 ifneq ($(VARIANT),sanitized)
 WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
