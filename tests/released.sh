@@ -20,7 +20,9 @@ if ! "$kept" version >/dev/null 2>&1; then
     set -- build/nomad
   fi
   # DEPS: the packages are there, and that release's script would enable their services.
-  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" --no-print-directory SAN= DEBUG= DEPS= "$@"
+  # CCACHE_BASEDIR: so that the compiler cache serves the next build, which is in another folder.
+  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT CCACHE_BASEDIR="$source" \
+    make -C "$source" --no-print-directory SAN= DEBUG= DEPS= "$@"
   mkdir -p "$(dirname "$kept")"
   strip -o "$kept.$$" "$source/$1"
   mv "$kept.$$" "$kept"
