@@ -87,11 +87,15 @@ def run_apart(scenario: Scenario) -> bool:
         try:
             code = subprocess.call([*NAMESPACES, sys.executable, '-uB', sys.argv[0], '--inside', name], stdin=subprocess.DEVNULL,
                                    stdout=output, stderr=output, timeout=seconds_max)
-            ending = '' if code in (0, 1) else f'failed: {name}: it ended with status {code}\n'
         except subprocess.TimeoutExpired:
-            code, ending = 1, f'failed: {name}: it did not end within {seconds_max} s\n'
+            code = None
         output.seek(0)
-        print(output.read() + ending, end='', flush=True)
+        text = output.read()
+    if code is None:
+        text += f'failed: {name}: it did not end within {seconds_max} s\n'
+    elif code != 0 and f'failed: {name}: ' not in text:  # unshare also exits with 1 if its child is killed
+        text += f'failed: {name}: it ended with status {code}\n'
+    print(text, end='', flush=True)
     return code == 0
 
 
