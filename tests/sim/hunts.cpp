@@ -68,8 +68,8 @@ void Faults::pause(Node& node, core::Rng& rng) {
   world_.after(length, [&node] { node.resume(); });
 }
 
-// Pauses the server while the launches of periodic jobs are on their way into the log, for longer than a
-// leader waits for its own proposals. If it still leads afterwards, it proposes them again.
+// Pauses the server for long while the launches of periodic jobs are on their way into the log. If it still
+// leads afterwards, it must not make them twice.
 void Faults::suspend_at_launch(Node& node, core::Rng& rng) {
   const auto since_launch = (node.wall() - core::WallTime{}) % kLaunchEvery;
   world_.after(kLaunchEvery - since_launch + rng.jitter(2ms), [this, &node] {
