@@ -50,7 +50,7 @@ core::model::Job deployed_job(Kind kind, core::Rng& rng) {
   update.min_healthy_time = 1s;
   update.healthy_deadline = 10s;
   // A short one is reached in a history; a long one does not hide a deployment that is stuck.
-  update.progress_deadline = rng.chance(600) ? 20s : 600s;
+  update.progress_deadline = rng.chance(600) ? kShortProgressDeadline : 600s;
   update.canary = kind == Kind::system ? 50 : kind == Kind::rolling ? 0 : 1;  // of a system job: percent
   update.auto_promote = kind == Kind::system || kind == Kind::canary;
   update.auto_revert = kind == Kind::rolling || kind == Kind::canary;

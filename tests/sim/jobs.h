@@ -9,6 +9,8 @@ namespace sim {
 
 // Periodic jobs are launched at whole multiples of this.
 inline constexpr std::chrono::seconds kLaunchEvery{5};
+// Deployments have this progress deadline, or one that is longer than a history.
+inline constexpr std::chrono::seconds kShortProgressDeadline{20};
 
 enum class Kind {
   batch,

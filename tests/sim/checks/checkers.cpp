@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "core/leader/deployments.h"
 #include "core/model/settings/epochs.h"
 #include "core/sched/reconcile/awaited.h"
 #include "store/history/past.h"
@@ -10,12 +11,29 @@
 #include "tests/sim/checks/job_checkers.h"
 #include "tests/sim/checks/move_checkers.h"
 #include "tests/sim/checks/order_checkers.h"
+#include "tests/sim/jobs.h"
 #include "tests/support/same_lists.h"
 
 namespace sim {
 namespace {
 
 using core::model::AllocPtr;
+
+// A new leader would find nothing to do for any deployment. A jump of the clock wakes no timer, so only
+// deadlines count that are shorter than the time after the faults.
+std::string check_deployments_watched(const core::model::StateView& state, core::WallTime now) {
+  core::leader::Deployments successor;
+  successor.rebuild(state);
+  const auto step = successor.advance(state, {}, now);
+  auto due = step.evaluate;
+  due.insert(due.end(), step.promote.begin(), step.promote.end());
+  for (const auto& failure : step.fail)
+    if (state.deployment(failure.deployment)->groups.begin()->second.progress_deadline <=
+        kShortProgressDeadline)
+      due.push_back(failure.deployment);
+  return due.empty() ? ""
+                     : "the leader has forgotten the deployment of " + state.deployment(due[0])->job_id.text;
+}
 
 bool take_ports(const std::vector<core::model::NetworkResource>& networks,
                 std::set<std::pair<std::string, std::int64_t>>& taken) {
@@ -89,7 +107,7 @@ std::string check_converged(const core::model::StateView& state, core::WallTime 
   state.each_job([&](const auto& job) {
     if (breach.empty()) breach = check_job_converged(*job, state, now);
   });
-  return breach;
+  return breach.empty() ? check_deployments_watched(state, now) : breach;
 }
 
 namespace {

@@ -322,6 +322,15 @@ std::string check_job(const core::model::Job& job, const core::model::StateView&
   return "";
 }
 
+std::string check_plan(const core::model::Plan& plan, const core::model::StateView& state) {
+  for (const auto& placement : plan.placements) {
+    const auto previous = state.alloc(placement.previous_allocation);
+    if (plan.groups[placement.group].job_version && previous && previous->job && !plan.is_for(*previous->job))
+      return placement.name + " is planned in a version of a purged job";
+  }
+  return "";
+}
+
 std::string check_job_converged(const core::model::Job& job, const core::model::StateView& state,
                                 core::WallTime now) {
   if (job.periodic) return job.periodic->prohibit_overlap ? "" : check_launches(job, state);

@@ -10,6 +10,21 @@ namespace sim {
 using namespace std::chrono_literals;
 using core::raft::Entry;
 
+void Ledger::on_saved(const core::ServerId& server, core::raft::EntryId last) {
+  saved_[server] = std::max(saved_[server], last);
+}
+
+// The leader may already count with the next configuration, which can have one voter less.
+void Ledger::check_saved(const Entry& entry) {
+  const std::size_t copies =
+      std::ranges::count_if(saved_, [&](const auto& one) { return one.second >= entry.id; });
+  if (2 * copies < voters_)
+    world_.fail("entry " + to_string(entry.id.index) + " is committed, but only " + std::to_string(copies) +
+                " of " + std::to_string(voters_) + " servers have saved it");
+  if (entry.kind == core::raft::EntryKind::configuration)
+    voters_ = core::raft::decode_configuration(*entry.payload).value().voters();
+}
+
 void Ledger::on_committed(const core::ServerId& server, const std::vector<Entry>& entries) {
   for (const auto& entry : entries) {
     const auto at = entry.id.index.value - 1;
@@ -20,6 +35,7 @@ void Ledger::on_committed(const core::ServerId& server, const std::vector<Entry>
                            server.text);
       continue;
     }
+    check_saved(entry);
     entries_.push_back(entry);
     world_.note(entry.digest.view());
     if (!entry.request.set()) {

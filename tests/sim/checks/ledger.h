@@ -21,7 +21,9 @@ class Ledger {
  public:
   explicit Ledger(World& world) : world_(world) {}
 
-  // I2, I3: at each index all servers commit the same entry.
+  // The server's log is durable up to this entry.
+  void on_saved(const core::ServerId& server, core::raft::EntryId last);
+  // I2, I3: at each index all servers commit the same entry, and only after a majority has saved it.
   void on_committed(const core::ServerId& server, const std::vector<core::raft::Entry>& entries);
   // I1: each term has at most one leader.
   void on_leader(const core::ServerId& server, core::Term term);
@@ -61,11 +63,14 @@ class Ledger {
   std::vector<core::raft::Entry> entries_;
   std::map<core::Term, core::ServerId> leaders_;
   std::map<core::RequestId, std::set<core::Index>> committed_;  // the entries of each request
+  std::map<core::ServerId, core::raft::EntryId> saved_;         // the newest that each log has ever had
+  std::size_t voters_ = 0;                                      // of the last committed configuration
   core::model::Epochs epochs_;
   std::optional<core::Instant> restored_at_;
   // The first entry of the request in the epoch of `entry`: a restore forgets all requests.
   core::Index first_of(const core::RequestId& request, core::Index entry) const;
   void on_restored(const core::server::AppliedEntry& applied);
+  void check_saved(const core::raft::Entry& entry);
   void on_report(const core::raft::Entry& entry);
 
   std::set<std::string> reports_;  // names of those that were committed

@@ -154,6 +154,9 @@ void Authority::start(Server& server) {
           answer.ok() ? done(&node) : done(answer.error());
         });
       });
+  // Without one it could not reach a leader.
+  if (!server.certificate.valid(fleet_.world.wall()))
+    fleet_.require(server.node.name() + " starts without signing its certificate");
 }
 
 void Authority::spoil(core::Rng& rng) {

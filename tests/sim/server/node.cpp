@@ -5,6 +5,7 @@
 
 #include "core/server/worker.h"
 #include "store/log/recovery.h"
+#include "tests/sim/checks/job_checkers.h"
 #include "tests/sim/checks/move_checkers.h"
 
 namespace sim {
@@ -87,6 +88,7 @@ core::Status Node::start() {
   log_ = std::move(recovered->log);
   machine_ = std::move(recovered->machine);
   snapshots_ = std::move(recovered->snapshots);
+  ledger_.on_saved(id_, log_->last());
   if (machine_->loaded()) check_rows();
   world_.say(name_ + " starts at " + std::to_string(machine_->applied().index.value) + " of " +
              std::to_string(log_->last().index.value));
@@ -246,7 +248,11 @@ void Node::carry_out(core::server::Output& out) {
   for (auto& batch : out.schedule)
     later(options_.timings.schedule,
           [this, batch = std::make_shared<core::server::ScheduleBatch>(std::move(batch))] {
-            feed(core::server::run(*batch, {}, [] { return core::Duration{}; }));
+            auto scheduled = core::server::run(*batch, {}, [] { return core::Duration{}; });
+            for (const auto& result : scheduled.results)
+              if (auto breach = check_plan(result.plan, *batch->view); !breach.empty())
+                world_.fail(std::move(breach));
+            feed(std::move(scheduled));
           });
   for (auto& reply : out.replies)
     if (auto waiting = waiting_.extract(reply.ticket)) waiting.mapped()(std::move(reply.result));

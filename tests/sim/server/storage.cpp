@@ -45,6 +45,7 @@ void Node::write_log() {
     if (!saving_->failed(saved.error(), clock())) return give_up(saved.error());
     return wake();
   }
+  ledger_.on_saved(id_, log_->last());
   const auto durable = saving_->saved(log_->wants_preparing());
   for (const auto& envelope : durable.then_send) send_(id_, envelope);
   save();
