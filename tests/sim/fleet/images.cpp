@@ -28,11 +28,12 @@ void Images::look() {
   const auto& state = fleet_.observed.state();
   for (const auto& machine : fleet_.machines) {
     auto& host = hosts_[machine->name];
-    if (std::exchange(host.agent, machine->agent.get()) != machine->agent.get()) {
+    // An agent is known by its number, since the next one may get the same address in memory.
+    if (const auto agent = machine->agent ? machine->agents : 0; std::exchange(host.agent, agent) != agent) {
       host.depot.reset();
       host.timers.reset();
     }
-    if (host.agent != nullptr && !host.depot) {
+    if (host.agent != 0 && !host.depot) {
       host.timers = std::make_unique<client::Timers>(fleet_.world);
       host.depot = std::make_unique<client::Stepper<Depot>>(
           fleet_.world, [this, at = machine.get()](depot::Output& out) { carry_out(*at, out); },

@@ -28,7 +28,7 @@ class Images {
   };
   struct Host {
     std::map<BlobKey, File> files;
-    const void* agent = nullptr;  // for which `depot` runs
+    std::uint64_t agent = 0;  // the number of the one for which `depot` runs; 0: none
     std::unique_ptr<client::Stepper<Depot>> depot;
     std::unique_ptr<client::Timers> timers;
   };
