@@ -102,6 +102,8 @@ def providers(results: Results) -> None:
     b.ok('ip link set eth0 mtu 1450')
     # Nobody reaches the address that b advertises. Between a and the home, large packets vanish.
     b.ok('ip address add 192.0.2.2/32 dev eth0')
+    for one in (a, c, d):  # the router must see the packets of a wire; veth passes on a whole GSO batch as one
+        one.ok('ip link set eth0 gso_max_segs 1')
     host.shell(f"""nft add rule ip router faults ip saddr {HOME}.0/24 ip daddr {a.ip} udp length '>' 1340 drop
         nft add rule ip router faults ip daddr {HOME}.0/24 ip saddr {a.ip} udp length '>' 1340 drop""")
     join = join_command(a.set_up('nomad cluster init -port 5000'), 'client')
