@@ -135,8 +135,8 @@ def old_leader(results: Results) -> None:
 def long_names(results: Results) -> None:
     api = fleet.Fleet(1, 0).api
 
-    def job(count):
-        return {'Job': {'ID': 'long', 'TaskGroups': [{'Name': 'g' * 100000, 'Count': count, 'Tasks': [
+    def job(count):  # a batch job, since a deployment would block its scaling
+        return {'Job': {'ID': 'long', 'Type': 'batch', 'TaskGroups': [{'Name': 'g' * 100000, 'Count': count, 'Tasks': [
             {'Name': 't', 'Driver': 'raw_exec', 'Config': {'command': '/bin/true'}}]}]}}
     for path in ('/v1/jobs', '/v1/job/long/plan', '/v1/validate/job'):
         said = str(api.ask(path, job(1000))[1])
