@@ -40,6 +40,7 @@ UNIT_TESTS := $(foreach part,$(UNIT_PARTS),$(call unit_name,$(part)))
 CHOSEN_UNIT_TESTS := $(if $(ONLY),$(call unit_name,$(ONLY)),$(UNIT_TESTS))
 # tests/run.sh skips the agent's under an emulator, so they are not built for one.
 unit: $(filter-out $(if $(CROSS),$(OUT)/test-agent%),$(CHOSEN_UNIT_TESTS))
+	@$(if $(CROSS),tests/deps.sh qemu-user)
 	@$(STACK) tests/run.sh $(CHOSEN_UNIT_TESTS)
 
 $(OUT)/transcripts: $(call objects,tests/transcripts) $(SUPPORT) \
