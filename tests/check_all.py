@@ -82,7 +82,7 @@ def all_steps() -> list[Step]:
         make('guest-package', 'guest-test', 'ONLY=package'), make('guest-signals', 'guest-test', 'ONLY=signals'),
         suite('guest-network', 'guest-test', 'ONLY=network'),
         *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
-        make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), suite('install', 'install-test'), make('arm64', 'ARCH=arm64', 'unit'),
+        make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), suite('install', 'install-test'), suite('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),
         make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test-all` runs the first 50
