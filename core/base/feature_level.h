@@ -16,7 +16,8 @@ inline constexpr FeatureLevel kLevel2{2};  // release 0.2
 inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announces its level
 inline constexpr FeatureLevel kLevel4{4};  // release 0.4
 inline constexpr FeatureLevel kLevel5{5};  // release 0.5
-inline constexpr FeatureLevel kOwnLevel = kLevel5;
+inline constexpr FeatureLevel kLevel6{6};  // release 0.6
+inline constexpr FeatureLevel kOwnLevel = kLevel6;
 
 // The release that introduced the level, for messages.
 inline std::string release_of(FeatureLevel level) { return "0." + to_string(level); }

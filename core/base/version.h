@@ -11,7 +11,7 @@ namespace core {
 // missing here is refused with an error that names it.
 inline constexpr std::string_view kVersion = "1.10.0";
 // The version of this program itself.
-inline constexpr std::string_view kOwnVersion = "0.5.0";
+inline constexpr std::string_view kOwnVersion = "0.6.0";
 
 #ifdef __OPTIMIZE__
 constexpr bool kOptimized = true;

@@ -15,7 +15,8 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
   const auto& record = *mark.now;
   if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5) {
     TRY(add_procedures_view(rows.db()));
-    TRY(rows.db().set_user_version(kLevel5SchemaVersion));
+    const bool is_level5 = model::stored_level(mark.now) == core::kLevel5;
+    TRY(rows.db().set_user_version(is_level5 ? kLevel5SchemaVersion : kLevel6SchemaVersion));
   }
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),
                                  .name = record.name,
