@@ -29,6 +29,7 @@ Test
   make check-all             the steps that are due, or ONLY=step: all of the
                              above, also on a fresh Debian 12 and 13, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
+  make test-0.3                the tests that need release 0.3
   make soak SEED=7 MINUTES=60  real applications under commands and faults
   make guest-test              the package in a virtual machine
   make dist-test               `make dist` in bare Debian 12 and 13, and on ARM64

@@ -14,10 +14,12 @@ if ! "$kept" version >/dev/null 2>&1; then
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
   git archive "$commit" | tar -x -C "$source"
-  if [ "$commit" = "$1" ]; then
+  if [ "$commit" != "$1" ]; then
+    set -- build/nomad
+  elif git merge-base --is-ancestor "$commit" 35355046; then # up to 0.4
     set -- build/debug/nomad VARIANT=debug OPT=-O0 GROUPS='-v depth=2 -v most=96 -v most_tests=32'
   else
-    set -- build/nomad
+    set -- build/quick/nomad VARIANT=quick
   fi
   # DEPS: the packages are there, and that release's script would enable their services.
   # CCACHE_BASEDIR: so that the compiler cache serves the next build, which is in another folder.

@@ -92,19 +92,22 @@ endef
 $(eval $(call integration_program,))
 $(foreach folder,$(sort jobs $(ONLY)),$(eval $(call integration_program,$(folder))))
 
-# The tests upgrade from the last release. Some need 0.3, for which the product
-# has paths of its own.
-RELEASED := build/nomad-35355046
+# The tests upgrade from the last release. Some need 0.4 or 0.3, for which the
+# product has paths of its own. Only `make test-0.3` runs those that need 0.3.
+RELEASED := build/nomad-ace2b1f1
+RELEASE_04 := build/nomad-35355046
 RELEASE_03 := build/nomad-9427ee0e
-$(RELEASED) $(RELEASED)-optimized $(RELEASE_03): | $(DEPS)
+$(RELEASED) $(RELEASED)-optimized $(RELEASE_04) $(RELEASE_03): | $(DEPS)
 	@tests/released.sh $(@:build/nomad-%=%) $@
 # Each of these builds uses all processors.
-$(RELEASE_03): | $(RELEASED)
-released: $(RELEASED) $(RELEASE_03)
+$(RELEASE_04): | $(RELEASED)
+released: $(RELEASED) $(RELEASE_04)
+released-0.3: $(RELEASE_03)
 released-optimized: $(RELEASED)-optimized
 
 WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
   NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' \
+  NOMAD_RELEASE_04_BIN='$(CURDIR)/$(RELEASE_04)' \
   NOMAD_RELEASE_03_BIN='$(CURDIR)/$(RELEASE_03)'
 test-deps: | deps
 	@tests/deps.sh --tests
@@ -140,9 +143,15 @@ run-test-all: | test-deps
 	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) --beside $(INTEGRATION) \
 	  $(SURFACE) tests/scenarios/run.py tests/install.sh tests/web/pages.sh
 
+PACE := $(if $(SAN),PATIENCE=3 JOBS=$$(nproc))
 scenarios: $(PROGRAM) | released
-	@$(WITH_PROGRAM) $(if $(SAN),PATIENCE=3 JOBS=$$(nproc)) \
-	  tests/scenarios/run.py $(ONLY)
+	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
+scenarios-0.3: $(PROGRAM) | released-0.3
+	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py --release-0.3
+test-0.3: $(PROGRAM) | released-0.3 test-deps
+	@$(MAKE) --no-print-directory SAN= VARIANT=quick $(INTEGRATION)
+	@$(WITH_PROGRAM) NAME='[release-0.3]' tests/run.sh $(INTEGRATION) \
+	  'tests/scenarios/run.py --release-0.3'
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 soak: $(PROGRAM) | $(RELEASED)
@@ -201,7 +210,7 @@ standalone:
 check-all:
 	@tests/check_all.py $(ONLY)
 
-.PHONY: released released-optimized test-deps bench-programs \
+.PHONY: released released-0.3 scenarios-0.3 test-0.3 released-optimized test-deps bench-programs \
   simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \

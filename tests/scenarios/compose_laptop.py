@@ -152,7 +152,7 @@ def through_a_server(results: Results) -> None:
     fleet = Fleet(1, 0, token='11111111-2222-3333-4444-555555555555', patient=True)
     api, ours, binaries = fleet.api, programs.OURS, os.path.dirname(os.path.realpath(programs.path('postgres')))
     # These clients leave access control to the server's word.
-    for at, (name, program) in enumerate((('new', ours), ('old', programs.path('last-release')))):
+    for at, (name, program) in enumerate((('new', ours), ('old', programs.path('release-0.4')))):
         programs.OURS = program
         Member(name, 6000 + 10 * at, CLIENT.format(servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=20000 + 1000 * at,
                                                    last=20999 + 1000 * at, no_docker=',docker'), '')
@@ -259,6 +259,6 @@ def large_project(results: Results) -> None:
 
 SCENARIOS = [Scenario('compose-afar', NEEDS, functools.partial(from_afar, 'builtin')),
              Scenario('compose-afar-docker', [*NEEDS, 'dockerd'], functools.partial(from_afar, 'docker')),
-             Scenario('port-forward', ['postgres', 'last-release'], through_a_server),
+             Scenario('port-forward', ['postgres', 'release-0.4'], through_a_server),
              Scenario('compose-schedules', NEEDS, schedules),
              Scenario('compose-variables', NEEDS, large_project)]

@@ -152,7 +152,7 @@ def looks_up(shop: Shop) -> bool:
 
 
 def upgrade(results: Results) -> None:
-    ours, programs.OURS = programs.OURS, programs.path('last-release')
+    ours, programs.OURS = programs.OURS, programs.path('release-0.4')
     shop = begin(results)
     locally('mkdir data; echo old >data/rows')
     project(app={'volumes': ['./data:/data', '/cache']})
@@ -177,4 +177,4 @@ def upgrade(results: Results) -> None:
 SCENARIOS = [Scenario('compose-folders', NEEDS, functools.partial(folders, 'builtin')),
              Scenario('compose-folders-docker', [*NEEDS, 'dockerd'], functools.partial(folders, 'docker')),
              Scenario('compose-identity', NEEDS, identity), Scenario('compose-illness', NEEDS, illness),
-             Scenario('compose-of-0.4', [*NEEDS, 'last-release'], upgrade)]
+             Scenario('compose-of-0.4', [*NEEDS, 'release-0.4'], upgrade)]

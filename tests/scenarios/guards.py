@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 """What nodes get in place of tokens, a leader of release 0.3, long names, and the import from an old Nomad."""
+import functools
 import http.server
 import json
 import threading
@@ -85,17 +86,17 @@ def revoke_during_stream(results, api, agent, one):
     results.check(not all(stream.readline() for _ in range(100)), f'the log through {agent.name} outlives its token')
 
 
-def proofs(results: Results) -> None:
+def proofs(release: str, results: Results) -> None:
     servers = [server(0, 2), server(1, 2)]
-    clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path('release-0.3'))]
+    clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path(release))]
     api = servers[0]
     allocations = tick_everywhere(api, 3)
-    host.until('the level is 5', lambda: ':5' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
+    host.until('the level is 6', lambda: ':6' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
     use_nodes(results, [*servers, clients[0]], allocations)
     revoke_during_stream(results, api, api, allocations['c2'])
     revoke_during_stream(results, api, clients[0], allocations['c1'])
 
-    # In the place of the node of release 0.3. It tries what it gets while the request is still open.
+    # In the place of the node of the earlier release. It tries what it gets while the request is still open.
     arrived, accepted = [], []
 
     def stand_in(request):
@@ -155,4 +156,6 @@ def long_names(results: Results) -> None:
     results.check(code == 0 and api.get('/v1/namespace/shop') is not None, f'the import from Nomad 1.3: {said}')
 
 
-SCENARIOS = [Scenario('proofs', ['release-0.3'], proofs), Scenario('old-leader', ['release-0.3'], old_leader), Scenario('long-names-old-import', [], long_names)]
+SCENARIOS = [Scenario('proofs', ['last-release'], functools.partial(proofs, 'last-release')),
+             Scenario('proofs-0.3', ['release-0.3'], functools.partial(proofs, 'release-0.3')),
+             Scenario('old-leader', ['release-0.3'], old_leader), Scenario('long-names-old-import', [], long_names)]

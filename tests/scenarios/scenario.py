@@ -26,3 +26,8 @@ class Scenario:
     prepare: Callable[[], str] = str  # runs before the scenario loses the network, and returns why it cannot run
     seconds_max: int = 900
     aborts_in: str = ''  # the function in which it makes an agent abort
+
+    @property
+    def needs_release_03(self) -> bool:
+        """`make check-all` runs these. CI does not build that release."""
+        return 'release-0.3' in self.needs

@@ -366,7 +366,7 @@ def root_acl(results: Results) -> None:
 
 def upgrade(results: Results) -> None:
     """Release 0.4 makes the volume and its repository. The server and one node are upgraded first."""
-    ours, programs.OURS = programs.OURS, programs.path('last-release')
+    ours, programs.OURS = programs.OURS, programs.path('release-0.4')
     writer, saved = backed_up(results, Fleet(1, 2))
     programs.OURS = ours
     api, (new, old) = writer.api, writer.nodes()
@@ -406,4 +406,4 @@ SCENARIOS = [Scenario('copies-undelete', ['restic'], undelete), Scenario('copies
              Scenario('copies-stand-in', ['restic'], stand_in), Scenario('copies-emptied', ['restic'], emptied),
              Scenario('copies-revert', ['restic', 'minio'], revert), Scenario('copies-stalled-bucket', ['restic', 'minio'], stalled_bucket),
              Scenario('copies-namesake', ['restic', 'minio'], namesake),
-             Scenario('copies-root-acl', ['restic'], root_acl), Scenario('copies-of-0.4', ['restic', 'last-release'], upgrade)]
+             Scenario('copies-root-acl', ['restic'], root_acl), Scenario('copies-of-0.4', ['restic', 'release-0.4'], upgrade)]

@@ -44,8 +44,9 @@ bool has_leader(const Agent& agent) {
 }
 
 std::string released_program(Release release) {
-  const char* const named =
-      std::getenv(release == Release::last ? "NOMAD_RELEASED_BIN" : "NOMAD_RELEASE_03_BIN");
+  const char* const named = std::getenv(release == Release::last   ? "NOMAD_RELEASED_BIN"
+                                        : release == Release::v0_4 ? "NOMAD_RELEASE_04_BIN"
+                                                                   : "NOMAD_RELEASE_03_BIN");
   if (named != nullptr && ::access(named, X_OK) == 0) return named;
   skipped("an earlier release is not built: it needs the project's git history");
   return "";

@@ -39,11 +39,8 @@ std::string large_job(const std::string& id, char filling) {
          std::string(1'000'000, filling) + "\"}}]}]}}";
 }
 
-}  // namespace
-
-TEST_CASE("after a restore into a new server, clients of this release and earlier ones take work again",
-          "[integration][snapshot]") {
-  const auto released = GENERATE(std::optional<Release>(), Release::last, Release::v0_3);
+// Without a release, the client runs the program under test.
+void restore_into_new_server(std::optional<Release> released) {
   const auto program = released ? released_program(*released) : "";
   if (released && program.empty()) return;
   const auto ports = free_ports();
@@ -75,6 +72,17 @@ TEST_CASE("after a restore into a new server, clients of this release and earlie
     REQUIRE(reaches(server.agent, "new-" + round, "complete"));
     CHECK(task_pid("kept-marker") == task);
   }
+}
+
+}  // namespace
+
+TEST_CASE("after a restore into a new server, clients of this release and earlier ones take work again",
+          "[integration][snapshot]") {
+  restore_into_new_server(GENERATE(std::optional<Release>(), Release::last, Release::v0_4));
+}
+
+TEST_CASE("after a restore into a new server, clients of release 0.3 take work again", "[.][release-0.3]") {
+  restore_into_new_server(Release::v0_3);
 }
 
 TEST_CASE("after a restore, templates and history follow the restored state", "[integration][snapshot]") {

@@ -5,6 +5,8 @@
 #include <memory>
 #include <thread>
 
+#include "core/base/feature_level.h"
+#include "core/base/version.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/members.h"
 #include "tests/integration/harness/servers.h"
@@ -58,8 +60,8 @@ bool leads(const Member& server) {
 }
 
 bool level_in_force(const Member& server) {
-  return server.agent.sql("select doc from record where kind = 'cluster'").find("\"FeatureLevel\":5") !=
-         std::string::npos;
+  const auto record = server.agent.sql("select doc from record where kind = 'cluster'");
+  return record.find("\"FeatureLevel\":" + to_string(core::kOwnLevel)) != std::string::npos;
 }
 
 // Deploys a new version of a service.
@@ -73,13 +75,9 @@ void update(const Agent& server, int version) {
   REQUIRE(ran.code == 0);
 }
 
-}  // namespace
-
-TEST_CASE("a cluster of the last release is upgraded under load", "[integration][upgrade]") {
-  const auto release = GENERATE(Release::last, Release::v0_3);
+void upgrade_under_load(Release release, const std::string& old_version, bool leader_first) {
   const auto released = released_program(release);
   if (released.empty()) return;
-  const bool leader_first = GENERATE(true, false);
   CAPTURE(released, leader_first);
   const std::vector<Ports> ports{free_ports(), free_ports(), free_ports()};
   std::vector<std::unique_ptr<Member>> servers;
@@ -117,11 +115,11 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
     for (const auto& other : servers) REQUIRE(other->agent.running());
   }
   for (const auto& server : servers) CHECK(await([&] { return level_in_force(*server); }));
-  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out,
-             Contains(release == Release::last ? " 0.4.0\n" : " 0.3.0\n"));
+  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out, Contains(" " + old_version + "\n"));
   client.restart();
+  const auto own_version = " " + std::string(core::kOwnVersion) + "\n";
   CHECK(await([&] {
-    return first.cli({"node", "status", "-verbose"}).out.find(" 0.5.0\n") != std::string::npos;
+    return first.cli({"node", "status", "-verbose"}).out.find(own_version) != std::string::npos;
   }));
   update(first, ++version);
 
@@ -136,5 +134,20 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
   Member late(server_config(ports, 3), free_ports());
   late.agent.use_program(released);
   late.agent.start();
-  CHECK(late.agent.says("cannot join: the cluster uses features of release 0.5"));
+  CHECK(late.agent.says("cannot join: the cluster uses features of release " +
+                        core::release_of(core::kOwnLevel)));
+}
+
+}  // namespace
+
+TEST_CASE("a cluster of the last release is upgraded under load", "[integration][upgrade]") {
+  upgrade_under_load(Release::last, "0.5.0", GENERATE(true, false));
+}
+
+TEST_CASE("a cluster of release 0.4 is upgraded under load", "[integration][upgrade]") {
+  upgrade_under_load(Release::v0_4, "0.4.0", GENERATE(true, false));
+}
+
+TEST_CASE("a cluster of release 0.3 is upgraded under load", "[.][release-0.3]") {
+  upgrade_under_load(Release::v0_3, "0.3.0", GENERATE(true, false));
 }
