@@ -5,8 +5,8 @@
 # seed passes without it. A bug that is not found and a patch that does not apply are failures.
 # Called by `make mutants`, which sets COMPILE, LINK,
 # LIBS, OBJECTS (all that the simulator is linked of) and OUT (where to build; it has the unchanged simulator).
+. tests/mutants/patch.sh
 seeds=${SEEDS:-2000}
-jobs=${JOBS:-$(nproc)}
 passed=0
 failed=0
 
@@ -31,11 +31,6 @@ chosen() {
     case $patch in *"$part"*) return 0 ;; esac
   done
   return 1
-}
-
-# simulate PROGRAM FIRST_SEED SEEDS
-simulate() {
-  "$1" ${subject:+--$subject} --servers "${servers:-${members:-0}}" --from "$2" --seeds "$3" --jobs "$jobs" --failures 1 --shrink 0
 }
 
 # passes_unchanged SEED. Many bugs are found by the same seed, so the answer is kept until the simulator changes.
@@ -63,12 +58,7 @@ for patch in tests/mutants/*/*.patch; do
   dir=$OUT/mutants/$name
   rm -rf "$dir"
   mkdir -p "$dir"
-  servers=$(sed -n 's/^Servers: //p' "$patch")
-  first_seed=$(sed -n 's/^Seed: //p' "$patch")
-  members=$(sed -n 's/^Members: //p' "$patch")
-  subject=${members:+gossip}
-  ! grep -q '^Clients: ' "$patch" || subject=client
-  ! grep -q '^Cluster: ' "$patch" || subject=cluster
+  read_header "$patch"
   if cells=$(verdict); then
     passed=$((passed + 1))
     rm -f "$dir/sim"
