@@ -14,7 +14,8 @@ trap 'rm -f "$out" "$notes" "$beside"' EXIT
 run() {
   case $1 in
   --beside) wait "$computing"; code=$?; cat "$beside"; return $code ;;
-  */integration | */integration-*) tests/shards.sh 3 "$1" ${NAME:+"$NAME"} ;; # they mostly wait
+  *" "*) $1 ;;
+  */integration | */integration-*) tests/end_to_end/main.py --cases "$1" ;;
   */quick/test-core | */quick/test-store) tests/shards.sh "$(nproc)" "$1" ${NAME:+"$NAME"} ;;
   */test-*) ${EMULATOR:-} "$1" ${NAME:+"$NAME"} ;;
   *) $1 ;;

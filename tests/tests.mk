@@ -109,10 +109,11 @@ WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
   NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' \
   NOMAD_RELEASE_04_BIN='$(CURDIR)/$(RELEASE_04)' \
   NOMAD_RELEASE_03_BIN='$(CURDIR)/$(RELEASE_03)'
+PACE := $(if $(SAN),PATIENCE=3 JOBS=$$(nproc))
 test-deps: | deps
 	@tests/deps.sh --tests
 integration: $(call integration_name,$(ONLY)) $(PROGRAM) | released test-deps
-	@$(WITH_PROGRAM) tests/run.sh $<
+	@$(WITH_PROGRAM) $(PACE) tests/run.sh $<
 
 # ---- the two suites ----
 
@@ -123,12 +124,16 @@ SURFACE := tests/surface/api.py tests/surface/commands.py
 # They need no engine, no other server and no earlier release.
 MAIN_SCENARIOS := compose-data five-hosts volume-move volume-backups
 
-TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(call integration_name,jobs)
-test-programs: program $(TEST_PROGRAMS) $(OUT)/sim
+# $(call queue,integration program,scenarios or nothing for all,other programs)
+queue = 'tests/end_to_end/main.py --cases $(1) --scenarios $(2) --programs $(strip $(3))'
+
+TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts
+test-programs: program $(TEST_PROGRAMS) $(call integration_name,jobs) $(OUT)/sim
 test: test-programs | $(filter demo,$(MAKECMDGOALS))
 	@$(WITH_PROGRAM) tests/run.sh $(OUT)/test-core $(call seeds,3,4,10,3) --beside \
 	  $(filter-out $(OUT)/test-core,$(TEST_PROGRAMS)) \
-	  $(SURFACE) 'tests/scenarios/run.py $(MAIN_SCENARIOS)' tests/selftest.py
+	  $(call queue,$(call integration_name,jobs),$(MAIN_SCENARIOS),$(SURFACE)) \
+	  tests/selftest.py
 
 # The integration tests only drive the program, so they need no optimization.
 INTEGRATION := build/quick/integration
@@ -140,10 +145,11 @@ test-all: test-all-programs
 	@$(MAKE) --no-print-directory run-test-all
 simulator: $(OUT)/sim
 run-test-all: | test-deps
-	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) --beside $(INTEGRATION) \
-	  $(SURFACE) tests/scenarios/run.py tests/install.sh tests/web/pages.sh
+	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) \
+	  'tests/mutants/seeds.sh $(OUT)/sim' --beside \
+	  $(call queue,$(INTEGRATION),,$(SURFACE) tests/surface/released.py \
+	    tests/install.sh tests/web/pages.sh)
 
-PACE := $(if $(SAN),PATIENCE=3 JOBS=$$(nproc))
 scenarios: $(PROGRAM) | released
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
 scenarios-0.3: $(PROGRAM) | released-0.3

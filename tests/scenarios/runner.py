@@ -80,12 +80,12 @@ def skip_reason(scenario: Scenario) -> str:
     return programs.install(scenario.needs) or scenario.prepare()
 
 
-def run_apart(scenario: Scenario) -> bool:
-    """Runs a scenario in its namespaces, and then prints its output in one piece."""
+def run_apart(scenario: Scenario, script: str) -> tuple[bool, str]:
+    """Runs a scenario in its namespaces, through the script that lists it. Returns whether it has passed, and its output."""
     name, seconds_max = scenario.name, scenario.seconds_max * host.PATIENCE
     with tempfile.TemporaryFile('w+', errors='replace') as output:
         try:
-            code = subprocess.call([*NAMESPACES, sys.executable, '-uB', sys.argv[0], '--inside', name], stdin=subprocess.DEVNULL,
+            code = subprocess.call([*NAMESPACES, sys.executable, '-uB', script, '--inside', name], stdin=subprocess.DEVNULL,
                                    stdout=output, stderr=output, timeout=seconds_max)
         except subprocess.TimeoutExpired:
             code = None
@@ -95,8 +95,20 @@ def run_apart(scenario: Scenario) -> bool:
         text += f'failed: {name}: it did not end within {seconds_max} s\n'
     elif code != 0 and f'failed: {name}: ' not in text:  # unshare also exits with 1 if its child is killed
         text += f'failed: {name}: it ended with status {code}\n'
-    print(text, end='', flush=True)
-    return code == 0
+    return code == 0, text
+
+
+def run_and_print(scenario: Scenario) -> bool:
+    passed, output = run_apart(scenario, sys.argv[0])
+    print(output, end='', flush=True)
+    return passed
+
+
+def install_programs(scenarios: list[Scenario]) -> None:
+    """A scenario whose program cannot be had says so when it is run."""
+    if os.geteuid() == 0:
+        for name in sorted({name for one in scenarios for name in one.needs}):
+            programs.install([name])
 
 
 def usual_jobs() -> int:
@@ -118,6 +130,7 @@ def main(scenarios: list[Scenario]) -> int:
     parser.add_argument('--release-0.3', dest='oldest', action='store_true', help='instead, all that need release 0.3')
     parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or usual_jobs(), help='how many run at a time; default: $JOBS, or %(default)s')
     parser.add_argument('--shard', type=shard, default=os.environ.get('SHARD') or '1/1', help='2/8: the second of every eight; default: $SHARD, or all')
+    parser.add_argument('--install', action='store_true', help='only install the programs that they need')
     parser.add_argument('--inside', help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.inside:
@@ -125,13 +138,16 @@ def main(scenarios: list[Scenario]) -> int:
     if unknown := set(options.names) - by_name.keys():
         parser.error(f'no scenario is called {", ".join(sorted(unknown))}')
     names, runnable = (options.names or [one.name for one in scenarios if one.needs_release_03 == options.oldest])[options.shard], []
+    if options.install:
+        install_programs([by_name[name] for name in names])
+        return 0
     for name in names:
         if reason := skip_reason(by_name[name]):
             print(f'skipped: {name}: {reason}', flush=True)
         else:
             runnable.append(by_name[name])
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        passed = sum(pool.map(run_apart, runnable))
+        passed = sum(pool.map(run_and_print, runnable))
     failed = len(names if os.environ.get('REQUIRE_PROGRAMS') else runnable) - passed
     print(f'{passed} passed, {failed} failed')
     return 1 if failed else 0

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Runs tests side by side, as many as the machine has room for."""
+import concurrent.futures
+import dataclasses
+import os
+import pathlib
+import time
+from collections.abc import Callable, Iterator
+
+# The tests mostly wait, but not all equally. The least number always runs. More start only while there is room, since
+# busy processors would only bring each test closer to its time limits.
+JOBS_PER_PROCESSOR_MIN = 2
+JOBS_PER_PROCESSOR_MAX = 4
+BUSY_SHARE_MAX = 0.75
+SAMPLE_SECONDS = 0.5
+MEMORY_SHARE = 0.8  # the rest is for the system, and for the work beside the tests
+GIB = 1 << 30
+
+
+@dataclasses.dataclass
+class Outcome:
+    output: str
+    passed: int
+    failed: int
+
+
+@dataclasses.dataclass
+class Test:
+    name: str
+    run: Callable[[], Outcome]
+    resource: str = ''  # tests that name the same one take turns
+    memory: int = GIB  # bytes at its peak
+
+
+@dataclasses.dataclass
+class Limits:
+    least: int
+    most: int
+    memory: int  # bytes for all running tests
+
+
+def limits(jobs: int | None) -> Limits:
+    """For this machine. With `jobs`, so many run at a time whatever the load is."""
+    processors = len(os.sched_getaffinity(0))
+    memory = os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES')
+    return Limits(jobs or JOBS_PER_PROCESSOR_MIN * processors, jobs or JOBS_PER_PROCESSOR_MAX * processors, int(memory * MEMORY_SHARE))
+
+
+def processor_ticks() -> tuple[int, int]:
+    """The busy ticks and all ticks. Work at low priority gives way to tests, so its time is not busy."""
+    user, nice, system, idle, iowait, irq, softirq, steal = map(int, pathlib.Path('/proc/stat').read_text().split()[1:9])
+    busy = user + system + irq + softirq + steal
+    return busy, busy + nice + idle + iowait
+
+
+class Load:
+    def __init__(self) -> None:
+        self.sampled_at, self.ticks = time.monotonic(), processor_ticks()
+
+    def has_room(self) -> bool:
+        """True at most once for each sample, so that the next answer includes the test that was started."""
+        if time.monotonic() - self.sampled_at < SAMPLE_SECONDS:
+            return False
+        before, self.sampled_at, self.ticks = self.ticks, time.monotonic(), processor_ticks()
+        busy, total = self.ticks[0] - before[0], self.ticks[1] - before[1]
+        return busy <= BUSY_SHARE_MAX * total
+
+
+def timed(test: Test) -> tuple[Test, Outcome, float]:
+    began = time.monotonic()
+    try:
+        outcome = test.run()
+    except OSError as error:
+        outcome = Outcome(f'failed: {test.name}: {error}\n', 0, 1)
+    return test, outcome, time.monotonic() - began
+
+
+def run(tests: list[Test], allowed: Limits, has_room: Callable[[], bool]) -> Iterator[tuple[Test, Outcome, float]]:
+    """Starts the first test that fits, again and again. Yields each when it has ended, with its seconds."""
+    waiting = list(tests)
+    running: dict[concurrent.futures.Future[tuple[Test, Outcome, float]], Test] = {}
+
+    def fits(test: Test) -> bool:
+        if test.resource and any(one.resource == test.resource for one in running.values()):
+            return False
+        return not running or test.memory + sum(one.memory for one in running.values()) <= allowed.memory
+
+    def start_next() -> bool:
+        test = next(filter(fits, waiting), None)
+        if test:
+            waiting.remove(test)
+            running[threads.submit(timed, test)] = test
+        return test is not None
+
+    with concurrent.futures.ThreadPoolExecutor(allowed.most) as threads:
+        while waiting or running:
+            while len(running) < allowed.least and start_next():
+                pass
+            if has_room() and len(running) < allowed.most:
+                start_next()
+            for ended in concurrent.futures.wait(running, SAMPLE_SECONDS, concurrent.futures.FIRST_COMPLETED).done:
+                del running[ended]
+                yield ended.result()

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Turns the cases of a Catch2 program, the scenarios, and whole test programs into tests of the queue."""
+import functools
+import importlib
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+from pool import GIB, Outcome, Test
+
+SCENARIOS = pathlib.Path(__file__).resolve().parents[1] / 'scenarios'
+# The files of a scenario are in memory, and so are the Btrfs pools of its standbys.
+SCENARIO_MEMORY, POOLS_MEMORY = 3 * GIB // 2, 9 * GIB // 2
+SUMMARY = re.compile(r'^(\d+) passed, (\d+) failed$\n?', re.M)
+
+
+def run_counted(name: str, command: list[str]) -> Outcome:
+    """Runs a command that ends with "N passed, N failed". It fails if it has neither counted nor skipped a test."""
+    # Not a pipe, which a process that outlives the test would keep open.
+    with tempfile.TemporaryFile('w+', errors='replace') as file:
+        code = subprocess.call(command, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+        file.seek(0)
+        text = file.read()
+    counts = SUMMARY.findall(text)
+    passed, failed = map(int, counts[-1]) if counts else (0, 0)
+    text = SUMMARY.sub('', text)
+    text += '\n' if text and not text.endswith('\n') else ''
+    has_run = counts and (passed or re.search('^skipped: ', text, re.M))
+    if not failed and (code != 0 or not has_run):
+        return Outcome(f'{text}failed: {name}: it ended with status {code} after {passed} tests\n', passed, 1)
+    return Outcome(text, passed, failed)
+
+
+def run_case(program: str, case: str) -> Outcome:
+    with tempfile.NamedTemporaryFile('w') as names:
+        # Commas, brackets, quotes and tildes in a name would be read as patterns.
+        print(re.sub(r'[][,"~\\]', r'\\\g<0>', case), file=names, flush=True)
+        outcome = run_counted(case, [program, '--input-file', names.name])
+    if not outcome.failed:
+        outcome.output = re.sub(r'(?m)^(Filters: .*|={20,}|All tests passed .*|)\n', '', outcome.output)
+    return outcome
+
+
+def cases(program: str, pattern: str) -> list[Test]:
+    listing = ['--list-tests', '--verbosity', 'quiet'] if os.path.exists('/usr/lib/libCatch2.a') else ['--list-test-names-only']
+    # The status is no sign of a failure: Catch2 v2 exits with the number of cases.
+    listed = subprocess.run([program, *listing, *([pattern] if pattern else [])], stdout=subprocess.PIPE, text=True).stdout
+    names = [line for line in SUMMARY.sub('', listed).splitlines() if line]
+    if not names or not SUMMARY.search(listed):
+        return [Test(f'program {program}', lambda: Outcome(f'failed: {program} lists no test cases\n', 0, 1))]
+    return [Test(f'case {name}', functools.partial(run_case, program, name)) for name in names]
+
+
+def scenarios(names: list[str]) -> list[Test]:
+    """Without names, all that CI runs. Installs their programs."""
+    sys.path.insert(0, str(SCENARIOS))
+    runner = importlib.import_module('runner')
+    by_name = {one.name: one for module in importlib.import_module('run').MODULES for one in module.SCENARIOS}
+
+    def run(name: str, skip_reason: str) -> Outcome:
+        if skip_reason:
+            return Outcome(f'skipped: {name}: {skip_reason}\n', 0, 0)
+        passed, output = runner.run_apart(by_name[name], str(SCENARIOS / 'run.py'))
+        return Outcome(output, int(passed), int(not passed))
+    return [Test(f'scenario {name}', functools.partial(run, name, runner.skip_reason(by_name[name])),
+                 memory=POOLS_MEMORY if 'mkfs.btrfs' in by_name[name].needs else SCENARIO_MEMORY)
+            for name in names or [name for name, one in by_name.items() if not one.needs_release_03]]
+
+
+def programs(paths: list[str]) -> list[Test]:
+    """Those of one folder take turns, because they choose their ports from one range."""
+    return [Test(f'program {path}', functools.partial(run_counted, path, [path]), os.path.dirname(path)) for path in paths]
