@@ -5,21 +5,30 @@ import contextlib
 import io
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 from unittest import mock
 
 import check_all
 from check_all import ROOT, Step
+from end_to_end import durations, pool
 from soak.ledger import Ledger, Span, unannounced
 
 
 class WithFolder(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def script(self, name: str, text: str) -> pathlib.Path:
+        path = self.folder / name
+        path.write_text(f'#!/bin/sh\n{text}\n')
+        path.chmod(0o755)
+        return path
 
 
 class Skips(WithFolder):
@@ -43,6 +52,87 @@ class Skips(WithFolder):
         done = subprocess.run([ROOT / 'tests/run.sh', self.folder / 'program', 'false', '--beside', 'echo 2 passed, 0 failed'],
                               env={**os.environ, 'REQUIRE_PROGRAMS': '1'}, capture_output=True, text=True)
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, '3 passed, 2 failed'))
+
+
+class Steps(WithFolder):
+    def run_steps(self, steps: str) -> tuple[int, list[str]]:
+        done = subprocess.run(['sh', '-c', f'. tests/steps.sh\n{steps}\nsummary'], cwd=ROOT, capture_output=True, text=True)
+        return done.returncode, done.stdout.splitlines()
+
+    def test_steps_in_the_background_count_and_are_in_the_table(self) -> None:
+        os.mkfifo(meeting := self.folder / 'meeting')
+        code, lines = self.run_steps(f"""beside counted 'the reader' low_priority cat {meeting}
+            plain 'the writer' sh -c 'echo 2 passed, 0 failed >{meeting}'""")
+        self.assertEqual((code, lines[-1]), (0, '3 passed, 0 failed'))
+        self.assertRegex('\n'.join(lines), r'\nthe reader +\d+:\d\d +\d+:\d\d +2 +0\n')
+
+    def test_each_kind_of_failure_counts(self) -> None:
+        for step in ('plain a false', 'beside plain a false', 'counted a true', 'counted a echo 0 passed, 1 failed',
+                     'counted a sh -c "echo 0 passed, 0 failed; false"', 'beside plain a exit 0', 'beside exit 1'):
+            code, lines = self.run_steps(step)
+            self.assertEqual((code, lines[-1]), (1, '0 passed, 1 failed'), step)
+
+
+class Queue(WithFolder):
+    def run_queue(self, *arguments: str | pathlib.Path) -> tuple[int, list[str]]:
+        done = subprocess.run([ROOT / 'tests/end_to_end/main.py', '--times', self.folder / 'times', *arguments], capture_output=True, text=True)
+        return done.returncode, done.stdout.splitlines()
+
+    def test_a_program_passes_only_if_it_says_so_and_succeeds(self) -> None:
+        for text, wanted in {'echo 2 passed, 0 failed': (0, '2 passed, 0 failed'), 'echo 2 passed, 3 failed': (1, '2 passed, 3 failed'),
+                             'echo 2 passed, 0 failed; false': (1, '2 passed, 1 failed'), 'true': (1, '0 passed, 1 failed'),
+                             'echo 0 passed, 0 failed': (1, '0 passed, 1 failed')}.items():
+            code, lines = self.run_queue('--programs', self.script('program', text))
+            self.assertEqual((code, lines[-1]), wanted, text)
+        self.assertEqual(self.run_queue('--programs', self.folder / 'missing')[0], 1)
+
+    def test_a_skip_reaches_the_caller(self) -> None:
+        code, lines = self.run_queue('--programs', self.script('program', 'echo skipped: a: no root; echo 0 passed, 0 failed'))
+        self.assertEqual((code, 'skipped: a: no root' in lines), (0, True))
+
+    def test_each_case_runs_once_and_a_program_without_cases_fails(self) -> None:
+        catch = self.script('catch', f"""[ "$1" = --input-file ] || exec printf 'one, [two]\\nthree\\n0 passed, 0 failed\\n'
+            cat "$2" >>{self.folder}/ran; echo 1 passed, 0 failed""")
+        self.assertEqual(self.run_queue('--cases', catch)[1][-1], '2 passed, 0 failed')
+        self.assertEqual(sorted((self.folder / 'ran').read_text().splitlines()), [r'one\, \[two\]', 'three'])
+        self.assertEqual(self.run_queue('--cases', self.script('catch', 'echo 0 passed, 0 failed'))[0], 1)
+
+    def test_measured_times_are_read_back_roughly(self) -> None:
+        durations.write(self.folder / 'times', {'case a b': 0.2, 'case c d': 31, 'scenario e': 3})
+        self.assertEqual(durations.read(self.folder / 'times'), {'case c d': 30, 'scenario e': 5})
+
+    def test_the_committed_durations_can_be_read(self) -> None:
+        self.assertLessEqual({name.split()[0] for name in durations.read()}, durations.USUAL_SECONDS.keys())
+
+    def test_tests_that_do_not_fit_together_take_turns_and_let_others_pass(self) -> None:
+        self.check_turns(resource='ports', memory=1)
+        self.check_turns(resource='', memory=6)
+
+    def check_turns(self, resource: str, memory: int) -> None:
+        started, third_runs = [], threading.Event()
+
+        def test(name: str, resource: str, memory: int) -> pool.Test:
+            def run() -> pool.Outcome:
+                started.append(name)
+                if name == 'third':
+                    third_runs.set()
+                return pool.Outcome('', int(third_runs.wait(60)), 0)
+            return pool.Test(name, run, resource, memory)
+        tests = [test('first', resource, memory), test('second', resource, memory), test('third', '', 1), test('too large', '', 11)]
+        ended = list(pool.run(tests, pool.Limits(3, 3, 10), lambda: True))
+        self.assertEqual((started[2:], [outcome.passed for _, outcome, _ in ended]), (['second', 'too large'], [1] * 4))
+
+    def test_more_than_the_least_number_run_only_while_there_is_room(self) -> None:
+        def meet(has_room: bool, seconds: int) -> bool:
+            both = threading.Barrier(2, timeout=seconds)
+
+            def run() -> pool.Outcome:
+                with contextlib.suppress(threading.BrokenBarrierError):
+                    both.wait()
+                return pool.Outcome('', 1, 0)
+            list(pool.run([pool.Test('a', run), pool.Test('b', run)], pool.Limits(1, 2, 2 * pool.GIB), lambda: has_room))
+            return not both.broken
+        self.assertEqual((meet(True, 60), meet(False, 1)), (True, False))
 
 
 class Soak(unittest.TestCase):
@@ -95,6 +185,14 @@ class Mutants(WithFolder):
         self.assertEqual(self.verdict(fails, fails), 1)
         self.assertEqual(self.verdict('exit 2', 'true'), 1)
         self.assertEqual(self.verdict('true', 'true'), 1)
+
+    def test_each_named_seed_runs_once_without_its_patch(self) -> None:
+        sim = self.script('sim', f'echo "$*" >>{self.folder}/ran; [ "$*" != "$(head -n 1 {self.folder}/ran)" ]')
+        done = subprocess.run(['tests/mutants/seeds.sh', sim], cwd=ROOT, capture_output=True, text=True)
+        ran = (self.folder / 'ran').read_text().splitlines()
+        self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, f'{len(set(ran)) - 1} passed, 1 failed'))
+        named = {seed for patch in ROOT.glob('tests/mutants/*/*.patch') for seed in re.findall(r'(?m)^Seed: (\d+)$', patch.read_text())}
+        self.assertEqual(set(re.findall(r'--from (\d+) --seeds 1 ', '\n'.join(ran))), named)
 
 
 class Progress(unittest.TestCase):
