@@ -55,7 +55,7 @@ inline constexpr size_t kJobDescriptionMax = 1000, kTagDescriptionMax = 1000, kC
 inline constexpr size_t kDispatchPayloadBytesMax = 16 * kKiB, kDispatchPrefixBytesMax = 128;
 /// Reason for scaling a group, `Message` and `Meta` together
 inline constexpr size_t kScalingNoteBytesMax = 16 * kKiB;
-/// Versions kept of a job | {}, and all that have a tag
+/// Versions kept of a job | {} with the newest stable one, and all that have a tag
 inline constexpr size_t kJobVersionsKept = 6;  // as in Nomad
 /// Events kept of a task; of a node; of the scaling of a group | the newest {}; {}; {}
 inline constexpr size_t kTaskEventsKept = 10, kNodeEventsKept = 10, kScalingEventsKept = 20;

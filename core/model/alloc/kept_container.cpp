@@ -85,6 +85,16 @@ std::optional<NodeId> noted_node(const TaskGroup& group, std::string_view alloc_
   return NodeId{std::string(nodes[index])};
 }
 
+bool only_restarts(const Job& previous, const Job& next) {
+  const auto unmarked = [](Job job) {
+    for (auto& group : job.groups)
+      for (const auto* key : {kStartedMeta, kNodesMeta}) group.meta.erase(key);
+    return job;
+  };
+  return previous.stop == next.stop && !same_spec(previous, next) &&
+         same_spec(unmarked(previous), unmarked(next));
+}
+
 std::optional<KeptContainer> kept_container_of(const Allocation& alloc, const Task& task) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   auto definition = group != nullptr ? container_definition(*alloc.job, *group, task) : "";

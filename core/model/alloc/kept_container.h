@@ -26,6 +26,8 @@ inline constexpr const char* kDependenciesMeta = "compose_dependencies";
 std::int64_t stopped_count(const TaskGroup& group);
 // The node that kNodesMeta has for the allocation of this name.
 std::optional<NodeId> noted_node(const TaskGroup& group, std::string_view alloc_name);
+// Whether `next` differs from `previous` only in the marks that start the same containers again.
+bool only_restarts(const Job& previous, const Job& next);
 
 struct KeptContainer {
   std::string name = {};    // unique on its node

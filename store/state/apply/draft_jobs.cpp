@@ -4,6 +4,8 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/chain.h"
+#include "core/model/alloc/kept_container.h"
+#include "core/model/job/compose_project.h"
 #include "store/state/apply/attachments.h"
 #include "store/state/apply/draft.h"
 #include "store/state/apply/marks.h"
@@ -26,6 +28,20 @@ bool is_retired_by_age(const Version& version) { return version.listed && !versi
 std::size_t count_listed(const JobBook& book) {
   return static_cast<std::size_t>(
       std::count_if(book.versions.begin(), book.versions.end(), is_retired_by_age));
+}
+
+// The listed versions of a Compose project that only start the containers of their predecessors again.
+std::set<std::uint64_t> restart_versions(const model::JobKey& key, const JobBook& book, Draft& draft) {
+  std::set<std::uint64_t> out;
+  if (!is_compose_project(*book.versions.back().body)) return out;
+  model::JobPtr previous;
+  for (const auto& version : book.versions) {
+    if (!version.listed) continue;
+    auto body = draft.version(key, version.number);
+    if (previous && body && model::only_restarts(*previous, *body)) out.insert(version.number);
+    previous = std::move(body);
+  }
+  return out;
 }
 
 }  // namespace
@@ -207,16 +223,26 @@ void Draft::note_follower(const model::Job& job, bool there) {
   }
 }
 
+// From kLevel6 on, failed deployments cannot push out the newest stable version, which counts among the kept
+// ones as in Nomad. Restarts are counted apart, so that they push out no release.
 void Draft::retire_versions(const model::JobKey& key, JobBook& book, std::size_t listed_kept) {
-  const auto may_go = [&](const Version& v) { return listed_kept == 0 ? v.listed : is_retired_by_age(v); };
-  auto listed = static_cast<std::size_t>(std::count_if(book.versions.begin(), book.versions.end(), may_go));
-  for (auto& version : book.versions) {
-    if (listed <= listed_kept) break;
-    if (!may_go(version)) continue;
-    version.listed = false;
-    version.changed = true;
-    note_job(key, Extent::changing);
-    --listed;
+  const bool protects = listed_kept > 0 && count_listed(book) > listed_kept && level() >= core::kLevel6;
+  const auto stable = protects ? stable_version(key) : std::nullopt;
+  const auto restarts = protects ? restart_versions(key, book, *this) : std::set<std::uint64_t>();
+  for (const bool of_restarts : {false, true}) {
+    const auto counts = [&](const Version& v) {
+      return (listed_kept == 0 ? v.listed : is_retired_by_age(v)) &&
+             restarts.contains(v.number) == of_restarts;
+    };
+    auto listed = static_cast<std::size_t>(std::ranges::count_if(book.versions, counts));
+    for (auto& version : book.versions) {
+      if (listed <= listed_kept || (protects && &version == &book.versions.back())) break;
+      if (!counts(version) || version.number == stable) continue;
+      version.listed = false;
+      version.changed = true;
+      note_job(key, Extent::changing);
+      --listed;
+    }
   }
   forget_versions(key, book);
 }

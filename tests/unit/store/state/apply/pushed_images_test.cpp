@@ -128,6 +128,12 @@ TEST_CASE("a job is tied to the pushed content when it is registered", "[images]
     CHECK_FALSE(s.image(1));
     CHECK(s.image(2));
   }
+  SECTION("the content of the last stable version stays") {
+    s.write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
+    s.write(JobStabilitySet{.job = key(*first), .version = first->version, .stable = true});
+    for (std::size_t i = 0; i <= limits::kJobVersionsKept; ++i) s.run("web", std::to_string(i));
+    CHECK(s.image(1));
+  }
   SECTION("the name cannot be deleted while the job uses it") {
     CHECK(s.submit(DeleteImage{"default", "web"}).error().code == Errc::conflict);
     REQUIRE(s.submit(DeleteImage{"default", "web", true}).ok());
