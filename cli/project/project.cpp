@@ -14,6 +14,7 @@
 #include "cli/project/requests.h"
 #include "cli/project/uploads.h"
 #include "core/compose/decisions/platform.h"
+#include "core/compose/job/kept_meta.h"
 #include "core/compose/job/schedule.h"
 #include "core/compose/read/print.h"
 #include "core/compose/read/scalars.h"
@@ -137,6 +138,11 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
   TRY(pinning.settle(draft, selected_services(project)));
   TRY(pinning.confirm_losses(selected_services(project)));
   TRY(auto out, pinning.translate());
+  if (registered && !registered->stop) {
+    for (auto& group : out.job.groups)
+      if (const auto* old = registered->group(group.name)) core::compose::copy_kept_meta(*old, group);
+    core::compose::print_kept_meta(out.job, out.text);
+  }
   TRY(notice_docker_data(call, out, registered && !registered->stop ? &*registered : nullptr,
                          purpose == Purpose::run ? OnDockerData::warn : OnDockerData::tell));
   return out;

@@ -6,6 +6,7 @@
 
 namespace core::compose {
 
+void copy_kept_meta(const model::TaskGroup& registered, model::TaskGroup& next);
 // Adds that of the job's groups to the text of a Translation.
 void print_kept_meta(const model::Job& job, std::string& text);
 

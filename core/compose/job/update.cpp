@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/text/integer.h"
+#include "core/compose/job/kept_meta.h"
 #include "core/compose/job/progress.h"
 #include "core/compose/job/volume_transfer.h"
 #include "core/model/alloc/kept_container.h"
@@ -65,8 +66,7 @@ Status merge_update(const model::Job& registered, const Update& update, Translat
       next.text.clear();
       continue;
     }
-    for (const auto* key : {model::kRecreatedMeta, model::kStartedMeta, model::kNodesMeta})
-      if (old != nullptr && old->meta.contains(key)) group.meta[key] = old->meta.at(key);
+    if (old != nullptr) copy_kept_meta(*old, group);
     if (old != nullptr && has_service(group, update.recreated)) mark_recreated(group);
     for (const auto& task : group.tasks)
       for (const auto& attach : task.attachments) attached.insert(attach.name);
