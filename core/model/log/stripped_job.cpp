@@ -3,6 +3,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "core/model/job/compose_image.h"
+#include "core/model/job/compose_project.h"
 #include "core/model/log/level_walk.h"
 
 namespace core::model {
@@ -22,11 +26,31 @@ FeatureLevel removable_level(const Job& stored, const Job& sent, const JobSender
   return read_back && (stored.stop || sender.scales) ? kLevel2 : kLevel4;
 }
 
+// Release 0.4 translates a Compose service without its pin, and without the volumes for its image and its
+// folders. All members of the job are old ones, so only the task's meta tells. Null if no service loses them.
+const Task* service_losing_volumes(const Job& stored, const Job& sent) {
+  if (!is_compose_project(stored) || !is_compose_project(sent)) return nullptr;
+  const auto is_pinned = [](const Task& task) { return task.meta.contains(kImageMeta); };
+  for (const auto& group : sent.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& old : stored.groups)
+        if (const auto found = std::ranges::find(old.tasks, task.name, &Task::name);
+            found != old.tasks.end() && is_pinned(*found) && !is_pinned(task))
+          return &task;
+  return nullptr;
+}
+
 }  // namespace
 
 Status check_not_stripped(const Job& stored, const Job& sent, const JobSender& sender) {
   const auto removable = removable_level(stored, sent, sender);
   if (removable >= kOwnLevel) return Unit{};
+  if (const auto* service = removable < kLevel5 ? service_losing_volumes(stored, sent) : nullptr)
+    return Error{
+        Errc::rejected,
+        fmt::format("service {} of project {} would lose its container, its pinned image and the volumes of "
+                    "that image, which need release 0.5: upgrade the nomad command",
+                    core::quoted(service->name), core::quoted(stored.id.text))};
   const auto newest = newest_member(stored);
   if (newest.level <= removable || newest.level <= newest_member(sent).level) return Unit{};
   return Error{Errc::rejected,

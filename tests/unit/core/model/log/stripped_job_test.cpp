@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/job/compose_image.h"
+#include "core/model/job/compose_project.h"
 #include "tests/support/builders.h"
 
 namespace {
@@ -38,4 +40,16 @@ TEST_CASE("a sender without a level removes members of release 0.4, but not by s
   CHECK(check_not_stripped(stored, job_known_at(core::kLevel4), {.enforces_index = true}).ok());
   sent.job_modify_index = {};  // from a file
   CHECK(check_not_stripped(stored, sent, {.enforces_index = true}).ok());
+}
+
+TEST_CASE("release 0.4 cannot replace a Compose service that has a pinned image") {
+  auto legacy = job_known_at(core::kLevel4);
+  legacy.meta[core::model::kProjectMeta] = "web";
+  auto pinned = legacy;
+  pinned.groups[0].tasks[0].meta[core::model::kImageMeta] = "unknown";
+  CHECK_THAT(check_not_stripped(pinned, legacy, {}).error().detail,
+             Catch::Contains("upgrade the nomad command"));
+  CHECK(check_not_stripped(pinned, legacy, {.level = core::kLevel5}).ok());
+  CHECK(check_not_stripped(pinned, pinned, {}).ok());
+  CHECK(check_not_stripped(legacy, legacy, {}).ok());
 }
