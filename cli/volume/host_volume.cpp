@@ -6,6 +6,7 @@
 
 #include "cli/command.h"
 #include "cli/volume/move.h"
+#include "core/model/volume/instance_volumes.h"
 
 namespace cli {
 namespace {
@@ -137,12 +138,21 @@ core::Result<std::vector<HostVolumeStub>> host_volumes(const Call& call, const s
                                                 {{"type", "host"}, {"prefix", typed}});
 }
 
+bool HostVolumeStub::is_called(const std::string& typed) const {
+  return name == typed || core::model::is_indexed_name_of(typed, name, created_by);
+}
+
 core::Result<std::optional<HostVolumeStub>> host_volume_named(const Call& call, const std::string& typed) {
   if (typed.empty()) return std::optional<HostVolumeStub>();
   TRY(const auto all, host_volumes(call, typed));
   for (const auto& volume : all)
     if (volume.id == typed) return std::optional(volume);
-  const auto is_named = [&](const auto& volume) { return volume.name == typed; };
+  // "NAME" does not stand for "NAME[0]" beside a volume of that name, or beside the volumes of replicas.
+  const bool exact = std::ranges::any_of(
+      all, [&](const auto& volume) { return volume.name == typed || volume.name == typed + "[1]"; });
+  const auto is_named = [&](const auto& volume) {
+    return exact ? volume.name == typed : volume.is_called(typed);
+  };
   if (std::count_if(all.begin(), all.end(), is_named) == 1)
     return std::optional(*std::find_if(all.begin(), all.end(), is_named));
   if (all.size() == 1) return std::optional(all.front());

@@ -35,6 +35,7 @@ struct HostVolumeStub {
   bool lost = false;
   std::string awaits = {};  // what must happen before that is known
   std::optional<ShownStandby> standby = {};
+  std::string created_by = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &HostVolumeStub::id);
@@ -49,7 +50,11 @@ struct HostVolumeStub {
     visit("Lost", &HostVolumeStub::lost);
     visit("Awaits", &HostVolumeStub::awaits);
     visit("StandbyStatus", &HostVolumeStub::standby);
+    visit("CreatedByJob", &HostVolumeStub::created_by);
   }
+
+  // Also by the name that release 0.4 gave an anonymous volume.
+  bool is_called(const std::string& typed) const;
 };
 
 // Creates the volume of a file, or registers its directory if `registers`, and waits until it is ready.

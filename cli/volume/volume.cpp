@@ -221,7 +221,7 @@ core::Result<int> delete_volume(Call& call) {
   if (call.text("type") == "host") {
     TRY(const auto volume, host_volume_named(call, call.word(0)));
     // Its data is lost, so the beginning of a name is not enough.
-    if (volume && (volume->name == call.word(0) || volume->id.starts_with(call.word(0))))
+    if (volume && (volume->is_called(call.word(0)) || volume->id.starts_with(call.word(0))))
       return delete_host_volume(call, *volume);
     return Error{Errc::not_found, "Error deleting volume: no such volume: " + call.word(0)};
   }

@@ -148,7 +148,7 @@ class Mounts {
     } else if (is_given(volume["driver_opts"]) || (is_given(driver) && driver.text != "local")) {
       add_engine_volume(entry, volume, copies);
     } else if (draft_.take(volume["external"]).is_true()) {
-      if (draft_.facts.volumes && !draft_.facts.volumes->contains(name))
+      if (draft_.facts.volumes && !draft_.has_volume(name) && !draft_.has_volume(name + "[0]"))
         draft_.refuse(volume["external"], "there is no host volume " + quoted(name) +
                                               "; create it with `nomad volume create`, or remove `external`");
       declare(name);

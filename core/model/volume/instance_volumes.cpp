@@ -6,13 +6,47 @@
 #include "core/base/limits/instance_volumes.h"
 #include "core/base/text/ascii.h"
 #include "core/model/job/compose_project.h"
+#include "core/model/view.h"
+#include "core/model/volume/own_volumes.h"
 
 namespace core::model {
+namespace {
+
+bool stands_for_first_instance(const Job& job, const std::string& plain, const StateView& view) {
+  const auto is_of_project = [&](const MadeVolume& volume) {
+    const auto creator = view.job({job.ns, volume.created_by});
+    return is_indexed_name_of(plain, volume.name, volume.created_by.text) &&
+           (!creator || is_compose_project(*creator));
+  };
+  if (plain.find('_') == std::string::npos ||
+      std::ranges::none_of(volumes_named(view, job.ns, plain + "[0]"), is_of_project))
+    return false;
+  bool exists = !volumes_named(view, job.ns, plain).empty();
+  view.each_node([&](const NodePtr& node) { exists = exists || node->host_volumes.contains(plain); });
+  for (const auto& group : job.groups)
+    for (const auto& [label, request] : group.volumes)
+      exists = exists || (request.source == plain && request.create && !request.per_alloc);
+  return !exists;
+}
+
+}  // namespace
 
 // Services that share a volume by `volumes_from` ask for that of the first instance.
 bool is_instance_request(const Job& job, const TaskGroup& group, const Volume& request) {
   return is_compose_project(job) && !job.everywhere(group) && asks_for_host(request) && request.create &&
          !request.sticky.value_or(false) && (request.per_alloc || request.source.ends_with("[0]"));
+}
+
+bool is_indexed_name_of(const std::string& plain, const std::string& name, const std::string& created_by) {
+  return name == plain + "[0]" && !created_by.empty() && plain.starts_with(created_by + "_");
+}
+
+void resolve_plain_volume_names(Job& job, const StateView& view) {
+  for (auto& group : job.groups)
+    for (auto& [label, request] : group.volumes)
+      if (asks_for_host(request) && !request.per_alloc && !request.create &&
+          stands_for_first_instance(job, request.source, view))
+        request.source += "[0]";
 }
 
 bool may_be_unwritten(const MadeVolume& volume) {

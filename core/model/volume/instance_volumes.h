@@ -13,6 +13,11 @@
 namespace core::model {
 
 bool is_instance_request(const Job& job, const TaskGroup& group, const Volume& request);
+// Release 0.4 named the anonymous volume of a single instance without an index, so "NAME" stands for the
+// "NAME[0]" of a project unless a volume has that very name. True if `name` is such a volume for `plain`.
+bool is_indexed_name_of(const std::string& plain, const std::string& name, const std::string& created_by);
+// Writes the index into the job's requests for such volumes.
+void resolve_plain_volume_names(Job& job, const StateView& view);
 // False once a move, a restore or an operator has put data into it.
 bool may_be_unwritten(const MadeVolume& volume);
 

@@ -12,6 +12,7 @@
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/stored_record.h"
 #include "core/model/validation/repeated_text.h"
+#include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/standby_blocks.h"
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
@@ -130,6 +131,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
                              .attachments = std::move(command.attachments)};
   auto& job = event.job;
   model::canonicalize(job, s.region);
+  if (!command.reverts && !event.scaling) model::resolve_plain_volume_names(job, s.view);
   if (!command.reverts) TRY(check_size(event, s));
   TRY(check_job(job));
   TRY(check_large_attachments(event, s.view));
