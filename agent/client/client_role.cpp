@@ -311,7 +311,9 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::closed_ports] = made_volumes_->step();
   options.steps[StartStep::standby] = made_volumes_->standby_step();
   options.steps[StartStep::backups] = backups_->step();
-  options.steps[StartStep::seeds] = seed_volumes(loop_);
+  options.steps[StartStep::seeds] =
+      seed_volumes(loop_, {.add = std::bind_front(&VolumeDisk::add_to_trash, made_volumes_->tools().disk),
+                           .on_added = [this] { made_volumes_->report_trash(); }});
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
   return core::ok_status();

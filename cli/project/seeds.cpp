@@ -37,14 +37,17 @@ class SeedCheck {
       if (!plan.ok())
         call_.err("Warning: " + plan.error().detail + ". Files that a service has changed stay as they are");
       if (!plan.ok()) continue;
-      conflicts += list(plan->conflicts);
-      removals += list(plan->remove);
+      std::vector<std::string> plain;
+      std::ranges::set_difference(plan->conflicts, plan->databases, std::back_inserter(plain));
+      conflicts += list(plain);
+      databases += list(plan->databases);
+      (plan->uses_trash ? removals : final_removals) += list(plan->remove);
       if (!plan->write.empty() || !plan->remove.empty()) outdated.insert(task.name);
     }
     return core::ok_status();
   }
 
-  std::string conflicts, removals;
+  std::string conflicts, databases, removals, final_removals;
   std::set<std::string> outdated;
 
  private:
@@ -63,6 +66,8 @@ class SeedCheck {
       merge(all.write, plan.write);
       merge(all.remove, plan.remove);
       merge(all.conflicts, plan.conflicts);
+      merge(all.databases, plan.databases);
+      all.uses_trash = plan.uses_trash;
     }
     return all;
   }
@@ -80,18 +85,31 @@ core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob&
     for (const auto& task : group.tasks)
       for (const auto& use : task.attachments)
         if (group.count != 0) TRY(check.add(task, use));
+  std::string refusal;
   if (!check.conflicts.empty())
-    return core::Error{
-        core::Errc::conflict,
-        "These files were changed both here and by a service:" + check.conflicts +
-            "\nTo keep the service's version, remove yours, or run: nomad compose cp SERVICE:PATH FILE"
-            "\nTo keep yours, or one that you have merged, run: nomad compose cp FILE SERVICE:PATH\nNothing "
-            "was changed."};
+    refusal += "These files were changed both here and by a service:" + check.conflicts +
+               "\nTo keep the service's version, remove yours, or run: nomad compose cp SERVICE:PATH FILE"
+               "\nTo keep yours, or one that you have merged, run: nomad compose cp FILE SERVICE:PATH\n";
+  // A copy of single files, in either direction, would mix the two databases.
+  if (!check.databases.empty())
+    refusal +=
+        "These files were changed here, and belong to a database that a service has changed or has open:" +
+        check.databases +
+        "\nTo keep the service's database, move yours out of the project."
+        "\nTo replace the whole volume with your folder, and keep its data in the trash, run 'nomad compose "
+        "down' and 'nomad volume import -replace VOLUME FOLDER'.\n";
+  if (!refusal.empty()) return core::Error{core::Errc::conflict, refusal + "Nothing was changed."};
   if (!check.removals.empty())
+    call.err(fmt::format(
+        "Warning: the project no longer has these files, so they go from their volumes to the trash. "
+        "'nomad volume trash' lists them for a week, as VOLUME{}:{}",
+        core::model::kSupersededEnding, check.removals));
+  if (!check.final_removals.empty())
     call.err(
-        "Warning: the project no longer has these files, so they are removed from their volumes. 'nomad job "
-        "revert' brings them back:" +
-        check.removals);
+        "Warning: the project no longer has these files, so they are deleted from their volumes. Their node "
+        "has "
+        "release 0.5, which does not keep them in the trash:" +
+        check.final_removals);
   return check.outdated;
 }
 

@@ -8,6 +8,7 @@
 #include <climits>
 #include <cstdio>
 
+#include "agent/client/paths/entries.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
@@ -46,6 +47,21 @@ core::Status each_seeded_part(int file, std::uint64_t size, const Take& take) {
   return core::ok_status();
 }
 
+// Returns the number of bytes.
+core::Result<std::uint64_t> copy_seeded_file(int in, int out, const std::string& shown) {
+  const auto bytes = std::min(size_of_open(in), core::limits::kLargeBytesMax);
+  TRY(each_seeded_part(in, bytes, [&](core::ByteView part) { return posix::write_all(out, part, shown); }));
+  return bytes;
+}
+
+// Empty if it is no link.
+std::string link_target_of(int found) {
+  std::string target(PATH_MAX, '\0');
+  target.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::readlinkat(found, "", target.data(), target.size()), 0)));
+  return target;
+}
+
 }  // namespace
 
 // Without a record, each file that differs is a conflict.
@@ -64,12 +80,7 @@ std::string SeededVolume::content(const std::string& path) const {
   struct stat info {};
   if (::fstat(found->number(), &info) != 0) return SeedEntry::kOther;
   if (S_ISDIR(info.st_mode)) return SeedEntry::kFolder;
-  if (S_ISLNK(info.st_mode)) {
-    std::string target(PATH_MAX, '\0');
-    target.resize(static_cast<std::size_t>(
-        std::max<ssize_t>(::readlinkat(found->number(), "", target.data(), target.size()), 0)));
-    return core::model::link_content(target);
-  }
+  if (S_ISLNK(info.st_mode)) return core::model::link_content(link_target_of(found->number()));
   const auto bytes = static_cast<std::uint64_t>(info.st_size);
   const auto file = paths::open_found(found->number(), O_RDONLY, path);
   if (!file.ok() || bytes > std::min(unread_, core::limits::kLargeBytesMax)) return SeedEntry::kOther;
@@ -134,11 +145,34 @@ core::Status SeededVolume::copy(const std::string& from, const std::string& to) 
   TRY(const auto in, paths::open_file(root_, from, O_RDONLY));
   TRY(const auto out,
       owner_of(to) ? paths::open_file(root_, to, O_WRONLY) : paths::create_file(root_, to, 0600));
-  const auto bytes = std::min(size_of_open(in.number()), core::limits::kLargeBytesMax);
-  TRY(each_seeded_part(in.number(), bytes,
-                       [&](core::ByteView part) { return posix::write_all(out.number(), part, to); }));
+  TRY(const auto bytes, copy_seeded_file(in.number(), out.number(), to));
   return ::ftruncate(out.number(), static_cast<off_t>(bytes)) == 0 ? core::ok_status()
                                                                    : posix::failure("write " + to);
+}
+
+core::Status SeededVolume::keep_in_trash(const std::vector<std::string>& paths, bool overwritten) {
+  return files_.add_to_trash([&](int entry) -> core::Status {
+    for (const auto& path : paths) TRY(keep_file(path, entry, !overwritten));
+    return core::ok_status();
+  });
+}
+
+// A hard link takes no time and no room, but fails between file systems, as for a volume in the Btrfs pool.
+core::Status SeededVolume::keep_file(const std::string& path, int entry, bool may_link) const {
+  const auto found = paths::find(root_, path, paths::Links::last);
+  if (!found.ok()) return found.error().code == core::Errc::not_found ? core::ok_status() : found.error();
+  const auto [above, name] = paths::split_last(path);
+  TRY(const auto from, paths::find_directory(root_, above));
+  TRY(const auto to, paths::make_directory(entry, above, {0755, files_.use->uid, files_.use->gid}));
+  if (may_link && paths::link_entry(from.number(), name, to.number(), name, path).ok())
+    return core::ok_status();
+  if (const auto target = link_target_of(found->number()); !target.empty())
+    return ::symlinkat(target.c_str(), to.number(), name.c_str()) == 0 ? core::ok_status()
+                                                                       : posix::failure("keep " + path);
+  TRY(const auto in, paths::open_found(found->number(), O_RDONLY, path));
+  TRY(const auto out, paths::create_file(to.number(), name, 0600));
+  TRY(copy_seeded_file(in.number(), out.number(), path));
+  return paths::set_owner(out.number(), owner_of(path).value_or(paths::Owner{0600, {}, {}}), path);
 }
 
 core::Status SeededVolume::remove(const std::string& path) {

@@ -11,11 +11,14 @@ namespace agent::client {
 
 class SeededVolume final : public core::client::SeedTarget {
  public:
-  // What stage() and claim() need. The pointers must outlive the object.
+  // Makes an entry of the trash of what its argument writes into an open directory.
+  using AddToTrash = std::function<core::Status(const std::function<core::Status(int)>&)>;
+  // What stage(), claim() and keep_in_trash() need. The pointers must outlive the object.
   struct Files {
     AttachedSource* source;
     const core::model::Attach* use;
     std::string subpath;
+    AddToTrash add_to_trash;
   };
   explicit SeededVolume(int root, Files files = {}) : root_(root), files_(std::move(files)) {}
 
@@ -30,18 +33,20 @@ class SeededVolume final : public core::client::SeedTarget {
   core::Status stage(const std::string& path, const std::string& staged) override;
   core::Status rename(const std::string& from, const std::string& to) override;
   core::Status copy(const std::string& from, const std::string& to) override;
+  core::Status keep_in_trash(const std::vector<std::string>& paths, bool overwritten) override;
   core::Status remove(const std::string& path) override;
   core::Status set_mode(const std::string& path, std::uint32_t mode) override;
   core::Status claim(const std::string& path) override;
 
  private:
   const core::model::ListedFile& listed(const std::string& path) const;
+  core::Status keep_file(const std::string& path, int entry, bool may_link) const;
   std::optional<paths::Owner> owner_of(const std::string& path) const;
 
   int root_;
   Files files_;
   // A task can list any number of large files in the record. Those beyond this count as changed.
-  mutable std::uint64_t unread_ = 4 * core::limits::kLargeBytesMax;
+  mutable std::uint64_t unread_ = 8 * core::limits::kLargeBytesMax;
 };
 
 }  // namespace agent::client

@@ -9,19 +9,27 @@
 #include "agent/client/attachments/seeded_volume.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/client/volumes/transfers.h"
+#include "net/secure/keys.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {
 namespace {
 
 using core::model::Attach;
-using SeedRemarks = std::vector<std::string>;  // for the task's events
+
+struct SeedRemarks {
+  std::vector<std::string> events;  // of the task
+  bool used_trash = false;
+};
 
 // What a worker gets.
 struct SeedingJob {
   TaskSpec spec;
   std::map<std::string, images::Supplied> blobs = {};  // by revision
   std::weak_ptr<void> wanted = {};
+  decltype(SeedTrash::add) add_to_trash = {};
+  core::WallTime now = {};
 
   const core::model::VolumeMount* mount_of(const Attach& use) const { return seeded_mount(*spec.task, use); }
   // A volume is seeded once for each allocation, so that the restart of an older version does not undo a
@@ -68,7 +76,8 @@ core::Status unpack_all_large(const SeedingJob& job) {
 }
 
 // Returns the conflicts. A task that only restarts must not find a file that another's seeding has torn.
-core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, std::size_t number) {
+core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, std::size_t number,
+                                                       SeedRemarks& remarks) {
   const auto& use = job.spec.task->attachments[number];
   const auto& mount = *job.mount_of(use);
   const auto place = job.spec.seedable.find(mount.volume);
@@ -83,7 +92,21 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
   TRY(auto source, job.source_of(use));
   if (mount.subpath.size() * source.files().size() > core::limits::kLargeNamesBytesMax)
     return core::Error{core::Errc::too_large, "the subpath is too long for so many files"};
-  SeededVolume volume(root.number(), {&source, &use, mount.subpath});
+  const auto add_to_trash = [&](const std::function<core::Status(int)>& fill) -> core::Status {
+    const auto& alloc = *job.spec.alloc;
+    const auto name =
+        volume_source_of(alloc.job->group(alloc.task_group)->volumes.at(mount.volume), alloc.name);
+    const auto entry = core::client::volumes::superseded_entry(alloc.ns, name, alloc.node_id,
+                                                               net::secure::random_uuid(), job.now);
+    if (const auto added = job.add_to_trash(entry, fill); !added.ok())
+      return core::within("cannot keep the old files in the trash", added.error());
+    remarks.used_trash = true;
+    remarks.events.push_back(
+        fmt::format("The files that were removed or replaced at {} are in the trash as {}, entry {}",
+                    use.destination, entry.volume.name, entry.id.substr(0, 8)));
+    return core::ok_status();
+  };
+  SeededVolume volume(root.number(), {&source, &use, mount.subpath, add_to_trash});
   return core::client::seed_volume(volume, core::model::seed_of("", mount.subpath, source.files()),
                                    is_large_use(use));
 }
@@ -93,10 +116,10 @@ core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {
   SeedRemarks remarks;
   for (std::size_t i = 0; i < uses.size(); ++i) {
     if (job.mount_of(uses[i]) == nullptr) continue;
-    const auto conflicts = seed_one_volume(job, i);
+    const auto conflicts = seed_one_volume(job, i, remarks);
     if (!conflicts.ok()) return core::within("attachment " + core::quoted(uses[i].name), conflicts.error());
     if (!conflicts->empty())
-      remarks.push_back(
+      remarks.events.push_back(
           fmt::format("The volume at {} keeps its own version of {} changed file(s), such as {}",
                       uses[i].destination, conflicts->size(), conflicts->front()));
   }
@@ -105,8 +128,13 @@ core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {
 }
 
 struct SeedingWorkers {
-  explicit SeedingWorkers(net::uv::Loop& loop)
-      : unpacking(loop, {.name = "unpack"}), seeding(loop, {.name = "seeds"}) {}
+  SeedingWorkers(net::uv::Loop& own_loop, SeedTrash own_trash)
+      : loop(own_loop),
+        trash(std::move(own_trash)),
+        unpacking(loop, {.name = "unpack"}),
+        seeding(loop, {.name = "seeds"}) {}
+  net::uv::Loop& loop;
+  SeedTrash trash;
   net::uv::LazyWorker unpacking, seeding;
 };
 
@@ -114,7 +142,7 @@ struct SeedingWorkers {
 class SeedingStep final : public SetupStep {
  public:
   SeedingStep(SeedingWorkers& workers, const TaskSpec& spec, SetupOutlets outlets)
-      : workers_(workers), job_{spec, {}, wanted_}, outlets_(std::move(outlets)) {}
+      : workers_(workers), job_{spec, {}, wanted_, workers.trash.add}, outlets_(std::move(outlets)) {}
 
   // Returns whether the task has anything to wait for.
   bool begin() {
@@ -154,13 +182,16 @@ class SeedingStep final : public SetupStep {
   }
 
   void seed() {
-    workers_.seeding.submit([job = job_] { return seed_all_volumes(job); },
-                            net::uv::Done<SeedRemarks>(lifetime_.guard(
-                                [outlets = outlets_](const core::Result<SeedRemarks>& remarks) {
-                                  if (!remarks.ok()) return outlets.done(SetupFailure{remarks.error(), true});
-                                  for (const auto& text : *remarks) outlets.tell("Task Setup", text);
-                                  outlets.done(std::nullopt);
-                                })));
+    job_.now = workers_.loop.wall();
+    workers_.seeding.submit(
+        [job = job_] { return seed_all_volumes(job); },
+        net::uv::Done<SeedRemarks>(lifetime_.guard([outlets = outlets_, on_added = workers_.trash.on_added](
+                                                       const core::Result<SeedRemarks>& remarks) {
+          if (!remarks.ok()) return outlets.done(SetupFailure{remarks.error(), true});
+          if (remarks->used_trash) on_added();
+          for (const auto& text : remarks->events) outlets.tell("Task Setup", text);
+          outlets.done(std::nullopt);
+        })));
   }
 
   SeedingWorkers& workers_;
@@ -181,8 +212,8 @@ core::Result<core::model::SeedPlan> preview_seeding(const paths::Place& volume,
   return core::client::preview_seed(SeededVolume(root.number()), seed);
 }
 
-MakeStep seed_volumes(net::uv::Loop& loop) {
-  return [workers = std::make_shared<SeedingWorkers>(loop)](
+MakeStep seed_volumes(net::uv::Loop& loop, SeedTrash trash) {
+  return [workers = std::make_shared<SeedingWorkers>(loop, std::move(trash))](
              TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
     if (spec.task->attachments.empty()) return nullptr;
     auto step = std::make_unique<SeedingStep>(*workers, spec, outlets);

@@ -38,6 +38,8 @@ class HostVolumeRole {
   MakeStep step();
   MakeStep standby_step();
   VolumeTools& tools() { return tools_; }
+  // After VolumeDisk::add_to_trash().
+  void report_trash() { keeper_->tell(Keeper::Imported{}); }
 
  private:
   using Keeper = core::client::volumes::Keeper;

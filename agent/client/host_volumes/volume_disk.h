@@ -46,6 +46,9 @@ class VolumeDisk : public core::client::volumes::Disk {
   core::Result<std::vector<core::model::TrashEntry>> trash() override;
   core::Status take_from_trash(const std::string& entry, const MadeVolume& volume) override;
   unsigned free_percent() override;
+  // Makes an entry of what `fill` writes into an open directory. One other thread may call this at any time.
+  core::Status add_to_trash(core::model::TrashEntry entry,
+                            const std::function<core::Status(int)>& fill) const;
 
  private:
   core::Status move_to_trash(core::model::TrashEntry entry) override;

@@ -92,6 +92,26 @@ core::Status VolumeDisk::move_to_trash(core::model::TrashEntry entry) {
   return sync_directory(volumes_);
 }
 
+// Here the directory comes before its file, since trash() removes a file that has none.
+core::Status VolumeDisk::add_to_trash(core::model::TrashEntry entry,
+                                      const std::function<core::Status(int)>& fill) const {
+  TRY(make_folder("/trash"));
+  const auto path = hidden_ + "/trash/" + entry.id, partial = hidden_ + "/superseded";
+  TRY(paths::remove_tree(partial));
+  TRY(posix::make_directories(partial, 0755));
+  TRY(const auto directory, posix::open_directory(partial));
+  if (auto filled = fill(directory.number()); !filled.ok()) {
+    (void)paths::remove_tree(partial);
+    return filled;
+  }
+  if (::syncfs(directory.number()) != 0) return posix::failure("sync " + partial);
+  TRY(rename_directory(partial, path));
+  entry.volume.host_path = volumes_ + "/" + entry.volume.id;
+  TRY(list_in_trash(entry, path));
+  LOG(log_, info, "files moved to the trash", {"volume", entry.volume.name}, {"path", path});
+  return core::ok_status();
+}
+
 core::Status VolumeDisk::take_from_trash(const std::string& entry, const MadeVolume& volume) {
   TRY(rename_directory(hidden_ + "/trash/" + entry, volumes_ + "/" + volume.id));
   TRY(sync_directory(volumes_));

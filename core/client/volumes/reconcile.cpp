@@ -5,6 +5,7 @@
 
 #include "core/client/volumes/copies.h"
 #include "core/client/volumes/unwritten.h"
+#include "core/model/volume/seeding.h"
 
 namespace core::client::volumes {
 
@@ -207,8 +208,10 @@ class Reconciler {
     std::ranges::stable_sort(report.copies, std::greater{}, [](const model::VolumeMark& one) {
       return std::tuple(!one.fault.empty(), one.has_writes(), one.removed.at);
     });
-    std::ranges::stable_sort(report.trash, std::greater{},
-                             [](const model::TrashEntry& one) { return one.time.at; });
+    // Each deployment can add an entry, and those must not hide whole volumes.
+    std::ranges::stable_sort(report.trash, std::greater{}, [](const model::TrashEntry& one) {
+      return std::pair(!one.volume.name.ends_with(model::kSupersededEnding), one.time.at);
+    });
     for (auto& entry : report.trash) entry.volume.generation.ancestors.clear();
     cut_to_limits(report.copies);
     cut_to_limits(report.trash);

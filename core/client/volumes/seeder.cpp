@@ -5,6 +5,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
+#include "core/model/volume/seed_databases.h"
 
 namespace core::client {
 namespace {
@@ -94,6 +95,8 @@ class SeedRun {
         !before_.contains(top_) && (below == before_.end() || !below->first.starts_with(top_ + "/"));
     if ((cautious && first && !plan_.conflicts.empty()) || after_ == before_) return plan_.conflicts;
     TRY(announce());
+    diverged_ = model::paths_of_diverged_units(
+        before_, seed_, plan_, [&](const std::string& path) { return volume_.content(path); });
     for (auto path = plan_.remove.rbegin(); path != plan_.remove.rend(); ++path)
       if (is_untouched(*path)) TRY(volume_.remove(*path));
     for (const auto& path : plan_.write) TRY(write(path));
@@ -108,10 +111,22 @@ class SeedRun {
 
  private:
   bool is_untouched(const std::string& path) const {
-    return volume_.content(path) == seeded_content(before_, path);
+    return !diverged_.contains(path) && volume_.content(path) == seeded_content(before_, path);
   }
   bool is_overwritten(const std::string& path) const {
     return path == top_ && before_.contains(path) && seed_.entries.at(path).content != SeedEntry::kFolder;
+  }
+
+  // These files are as they were uploaded, but the owner may have no other copy: they can be the data with
+  // which the project moved in, and which a fresh checkout lacks.
+  Status keep_superseded() {
+    std::vector<std::string> files;
+    for (const auto* paths : {&plan_.remove, &plan_.write})
+      std::ranges::copy_if(*paths, std::back_inserter(files), [&](const std::string& path) {
+        const auto old = seeded_content(before_, path);
+        return !old.empty() && old != SeedEntry::kFolder;
+      });
+    return files.empty() ? ok_status() : volume_.keep_in_trash(files, is_overwritten(files.front()));
   }
 
   Status announce() {
@@ -124,6 +139,7 @@ class SeedRun {
       if (is_overwritten(path)) TRY(volume_.copy(path, staged_original(path)));
     }
     if (record.pending.empty()) return ok_status();
+    TRY(keep_superseded());
     TRY(volume_.sync());
     return volume_.store(record);
   }
@@ -151,6 +167,8 @@ class SeedRun {
   std::string top_;
   SeedEntries before_, after_;
   model::SeedPlan plan_;
+  std::set<std::string>
+      diverged_;  // the planned paths of units that a task has written to during the staging
 };
 
 }  // namespace
@@ -158,9 +176,11 @@ class SeedRun {
 model::SeedPlan preview_seed(const SeedTarget& volume, const model::Seed& seed) {
   auto record = volume.record();
   const auto torn = adopt_pending(volume, record);
-  return model::plan_seeding(record.base, seed, [&](const std::string& path) {
+  auto plan = model::plan_seeding(record.base, seed, [&](const std::string& path) {
     return volume.content(std::ranges::binary_search(torn, path) ? staged_seed(path) : path);
   });
+  plan.uses_trash = true;
+  return plan;
 }
 
 // After a crash of only the agent, what it has written may not be durable yet.

@@ -2,7 +2,8 @@
 // Merges a seed into a volume (core/model/volume/seeding.h), so that a crash at any point leaves no file
 // half written, and any later seeding goes on from there.
 //
-//   stage the new files ─> sync ─> record them as pending ─> move them into place ─> sync ─> record the base
+//   stage the new files ─> keep the old ones in the trash ─> sync ─> record the new ones as pending
+//     ─> move them into place ─> sync ─> record the base
 //
 // A single file is overwritten instead, because running tasks have mounted that very file. Its old and its
 // new bytes are both staged, so a torn file can be told from one that a task has written.
@@ -37,6 +38,9 @@ class SeedTarget {
   virtual Status rename(const std::string& from, const std::string& to) = 0;
   // Writes over `to`, or creates it, and then sets its size.
   virtual Status copy(const std::string& from, const std::string& to) = 0;
+  // Makes one entry of the trash with these files, which stay in the volume. Durable on return. Unless they
+  // will be `overwritten`, the entry may share them with the volume.
+  virtual Status keep_in_trash(const std::vector<std::string>& paths, bool overwritten) = 0;
   // Leaves a folder that has files.
   virtual Status remove(const std::string& path) = 0;
   virtual Status set_mode(const std::string& path, std::uint32_t mode) = 0;

@@ -2,6 +2,7 @@
 #include "core/client/volumes/transfers.h"
 
 #include "core/client/volumes/copies.h"
+#include "core/model/volume/seeding.h"
 
 namespace core::client::volumes {
 
@@ -38,6 +39,17 @@ model::MadeVolume imported_volume(const TransferWish& wish, std::string id) {
   volume.node = wish.node;
   volume.state = model::MadeVolumeState::ready;
   return volume;
+}
+
+model::TrashEntry superseded_entry(const std::string& ns, const std::string& volume, const NodeId& node,
+                                   std::string id, WallTime now) {
+  auto files =
+      imported_volume({.ns = ns, .name = model::superseded_volume_name(volume), .node = node}, std::move(id));
+  files.create_time = now;
+  return {.id = Trash::entry_id(files, "seeding"),
+          .volume = files,
+          .time = {now},
+          .expires = {now + limits::kTrashKept}};
 }
 
 // If the agent ends in between, the next pass finds a verified copy without a procedure, and does the same.

@@ -30,6 +30,9 @@ struct TransferWish {
 Status check_transfer(Disk& disk, const TransferWish& wish);
 // The volume under which the trash lists an import.
 model::MadeVolume imported_volume(const TransferWish& wish, std::string id);
+// The entry for the files that a seeding removes from the volume, or replaces in it. `id` is a new UUID.
+model::TrashEntry superseded_entry(const std::string& ns, const std::string& volume, const NodeId& node,
+                                   std::string id, WallTime now);
 // `fill` renames the complete data to the path. Returns the ID of the entry.
 Result<std::string> shelve_import(Disk& disk, model::MadeVolume volume, WallTime now,
                                   const std::function<Status(const std::string&)>& fill);

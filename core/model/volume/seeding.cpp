@@ -5,8 +5,34 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
+#include "core/model/volume/seed_databases.h"
 
 namespace core::model {
+namespace {
+
+// Of a unit that the tasks have changed nothing is removed, and what would be written is a conflict.
+void keep_diverged_units(const SeedEntries& before, const Seed& seed, const ReadSeeded& read,
+                         SeedEntries& after, SeedPlan& plan) {
+  const auto held = paths_of_diverged_units(before, seed, plan, read);
+  const auto is_held = [&](const std::string& path) { return held.contains(path); };
+  for (const auto& path : plan.write) {
+    if (!is_held(path)) continue;
+    plan.conflicts.push_back(path);
+    const auto old = before.find(path);
+    after[path] = old == before.end() ? SeedEntry() : old->second;
+  }
+  std::erase_if(plan.write, is_held);
+  std::erase_if(plan.remove, is_held);
+  std::ranges::sort(plan.conflicts);
+  std::ranges::copy_if(plan.conflicts, std::back_inserter(plan.databases), is_held);
+}
+
+}  // namespace
+
+std::string superseded_volume_name(const std::string& volume) {
+  const auto size = std::min(volume.find('['), limits::kHostVolumeNameBytesMax - kSupersededEnding.size());
+  return volume.substr(0, size).append(kSupersededEnding);
+}
 
 const VolumeMount* seeded_mount(const Task& task, const Attach& use) {
   if (!use.writable || !use.destination.starts_with('/')) return nullptr;
@@ -53,6 +79,7 @@ std::vector<Seed> split_seed(const Seed& seed) {
 }
 
 SeedPlan plan_seeding(SeedEntries& base, const Seed& seed, const ReadSeeded& read) {
+  const auto old_base = base;
   auto all = seed.entries;
   const auto scope = seed_path(seed.subpath, "") + "/";
   for (const auto& [path, entry] : base)
@@ -79,6 +106,7 @@ SeedPlan plan_seeding(SeedEntries& base, const Seed& seed, const ReadSeeded& rea
     }
     before = wanted;
   }
+  keep_diverged_units(old_base, seed, read, base, out);
   std::erase_if(base, [](const auto& entry) { return entry.second.content.empty(); });
   return out;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // A writable attachment whose destination is that of a `volume_mount` seeds the volume. A later revision is a
-// three-way merge of whole files: it changes only what the tasks have left as it was.
+// three-way merge of whole files: it changes only what the tasks have left as it was, and it takes a database
+// from one side only (seed_databases.h).
 #pragma once
 
 #include <functional>
@@ -56,15 +57,24 @@ struct Seed {
 // Each list is sorted, so a folder comes before what is in it.
 struct SeedPlan {
   std::vector<std::string> write, set_mode, remove;
-  std::vector<std::string> conflicts;  // changed on both sides; they stay as the volume has them
+  std::vector<std::string> conflicts;       // changed on both sides; they stay as the volume has them
+  std::vector<std::string> databases = {};  // those of the conflicts that are files of a database
+  bool uses_trash = false;                  // for what it removes or replaces; not on nodes before kLevel6
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Write", &SeedPlan::write);
     visit("SetMode", &SeedPlan::set_mode);
     visit("Remove", &SeedPlan::remove);
     visit("Conflicts", &SeedPlan::conflicts);
+    visit("Databases", &SeedPlan::databases);
+    visit("UsesTrash", &SeedPlan::uses_trash);
   }
 };
+
+// The trash lists the files that a seeding has removed or replaced as a volume of their own, whose name has
+// this ending. So undeleting them never replaces the volume that they were in.
+inline constexpr std::string_view kSupersededEnding = "-superseded";
+std::string superseded_volume_name(const std::string& volume);
 
 // Null if the attachment seeds no volume.
 const VolumeMount* seeded_mount(const Task& task, const Attach& use);

@@ -32,6 +32,8 @@ class CrashingVolume final : public client::SeedTarget {
   Rng rng;
   SeededFiles files, wanted;
   std::map<std::string, std::optional<std::string>> by_service;  // unset: removed
+  std::vector<SeededFiles> trash;
+  std::function<void()> while_staging = [] {};
   int writes = 0, crash_at = -1;
   bool service_runs = false;
 
@@ -102,6 +104,7 @@ class CrashingVolume final : public client::SeedTarget {
   }
   Status stage(const std::string& path, const std::string& staged) override {
     let_service_write();
+    while_staging();
     return write([&] {
       files[staged] = wanted.at(path);
       unsynced_.insert(staged);
@@ -122,6 +125,13 @@ class CrashingVolume final : public client::SeedTarget {
         files[to].data.replace(at, std::min<std::size_t>(512, data.size() - at), data.substr(at, 512));
       }));
     return write([&] { files[to].data.resize(data.size()); });
+  }
+  Status keep_in_trash(const std::vector<std::string>& paths, bool) override {
+    return write([&] {
+      auto& entry = trash.emplace_back();
+      for (const auto& path : paths)
+        if (files.contains(path)) entry[path] = files.at(path);
+    });
   }
   Status remove(const std::string& path) override {
     return write([&] {
@@ -196,6 +206,16 @@ void check_whole_files(const CrashingVolume& volume) {
         (file.folder || std::ranges::count(kEditions, file.data) > 0 || file.data.starts_with("service")));
 }
 
+void check_nothing_lost(const SeededFiles& before, const CrashingVolume& volume) {
+  for (const auto& one : before) {
+    const auto has_it = [&](const SeededFiles& all) {
+      return all.contains(one.first) && all.at(one.first).data == one.second.data;
+    };
+    if (!one.second.folder && !volume.by_service.contains(one.first))
+      REQUIRE((has_it(volume.files) || std::ranges::any_of(volume.trash, has_it)));
+  }
+}
+
 // Three seeds, of which the second crashes at that write, and then its recovery. Returns whether it did.
 bool seed_through_crash(std::uint64_t number, int crash_at) {
   CAPTURE(number, crash_at);
@@ -203,6 +223,7 @@ bool seed_through_crash(std::uint64_t number, int crash_at) {
   CrashingVolume volume(number * 1000 + static_cast<std::uint64_t>(crash_at));
   const bool single = rng.chance(400), undisturbed = rng.chance(500);
   REQUIRE(seed_volume(volume, draw_seed(volume, rng, single, rng.chance(500)), false).ok());
+  const auto first = volume.files;
   volume.service_runs = !undisturbed;
   auto seed = draw_seed(volume, rng, single, true);
   volume.crash_at = volume.writes + crash_at;
@@ -224,6 +245,7 @@ bool seed_through_crash(std::uint64_t number, int crash_at) {
   volume.lose_power();
   REQUIRE(recover_seeding(volume).ok());
   check_service_writes(volume);
+  check_nothing_lost(first, volume);
   for (const auto& path : conflicts) REQUIRE(volume.by_service.contains(path));
   for (const auto& [path, file] : volume.wanted)
     if (!volume.by_service.contains(path))
@@ -234,6 +256,30 @@ bool seed_through_crash(std::uint64_t number, int crash_at) {
   REQUIRE(seed_volume(volume, seed, false).value() == conflicts);
   REQUIRE((volume.files == settled));
   return crashed;
+}
+
+using TextByPath = std::map<std::string, std::string>;
+using SeedPaths = std::vector<std::string>;
+
+// Seeds the volume with these files and their folders. Returns the conflicts.
+SeedPaths seed_with(CrashingVolume& volume, const TextByPath& texts) {
+  Seed seed{"", "", {{".", {SeedEntry::kFolder, 0755}}}};
+  for (const auto& [path, text] : texts) {
+    volume.wanted[path] = {false, 0644, text};
+    seed.entries[path] = {hex(sha256(text)), 0644};
+    for (auto end = path.find('/', 2); end != std::string::npos; end = path.find('/', end + 1)) {
+      volume.wanted[path.substr(0, end)] = {true, 0755};
+      seed.entries[path.substr(0, end)] = {SeedEntry::kFolder, 0755};
+    }
+  }
+  return seed_volume(volume, seed, false).value();
+}
+
+TextByPath texts_in(const SeededFiles& files) {
+  TextByPath out;
+  for (const auto& [path, file] : files)
+    if (!file.folder) out[path] = file.data;
+  return out;
 }
 
 }  // namespace
@@ -266,7 +312,10 @@ TEST_CASE("the parts of a large seed plan the same as the whole", "[volume]") {
   seed.entries["."] = seed.entries["./m"] = {SeedEntry::kFolder};
   for (int i = 0; i < 9000; ++i) seed.entries["./m/" + std::to_string(i)] = {"new"};
   const auto read = [&](const std::string& path) {
-    return path == "." ? SeedEntry::kFolder : base.contains(path) ? "old" : SeedEntry::kOther;
+    return path == "."                                                      ? SeedEntry::kFolder
+           : base.contains(path)                                            ? "old"
+           : path.starts_with("./m/") && !path.starts_with("./m/5000.gone") ? SeedEntry::kOther
+                                                                            : "";
   };
   std::set<std::string> written;
   std::vector<std::string> removed;
@@ -281,4 +330,76 @@ TEST_CASE("the parts of a large seed plan the same as the whole", "[volume]") {
   CHECK(parts.size() == 3);
   CHECK(written.size() == 9001);
   CHECK(removed == std::vector<std::string>{"./gone", "./m/5000.gone", "./z"});
+}
+
+TEST_CASE("what a seeding removes or replaces is one entry of the trash", "[volume]") {
+  CrashingVolume volume(1);
+  seed_with(volume,
+            {{"./orders", "ten years"}, {"./old/photo", "cat"}, {"./settings", "1"}, {"./same", "1"}});
+  CHECK(volume.trash.empty());
+  seed_with(volume, {{"./settings", "2"}, {"./same", "1"}, {"./new", "1"}});
+  REQUIRE(volume.trash.size() == 1);
+  CHECK(texts_in(volume.trash[0]) ==
+        TextByPath{{"./orders", "ten years"}, {"./old/photo", "cat"}, {"./settings", "1"}});
+  CHECK(texts_in(volume.files) == TextByPath{{"./settings", "2"}, {"./same", "1"}, {"./new", "1"}});
+}
+
+TEST_CASE("a database and its log come from one side", "[volume]") {
+  const std::string log = GENERATE("./app.db-wal", "./app.db-journal", "./app.db.wal");
+  CrashingVolume volume(1);
+  seed_with(volume, {{"./app.db", "tea"}, {"./settings", "1"}});
+  SECTION("the owner's database does not go under the service's log") {
+    volume.files[log].data = "coffee";
+    CHECK(seed_with(volume, {{"./app.db", "milk"}, {"./settings", "2"}}) == SeedPaths{"./app.db"});
+    CHECK(texts_in(volume.files) == TextByPath{{"./app.db", "tea"}, {log, "coffee"}, {"./settings", "2"}});
+    volume.files.erase(log);
+    CHECK(seed_with(volume, {{"./app.db", "milk"}}).empty());
+    CHECK(texts_in(volume.files) == TextByPath{{"./app.db", "milk"}});
+  }
+  SECTION("nor under a log that the service begins during the staging") {
+    volume.while_staging = [&] { volume.files[log].data = "coffee"; };
+    CHECK(seed_with(volume, {{"./app.db", "milk"}}) == SeedPaths{"./app.db"});
+    CHECK(volume.files.at("./app.db").data == "tea");
+  }
+  SECTION("the owner's log does not go over the service's database") {
+    volume.files["./app.db"].data = "coffee";
+    CHECK(seed_with(volume, {{"./app.db", "tea"}, {log, "milk"}}) == SeedPaths{log});
+    CHECK(texts_in(volume.files) == TextByPath{{"./app.db", "coffee"}});
+  }
+  SECTION("the service's log keeps a database that the owner lacks") {
+    volume.files[log].data = "coffee";
+    CHECK(seed_with(volume, {{"./settings", "1"}}).empty());
+    CHECK(texts_in(volume.files) == TextByPath{{"./app.db", "tea"}, {log, "coffee"}, {"./settings", "1"}});
+  }
+}
+
+TEST_CASE("the folder of a database comes from one side, but for its settings", "[volume]") {
+  const std::string marker =
+      GENERATE("./PG_VERSION", "./MANIFEST-000002", "./appendonly.aof.manifest", "./snap/db");
+  CrashingVolume volume(1);
+  TextByPath owners{{marker, "15"}, {"./base/table", "rows"}, {"./control", "1"}, {"./server.conf", "1"}};
+  seed_with(volume, owners);
+  auto services = owners;
+  volume.files["./control"].data = services["./control"] = "2";
+  owners["./server.conf"] = services["./server.conf"] = "2";
+  SECTION("if the owner's has changed") {
+    owners["./base/table"] = owners["./base/more"] = "other rows";
+    CHECK(seed_with(volume, owners) == SeedPaths{"./base/more", "./base/table"});
+  }
+  SECTION("if the owner lacks it") { CHECK(seed_with(volume, {{"./server.conf", "2"}}).empty()); }
+  CHECK(texts_in(volume.files) == services);
+}
+
+TEST_CASE("a folder in which a service has changed an uploaded file is not removed in part", "[volume]") {
+  CrashingVolume volume(1);
+  seed_with(
+      volume,
+      {{"./store/index", "1"}, {"./store/parts/1", "rows"}, {"./plugin/code", "1"}, {"./settings", "1"}});
+  volume.files["./store/index"].data = "2";
+  volume.files["./plugin/cache"].data = "compiled";
+  CHECK(seed_with(volume, {{"./settings", "1"}}).empty());
+  CHECK(texts_in(volume.files) == TextByPath{{"./store/index", "2"},
+                                             {"./store/parts/1", "rows"},
+                                             {"./plugin/cache", "compiled"},
+                                             {"./settings", "1"}});
 }

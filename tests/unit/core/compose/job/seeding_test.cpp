@@ -5,6 +5,14 @@
 
 using namespace core::model;
 
+namespace {
+
+ReadSeeded only_file(const std::string& content) {
+  return [content](const std::string& path) { return path == "./a/file" ? content : ""; };
+}
+
+}  // namespace
+
 TEST_CASE("seeding overwrites no write of a task, and drops no change in silence", "[compose][volume]") {
   const auto states = {"", "one", "two", "three", SeedEntry::kFolder};
   for (const std::string before : states)
@@ -14,14 +22,14 @@ TEST_CASE("seeding overwrites no write of a task, and drops no change in silence
         SeedEntries base{{"./a/file", {before}}, {"./ab", {"of another mount"}}};
         Seed seed{"data", "a"};
         if (!wanted.empty()) seed.entries["./a/file"] = {wanted};
-        const auto plan = plan_seeding(base, seed, [&](const std::string&) { return present; });
+        const auto plan = plan_seeding(base, seed, only_file(present));
         const auto after = !plan.write.empty() ? wanted : !plan.remove.empty() ? "" : present;
         CHECK((present == before || after == present));
         CHECK((wanted == before || after == wanted || !plan.conflicts.empty() ||
                (wanted.empty() && present != before)));
         CHECK(base.contains("./ab"));
 
-        const auto again = plan_seeding(base, seed, [&](const std::string&) { return std::string(after); });
+        const auto again = plan_seeding(base, seed, only_file(after));
         CHECK((again.write.empty() && again.remove.empty() && again.conflicts == plan.conflicts));
       }
 }
