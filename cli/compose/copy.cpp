@@ -127,7 +127,7 @@ core::Result<int> copy_files(Call& call) {
     return call.misused("Exactly one of the two must be SERVICE:PATH");
   if (call.word(0) == "-" || call.word(1) == "-")
     return call.misused("For an archive in a pipe, run tar with 'nomad compose exec -T'");
-  TRY(const auto stack, find_stack(call));
+  TRY(const auto stack, find_own_stack(call));
   call.words = {from.service + to.service};
   TRY(const auto first, running_container(call, stack));
   TRY(const auto all,

@@ -82,7 +82,7 @@ core::Result<int> remove_services(const Call& call, const Stack& stack, core::mo
 }  // namespace
 
 core::Result<int> down(Call& call) {
-  TRY(const auto stack, find_stack(call, Profiles::selected));
+  TRY(const auto stack, find_own_stack(call, Profiles::selected));
   TRY(check_services(stack, call.words));
   const core::compose::VolumeRemoval removal(stack.name, stack.files ? &*stack.files : nullptr,
                                              stack.job ? &*stack.job : nullptr, call.words,

@@ -19,7 +19,7 @@ using Act = core::Result<int> (*)(const Call& call, const Stack& stack, const Na
 // Acts on the named services, or on all. `IdleCode` is the exit code if the project is down.
 template <Act act, int IdleCode = 0, Profiles Active = Profiles::selected>
 core::Result<int> on_services(Call& call) {
-  TRY(const auto stack, find_stack(call, Active));
+  TRY(const auto stack, find_own_stack(call, Active));
   TRY(check_services(stack, call.words));
   if (!stack.job || stack.job->stop)
     return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),

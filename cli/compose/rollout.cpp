@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "cli/common/monitor.h"
@@ -8,6 +11,7 @@
 #include "cli/compose/up.h"
 #include "cli/job/plan_text.h"
 #include "cli/job/run_wait.h"
+#include "cli/project/checkout_guard.h"
 #include "cli/project/docker_data.h"
 #include "cli/project/images.h"
 #include "cli/project/uploads.h"
@@ -106,7 +110,13 @@ class Proposal {
 
   // Prints those that are not in `said`, and adds them.
   void warn(Names& said) const {
-    for (const auto& warning : next_.warnings)
+    auto all = next_.warnings;
+    if (!kept_orphans_.empty())
+      all.push_back(fmt::format(
+          "these services stay, because another folder has deployed them: {}. If that was a checkout "
+          "of this project, --remove-orphans removes them. If not, give this project a name of its own",
+          fmt::join(kept_orphans_, ", ")));
+    for (const auto& warning : all)
       if (said.insert(warning).second) print_warnings(call_, {warning});
   }
 
@@ -164,6 +174,7 @@ class Proposal {
       if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
       TRY(evaluation, submitted);
     }
+    if (guard_ && kept_orphans_.empty() && !how_.dry_run) guard_->remember();
     TRY(schedules.carry_out(call_, out.project, how_.dry_run));
     if (how_.keep_running && !how_.dry_run)
       TRY(resume_schedules(call_, {out.project, {}, next_.job}, selected_));
@@ -183,8 +194,17 @@ class Proposal {
                                [](const auto& service) { return !service["build"].is_null(); });
   }
 
+  core::Status guard_checkout() {
+    TRY(auto guard, project::CheckoutGuard::read(call_, project_, registered_));
+    TRY(auto orphans, guard_.emplace(std::move(guard)).check(how_.remove_orphans ? &next_.job : nullptr));
+    if (running_ && !how_.insists_on_orphans) kept_orphans_ = std::move(orphans);
+    if (!kept_orphans_.empty()) update_.remove_orphans = false;
+    return core::ok_status();
+  }
+
   core::Status translate() {
     TRY(next_, pinning_->translate());
+    if (how_.checks_checkout && !guard_) TRY(guard_checkout());
     if (registered_) core::compose::renew_removed(*registered_, next_.job);
     if (!running_) return core::ok_status();
     TRY(merge_update(running_->job, update_, next_));
@@ -222,6 +242,8 @@ class Proposal {
   core::compose::Update update_;
   std::optional<core::model::Job> registered_;
   std::optional<core::compose::Progress> running_;
+  std::optional<project::CheckoutGuard> guard_;
+  Names kept_orphans_;  // they may be the services of another project
   std::optional<project::Pinning> pinning_;
   core::compose::Translation next_;
 };
@@ -237,7 +259,7 @@ core::Status check_placement(const Call& call, const core::compose::Project& pro
 core::Result<core::compose::Translation> job_for_cluster(Call& call,
                                                          const core::compose::ReadOptions& options,
                                                          const project::LocalFiles& files) {
-  const Rollout how{.dry_run = true};
+  const Rollout how{.checks_checkout = false, .dry_run = true};
   Proposal proposal(call, how);
   TRY(proposal.read(options, files, false));
   TRY(proposal.pin());

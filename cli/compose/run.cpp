@@ -14,6 +14,7 @@
 #include "cli/common/progress.h"
 #include "cli/compose/follower.h"
 #include "cli/compose/up.h"
+#include "cli/project/checkout_guard.h"
 #include "cli/project/images.h"
 #include "core/base/rng.h"
 #include "core/base/text/integer.h"
@@ -291,7 +292,7 @@ std::string one_off_id(const Call& call, const std::string& project) {
 }  // namespace
 
 core::Result<int> exec(Call& call) {
-  TRY(const auto stack, find_stack(call));
+  TRY(const auto stack, find_own_stack(call));
   Api::Parameters parameters;
   for (const auto* flag : {"user", "workdir"})
     if (call.has(flag)) parameters.emplace_back(flag, call.text(flag));
@@ -325,6 +326,7 @@ core::Result<int> run(Call& call) {
   core::compose::OneOff one_off{call.word(0), id, call.has("use-aliases"), core::compose::local_paths(read)};
   for (const auto& path : core::compose::local_paths(written)) one_off.own_paths.erase(path);
   TRY(const auto registered, registered_job(call, read.name));
+  TRY(project::check_checkout(call, written, registered));
   project::Pinning pinning(call, read, registered,
                            {.quiet = call.has("quiet") || call.has("quiet-pull"), .one_off = one_off});
   TRY(const auto draft, pinning.translate());

@@ -5,6 +5,7 @@
 
 #include "cli/common/progress.h"
 #include "cli/compose/commands.h"
+#include "cli/project/checkout_guard.h"
 #include "core/base/text/integer.h"
 
 namespace cli::compose {
@@ -78,6 +79,12 @@ core::Result<Stack> find_stack(const Call& call, Profiles active) {
   TRY(out.job, registered_job(call, out.name));
   if (out.job && !is_from_compose(*out.job)) return foreign_job(out.name);
   return out;
+}
+
+core::Result<Stack> find_own_stack(const Call& call, Profiles active) {
+  TRY(auto stack, find_stack(call, active));
+  if (stack.files) TRY(project::check_checkout(call, *stack.files, stack.job));
+  return stack;
 }
 
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names) {

@@ -34,6 +34,8 @@ struct Stack {
 enum class Profiles : std::uint8_t { all, selected };
 // For the commands that act on what runs. They need no files if the project is named.
 core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all);
+// The same for a command that changes the project. It refuses files that are of another one.
+core::Result<Stack> find_own_stack(const Call& call, Profiles active = Profiles::all);
 // An error for the first name that neither the job nor the files have.
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
 

@@ -137,6 +137,7 @@ core::Result<int> up(Call& call) {
   how.quiet_pull = call.has("quiet-pull");
   how.verbose = call.has("verbose");
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
+  how.insists_on_orphans = call.has("remove-orphans");
   how.dry_run = call.has("dry-run");
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);

@@ -12,6 +12,9 @@ struct Rollout {
   bool keep_running = false;  // only add services
   bool recreate = false;      // replace the containers even if nothing has changed
   bool remove_orphans = true;
+  bool insists_on_orphans =
+      false;  // the user has asked for their removal, so also if another folder has started them
+  bool checks_checkout = true;  // see CheckoutGuard
   bool dry_run = false;
   bool until_started = false;  // and not until healthy
   std::optional<core::WallTime> deadline = {};

@@ -24,14 +24,6 @@ using core::model::ImageLookupState;
 
 constexpr core::Duration kLookupInterval = std::chrono::milliseconds(100);
 
-struct StoredPins {
-  std::map<std::string, std::string> items;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Items", &StoredPins::items);
-  }
-};
-
 struct PlannedUpdates {
   std::map<std::string, core::model::DesiredUpdates> groups;
   template <class Visit>
@@ -40,17 +32,13 @@ struct PlannedUpdates {
   }
 };
 
-std::string pins_path(const std::string& project) { return "/v1/var/compose/" + project + "/images"; }
+std::string pins_path(const std::string& project) { return "compose/" + project + "/images"; }
 
 // A token that may not read variables has only the job's pins.
 core::Result<ServiceImages> read_pins(const Call& call, const std::string& project) {
-  const auto stored = call.read<StoredPins>("Error reading the project's images", pins_path(project));
+  TRY(const auto items, read_variable(call, "Error reading the project's images", pins_path(project)));
   ServiceImages out;
-  if (!stored.ok() &&
-      (stored.error().code == core::Errc::not_found || stored.error().code == core::Errc::denied))
-    return out;
-  if (!stored.ok()) return stored.error();
-  for (const auto& [service, text] : stored->items)
+  for (const auto& [service, text] : items)
     if (auto image = core::from_json<ServiceImage>(text);
         image.ok() && (image->digest.empty() || core::oci::is_digest(image->digest)))
       out[service] = std::move(*image);
@@ -246,10 +234,10 @@ core::Status Pinning::store() const {
   if (current.empty()) return core::ok_status();
   TRY(auto others, read_pins(call_, project_.name));
   current.merge(others);
-  StoredPins out;
-  for (const auto& [service, pin] : current) out.items[service] = core::to_compact_json(pin);
-  TRY(call_.put("Error storing the project's images", pins_path(project_.name), core::to_json(out)));
-  return core::ok_status();
+  VariableItems items;
+  for (const auto& [service, pin] : current) items[service] = core::to_compact_json(pin);
+  return store_variable(call_, "Error storing the project's images", pins_path(project_.name),
+                        std::move(items));
 }
 
 }  // namespace cli::project

@@ -9,6 +9,7 @@
 #include "cli/common/attachments.h"
 #include "cli/image/build.h"
 #include "cli/image/push.h"
+#include "cli/project/checkout_guard.h"
 #include "cli/project/docker_data.h"
 #include "cli/project/images.h"
 #include "cli/project/requests.h"
@@ -134,7 +135,12 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
         "The project has scheduled services, which are jobs of their own; use `nomad compose up`");
   Pinning pinning(call, project, registered, {.dry_run = purpose == Purpose::plan});
   TRY(const auto draft, pinning.translate());
-  if (purpose == Purpose::run) TRY(provide_images(call, project, {}));
+  if (purpose == Purpose::run) {
+    TRY(const auto guard, CheckoutGuard::read(call, project, registered));
+    TRY(guard.check(&draft.job));
+    guard.remember();
+    TRY(provide_images(call, project, {}));
+  }
   TRY(pinning.settle(draft, selected_services(project)));
   TRY(pinning.confirm_losses(selected_services(project)));
   TRY(auto out, pinning.translate());

@@ -8,6 +8,14 @@
 namespace cli::project {
 namespace {
 
+struct ProjectVariable {
+  VariableItems items;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Items", &ProjectVariable::items);
+  }
+};
+
 core::json::Writer request_for(const ReadJob& file) {
   core::json::Writer w;
   w.begin_object();
@@ -49,6 +57,21 @@ core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index ex
   w.uint64(expected.value);
   w.end_object();
   return call.put("Error submitting job", "/v1/jobs", w.take());
+}
+
+core::Result<VariableItems> read_variable(const Call& call, std::string_view failing,
+                                          const std::string& path) {
+  auto stored = call.read<ProjectVariable>(failing, "/v1/var/" + path);
+  if (stored.ok()) return std::move(stored->items);
+  if (stored.error().code == core::Errc::not_found || stored.error().code == core::Errc::denied)
+    return VariableItems();
+  return stored.error();
+}
+
+core::Status store_variable(const Call& call, std::string_view failing, const std::string& path,
+                            VariableItems items) {
+  TRY(call.put(failing, "/v1/var/" + path, core::to_json(ProjectVariable{std::move(items)})));
+  return core::ok_status();
 }
 
 core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call) {

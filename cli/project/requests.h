@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The requests about a project's job and volumes.
+// The requests about a project's job, variables and volumes.
 #pragma once
 
 #include "cli/call.h"
@@ -30,6 +30,13 @@ struct Planned {
 core::Result<Reply> plan_of(const Call& call, const ReadJob& file);
 // `expected`: the modify index of the registered job, or 0 if there is none.
 core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
+
+using VariableItems = std::map<std::string, std::string>;
+// Empty if there is no such variable, or if the token may not read it. `failing` begins the error.
+core::Result<VariableItems> read_variable(const Call& call, std::string_view failing,
+                                          const std::string& path);
+core::Status store_variable(const Call& call, std::string_view failing, const std::string& path,
+                            VariableItems items);
 
 struct ProjectVolume {
   std::string id, name, node, created_by;

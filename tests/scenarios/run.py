@@ -11,6 +11,7 @@ import breakages
 import certificates
 import changes
 import cluster
+import compose_checkouts
 import compose_commands
 import compose_data
 import compose_days
@@ -70,7 +71,7 @@ import serving
 import standby
 import task_logs
 
-MODULES = [failover, cluster, tutorial, web_tasks, removal, database, volumes, backups, volume_copies, standby, lost_machines, losses, attachments, certificates, resumption, identity, guards, recipes, restoring, disaster, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, serving, visitors, five_hosts, containers, compose_commands, compose_data, compose_days, compose_instances, compose_jobs, compose_judge, compose_kept, compose_large, compose_laptop, compose_lasting, compose_moving, container_scripts, habits, firewall, tunnels, names, policies, protections, runtimes, images, pulls, proxy_life, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
+MODULES = [failover, cluster, tutorial, web_tasks, removal, database, volumes, backups, volume_copies, standby, lost_machines, losses, attachments, certificates, resumption, identity, guards, recipes, restoring, disaster, guide, moving, breakages, usage, problems, alerts, delivery, changes, reaching, reads, https, serving, visitors, five_hosts, containers, compose_checkouts, compose_commands, compose_data, compose_days, compose_instances, compose_jobs, compose_judge, compose_kept, compose_large, compose_laptop, compose_lasting, compose_moving, container_scripts, habits, firewall, tunnels, names, policies, protections, runtimes, images, pulls, proxy_life, pushing, task_logs, fetching, outages, returning, past, allocs_on_disk, loading]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -28,8 +28,9 @@ struct VariableUse {
 
 struct Project {
   std::string name;
-  std::string directory;           // absolute
-  std::vector<std::string> files;  // absolute, in the order of merging
+  bool named_after_folder = false;  // neither the command nor the files have named it
+  std::string directory;            // absolute
+  std::vector<std::string> files;   // absolute, in the order of merging
 
   // What `docker compose config --format json` prints: `name`, `services`, `networks`, `volumes`, `secrets`,
   // `configs`, `models`. So paths are absolute, `env_file` is merged into `environment`, sizes are strings of

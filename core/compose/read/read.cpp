@@ -176,6 +176,7 @@ class ProjectReader {
       TRY(const auto written, loader_.written_name(out_.files));
       TRY(const auto name,
           interpolate_text(written.text, lookup_in(out_.variables), written.place, "name", reading_));
+      out_.named_after_folder = written.is_null();
       out_.name = project_name_from(written.is_null() ? out_.directory.substr(out_.directory.rfind('/') + 1)
                                                       : name.value);
     }

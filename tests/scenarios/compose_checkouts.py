@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: MPL-2.0
+"""What `up` from a second checkout, from another project's folder, or without a change must leave alone."""
+import json
+import os
+import subprocess
+from typing import Any
+
+import host
+import programs
+from compose_commands import Shop
+from compose_lasting import IDLE, begin, inside, locally, project
+from containers import NEEDS
+from scenario import Results, Scenario
+
+
+def compose_in(shop: Shop, folder: str, *words: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([shop.api.program, 'compose', *words], env={**os.environ, 'NOMAD_ADDR': shop.api.url}, stdin=subprocess.DEVNULL,
+                          capture_output=True, text=True, timeout=120, cwd=host.WORK / folder)
+
+
+def write_services(folder: str, *names: str) -> None:
+    (host.WORK / folder).mkdir(parents=True, exist_ok=True)
+    host.write(f'{folder}/compose.yaml', json.dumps({'services': {name: {**IDLE, 'x-image-volumes': False} for name in names}}))
+
+
+def registered(shop: Shop) -> list[str]:
+    return [group['Name'] for group in shop.api.get('/v1/job/shop')['TaskGroups']]
+
+
+def trash(shop: Shop) -> list[dict[str, Any]]:
+    return shop.api.get('/v1/volumes/trash') or []
+
+
+def fresh_checkout(results: Results) -> None:
+    shop = begin(results)
+    locally('mkdir -p data/photos; echo old | tee state data/settings data/app.db data/photos/cat; echo ten years >data/orders; ln -s orders data/link')
+    project(app={'volumes': ['./data:/data', './state:/state']})
+    shop.out('up')
+    inside(shop, 'app', 'echo row >/data/app.db-wal')
+
+    locally('echo changed >data/app.db')
+    done = shop.run('up')
+    results.check(done.returncode == 1 and 'app:/data/app.db' in done.stderr and 'compose cp' not in done.stderr, f'a changed database: {done}')
+
+    locally('rm -r data/app.db data/orders data/link data/photos; echo new | tee state data/settings')
+    done = shop.run('up')
+    results.check(done.returncode == 0 and 'trash' in done.stderr and 'app:/data/orders' in done.stderr, f'the removal is not named: {done}')
+    results.equal('the volume', inside(shop, 'app', 'ls /data; cat /data/app.db /state'), 'app.db app.db-wal settings old new')
+    host.until('the trash has the files of both volumes', lambda: len(trash(shop)) == 2)
+    for name, script, wanted in (('data', 'cat orders link photos/cat settings', 'ten years ten years old old'), ('state.file', 'cat state', 'old')):
+        volume = f'shop_dir_{name}-superseded'
+        results.equal(f'undelete of {volume}', shop.api.command('volume', 'undelete', volume)[0], 0)
+        results.equal('export', shop.api.command('volume', 'export', volume, str(host.WORK / 'shop' / f'saved-{name}'))[0], 0)
+        results.equal(f'the files of {volume}', locally(f'cd saved-{name}; {script}'), wanted)
+
+    locally('echo mine >data/app.db')
+    shop.out('down')
+    results.equal('the advice', shop.api.command('volume', 'import', '-replace', 'shop_dir_data', str(host.WORK / 'shop/data'))[0], 0)
+    shop.out('up')
+    results.equal("the owner's database", inside(shop, 'app', 'ls /data; cat /data/app.db'), 'app.db settings mine')
+
+
+def same_name(results: Results) -> None:
+    shop = begin(results)
+    write_services('shop', 'blog', 'db')
+    locally('git init -q; git add .; git -c user.name=a -c user.email=a@example.com commit -qm first')
+    shop.out('up', '-d')
+    before = shop.version()
+    write_services('wiki/shop', 'wiki', 'db')
+    for words in (['up'], ['up', '--remove-orphans'], ['down', '-v'], ['stop'], ['run', 'db', 'true'], ['exec', 'db', 'true']):
+        done = compose_in(shop, 'wiki/shop', *words)
+        results.check(done.returncode == 1 and 'a name of its own' in done.stderr and shop.version() == before, f'{words} of another project: {done}')
+    results.check('a name of its own' in shop.api.command('job', 'run', str(host.WORK / 'wiki/shop/compose.yaml'))[1], 'job run is not refused')
+
+    write_services('copy/shop', 'db')
+    for _ in range(2):
+        done = compose_in(shop, 'copy/shop', 'up', '-d')
+        results.check(done.returncode == 0 and 'stay' in done.stderr and 'blog' in registered(shop), f'a folder with fewer services: {done}')
+
+    locally('git clone -q . ../clone/shop')
+    write_services('clone/shop', 'db', 'site')
+    done = compose_in(shop, 'clone/shop', 'up', '-d')
+    results.equal(f'a rename in a clone: {done}', registered(shop), ['db', 'site'])
+    for words, services in ((['-p', 'shop'], ['db', 'wiki']), ([], ['docs'])):
+        write_services('wiki/shop', *services)
+        done = compose_in(shop, 'wiki/shop', *words, 'up', '-d')
+        results.equal(f'a confirmed folder: {done}', registered(shop), services)
+
+
+READER = """job "reader" {
+  type = "batch"
+  group "reader" {
+    volume "cache" {
+      type   = "host"
+      source = "shop_app_cache"
+    }
+    task "reader" {
+      driver = "docker"
+      config {
+        image = "%s"
+        args  = ["test", "-e", "/cache/file"]
+      }
+      volume_mount {
+        volume      = "cache"
+        destination = "/cache"
+      }
+    }
+  }
+}
+""" % IDLE['image']
+
+
+def scripts_of_04(results: Results) -> None:
+    shop = begin(results)
+    migrate = {'restart': 'no', 'command': ['sh', '-c', 'echo run >>/runs/all'], 'volumes': ['runs:/runs']}
+    app = {'depends_on': {'migrate': {'condition': 'service_completed_successfully'}}, 'volumes': ['/cache', 'runs:/runs:ro']}
+    for edition, times in (('old', 1), ('new', 8)):
+        project({'runs': {}}, migrate=migrate, app={**app, 'environment': {'EDITION': edition}})
+        for _ in range(times):
+            shop.out('up')
+    results.equal('the runs of the migration', inside(shop, 'app', 'touch /cache/file /store/file; wc -l </runs/all'), '9')
+    code, said = shop.api.command('job', 'plan', str(host.WORK / 'shop/compose.yaml'))
+    results.equal(f'the plan of an unchanged project: {said}', code, 0)
+    results.check(0 in [one['Version'] for one in shop.api.get('/v1/job/shop/versions')['Versions']], 'the earlier release is gone')
+
+    host.write('reader.nomad', READER)
+    code, said = shop.api.command('job', 'run', '-wait', str(host.WORK / 'reader.nomad'))
+    results.equal(f'a job that asks for the anonymous volume: {said}', code, 0)
+
+    before, ours, shop.api.program = shop.ids(), shop.api.program, programs.path('release-0.4')
+    done = shop.run('up')
+    shop.api.program = ours
+    results.check(done.returncode == 1 and 'upgrade the nomad command' in done.stderr and shop.ids() == before, f'up of release 0.4: {done}')
+
+    shop.out('down')
+    results.equal('volume delete by the plain name', shop.api.command('volume', 'delete', '-type', 'host', 'shop_app_cache')[0], 0)
+    results.check('shop_app_cache[0]' not in shop.volumes(), 'the anonymous volume is still there')
+
+
+SCENARIOS = [Scenario('compose-fresh-checkout', NEEDS, fresh_checkout), Scenario('compose-same-name', NEEDS, same_name),
+             Scenario('compose-scripts-of-0.4', [*NEEDS, 'release-0.4'], scripts_of_04)]
