@@ -18,13 +18,12 @@ bool begins_deployment(const model::Event& event) {
                      [&](const auto& group) { return model::update_of(registered->job, group).has_value(); });
 }
 
-// CommandKinds only grows at its end, and TakeTurn is the last command of release 0.3. Reports of nodes are
-// never refused: a leader drops what it cannot store of them, and nodes repeat them.
+// Reports of nodes are never refused: a leader drops what it cannot store of them, and nodes repeat them.
 model::NeededLevel level_of_command(const Command& command) {
   model::LevelWalk walk;
   if (!is_report(command))
     command.visit([&]<class T>(const T& one) {
-      if (CommandKinds::kIndexOf < T >> CommandKinds::kIndexOf<TakeTurn>) walk.need(kLevel4, T::kName);
+      walk.need(T::kSince, T::kName);
       walk.members(one);
     });
   return walk.take();

@@ -2,6 +2,7 @@
 // The writes of a backup (core/server/backup/backup_duty.h). Only servers send them, from kLevel4 on.
 #pragma once
 
+#include "core/base/feature_level.h"
 #include "core/model/log/event_backups.h"
 
 namespace core::server {
@@ -9,6 +10,7 @@ namespace core::server {
 struct NoteBackup {
   static constexpr const char* kName = "Cluster.NoteBackup";
   static constexpr std::uint16_t kMethod = 120;
+  static constexpr FeatureLevel kSince = kLevel4;
   model::BackupNoted noted;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -18,6 +20,7 @@ struct NoteBackup {
 struct SealRecoveryKit {
   static constexpr const char* kName = "Cluster.SealRecoveryKit";
   static constexpr std::uint16_t kMethod = 121;
+  static constexpr FeatureLevel kSince = kLevel4;
   model::RecoveryKitSealed sealed;
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 
 namespace core::server {
@@ -13,6 +14,7 @@ namespace core::server {
 struct RotateCa {
   static constexpr const char* kName = "Cluster.RotateCA";
   static constexpr std::uint16_t kMethod = 132;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string present;  // the certificate of the CA that signs now, in PEM
   std::string next;     // that of its successor, whose key the sender has stored; empty: begin none
   bool force = false;   // the present phase may end without the machines that do not answer
@@ -28,6 +30,7 @@ struct RotateCa {
 struct CancelCaRotation {
   static constexpr const char* kName = "Cluster.CancelCARotation";
   static constexpr std::uint16_t kMethod = 133;
+  static constexpr FeatureLevel kSince = kLevel4;
   template <class Visit>
   static void fields(Visit&&) {}
 };
@@ -36,6 +39,7 @@ struct CancelCaRotation {
 struct CompleteCaStep {
   static constexpr const char* kName = "Cluster.CompleteCAStep";
   static constexpr std::uint16_t kMethod = 134;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string member;
   std::uint64_t step = 0;
   template <class Visit>

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/containers/one_of.h"
+#include "core/base/feature_level.h"
 #include "core/model/caller.h"
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
@@ -37,6 +38,7 @@ using Ticket = std::uint64_t;
 struct DeleteEvals {  // finished or not, while nothing is scheduled
   static constexpr const char* kName = "Eval.Delete";
   static constexpr std::uint16_t kMethod = 64;
+  static constexpr FeatureLevel kSince = kLevel2;
   std::vector<EvalId> evals;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -46,6 +48,7 @@ struct DeleteEvals {  // finished or not, while nothing is scheduled
 struct RegisterNode {
   static constexpr const char* kName = "Node.Register";
   static constexpr std::uint16_t kMethod = 4;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::anyone;  // a node that is known already must show its secret
   model::Node node;
   bool was_duplicate = false;  // this agent was refused as one, and has not been registered since
@@ -60,6 +63,7 @@ struct RegisterNode {
 struct UpdateNodeStatus {  // a client's heartbeat
   static constexpr const char* kName = "Node.UpdateStatus";
   static constexpr std::uint16_t kMethod = 5;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -81,6 +85,7 @@ struct UpdateNodeStatus {  // a client's heartbeat
 struct DrainNode {
   static constexpr const char* kName = "Node.UpdateDrain";
   static constexpr std::uint16_t kMethod = 6;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::optional<model::DrainStrategy> drain;  // the leader sets its times; unset: stop draining
@@ -99,6 +104,7 @@ struct DrainNode {
 struct SetEligibility {
   static constexpr const char* kName = "Node.UpdateEligibility";
   static constexpr std::uint16_t kMethod = 7;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   model::Eligibility eligibility = model::Eligibility::eligible;
@@ -111,6 +117,7 @@ struct SetEligibility {
 struct EvaluateNode {
   static constexpr const char* kName = "Node.Evaluate";
   static constexpr std::uint16_t kMethod = 8;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   template <class Visit>
@@ -121,6 +128,7 @@ struct EvaluateNode {
 struct PurgeNode {
   static constexpr const char* kName = "Node.Deregister";
   static constexpr std::uint16_t kMethod = 9;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   NodeId node;
   template <class Visit>
@@ -131,6 +139,7 @@ struct PurgeNode {
 struct UpdateAllocs {  // what a client reports of its allocations
   static constexpr const char* kName = "Node.UpdateAllocs";
   static constexpr std::uint16_t kMethod = 10;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -145,6 +154,7 @@ struct UpdateAllocs {  // what a client reports of its allocations
 struct StopAlloc {
   static constexpr const char* kName = "Alloc.Stop";
   static constexpr std::uint16_t kMethod = 11;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   AllocId alloc;
   bool no_shutdown_delay = false;
@@ -159,6 +169,7 @@ struct StopAlloc {
 struct MoveAllocs {  // to other nodes, where there is room
   static constexpr const char* kName = "Alloc.Move";
   static constexpr std::uint16_t kMethod = 65;
+  static constexpr FeatureLevel kSince = kLevel2;
   std::vector<AllocId> allocs;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -168,6 +179,7 @@ struct MoveAllocs {  // to other nodes, where there is room
 struct UpdateServices {  // registrations for service discovery on a client
   static constexpr const char* kName = "ServiceRegistration.Update";
   static constexpr std::uint16_t kMethod = 18;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -186,6 +198,7 @@ struct UpdateServices {  // registrations for service discovery on a client
 struct DeleteService {  // an operator removes a stale registration
   static constexpr const char* kName = "ServiceRegistration.DeleteByID";
   static constexpr std::uint16_t kMethod = 19;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::none;
   std::string ns = "default", name, id;
   template <class Visit>
@@ -198,6 +211,7 @@ struct DeleteService {  // an operator removes a stale registration
 struct ChangeRecords {  // namespaces, node pools, ACLs
   static constexpr const char* kName = "Record.Change";
   static constexpr std::uint16_t kMethod = 35;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::RecordsChanged change;
   bool copied = false;  // from the authoritative region, which has checked the records
                         // (core/server/commands/replication.h)
@@ -214,6 +228,7 @@ constexpr std::array<std::string_view, 5> words(DeploymentVerb) {
 struct ChangeDeployment {  // an operator's action
   static constexpr const char* kName = "Deployment.Change";
   static constexpr std::uint16_t kMethod = 60;
+  static constexpr FeatureLevel kSince = kLevel2;
   DeploymentId deployment;
   DeploymentVerb verb = DeploymentVerb::fail;
   std::vector<std::string> groups;  // to promote; empty: all
@@ -227,6 +242,7 @@ struct ChangeDeployment {  // an operator's action
 struct SetAllocHealth {
   static constexpr const char* kName = "Deployment.SetAllocHealth";
   static constexpr std::uint16_t kMethod = 61;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::AllocHealthSet health;  // the leader adds its evaluations
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -242,6 +258,7 @@ constexpr std::array<std::string_view, 7> words(CsiOperation) {
 struct ChangeCsiVolume {
   static constexpr const char* kName = "CSIVolume.Change";
   static constexpr std::uint16_t kMethod = 84;
+  static constexpr FeatureLevel kSince = kLevel2;
   CsiOperation operation = CsiOperation::enroll;
   model::CsiVolume volume;       // register, create: all of it; others: namespace and id; `list`: plugin too
   bool force = false;            // deregister
@@ -265,6 +282,7 @@ struct ChangeCsiVolume {
 struct CollectGarbage {
   static constexpr const char* kName = "System.GarbageCollect";
   static constexpr std::uint16_t kMethod = 12;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   template <class Visit>
   static void fields(Visit&&) {}
@@ -273,6 +291,7 @@ struct CollectGarbage {
 struct SendSnapshotPiece {
   static constexpr const char* kName = "Operator.SnapshotPiece";
   static constexpr std::uint16_t kMethod = 13;
+  static constexpr FeatureLevel kSince = kLevel1;
   model::SnapshotPieceSent piece;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -282,12 +301,14 @@ struct SendSnapshotPiece {
 struct RestoreSnapshot {
   static constexpr const char* kName = "Operator.SnapshotRestore";
   static constexpr std::uint16_t kMethod = 14;
+  static constexpr FeatureLevel kSince = kLevel1;
   model::SnapshotRestored snapshot;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Snapshot", &RestoreSnapshot::snapshot);
   }
 };
+// Each declares `kSince`, the level of the first release that knows it: see ServerLevels::check_forwarded().
 struct CommandKinds
     : Kinds<RegisterJob, DeregisterJob, EvaluateJob, RegisterNode, UpdateNodeStatus, DrainNode,
             SetEligibility, EvaluateNode, PurgeNode, UpdateAllocs, StopAlloc, CollectGarbage,

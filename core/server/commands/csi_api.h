@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/caller.h"
 #include "core/model/job/resources/csi.h"
@@ -33,6 +34,7 @@ namespace core::server {
 struct ClaimCsiVolume {
   static constexpr const char* kName = "CSIVolume.Claim";
   static constexpr std::uint16_t kMethod = 80;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -63,6 +65,7 @@ struct ClaimedCsiVolume {
 struct UnpublishCsiVolume {
   static constexpr const char* kName = "CSIVolume.Unpublish";
   static constexpr std::uint16_t kMethod = 81;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -197,6 +200,7 @@ struct CsiListed {  // an entry of ListVolumes
 struct ReportCsiWork {
   static constexpr const char* kName = "CSIController.Report";
   static constexpr std::uint16_t kMethod = 83;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/caller.h"
 #include "core/model/volume/orders.h"
@@ -33,6 +34,7 @@ constexpr std::array<std::string_view, 5> words(HostVolumeOperation) {
 struct ChangeHostVolume {
   static constexpr const char* kName = "HostVolume.Change";
   static constexpr std::uint16_t kMethod = 90;
+  static constexpr FeatureLevel kSince = kLevel2;
   HostVolumeOperation operation = HostVolumeOperation::create;
   model::MadeVolume volume;  // remove, give_back: namespace and id; remove: `purge`
   bool force = false;        // remove: also if its node is away, which then keeps the data
@@ -71,6 +73,7 @@ void add_standby_orders(const model::StateView& view, const NodeId& node, model:
 struct ReportHostVolume {
   static constexpr const char* kName = "HostVolume.Report";
   static constexpr std::uint16_t kMethod = 92;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

@@ -2,6 +2,7 @@
 // The commands about pushed images.
 #pragma once
 
+#include "core/base/feature_level.h"
 #include "core/model/caller.h"
 #include "core/model/images/user_api.h"
 
@@ -12,6 +13,7 @@ namespace core::server {
 struct PushImage {
   static constexpr const char* kName = "Image.Push";
   static constexpr std::uint16_t kMethod = 200;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string ns;
   model::ImagePush push;
   template <class Visit>
@@ -25,6 +27,7 @@ struct PushImage {
 struct DeleteImage {
   static constexpr const char* kName = "Image.Delete";
   static constexpr std::uint16_t kMethod = 201;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string ns, name;
   bool force = false;
   template <class Visit>
@@ -39,6 +42,7 @@ struct DeleteImage {
 struct ReportImage {
   static constexpr const char* kName = "Image.Report";
   static constexpr std::uint16_t kMethod = 202;
+  static constexpr FeatureLevel kSince = kLevel4;
   static constexpr auto kCaller = model::Caller::node;
   model::ImageKey image;
   std::string error;  // empty: the copy is complete

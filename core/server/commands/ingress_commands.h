@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/ingress/records.h"
 #include "core/model/caller.h"
 #include "core/usage/traffic.h"
@@ -17,6 +18,7 @@ namespace core::server {
 struct ConfigureIngress {
   static constexpr const char* kName = "Ingress.Configure";
   static constexpr std::uint16_t kMethod = 170;
+  static constexpr FeatureLevel kSince = kLevel4;
   ingress::Settings settings;
   std::optional<model::Items> environment = {};  // of lego; unset: it stays
   bool clears_environment = false;
@@ -52,6 +54,7 @@ constexpr std::array<std::string_view, 4> words(CertificateVerb) {
 struct ChangeCertificate {
   static constexpr const char* kName = "Ingress.ChangeCertificate";
   static constexpr std::uint16_t kMethod = 171;
+  static constexpr FeatureLevel kSince = kLevel4;
   CertificateVerb verb = CertificateVerb::add;
   std::string name = {};  // for `add` it is taken from the certificate
   CertificateFiles files = {};
@@ -67,6 +70,7 @@ struct ChangeCertificate {
 struct ReportOrder {
   static constexpr const char* kName = "Ingress.ReportOrder";
   static constexpr std::uint16_t kMethod = 172;
+  static constexpr FeatureLevel kSince = kLevel4;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -93,6 +97,7 @@ struct ReportOrder {
 struct ReportTraffic {
   static constexpr const char* kName = "Ingress.ReportTraffic";
   static constexpr std::uint16_t kMethod = 173;
+  static constexpr FeatureLevel kSince = kLevel5;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

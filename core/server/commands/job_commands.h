@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/caller.h"
 #include "core/model/log/event_jobs.h"
@@ -15,6 +16,7 @@ namespace core::server {
 struct RegisterJob {
   static constexpr const char* kName = "Job.Register";
   static constexpr std::uint16_t kMethod = 1;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   model::Job job;
   bool enforce_index = false;
@@ -49,6 +51,7 @@ struct RegisterJob {
 struct DeregisterJob {
   static constexpr const char* kName = "Job.Deregister";
   static constexpr std::uint16_t kMethod = 2;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   model::JobKey job;
   bool purge = false;
@@ -65,6 +68,7 @@ struct DeregisterJob {
 struct ForcePeriodic {  // starts a child of a periodic job now
   static constexpr const char* kName = "Periodic.Force";
   static constexpr std::uint16_t kMethod = 15;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::JobKey job;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -74,6 +78,7 @@ struct ForcePeriodic {  // starts a child of a periodic job now
 struct DispatchJob {  // starts a child of a parameterized job
   static constexpr const char* kName = "Job.Dispatch";
   static constexpr std::uint16_t kMethod = 16;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::JobKey job;
   model::Dispatch dispatch;  // the leader sets its id
   bool by_management = false;
@@ -89,6 +94,7 @@ struct DispatchJob {  // starts a child of a parameterized job
 struct SetJobStability {
   static constexpr const char* kName = "Job.Stable";
   static constexpr std::uint16_t kMethod = 17;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::JobStabilitySet version;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -98,6 +104,7 @@ struct SetJobStability {
 struct TagJobVersion {
   static constexpr const char* kName = "Job.TagVersion";
   static constexpr std::uint16_t kMethod = 62;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::JobVersionTagged tag;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -107,6 +114,7 @@ struct TagJobVersion {
 struct NoteScaling {
   static constexpr const char* kName = "Job.NoteScaling";
   static constexpr std::uint16_t kMethod = 63;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::JobScalingNoted note;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -116,6 +124,7 @@ struct NoteScaling {
 struct EvaluateJob {
   static constexpr const char* kName = "Job.Evaluate";
   static constexpr std::uint16_t kMethod = 3;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr auto kCaller = model::Caller::none;
   model::JobKey job;
   bool force_reschedule = false;  // replaces failed allocations at once, whatever the job's policy

@@ -6,6 +6,7 @@
 #include <array>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/health/alerts.h"
 #include "core/model/log/event_members.h"
 
@@ -14,6 +15,7 @@ namespace core::server {
 struct IssueTicket {
   static constexpr const char* kName = "Cluster.IssueTicket";
   static constexpr std::uint16_t kMethod = 100;
+  static constexpr FeatureLevel kSince = kLevel4;
   model::JoinTicket ticket;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -23,6 +25,7 @@ struct IssueTicket {
 struct RevokeTicket {
   static constexpr const char* kName = "Cluster.RevokeTicket";
   static constexpr std::uint16_t kMethod = 101;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string ticket;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -32,6 +35,7 @@ struct RevokeTicket {
 struct AdmitMember {  // afterwards the member's record has its name, role and node pool
   static constexpr const char* kName = "Cluster.AdmitMember";
   static constexpr std::uint16_t kMethod = 102;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string digest;  // ticket_digest() of the secret that the machine has shown
   model::ClusterMember member;
   std::string from;  // the IP address of the request
@@ -45,6 +49,7 @@ struct AdmitMember {  // afterwards the member's record has its name, role and n
 struct RenewMember {
   static constexpr const char* kName = "Cluster.RenewMember";
   static constexpr std::uint16_t kMethod = 103;
+  static constexpr FeatureLevel kSince = kLevel4;
   model::ClusterMember member;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -54,6 +59,7 @@ struct RenewMember {
 struct RevokeMember {
   static constexpr const char* kName = "Cluster.RevokeMember";
   static constexpr std::uint16_t kMethod = 104;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string member;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -63,6 +69,7 @@ struct RevokeMember {
 struct ReportDuplicate {  // a registration was refused with Errc::in_use
   static constexpr const char* kName = "Node.ReportDuplicate";
   static constexpr std::uint16_t kMethod = 105;
+  static constexpr FeatureLevel kSince = kLevel4;
   NodeId node;
   std::string address;  // the IP address that it came from
   template <class Visit>
@@ -75,6 +82,7 @@ struct ReportDuplicate {  // a registration was refused with Errc::in_use
 struct AddSilence {
   static constexpr const char* kName = "Alert.AddSilence";
   static constexpr std::uint16_t kMethod = 106;
+  static constexpr FeatureLevel kSince = kLevel4;
   health::Silence silence;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -84,6 +92,7 @@ struct AddSilence {
 struct RemoveSilence {
   static constexpr const char* kName = "Alert.RemoveSilence";
   static constexpr std::uint16_t kMethod = 107;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string silence;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -93,6 +102,7 @@ struct RemoveSilence {
 struct StoreLedger {
   static constexpr const char* kName = "Alert.StoreLedger";
   static constexpr std::uint16_t kMethod = 108;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string rule;  // the name of the `alert` block
   health::Ledger ledger;
   Index only_if;  // the modify index of the ledger that it replaces; 0: there is none

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/model/network/routes.h"
 
 namespace core::server {
@@ -13,6 +14,7 @@ namespace core::server {
 struct SwitchNetwork {
   static constexpr const char* kName = "Cluster.SwitchNetwork";
   static constexpr std::uint16_t kMethod = 160;
+  static constexpr FeatureLevel kSince = kLevel4;
   bool enabled = false;
   std::string range = {};         // empty: the present or last one if it fits, or else a usual one
   model::HostRoutes routes = {};  // of the server that was asked

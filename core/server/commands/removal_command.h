@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "core/base/feature_level.h"
 #include "core/model/node/removal.h"
 
 namespace core::server {
@@ -13,6 +14,7 @@ namespace core::server {
 struct RemoveMachine {
   static constexpr const char* kName = "Cluster.RemoveMachine";
   static constexpr std::uint16_t kMethod = 110;
+  static constexpr FeatureLevel kSince = kLevel4;
   model::MachineIds machine;
   std::optional<Duration> deadline = {};  // as DrainStrategy::deadline; unset: kRemovalDeadline
   bool force = false;

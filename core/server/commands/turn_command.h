@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/id.h"
 #include "core/model/caller.h"
@@ -15,6 +16,7 @@ namespace core::server {
 struct TakeTurn {
   static constexpr const char* kName = "Alloc.TakeTurn";
   static constexpr std::uint16_t kMethod = 95;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/caller.h"
 #include "core/model/log/event_variables.h"
@@ -16,6 +17,7 @@ namespace core::server {
 struct SetVariable {
   static constexpr const char* kName = "Variables.Apply";
   static constexpr std::uint16_t kMethod = 70;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::none;
   model::VariableKey variable;
   model::Items items;
@@ -38,6 +40,7 @@ struct SetVariable {
 struct DeleteVariable {
   static constexpr const char* kName = "Variables.Delete";
   static constexpr std::uint16_t kMethod = 71;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::none;
   model::VariableDeleted variable;
   template <class Visit>
@@ -48,6 +51,7 @@ struct DeleteVariable {
 struct RenewLock {  // of a variable; writes nothing
   static constexpr const char* kName = "Variables.RenewLock";
   static constexpr std::uint16_t kMethod = 77;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::VariableKey variable;
   std::string lock_id;
   template <class Visit>
@@ -59,6 +63,7 @@ struct RenewLock {  // of a variable; writes nothing
 struct ReleaseLock {
   static constexpr const char* kName = "Variables.ReleaseLock";
   static constexpr std::uint16_t kMethod = 78;
+  static constexpr FeatureLevel kSince = kLevel2;
   model::VariableKey variable;
   std::string lock_id;
   template <class Visit>
@@ -70,6 +75,7 @@ struct ReleaseLock {
 struct AddRootKey {  // between servers
   static constexpr const char* kName = "Keyring.Update";
   static constexpr std::uint16_t kMethod = 72;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::none;
   model::RootKeyAdded key;
   template <class Visit>
@@ -80,6 +86,7 @@ struct AddRootKey {  // between servers
 struct RemoveRootKey {
   static constexpr const char* kName = "Keyring.Delete";
   static constexpr std::uint16_t kMethod = 73;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr auto kCaller = model::Caller::none;
   model::RootKeyRemoved key;
   template <class Visit>

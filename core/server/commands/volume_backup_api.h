@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/feature_level.h"
 #include "core/model/caller.h"
 #include "core/model/volume/backups.h"
 
@@ -31,6 +32,7 @@ inline constexpr const char* kAnyNode = "*";
 struct RunVolumeBackup {
   static constexpr const char* kName = "HostVolume.Backup";
   static constexpr std::uint16_t kMethod = 193;
+  static constexpr FeatureLevel kSince = kLevel4;
   BackupWish wish = BackupWish::backup;
   std::string ns, volume;
   std::string run;          // its id, a new UUID
@@ -65,6 +67,7 @@ struct FetchBackupOrders {
 struct ReportVolumeBackup {
   static constexpr const char* kName = "HostVolume.ReportBackup";
   static constexpr std::uint16_t kMethod = 192;
+  static constexpr FeatureLevel kSince = kLevel4;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

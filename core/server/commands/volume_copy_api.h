@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/model/caller.h"
 #include "core/model/volume/copies.h"
 #include "core/model/volume/standby.h"
@@ -13,6 +14,7 @@ namespace core::server {
 struct ReportCopies {
   static constexpr const char* kName = "HostVolume.ReportCopies";
   static constexpr std::uint16_t kMethod = 210;
+  static constexpr FeatureLevel kSince = kLevel5;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;
@@ -29,6 +31,7 @@ struct ReportCopies {
 struct AdoptCopy {
   static constexpr const char* kName = "HostVolume.Adopt";
   static constexpr std::uint16_t kMethod = 211;
+  static constexpr FeatureLevel kSince = kLevel5;
   std::string ns, volume;
   NodeId node;
   template <class Visit>
@@ -43,6 +46,7 @@ struct AdoptCopy {
 struct UndeleteVolume {
   static constexpr const char* kName = "HostVolume.Undelete";
   static constexpr std::uint16_t kMethod = 212;
+  static constexpr FeatureLevel kSince = kLevel5;
   std::string ns, entry;
   bool replace = false;  // also if the volume has other data now, which then goes to the trash
   template <class Visit>
@@ -56,6 +60,7 @@ struct UndeleteVolume {
 struct EraseTrash {
   static constexpr const char* kName = "HostVolume.EraseTrash";
   static constexpr std::uint16_t kMethod = 213;
+  static constexpr FeatureLevel kSince = kLevel5;
   std::string ns, entry;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -68,6 +73,7 @@ struct EraseTrash {
 struct FailOverVolume {
   static constexpr const char* kName = "HostVolume.FailOver";
   static constexpr std::uint16_t kMethod = 230;
+  static constexpr FeatureLevel kSince = kLevel5;
   std::string ns, volume;
   std::string id;  // of the failover
   bool cancel = false;
@@ -85,6 +91,7 @@ struct FailOverVolume {
 struct ReportStandby {
   static constexpr const char* kName = "HostVolume.ReportStandby";
   static constexpr std::uint16_t kMethod = 231;
+  static constexpr FeatureLevel kSince = kLevel5;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

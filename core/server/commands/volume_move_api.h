@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/model/caller.h"
 #include "core/model/volume/volume_move.h"
 
@@ -15,6 +16,7 @@ namespace core::server {
 struct MoveVolume {
   static constexpr const char* kName = "HostVolume.Move";
   static constexpr std::uint16_t kMethod = 180;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string ns, volume;
   std::string id;      // for the move
   NodeId target = {};  // empty: the servers choose
@@ -30,6 +32,7 @@ struct MoveVolume {
 struct CancelVolumeMove {
   static constexpr const char* kName = "HostVolume.CancelMove";
   static constexpr std::uint16_t kMethod = 181;
+  static constexpr FeatureLevel kSince = kLevel4;
   std::string ns, volume;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -43,6 +46,7 @@ struct CancelVolumeMove {
 struct DrainWithVolumes {
   static constexpr const char* kName = "Node.DrainWithVolumes";
   static constexpr std::uint16_t kMethod = 182;
+  static constexpr FeatureLevel kSince = kLevel4;
   NodeId node;
   model::DrainStrategy drain;
   std::map<std::string, std::string> meta = {};
@@ -58,6 +62,7 @@ struct DrainWithVolumes {
 struct ReportVolumeMove {
   static constexpr const char* kName = "HostVolume.ReportMove";
   static constexpr std::uint16_t kMethod = 183;
+  static constexpr FeatureLevel kSince = kLevel4;
   static constexpr auto kCaller = model::Caller::node;
   NodeId node;
   std::string secret_id;

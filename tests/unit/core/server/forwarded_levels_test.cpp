@@ -43,14 +43,26 @@ TEST_CASE("a job key that the leader would drop is refused, also in a plan", "[s
   CHECK(under_leader_of(kLevel3).check_forwarded(queue_of(1), kOldLeader).ok());
 }
 
-TEST_CASE("a command of this release is refused under a leader of the last one", "[server][level]") {
-  const auto newest = *Command::first_where(
-      []<class T>(std::type_identity<T>) { return CommandKinds::kIndexOf<T> == CommandKinds::kCount - 1; });
-  CHECK_THAT(under_leader_of(kLevel3).check_forwarded(newest, kOldLeader).error().detail,
-             Catch::Contains("needs release 0.4 on all servers, and server old.global"));
-  CHECK(under_leader_of(kLevel4).check_forwarded(newest, kOldLeader).ok());
-  CHECK(under_leader_of(kLevel3).check_forwarded(TakeTurn{}, kOldLeader).ok());
-  STATIC_REQUIRE(CommandKinds::kIndexOf<TakeTurn> == 38);  // release 0.3 has 39 commands
+TEST_CASE("a command is refused under a leader of a release before its own", "[server][level]") {
+  CHECK_THAT(under_leader_of(kLevel4).check_forwarded(AdoptCopy{}, kOldLeader).error().detail,
+             Catch::Contains("needs release 0.5 on all servers, and server old.global"));
+  CHECK(under_leader_of(kLevel5).check_forwarded(AdoptCopy{}, kOldLeader).ok());
+  CHECK(!under_leader_of(kLevel3).check_forwarded(MoveVolume{}, kOldLeader).ok());
+  CHECK(under_leader_of(kLevel4).check_forwarded(MoveVolume{}, kOldLeader).ok());
+  CHECK(under_leader_of(kLevel2).check_forwarded(TakeTurn{}, kOldLeader).ok());
+}
+
+TEST_CASE("each level has the commands that its release had", "[server][level]") {
+  const auto known_at = [](FeatureLevel level) {
+    int count = 0;
+    CommandKinds::each([&]<class T>(std::type_identity<T>) { count += T::kSince <= level ? 1 : 0; });
+    return count;
+  };
+  CHECK(known_at(kLevel1) == 14);
+  CHECK(known_at(kLevel2) == 39);
+  CHECK(known_at(kLevel3) == 39);
+  CHECK(known_at(kLevel4) == 67);
+  CHECK(known_at(kLevel5) == 74);
 }
 
 TEST_CASE("a command waits for the leader to announce its level", "[server][level]") {
