@@ -338,7 +338,7 @@ core::Result<Reply> Api::send(Method method, std::string_view path, std::string 
                         response->headers.find("Content-Type").value_or("").starts_with("application/json");
   if (!conflict) TRY(refusal(*response));
   const auto text = response->body.text();
-  auto document = core::json::parse(text.empty() ? "null" : text, {.bytes = 256 * core::limits::kMiB});
+  auto document = core::json::parse(text.empty() ? "null" : text, kAnswerParsing);
   if (!document.ok())
     return core::within(shown + "the agent's response is not JSON", std::move(document).error());
   return Reply{std::move(*document), index_of(*response),

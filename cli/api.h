@@ -28,13 +28,16 @@ struct Reply {
   bool conflict = false;        // only of change(): the object had changed; the body is its current state
 };
 
+// For the answers of agents, whose release may be later than the command's.
+inline constexpr core::json::ParseLimits kAnswerParsing{.bytes = core::limits::kCliResponseBytesMax,
+                                                        .keep_unknown_words = true};
+
 // Decodes data that is only displayed: control characters in its strings are escaped (cli/text/plain_text.h).
 // Null leaves `out` unchanged.
 template <class T>
 core::Status decode_shown(core::json::Value value, T& out) {
   if (value.is_null()) return core::ok_status();
-  TRY(const auto safe,
-      core::json::parse(plain_json(value.text(), true), {.bytes = core::limits::kCliResponseBytesMax}));
+  TRY(const auto safe, core::json::parse(plain_json(value.text(), true), kAnswerParsing));
   return core::decode(safe.root(), out);
 }
 

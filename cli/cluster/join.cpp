@@ -102,7 +102,7 @@ core::Result<std::string> request_admission(const Call& call, const Contact& ser
     return core::Error{core::Errc::denied,
                        "The cluster refused the join: " + answer.body.text() +
                            (answer.status == 403 ? ". `nomad cluster ticket` makes a new one." : "")};
-  TRY(auto admission, core::from_json<core::server::Admission>(answer.body.text()));
+  TRY(auto admission, core::from_json<core::server::Admission>(answer.body.text(), kAnswerParsing));
   if (admission.secrets.has_value() != (ticket.role == core::server::MemberRole::server))
     return core::invalid(
         "The ticket was altered: its prefix does not match the role for which it was issued");

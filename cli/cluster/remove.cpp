@@ -32,8 +32,7 @@ core::Result<std::optional<RemovalPlan>> ask_for_plan(const Api& api, const std:
               "/v1/cluster/removal-plan?machine=" + net::http::percent_encode(machine), "", {}));
   if (answer.status == 403 || answer.status == 404) return std::optional<RemovalPlan>();
   if (answer.status != 200) return core::Error{core::Errc::rejected, plain_lines(answer.body.text())};
-  TRY(auto plan,
-      core::from_json<RemovalPlan>(answer.body.text(), {.bytes = core::limits::kCliResponseBytesMax}));
+  TRY(auto plan, core::from_json<RemovalPlan>(answer.body.text(), kAnswerParsing));
   return std::optional(std::move(plan));
 }
 

@@ -37,7 +37,7 @@ A server that was removed may still know these, which you must replace yourself:
     allocations, then delete those keys with `nomad operator root keyring remove`
 Earlier backups bring the old CA back.)";
 
-const char* phase_sentence(CaPhase phase) {
+std::string phase_sentence(CaPhase phase) {
   switch (phase) {
     case CaPhase::none:
       return "The CA has never been replaced";
@@ -54,7 +54,7 @@ const char* phase_sentence(CaPhase phase) {
     case CaPhase::cancelled:
       return "The rotation was cancelled: the CA stays as it was";
   }
-  UNREACHABLE();
+  return "Phase: " + std::string(core::to_word(phase));
 }
 
 std::string straggler_names(const std::vector<core::model::CaStraggler>& machines) {

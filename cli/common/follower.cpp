@@ -34,8 +34,9 @@ core::Result<Procedure> follow_procedure(const Call& call,
 }
 
 void show_stage(const Call& call, const Procedure& procedure) {
+  const auto& row = procedure.row();
   if (procedure.active())
-    call.out("==> " + std::string(procedure.row().text) +
+    call.out("==> " + (row.name.empty() ? procedure.stage : std::string(row.text)) +
              (procedure.error.empty() ? "" : " (" + procedure.error + ")"));
 }
 

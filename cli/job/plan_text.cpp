@@ -10,14 +10,17 @@ namespace {
 
 using namespace core::model;
 
+// A type of a later release is shown as an edit.
+std::size_t diff_row(DiffType type) { return static_cast<std::size_t>(std::min(type, DiffType::edited)); }
+
 std::string_view marker(DiffType type) {
   constexpr std::string_view kMarkers[] = {"", "+ ", "- ", "+/- "};
-  return kMarkers[static_cast<std::size_t>(type)];
+  return kMarkers[diff_row(type)];
 }
 
 Colour colour_of(DiffType type) {
   constexpr Colour kColours[] = {Colour::none, Colour::green, Colour::red, Colour::light_yellow};
-  return kColours[static_cast<std::size_t>(type)];
+  return kColours[diff_row(type)];
 }
 
 // `effect` is what happens to allocations: "create", or "forces create".

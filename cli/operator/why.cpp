@@ -143,7 +143,7 @@ std::string lead_line(const Call& call, const std::string& ns, const Lead& lead)
       return "Next attempt: " + lead.text + (at.set() ? " at " + moment_text(call, at) : "") +
              (at > call.context.now() ? ", in " + span_text(at - call.context.now()) : "");
   }
-  UNREACHABLE();
+  return std::string(core::to_word(lead.kind)) + ": " + lead.text + when;
 }
 
 void show_verdict(const Call& call, const Verdict& verdict) {

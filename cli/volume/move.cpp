@@ -44,7 +44,7 @@ std::string stage_text(const VolumeMove& move) {
       return "The move of " + what + " is undone, and the data stays on " + move.source_name + ": " +
              move.reason;
   }
-  UNREACHABLE();
+  return "The move of " + what + ": " + std::string(core::to_word(move.stage));
 }
 
 core::Status show_move(const Call& call, const VolumeMove& move) {

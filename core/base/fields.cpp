@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <limits>
 #include <utility>
 
@@ -10,6 +11,30 @@
 
 namespace core {
 namespace detail {
+namespace {
+
+// A deque, because views of its strings must stay valid while it grows.
+std::deque<std::string>& kept_words() {
+  static std::deque<std::string> words;
+  return words;
+}
+
+}  // namespace
+
+Result<std::size_t> keep_unknown_word(std::string_view word, std::size_t position_max) {
+  auto& kept = kept_words();
+  const auto position = static_cast<std::size_t>(std::ranges::find(kept, word) - kept.begin());
+  // Commands print the word as it is, so it must not control a terminal.
+  const bool printable = std::ranges::all_of(word, [](char c) { return c >= ' ' && c <= '~'; });
+  if (!printable || position > position_max) return unknown_word(word);
+  if (position == kept.size()) kept.emplace_back(word);
+  return position;
+}
+
+std::string_view kept_word(std::size_t position) {
+  ASSERT(position < kept_words().size());
+  return kept_words()[position];
+}
 
 Error mismatch(std::string_view wanted, json::Value v) {
   return Error{Errc::invalid,

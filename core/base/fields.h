@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <concepts>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -31,9 +32,20 @@ concept HasWords = std::is_enum_v<E> && requires(E e) {
   words(e);
 };
 
+namespace detail {
+// The unknown words that this process has decoded, in one list for all enums. Only the one thread of a
+// command adds to it. Returns the word's position, which is at most `position_max`.
+Result<std::size_t> keep_unknown_word(std::string_view word, std::size_t position_max);
+std::string_view kept_word(std::size_t position);
+}  // namespace detail
+
+// With ParseLimits::keep_unknown_words, an unknown word is decoded as a value beyond the last enumerator. It
+// equals no enumerator, and to_word() gives the word back.
 template <HasWords E>
 constexpr std::string_view to_word(E e) {
-  return words(e)[static_cast<std::size_t>(e)];
+  const auto all = words(e);
+  const auto index = static_cast<std::size_t>(e);
+  return index < all.size() ? all[index] : detail::kept_word(index - all.size());
 }
 template <HasWords E>
 std::optional<E> from_word(std::string_view word) {
@@ -294,9 +306,12 @@ Status decode(json::Value v, Ordinal<Tag>& out) {
 template <HasWords E>
 Status decode(json::Value v, E& out) {
   if (v.kind() != json::Kind::string) return detail::mismatch("a string", v);
-  const auto found = from_word<E>(v.string());
-  if (!found) return detail::unknown_word(v.string());
-  out = *found;
+  if (const auto found = from_word<E>(v.string())) return out = *found, Unit{};
+  if (!v.keeps_unknown_words()) return detail::unknown_word(v.string());
+  constexpr std::size_t kKnown = words(E{}).size();
+  constexpr auto kGreatest = static_cast<std::size_t>(std::numeric_limits<std::underlying_type_t<E>>::max());
+  TRY(const auto position, detail::keep_unknown_word(v.string(), kGreatest - kKnown));
+  out = static_cast<E>(kKnown + position);
   return Unit{};
 }
 template <HasFields T>

@@ -113,7 +113,7 @@ std::size_t Value::size() const {
 
 Value Value::element(std::size_t i) const {
   ASSERT(i < size());
-  return Value(&node(node_)[static_cast<rapidjson::SizeType>(i)]);
+  return Value(&node(node_)[static_cast<rapidjson::SizeType>(i)], keeps_unknown_words_);
 }
 
 std::string_view Value::name(std::size_t i) const {
@@ -124,7 +124,7 @@ std::string_view Value::name(std::size_t i) const {
 
 Value Value::member(std::size_t i) const {
   ASSERT(i < size());
-  return Value(&(node(node_).MemberBegin() + static_cast<std::ptrdiff_t>(i))->value);
+  return Value(&(node(node_).MemberBegin() + static_cast<std::ptrdiff_t>(i))->value, keeps_unknown_words_);
 }
 
 // Compact JSON leaves most members out, so looking for a missing name must be cheap: lengths are compared
@@ -135,8 +135,8 @@ Value::Found Value::find(std::string_view wanted, std::size_t hint) const {
   const std::size_t count = object.MemberCount();
   const auto members = object.MemberBegin();
   const auto found = [&](std::size_t i) {
-    return Found{true, Value(static_cast<const Node*>(&(members + static_cast<std::ptrdiff_t>(i))->value)),
-                 i + 1};
+    const Node* value = &(members + static_cast<std::ptrdiff_t>(i))->value;
+    return Found{true, Value(value, keeps_unknown_words_), i + 1};
   };
   std::size_t similar = count;
   for (std::size_t step = 0, i = hint < count ? hint : 0; step < count;
@@ -147,7 +147,7 @@ Value::Found Value::find(std::string_view wanted, std::size_t hint) const {
     if (here == wanted) return found(i);
     if (i < similar && same_letters(here, wanted)) similar = i;
   }
-  return similar < count ? found(similar) : Found{false, Value(nullptr), hint};
+  return similar < count ? found(similar) : Found{.next_hint = hint};
 }
 
 std::string Value::text() const {
@@ -165,6 +165,7 @@ struct Document::State {
   rapidjson::MemoryPoolAllocator<> pool{room, sizeof room, kBlockBytes};
   rapidjson::Document document{&pool};
   std::size_t end = 0;
+  bool keeps_unknown_words = false;
 
   // Ends the copy with zero bytes, because RapidJSON reads 16 bytes at a time and may read past the end of
   // the text.
@@ -201,7 +202,9 @@ Document::Document(std::unique_ptr<State> state) : state_(std::move(state)) {}
 Document::Document(Document&&) noexcept = default;
 Document& Document::operator=(Document&&) noexcept = default;
 Document::~Document() = default;
-Value Document::root() const { return Value(static_cast<const Node*>(&state_->document)); }
+Value Document::root() const {
+  return Value(static_cast<const Node*>(&state_->document), state_->keeps_unknown_words);
+}
 std::size_t Document::end_offset() const { return state_->end; }
 
 namespace {
@@ -235,6 +238,7 @@ Result<Document> parse(std::string_view text, ParseLimits limits) {
     if (rest != std::string_view::npos)
       return Error{Errc::invalid, place(text, rest) + ": unexpected text after the value"};
   }
+  state->keeps_unknown_words = limits.keep_unknown_words;
   return ParseAccess::make(std::move(state));
 }
 

@@ -33,7 +33,8 @@ class Name {
 // A value inside a Document, which must outlive it. Cheap to copy.
 class Value {
  public:
-  explicit Value(const void* node) : node_(node) {}
+  Value(const void* node, bool keeps_unknown_words)
+      : node_(node), keeps_unknown_words_(keeps_unknown_words) {}
 
   Kind kind() const;
   bool is_null() const { return kind() == Kind::null; }
@@ -58,13 +59,16 @@ class Value {
 
   // Compact text of this value.
   std::string text() const;
+  // As the document was parsed: see ParseLimits.
+  bool keeps_unknown_words() const { return keeps_unknown_words_; }
 
  private:
   const void* node_;
+  bool keeps_unknown_words_;
 };
 struct Value::Found {
   bool present = false;
-  Value value{nullptr};
+  Value value{nullptr, false};
   std::size_t next_hint = 0;
 };
 
@@ -89,6 +93,9 @@ struct ParseLimits {
   std::optional<std::size_t> bytes = std::nullopt;  // unset: limits::kHttpBodyBytesMax
   std::optional<std::size_t> depth = std::nullopt;  // unset: limits::kJsonDepthMax
   bool allow_trailing = false;                      // the API ignores what follows the first value
+  // An enum takes a word that this release does not know, instead of refusing it: see to_word() in fields.h.
+  // Only for commands, which show the answers of newer agents.
+  bool keep_unknown_words = false;
 };
 // Errors name line, column and byte offset: "line 3, column 14 (offset 57): ...".
 Result<Document> parse(std::string_view text, ParseLimits limits = {});

@@ -77,7 +77,7 @@ void OptionReader::refuse(std::string_view key, std::string_view why) {
 }
 
 void OptionReader::read(std::string_view key, std::string& out) {
-  Value value(nullptr);
+  Value value(nullptr, false);
   if (!take(key, value)) return;
   if (auto text = text_of(value))
     out = std::move(*text);
@@ -116,7 +116,7 @@ void OptionReader::read(std::string_view key, Duration& out) {
 }
 
 void OptionReader::read(std::string_view key, std::vector<std::string>& out) {
-  Value value(nullptr);
+  Value value(nullptr, false);
   if (!take(key, value)) return;
   std::vector<std::string> texts;
   if (value.kind() != Kind::array) return refuse(key, "must be a list of strings");
@@ -129,7 +129,7 @@ void OptionReader::read(std::string_view key, std::vector<std::string>& out) {
 }
 
 void OptionReader::read(std::string_view key, std::map<std::string, std::string>& out) {
-  Value value(nullptr);
+  Value value(nullptr, false);
   if (!take(key, value) || is_empty_array(value)) return;
   const auto objects = objects_of(value);
   if (objects.empty()) return refuse(key, "must be a map of strings");
@@ -142,7 +142,7 @@ void OptionReader::read(std::string_view key, std::map<std::string, std::string>
 }
 
 void OptionReader::read_words(std::string_view key, std::vector<std::string>& out) {
-  Value value(nullptr);
+  Value value(nullptr, false);
   if (!take(key, value)) return;
   if (value.kind() == Kind::array) return read(key, out);
   const auto line = text_of(value);
@@ -155,7 +155,7 @@ void OptionReader::read_words(std::string_view key, std::vector<std::string>& ou
 }
 
 void OptionReader::read_blocks(std::string_view key, const std::function<void(OptionReader&)>& read_one) {
-  Value value(nullptr);
+  Value value(nullptr, false);
   if (!take(key, value) || is_empty_array(value)) return;
   const auto objects = objects_of(value);
   if (objects.empty()) return refuse(key, "must be a block");

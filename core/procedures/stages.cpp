@@ -10,8 +10,9 @@ namespace {
 
 constexpr bool kCancelable = true;
 constexpr Stage kDone{"done", "Done"}, kFailed{"failed", "Failed"};
-// A later release has it.
+// A stage, and a kind of procedure, of a later release.
 constexpr Stage kUnknownStage{"", "Working", "done", 24h};
+constexpr Stage kUnknownKindStages[] = {kDone, kFailed, {"cancelled", "Cancelled"}};
 
 constexpr Stage kMoveStages[] = {
     {"copying", "Copying while the jobs run", "stopping undoing", 24h, kCancelable},
@@ -88,7 +89,7 @@ std::span<const Stage> stages_of(Kind kind) {
     case Kind::failover:
       return kFailoverStages;
   }
-  UNREACHABLE();
+  return kUnknownKindStages;
 }
 
 const Stage& Procedure::row() const { return row_of(kind, stage); }
