@@ -2,6 +2,7 @@
 // The health of jobs, and the nodes that may have their logs.
 #include <set>
 
+#include "core/api/older_words.h"
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
 #include "core/health/leads.h"
@@ -33,16 +34,10 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems& request, const Query&) {
   json::Writer w;
   w.begin_array();
-  for (auto& problem : health::listed_problems(view, request.now)) {
-    // An agent of release 0.4 refuses a list with a word that it does not know.
-    if (request.level < kLevel5 && problem.cause > health::CauseKind::webhook_refuses) problem.cause = {};
-    if (request.level < kLevel5 && problem.kind > health::ObjectKind::webhook)
-      problem.kind =
-          problem.kind == health::ObjectKind::route ? health::ObjectKind::job : health::ObjectKind::backup;
-    encode(w, problem);
-  }
+  for (const auto& problem : health::listed_problems(view, request.now)) encode(w, problem);
   w.end_array();
-  return answer_at(view, w.take());
+  auto known = api::with_known_words("/v1/problems", request.level, w.view());
+  return answer_at(view, known ? std::move(*known) : w.take());
 }
 
 // Stored verdicts lag by a second and may contradict a read of one job, so only long lists use them.
