@@ -6,6 +6,7 @@
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
+#include "core/ingress/header_aliases.h"
 #include "core/ingress/route_objects.h"
 #include "core/ingress/router_table.h"
 
@@ -260,6 +261,7 @@ class NamespaceWriter {
       if (value.empty() && (option.type == OptionType::service || option.type == OptionType::address))
         return false;
     }
+    remove_login_aliases(options);
     for (const auto& [key, option] : options)
       write_option((protocol == Protocol::http ? "http.middlewares." : "tcp.middlewares.") + name + "." + key,
                    option);

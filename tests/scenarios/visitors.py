@@ -99,6 +99,19 @@ def health(results: Results) -> None:
     host.until('the problem ends with its cause', lambda: 'fails' not in route_problems(one), 150)
 
 
+def login(results: Results) -> None:
+    one, _ = start()
+    run(one, 'login', tags('routers.login.rule=Host(`login`)'))
+    guards = {'listed': 'authresponseheaders=Remote-User', 'matched': 'authresponseheadersregex=^Remote-'}
+    run(one, 'shop', tags(*(tag for name, option in guards.items() for tag in (
+        f'routers.{name}.rule=Host(`{name}`)', f'routers.{name}.middlewares={name}',
+        f'middlewares.{name}.forwardauth.address=http://login/', f'middlewares.{name}.forwardauth.{option}'))))
+    for name in guards:
+        host.until(f'{name} answers', lambda name=name: curl(one.ip, f'http://{name}/user') == '200 guest')
+        for header in ('Remote-User', 'Remote_User', 'REMOTE.user', 'remote~user'):
+            results.equal(f'the user of {name} with {header}', curl(one.ip, f'https://{name}/user', f"-H '{header}: admin'"), '200 guest')
+
+
 def fronted(results: Results) -> None:
     """One nginx redirects to HTTPS and speaks HTTP with the proxy, as many CDNs do."""
     one, _ = start('')
@@ -205,4 +218,5 @@ def websockets(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('visitors-health', NEEDS, health), Scenario('visitors-fronted', [*NEEDS, 'nginx'], fronted),
-             Scenario('visitors-changes', NEEDS, changes), Scenario('visitors-websockets', NEEDS, websockets)]
+             Scenario('visitors-changes', NEEDS, changes), Scenario('visitors-websockets', NEEDS, websockets),
+             Scenario('visitors-login', NEEDS, login)]

@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A site whose instances break as the file /etc/tools/JOB says. It answers with its job, the URL and the visitor's address."""
+"""A site whose instances break as the file /etc/tools/JOB says. It answers with its job, the URL and the visitor's address.
+
+As a login service it admits everybody as "guest". At /user it answers with the headers that CGI would read as Remote-User.
+"""
 import asyncio
 import contextlib
 import os
 import pathlib
+import re
 import resource
 
 JOB = os.environ['NOMAD_JOB_NAME']
@@ -25,7 +29,9 @@ async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
             return
         status = 500 if fault in ('fails', os.environ['NOMAD_ALLOC_INDEX']) else 503 if fault == 'starts' else 404 if '.php' in request else 200
         body = f'{JOB} {request.split()[1]} {headers.get("x-forwarded-for", "").split(",")[0]}'
-        writer.write(f'HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n{body}'.encode())
+        if request.split()[1] == '/user':
+            body = ','.join(value for name, value in headers.items() if re.fullmatch('remote.user', name))
+        writer.write(f'HTTP/1.1 {status} X\r\nRemote-User: guest\r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n{body}'.encode())
 
 
 async def serve() -> None:
