@@ -4,7 +4,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/base/fields.h"
+#include "core/model/job/compose_project.h"
+#include "core/model/job/signals.h"
 
 namespace core::container {
 namespace {
@@ -60,6 +64,16 @@ void say_process(RequestObject& out, const Spec& spec, const DockerTarget& targe
   out.say("MacAddress", spec.network.mac_address).say("Labels", spec.engine.labels);
   out.say("Tty", process.terminal).say("OpenStdin", process.open_stdin);
   if (spec.engine.no_health_checks) out.under("Healthcheck").raw(R"({"Test":["NONE"]})");
+}
+
+// The engine lacks some names of signals. A timeout below its default is left to that default.
+void say_stop(RequestObject& out, const StopSettings& stop) {
+  constexpr std::chrono::seconds kEngineTimeout{10};
+  if (const auto number = model::signal_number(stop.signal))
+    out.always("StopSignal", std::to_string(*number));
+  const auto timeout =
+      std::chrono::ceil<std::chrono::seconds>(std::min(stop.timeout, model::kGracePeriodMax));
+  if (timeout > kEngineTimeout) out.always("StopTimeout", timeout.count());
 }
 
 void say_limits(RequestObject& out, const Limits& limits) {
@@ -206,10 +220,11 @@ void say_request(RequestObject& out, const Spec& spec, const DockerTarget& targe
 
 }  // namespace
 
-std::string docker_request(const Spec& spec, const DockerTarget& target) {
+std::string docker_request(const Spec& spec, const DockerTarget& target, const StopSettings& stop) {
   json::Writer w;
   {
     RequestObject out(w);
+    say_stop(out, stop);
     say_request(out, spec, target);
   }
   return w.take();

@@ -2,6 +2,7 @@
 // Encodes a specification as the body of POST /containers/create, for Docker and Podman.
 #pragma once
 
+#include "core/base/time.h"
 #include "core/container/spec.h"
 
 namespace core::container {
@@ -13,6 +14,13 @@ struct DockerTarget {
   std::string holder = {};
 };
 
-std::string docker_request(const Spec& spec, const DockerTarget& target);
+// The task's kill_signal and kill_timeout. The engine needs them when it stops the container by itself, as at
+// a shutdown of the machine.
+struct StopSettings {
+  std::string signal = {};  // empty: that of the image
+  Duration timeout = {};
+};
+
+std::string docker_request(const Spec& spec, const DockerTarget& target, const StopSettings& stop = {});
 
 }  // namespace core::container

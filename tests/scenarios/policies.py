@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """The operator's guards and a few options, as tables over all drivers."""
 import os
+import re
+import shutil
 import subprocess
 from typing import NamedTuple
 
 import host
+import programs
 import registry
 from containers import IMAGE, NEEDS, ONCE, PATIENT, container, events, outcome, push_tools, stop
 from fleet import Member, job, submit
@@ -110,6 +113,31 @@ def container_guards(results: Results, drivers: list[str]) -> None:
     judge(results, api, in_containers(drivers, IDS))
 
 
+def engine_shutdown(results: Results) -> None:
+    """The last command of nomad-tasks.service, with a systemctl that says that the machine shuts down."""
+    push_tools()
+    host.start_docker()
+    start_podman()
+    engines = {'docker': host.DOCKER, 'podman': PODMAN}
+    api = node('shutdown', ''.join(plugin(name, f'endpoint = "{address}"') for name, address in engines.items()))
+    for name in engines:
+        submit(api, container(name, 'trap "exit 7" USR1; echo up; sleep 1000 & wait', 'network_mode = "none"', driver=name,
+                              task='kill_signal = "SIGUSR1"\nkill_timeout = "2m"'))
+    for name in engines:
+        started = api.wait(name, 'running')[0]
+        host.until('it has printed', lambda started=started: 'up' in api.logs(started, 't'))
+    api.stop()
+    stand_ins = {'systemctl': 'echo stopping', **{name: f'exec {shutil.which("docker")} -H {address} "$@"' for name, address in engines.items()}}
+    for name, script in stand_ins.items():
+        host.write(f'{name}.sh', f'#!/bin/sh\n{script}\n').chmod(0o755)
+        host.shell(f'mkdir -p {host.WORK}/path; ln -s ../{name}.sh {host.WORK}/path/{name}')
+    unit = (programs.ROOT / 'agent/package/nomad-tasks.service').read_text().replace('\\\n', ' ').replace('$$', '$')
+    host.shell(f'PATH={host.WORK}/path:$PATH ' + re.findall('^ExecStop=(.*)', unit, re.M)[-1])
+    for name, address in engines.items():
+        ended = host.shell(f"docker -H {address} inspect -f '{{{{.State.ExitCode}}}} {{{{json .Config.StopTimeout}}}}' $(docker -H {address} ps -aq)")
+        results.equal(f'the exit code and the timeout with {name}', ended.strip(), '7 120')
+
+
 def process_guards(results: Results) -> None:
     denied = 'denied_host_uids = "0,2-9"\ndenied_host_gids = "1"\n'
     api = node('processes', plugin('exec', denied) + plugin('raw_exec', denied + 'enabled = true'))
@@ -136,4 +164,5 @@ def docker_habits(results: Results) -> None:
 
 SCENARIOS = [Scenario('oci-guards', NEEDS, lambda results: container_guards(results, ['oci'])),
              Scenario('engine-guards', [*NEEDS, 'dockerd', 'podman'], lambda results: container_guards(results, ['docker', 'podman', 'oci'])),
-             Scenario('process-guards', ['javac'], process_guards), Scenario('docker-habits', NEEDS, docker_habits)]
+             Scenario('process-guards', ['javac'], process_guards), Scenario('docker-habits', NEEDS, docker_habits),
+             Scenario('engine-shutdown', [*NEEDS, 'dockerd', 'podman'], engine_shutdown)]

@@ -137,7 +137,8 @@ void ContainerTask::create(CallId call, const life::Create& request) {
         {.method = Method::post,
          .target = "/containers/create?name=" + name_,
          .body =
-             core::container::docker_request(container, {image, hub_.podman, hub_.holders.address(holder_)})},
+             core::container::docker_request(container, {image, hub_.podman, hub_.holders.address(holder_)},
+                                             {spec_.task->kill_signal, spec_.task->kill_timeout})},
         [](const core::Bytes& answer) -> Result<life::Response> {
           TRY(const auto created, core::from_json<Created>(answer));
           return life::Response(created.id);

@@ -166,3 +166,12 @@ TEST_CASE("the node's SELinux label is added to the options of each bind", "[con
   CHECK_THAT(one.request(R"("volumes":["/a:/b","/c:/d:ro:rslave"])"),
              Contains(R"("Binds":["/a:/b:z","/c:/d:ro,rslave,z"])"));
 }
+
+TEST_CASE("the engine is told how to stop the container at a shutdown", "[container]") {
+  const auto request = [](const char* signal, std::int64_t milliseconds) {
+    return ctr::docker_request({}, {"a"}, {signal, std::chrono::milliseconds(milliseconds)});
+  };
+  CHECK_THAT(request("SIGINT", 60'500), Contains(R"("StopSignal":"2","StopTimeout":61,)"));
+  CHECK_THAT(request("", 3'600'000), Contains(R"("StopTimeout":600,)") && !Contains("StopSignal"));
+  CHECK_THAT(request("", 5'000), !Contains("StopTimeout"));
+}
