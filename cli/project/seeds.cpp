@@ -41,6 +41,8 @@ class SeedCheck {
       std::ranges::set_difference(plan->conflicts, plan->databases, std::back_inserter(plain));
       conflicts += list(plain);
       databases += list(plan->databases);
+      if (!plan->databases.empty())
+        deletions += "\n  nomad volume delete -type host " + volume.id + "    # " + volume.name;
       (plan->uses_trash ? removals : final_removals) += list(plan->remove);
       if (!plan->write.empty() || !plan->remove.empty()) outdated.insert(task.name);
     }
@@ -48,6 +50,7 @@ class SeedCheck {
   }
 
   std::string conflicts, databases, removals, final_removals;
+  std::string deletions;  // the commands for the volumes of `databases`
   std::set<std::string> outdated;
 
  private:
@@ -92,12 +95,12 @@ core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob&
                "\nTo keep yours, or one that you have merged, run: nomad compose cp FILE SERVICE:PATH\n";
   // A copy of single files, in either direction, would mix the two databases.
   if (!check.databases.empty())
-    refusal +=
-        "These files were changed here, and belong to a database that a service has changed or has open:" +
-        check.databases +
-        "\nTo keep the service's database, move yours out of the project."
-        "\nTo replace the whole volume with your folder, and keep its data in the trash, run 'nomad compose "
-        "down' and 'nomad volume import -replace VOLUME FOLDER'.\n";
+    refusal += "Your copies of these files do not fit a database that a service has changed or has open:" +
+               check.databases +
+               "\nTo keep the service's database, move yours out of the project."
+               "\nTo begin anew with only your files, move all data of the volume to the trash:\n  nomad "
+               "compose down" +
+               check.deletions + "\n";
   if (!refusal.empty()) return core::Error{core::Errc::conflict, refusal + "Nothing was changed."};
   if (!check.removals.empty())
     call.err(fmt::format(

@@ -2,6 +2,7 @@
 """What `up` from a second checkout, from another project's folder, or without a change must leave alone."""
 import json
 import os
+import re
 import subprocess
 from typing import Any
 
@@ -54,8 +55,8 @@ def fresh_checkout(results: Results) -> None:
         results.equal(f'the files of {volume}', locally(f'cd saved-{name}; {script}'), wanted)
 
     locally('echo mine >data/app.db')
-    shop.out('down')
-    results.equal('the advice', shop.api.command('volume', 'import', '-replace', 'shop_dir_data', str(host.WORK / 'shop/data'))[0], 0)
+    for advice in re.findall(r'^  nomad ([^#\n]*)', shop.run('up').stderr, re.MULTILINE):
+        locally(f'NOMAD_ADDR={shop.api.url} {shop.api.program} {advice}')
     shop.out('up')
     results.equal("the owner's database", inside(shop, 'app', 'ls /data; cat /data/app.db'), 'app.db settings mine')
 

@@ -5,6 +5,7 @@
 
 #include "core/compose/job/volume_names.h"
 #include "core/compose/read/scalars.h"
+#include "core/model/volume/seed_databases.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -77,6 +78,10 @@ bool Folders::is_file(const std::string& path) const {
   return !legacy_ && (seeds(path) || content == nullptr) &&
          (content != nullptr && content->ok() ? !(*content)->front().folder
                                               : draft_.has_volume(file_volume(path)));
+}
+
+bool Folders::is_lone_database(const std::string& path) const {
+  return is_written(path) && is_file(path) && model::is_named_like_database(path);
 }
 
 std::string Folders::volume_of(const std::string& root) const {

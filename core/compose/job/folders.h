@@ -24,6 +24,9 @@ class Folders {
 
   bool is_written(const std::string& path) const { return seeds(path) && uses_.at(path).written; }
 
+  // Whether services write to a database at the path, whose log is beside it and so in no volume.
+  bool is_lone_database(const std::string& path) const;
+
   // The path whose volume holds this one: the path itself, or a folder above it. Empty if it is only
   // uploaded.
   std::string root_of(const std::string& path) const;

@@ -290,6 +290,9 @@ class Mounts {
     if (!draft_.take(bind["propagation"]).text.ends_with("private"))
       draft_.refuse(bind["propagation"],
                     "needs a path of the node; write an absolute path outside the project");
+    if (folders_.is_lone_database(path))
+      draft_.warn(entry.mount,
+                  "a write-ahead log beside this file ends with the container; mount its folder");
     const auto root = folders_.root_of(path);
     root.empty() ? add_upload(entry, path) : add_folder_volume(entry, path, root);
     for (const auto& inner : folders_.roots_below(path)) {

@@ -13,8 +13,9 @@ constexpr std::string_view kDatabaseEndings[] = {".db", ".sqlite", ".sqlite3", "
 constexpr std::string_view kEngineFiles[] = {"/PG_VERSION",  "/ibdata1",     "/aria_log_control",
                                              "/WiredTiger",  "/KEYREGISTRY", "/schema.DAT",
                                              "/chunks_head", "/snap/db"};
-// Owners edit these in the folder of a database that runs.
-constexpr std::string_view kSettingsEndings[] = {".conf", ".cnf", ".ini", ".yml", ".yaml", ".toml"};
+// Owners edit and add these in the folder of a database that runs.
+constexpr std::string_view kSettingsEndings[] = {".conf", ".cnf",      ".ini",   ".yml",       ".yaml",
+                                                 ".toml", "/.gitkeep", "/.keep", "/.gitignore"};
 
 std::string folder_above(const std::string& path) { return path.substr(0, path.rfind('/')); }
 
@@ -42,17 +43,18 @@ class SeedUnits {
         if (auto folder = engine_folder_of(path); !folder.empty()) engine_folders_.insert(std::move(folder));
   }
 
-  bool is_in_diverged_unit(const std::string& path) {
+  bool is_in_diverged_unit(const std::string& path, bool with_settings) {
     // The outermost folder decides: PostgreSQL has a PG_VERSION in some of its subfolders too.
     for (std::size_t end = 0; end != std::string::npos;) {
       end = path.find('/', end + 1);
       const auto folder = path.substr(0, end);
       if (is_removed_folder(folder)) return has_folder_diverged(folder, true);
       if (engine_folders_.contains(folder))
-        return size_of_ending(path, kSettingsEndings) == 0 && has_folder_diverged(folder, false);
+        return (with_settings || size_of_ending(path, kSettingsEndings) == 0) &&
+               has_folder_diverged(folder, false);
     }
     const auto file = path.substr(0, path.size() - size_of_ending(path, kLogEndings));
-    const bool is_database = file != path || size_of_ending(file, kDatabaseEndings) > 0;
+    const bool is_database = file != path || is_named_like_database(file);
     return (is_database && has_diverged(file)) ||
            std::ranges::any_of(kLogEndings, [&](std::string_view ending) {
              return has_diverged(file + std::string(ending));
@@ -100,15 +102,20 @@ class SeedUnits {
 
 }  // namespace
 
+bool is_named_like_database(const std::string& path) { return size_of_ending(path, kDatabaseEndings) > 0; }
+
 std::set<std::string> paths_of_diverged_units(const SeedEntries& base, const Seed& seed, const SeedPlan& plan,
                                               const ReadSeeded& read) {
   SeedUnits units(base, seed, plan, read);
   std::set<std::string> out;
-  for (const auto* paths : {&plan.write, &plan.remove, &plan.conflicts})
+  for (const auto* paths : {&plan.write, &plan.conflicts})
     for (const auto& path : *paths)
       // Settings in a new folder that is held back have no place to be written to.
-      if ((paths == &plan.write && out.contains(folder_above(path))) || units.is_in_diverged_unit(path))
-        out.insert(path);
+      if (out.contains(folder_above(path)) || units.is_in_diverged_unit(path, false)) out.insert(path);
+  // An engine does not start without its settings, and PostgreSQL insists on the mode of its folder.
+  for (const auto* paths : {&plan.remove, &plan.set_mode})
+    for (const auto& path : *paths)
+      if (units.is_in_diverged_unit(path, true)) out.insert(path);
   return out;
 }
 

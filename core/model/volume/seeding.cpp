@@ -23,6 +23,7 @@ void keep_diverged_units(const SeedEntries& before, const Seed& seed, const Read
   }
   std::erase_if(plan.write, is_held);
   std::erase_if(plan.remove, is_held);
+  std::erase_if(plan.set_mode, is_held);
   std::ranges::sort(plan.conflicts);
   std::ranges::copy_if(plan.conflicts, std::back_inserter(plan.databases), is_held);
 }

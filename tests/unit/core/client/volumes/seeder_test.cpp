@@ -387,6 +387,15 @@ TEST_CASE("the folder of a database comes from one side, but for its settings", 
     CHECK(seed_with(volume, owners) == SeedPaths{"./base/more", "./base/table"});
   }
   SECTION("if the owner lacks it") { CHECK(seed_with(volume, {{"./server.conf", "2"}}).empty()); }
+  SECTION("if the owner has only a placeholder") {
+    services["./server.conf"] = "1";
+    services["./.gitkeep"] = "";
+    CHECK(seed_with(volume, {{"./.gitkeep", ""}}).empty());
+  }
+  SECTION("its mode stays") {
+    services["./server.conf"] = "1";
+    CHECK(preview_seed(volume, {"", "", {{".", {SeedEntry::kFolder, 0777}}}}).set_mode.empty());
+  }
   CHECK(texts_in(volume.files) == services);
 }
 

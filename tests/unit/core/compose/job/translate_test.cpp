@@ -64,6 +64,13 @@ container::Options options_in(const model::TaskGroup& group) {
 
 }  // namespace
 
+TEST_CASE("a database that is mounted as a single writable file gets a warning", "[compose][job]") {
+  Shop shop;
+  shop.files["/shop/app.db"] = "rows";
+  CHECK_THAT(to_json(shop.made("volumes: [./app.db:/app.db]").warnings), Contains("write-ahead log"));
+  CHECK_THAT(to_json(shop.made("volumes: [./app.db:/app.db:ro]").warnings), !Contains("write-ahead log"));
+}
+
 TEST_CASE("a service has no limit but its own", "[compose][job]") {
   CHECK(options_in(Shop().web("")).memory_hard_limit_mb == -1);
   const auto limited = Shop().web("deploy: {resources: {limits: {memory: 32m, cpus: 0.5}}}");
