@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 
 #include "cli/project/requests.h"
@@ -60,30 +61,31 @@ void add_git_facts(const core::compose::Project& files, Checkout& out) {
 core::Result<CheckoutGuard> CheckoutGuard::read(const Call& call, const core::compose::Project& files,
                                                 const std::optional<core::model::Job>& registered) {
   CheckoutGuard out(call, files);
-  // What is stored without a job is of a project that has been purged.
-  if (registered && is_from_compose(*registered)) {
-    out.registered_ = &*registered;
-    TRY(auto items, read_variable(call, "Error reading the project's checkouts", checkouts_path(files.name)));
-    if (auto known = core::from_json<Checkouts>(items[kCheckoutsItem]); known.ok())
-      out.known_ = std::move(*known);
-  }
+  if (registered && is_from_compose(*registered)) out.registered_ = &*registered;
+  TRY(auto items, read_variable(call, "Error reading the project's checkouts", checkouts_path(files.name)));
+  if (auto known = core::from_json<Checkouts>(items[kCheckoutsItem]); known.ok())
+    out.known_ = std::move(*known);
+  // The name is free again once neither the job nor a volume is left.
+  if (out.registered_ == nullptr && !out.known_.empty())
+    if (const auto volumes = host_volumes(call);
+        volumes.ok() && std::ranges::count(*volumes, files.name, &ProjectVolume::created_by) == 0)
+      out.known_.clear();
   out.here_.folder = folder_on_this_host(files.directory);
   if (!is_among(out.here_, out.known_)) add_git_facts(files, out.here_);
   return out;
 }
 
 core::Result<std::set<std::string>> CheckoutGuard::check(const core::model::Job* next) const {
-  if (registered_ == nullptr) return std::set<std::string>();
-  auto verdict = judge_checkout(files_, here_, known_, *registered_, next);
+  auto verdict = judge_checkout(files_, here_, known_, registered_, next);
   if (verdict.difference.empty()) return std::move(verdict.doubtful_orphans);
   return core::Error{
       core::Errc::conflict,
       fmt::format(
           "This project is named {0} after its folder, and the cluster seems to have another project of that "
-          "name{1}: {2}.\nIf they are two projects, give this one a name of its own with 'name:' in its "
-          "Compose "
-          "file.\nOnly if they are the same, confirm that once: nomad compose -p {3} up\nNothing was "
-          "changed.",
+          "name{1}: {2}.\n"
+          "If they are two projects, give this one a name of its own with 'name:' in its Compose file. It "
+          "then gets its own, empty volumes.\n"
+          "Only if they are the same, confirm that once: nomad compose -p {3} up\nNothing was changed.",
           core::quoted(files_.name), known_.empty() ? "" : ", from " + known_.front().folder,
           verdict.difference, files_.name)};
 }
@@ -100,7 +102,7 @@ void CheckoutGuard::remember() const {
 
 core::Status check_checkout(const Call& call, const core::compose::Project& files,
                             const std::optional<core::model::Job>& registered) {
-  if (!files.named_after_folder || !registered) return core::ok_status();
+  if (!files.named_after_folder) return core::ok_status();
   TRY(const auto guard, CheckoutGuard::read(call, files, registered));
   TRY(guard.check());
   return core::ok_status();

@@ -60,6 +60,12 @@ std::string other_image(const ImagesByService& running, const ImagesByService& w
   return "";
 }
 
+bool is_other_repository(const Checkout& here, const Checkouts& known) {
+  const auto has_history = [](const Checkout& one) { return !one.history.empty(); };
+  return has_history(here) && std::ranges::any_of(known, has_history) &&
+         std::ranges::count(known, here.history, &Checkout::history) == 0;
+}
+
 struct DomainComparison {
   bool shared = false;
   std::string difference = {};  // empty unless both have domains, and share none
@@ -87,27 +93,30 @@ std::string repository_of(std::string_view url) {
 
 bool is_among(const Checkout& here, const Checkouts& known) {
   return std::ranges::any_of(known, [&](const Checkout& other) {
-    return other.folder == here.folder || (!here.history.empty() && other.history == here.history) ||
-           (!here.remote.empty() && other.remote == here.remote);
+    if (other.folder == here.folder) return true;
+    // Projects that began as clones of one template have the same history.
+    if (!here.remote.empty() && !other.remote.empty()) return other.remote == here.remote;
+    return !here.history.empty() && other.history == here.history;
   });
 }
 
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
-                               const model::Job& registered, const model::Job* next) {
+                               const model::Job* registered, const model::Job* next) {
   if (!files.named_after_folder || is_among(here, known)) return {};
-  if (!here.history.empty() &&
-      std::ranges::any_of(known, [](const Checkout& one) { return !one.history.empty(); }))
+  if (is_other_repository(here, known))
     return {"it is from another git repository, or from another folder of this one"};
-  const auto domains = next != nullptr ? compare_domains(registered, *next) : DomainComparison();
+  if (registered == nullptr) return {};
+  const auto domains = next != nullptr ? compare_domains(*registered, *next) : DomainComparison();
   if (domains.shared) return {};
-  const auto running = images_of_job(registered), written = images_of_files(files);
+  const auto running = images_of_job(*registered), written = images_of_files(files);
   const auto gone = only_in(running, written), added = only_in(written, running);
   const bool exchanges = !gone.empty() && !added.empty();
   // Without a record this may be the project's own folder, where an owner may exchange one service of
   // several.
-  const bool is_drastic = !domains.difference.empty() || 2 * gone.size() >= running.size();
-  if (known.empty() && !(next != nullptr && exchanges && is_drastic && !may_be_rename(gone, added)))
-    return {};
+  const bool is_drastic =
+      gone.size() == running.size() ||
+      (next != nullptr && (!domains.difference.empty() || 2 * gone.size() >= running.size()));
+  if (known.empty() && !(exchanges && is_drastic && !may_be_rename(gone, added))) return {};
   if (exchanges)
     return {fmt::format("it has the service {}, and these files have {} instead", gone.begin()->first,
                         added.begin()->first)};

@@ -37,9 +37,10 @@ struct CheckoutVerdict {
   std::set<std::string> doubtful_orphans = {};
 };
 // `known` is empty if an earlier release has deployed the project, or a token that cannot store variables.
+// `registered` is null if only volumes are left of the project.
 // `next` is the job that would replace the registered one; null if the command registers none, or keeps
 // orphans.
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
-                               const model::Job& registered, const model::Job* next);
+                               const model::Job* registered, const model::Job* next);
 
 }  // namespace core::compose

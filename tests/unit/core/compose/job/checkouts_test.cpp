@@ -34,8 +34,8 @@ struct TwoFolders {
 
   compose::CheckoutVerdict up(const std::string& services, const std::string& head = "") const {
     const auto files = project_with(services, head);
-    const auto next = job_of(files);
-    return judge_checkout(files, here, known, job_of(project_with(deployed)), &next);
+    const auto registered = job_of(project_with(deployed)), next = job_of(files);
+    return judge_checkout(files, here, known, &registered, &next);
   }
   bool takes_over(const std::string& services, const std::string& head = "") const {
     const auto verdict = up(services, head);
@@ -79,6 +79,16 @@ TEST_CASE("another repository is another project, whatever its files say", "[com
   two.known[0].history = "c0ffee /blog/deploy/";
   two.here.history = GENERATE("decade /blog/deploy/", "c0ffee /wiki/deploy/");
   CHECK_THAT(two.up(kBlog).difference, Contains("git repository"));
+  CHECK_THAT(judge_checkout(project_with(kBlog), two.here, two.known, nullptr, nullptr).difference,
+             Contains("git repository"));
+}
+
+TEST_CASE("clones of one template with remotes of their own are judged by their files", "[compose]") {
+  TwoFolders two;
+  two.known[0] = {"laptop:/blog/deploy", "c0ffee /", "ann/blog /"};
+  two.here = {"laptop:/other/deploy", "c0ffee /", "bob/fork /"};
+  CHECK(two.takes_over(kBlog));
+  CHECK_FALSE(two.up("wiki: {image: wiki}, db: {image: postgres}").difference.empty());
 }
 
 TEST_CASE("without known checkouts only an exchange of the main services is refused", "[compose]") {
