@@ -206,12 +206,18 @@ void Agent::stop(std::function<void()> done) {
                           put_down] {  // shared by both callbacks
     if (--*left == 0) put_down();
   };
-  if (events_) events_->end_streams();
-  discovery_->stop(part_done);
-  if (server_)
-    server_->stop(part_done);
+  const auto stop_parts = [this, part_done] {
+    if (events_) events_->end_streams();
+    discovery_->stop(part_done);
+    if (server_)
+      server_->stop(part_done);
+    else
+      part_done();
+  };
+  if (client_)
+    client_->announce_stop(stop_parts);
   else
-    part_done();
+    stop_parts();
 }
 
 core::Status Agent::use_tls(const config::Config& fresh) {
@@ -252,7 +258,7 @@ void Agent::leave(net::uv::Done<core::Unit> done) {
     server_->leave([done, client_left] { done(client_left); });
   };
   if (client_)
-    client_->leave(server_leaves);
+    client_->announce_stop([this, server_leaves] { client_->leave(server_leaves); });
   else
     server_leaves(core::Unit{});
 }

@@ -116,6 +116,8 @@ class ClientRole {
   // After a configuration reload: connects to the configured servers if they changed, and uses the new TLS
   // key.
   void reload(const config::Config& fresh);
+  // Comes before the agent leaves or stops, so that no standby takes over without the last writes.
+  void announce_stop(std::function<void()> done) { made_volumes_->announce_stop(std::move(done)); }
   // See Leaving. Called once.
   void leave(net::uv::Done<core::Unit> done);
 

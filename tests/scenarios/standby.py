@@ -106,7 +106,7 @@ def leases(results: Results) -> None:
     small_disks('c0', 'c1')
     cluster = Fleet(1, 2)
     api = cluster.api
-    writer = Writer(results, cluster, CREATE.replace('{', '{\n' + STANDBY, 1))
+    writer = Writer(results, cluster, CREATE.replace('{', '{\n' + STANDBY.replace('}', 'failover = true\n}'), 1))
     primary, standby = writer.nodes()
     await_status(api)
     path = folder(api, 'rows')
@@ -123,14 +123,17 @@ def leases(results: Results) -> None:
 
     earlier = writer.writes()
     host.until('the standby has the last line', lambda: earlier[-1] in received(standby))
-    primary.stop()
-    host.until('the problem names the command', lambda: any(
-        one['Cause'] == 'standby_lagging' and 'nomad volume failover' in one['Remedy'] for one in api.get('/v1/problems')))
+    primary.process.terminate()
+    primary.process.wait()
+    problem = host.until('the problem names the command', lambda: next((
+        one for one in api.get('/v1/problems') if one['Cause'] == 'standby_lagging' and 'nomad volume failover' in one['Remedy']), None))
+    results.check('was stopped' in problem['Detail'], f'the orderly stop is not the reason in: {problem["Detail"]}')
+    results.equal('the failover after an orderly stop', status(api).get('LastFailover'), None)
     said = succeeds(api, 'volume', 'failover', 'rows')
     results.check('with the copy of 2' in said and 's old' in said, f'the age of the copy is not in: {said}')
     old = lines(path)
     writer.continues('after the failover', earlier, old[-1], standby)
-    results.equal('the lines of the task whose agent is dead', len(lines(path)), len(old))
+    results.equal('the lines of the task whose agent has stopped', len(lines(path)), len(old))
     primary.start()
     await_entry(api, 'replaced', old[-1])
     results.equal('the new standby', standby_node(cluster).name, primary.name)

@@ -67,6 +67,10 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
   close_users();
 }
 
+void HostVolumeRole::announce_stop(std::function<void()> done) {
+  primary_->announce_stop([this, done = std::move(done)] { replicas_->announce_stop(done); });
+}
+
 void HostVolumeRole::serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body,
                                     net::uv::Done<core::Bytes> done) {
   const auto message = transfer::decode_message(body);

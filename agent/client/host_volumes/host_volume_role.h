@@ -37,6 +37,8 @@ class HostVolumeRole {
   // StartStep::closed_ports. It also tells the watch for writes of each start.
   MakeStep step();
   MakeStep standby_step();
+  // See PrimaryRole and ReplicaRole. REQUIRES: serve() was called.
+  void announce_stop(std::function<void()> done);
   VolumeTools& tools() { return tools_; }
   // After VolumeDisk::add_to_trash().
   void report_trash() { keeper_->tell(Keeper::Imported{}); }

@@ -37,13 +37,26 @@ PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, const core::Logge
   node.copy_source()->serve_standby = [this](const auto& pairing, auto body, const auto& done) {
     if (const auto begun = answer(pairing, body, done); !begun.ok()) done(begun.error());
   };
+  node.follow_allocs([this](const core::AllocId&, const core::client::AllocRunner*) { tell_users(); });
   primary_.tell(Primary::Wake{});
+  tell_users();
   storage_.tell(Storage::Wake{});
 }
 
 void PrimaryRole::follow(const core::client::volumes::Orders& orders) {
   primary_.tell(orders);
+  tell_users();
   storage_.tell(orders);
+}
+
+void PrimaryRole::announce_stop(std::function<void()> done) {
+  on_announced_ = std::move(done);
+  primary_.tell(Primary::Stopping{});
+}
+
+void PrimaryRole::tell_users() {
+  if (primary_.machine().has_volumes())
+    primary_.tell(Primary::InUse{core::client::volumes::names_in_use(node_.runners())});
 }
 
 void PrimaryRole::carry_out(Primary::Output& out) {
@@ -52,9 +65,12 @@ void PrimaryRole::carry_out(Primary::Output& out) {
     const auto reply = primary_.reply_to<Primary::Replied>(call.id);
     if (const auto* save = std::get_if<Primary::Save>(&call.request))
       tools_.save(kLeasedFile, save->volumes, reply);
+    else if (const auto* report = std::get_if<core::model::StandbyReport>(&call.request))
+      tools_.report(*report, reply);
     else
       tools_.fetch<core::model::NodeOrders>(core::server::FetchOrders{}, reply, kLeaseAnswerTime);
   }
+  if (out.may_stop && on_announced_) std::exchange(on_announced_, nullptr)();
 }
 
 void PrimaryRole::carry_out(Storage::Output& out) {
@@ -105,6 +121,7 @@ core::Status PrimaryRole::answer(const std::string& pairing, core::ByteView body
   TRY(const auto request, core::from_json<StandbyRequest>(body));
   if (request.verb == StandbyVerb::ping) {
     if (request.extends) primary_.tell(Primary::Extended{pairing, *request.extends});
+    if (request.copied) primary_.tell(Primary::Copied{pairing, *request.copied});
     TRY(const auto stamp, primary_.machine().stamp_for(pairing, boot_time()));
     return done(core::to_json(stamp)), core::ok_status();
   }

@@ -2,6 +2,7 @@
 // Carries out what Primary and Storage of core/client/standby decide, and answers the standbys.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "agent/client/host_volumes/standby_wire.h"
@@ -18,6 +19,8 @@ class PrimaryRole {
   PrimaryRole(VolumeTools& tools, NodeDriver& node, const core::Logger& logger);
 
   void follow(const core::client::volumes::Orders& orders);
+  // Calls `done` once the agent may stop. See Primary::Stopping.
+  void announce_stop(std::function<void()> done);
   // For StartStep::standby.
   LaunchGate& gate() { return gate_; }
 
@@ -30,6 +33,7 @@ class PrimaryRole {
     Output step(const Input& input, core::client::Now now);
   };
 
+  void tell_users();
   void carry_out(Primary::Output& out);
   void carry_out(Storage::Output& out);
   void start(core::CallId call, const Storage::Request& request);
@@ -39,6 +43,7 @@ class PrimaryRole {
   VolumeTools& tools_;
   NodeDriver& node_;
   LaunchGate gate_;
+  std::function<void()> on_announced_;
   net::uv::LazyWorker grower_;
   net::uv::StepDriver<OnBootClock> primary_;
   net::uv::StepDriver<Storage> storage_;

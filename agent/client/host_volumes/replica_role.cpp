@@ -45,12 +45,18 @@ bool ReplicaRole::pass(core::CallId call, const core::model::VolumeMove& move,
   return true;
 }
 
+void ReplicaRole::announce_stop(std::function<void()> done) {
+  on_announced_ = std::move(done);
+  replica_.tell(Replica::Stopping{});
+}
+
 // What a cancelled pull has received goes before the next one begins.
 void ReplicaRole::carry_out(Replica::Output& out) {
   for (const auto call : out.calls.cancelled) end(call);
   for (const auto& call : out.calls.started)
     if (std::ranges::count(out.calls.cancelled, call.id) == 0) start(call.id, call.request);
   for (const auto& [call, status] : out.passes) passes_.extract(call).mapped()(status);
+  if (out.may_stop && on_announced_) std::exchange(on_announced_, nullptr)();
 }
 
 // Its port may still be executing a callback.
@@ -125,7 +131,7 @@ void ReplicaRole::start(core::CallId call, const Replica::Request& request) {
                  [&](const Replica::Save& save) { tools_.save(kReplicasFile, save.orders, reply); },
                  [&](const Replica::Ping& ping) {
                    if (auto* exchange = connect(call, ping.order, ping.through_servers))
-                     ask(*exchange, {.extends = ping.extends}, pinged);
+                     ask(*exchange, {.extends = ping.extends, .copied = ping.copied}, pinged);
                  },
                  [&](const Replica::Pull& pull) {
                    if (auto* exchange = connect(call, pull.order, pull.through_servers))

@@ -21,6 +21,8 @@ class ReplicaRole {
               const core::Logger& logger);
 
   void follow(const core::client::volumes::Orders& orders) { replica_.tell(orders); }
+  // Calls `done` once the agent may stop. See Replica::Stopping.
+  void announce_stop(std::function<void()> done);
   // Does a pass of a move by a snapshot. False if this node is no working standby of its volumes.
   bool pass(core::CallId call, const core::model::VolumeMove& move, net::uv::Done<core::Unit> done);
 
@@ -58,6 +60,7 @@ class ReplicaRole {
   std::function<void()> on_trashed_;
   std::map<core::CallId, std::shared_ptr<Exchange>> exchanges_;
   std::map<core::CallId, net::uv::Done<core::Unit>> passes_;
+  std::function<void()> on_announced_;
   net::uv::StepDriver<Replica> replica_;
   net::uv::Lifetime lifetime_;
 };

@@ -21,7 +21,8 @@ inline constexpr std::string_view kMoreOfStream = "+", kEndOfStream = ".";
 struct StandbyRequest {
   StandbyVerb verb = StandbyVerb::ping;
   std::optional<core::client::standby::Stamp> extends = {};
-  std::string snapshot = {};  // begin: the one that the standby has
+  std::optional<core::client::standby::Stamp> copied = {};  // ping: see Primary::Copied
+  std::string snapshot = {};                                // begin: the one that the standby has
   std::uint64_t offset = 0;
   std::string move = {};  // these two: see check_snapshot()
   std::vector<std::string> resting = {};
@@ -33,6 +34,7 @@ struct StandbyRequest {
     visit("Offset", &StandbyRequest::offset);
     visit("MoveID", &StandbyRequest::move);
     visit("Resting", &StandbyRequest::resting);
+    visit("Copied", &StandbyRequest::copied);
   }
 };
 

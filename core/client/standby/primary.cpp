@@ -7,6 +7,9 @@ namespace core::client::standby {
 namespace {
 
 constexpr Duration kServersAskedApart = 1s, kSavesApart = 1s;
+constexpr Duration kStopReportsApart = 250ms;
+// If no server answers, the standby pings within this time, and passes the stop on to the servers later.
+constexpr Duration kStopAnnouncedWithin = 4s;
 // The standby has missed two extensions. If its machine had the leader, there is time to find the next.
 constexpr Duration kLeftWhenAsking = limits::kStandbyLease - 8s;
 
@@ -42,20 +45,24 @@ Primary::Output Primary::step(const Input& input, Now now) {
     waits_.call(Work::save, Save{saving_ = volumes_});
   }
   if (!waits_.pending(Work::ask)) ask_if_due();
+  const auto report = next_report();
+  if (report && !waits_.pending(Work::report)) waits_.call(Work::report, reporting_ = *report);
   VolumeLeases leases;
   for (const auto& one : volumes_) {
     const auto ends = ends_.find(one.member.id);
-    leases.volumes[{one.ns, one.member.name}] = {
-        ends == ends_.end() ? std::nullopt : std::optional(ends->second), one.pairing.empty()};
+    const bool withheld = ends == ends_.end() || (stop_ && stop_->complete.contains(one.pairing));
+    leases.volumes[{one.ns, one.member.name}] = {withheld ? std::nullopt : std::optional(ends->second),
+                                                 one.pairing.empty()};
   }
   const bool changed = std::exchange(told_, leases).volumes != leases.volumes;
-  return {changed ? std::optional(leases) : std::nullopt, outbox_.take()};
+  return {changed ? std::optional(leases) : std::nullopt, outbox_.take(),
+          stop_ && (!report || now_.at >= stop_->deadline)};
 }
 
 Result<Stamp> Primary::stamp_for(const std::string& pairing, Instant since_boot) const {
   if (pairing.empty() || std::ranges::count(volumes_, pairing, &LeasedVolume::pairing) == 0)
     return no_such_pairing();
-  return Stamp{agent_, since_boot.time_since_epoch()};
+  return Stamp{agent_, since_boot.time_since_epoch(), stop_ && !stop_->complete.contains(pairing)};
 }
 
 Result<Members> Primary::source_of(const std::string& pairing) const {
@@ -77,10 +84,13 @@ Result<Members> Primary::source_of(const std::string& pairing) const {
 void Primary::on(const volumes::Orders& orders) {
   auto before = std::exchange(volumes_, {});
   fenced_.clear();
+  resumed_.reset();
   for (const auto& order : orders->standbys) {
     const auto& standby = order.standby;
     if (standby.primary != self_ || standby.pairing.empty()) continue;
     if (standby.is_fenced()) fenced_.insert(standby.pairing);
+    if (!standby.stopped_agent.empty() && standby.status.current)
+      resumed_ = {.pairing = standby.pairing, .stopped_agent = standby.stopped_agent, .resumed = true};
     for (const auto& member : standby.members) volumes_.push_back({standby.ns, member, standby.pairing});
   }
   for (auto& old : before) {
@@ -92,7 +102,11 @@ void Primary::on(const volumes::Orders& orders) {
     else if (now == volumes_.end() || now->pairing != old.pairing)
       ends_.erase(old.member.id);
   }
-  if (volumes_ != before) waits_.clear(Work::ask);
+  if (volumes_ == before) return;
+  waits_.clear(Work::ask);
+  idle_since_.clear();
+  copied_after_.clear();
+  if (stop_) stop_->complete.clear();
 }
 
 void Primary::extend(const std::string& pairing, Instant until) {
@@ -107,8 +121,53 @@ void Primary::on(const Extended& in) {
     extend(in.pairing, stamped + limits::kStandbyLease);
 }
 
+void Primary::on(const Copied& in) {
+  if (in.stamp.agent == agent_ && std::ranges::count(volumes_, in.pairing, &LeasedVolume::pairing) > 0)
+    copied_after_[in.pairing] = Instant(in.stamp.since_boot);
+}
+
+void Primary::on(const InUse& in) {
+  for (const auto& one : volumes_)
+    if (in.names.contains({one.ns, one.member.name}))
+      idle_since_.erase(one.member.id);
+    else
+      idle_since_.try_emplace(one.member.id, now_.since_boot());
+}
+
+// Tasks outlive the agent, and write until their lease ends or the machine shuts down. So the standby has
+// every write only if its snapshot was taken after the last allocation had ended.
+bool Primary::has_every_write(const std::string& pairing) const {
+  const auto copied = copied_after_.find(pairing);
+  return copied != copied_after_.end() && std::ranges::all_of(volumes_, [&](const LeasedVolume& one) {
+           const auto idle = idle_since_.find(one.member.id);
+           return one.pairing != pairing || (idle != idle_since_.end() && idle->second < copied->second);
+         });
+}
+
+void Primary::on(const Stopping&) {
+  if (stop_) return;
+  stop_ = {now_.at + kStopAnnouncedWithin};
+  for (const auto& one : volumes_)
+    if (has_every_write(one.pairing)) stop_->complete.insert(one.pairing);
+  waits_.clear(Work::report);
+  waits_.until(Work::stop, stop_->deadline);
+}
+
+std::optional<model::StandbyReport> Primary::next_report() const {
+  if (!stop_) return resumed_;
+  for (const auto& one : volumes_)
+    if (!one.pairing.empty() && !stop_->complete.contains(one.pairing) &&
+        !stop_->announced.contains(one.pairing))
+      return model::StandbyReport{.pairing = one.pairing, .stopped_agent = agent_};
+  return std::nullopt;
+}
+
 void Primary::on(const Replied& in) {
   const auto work = waits_.take_caller(in.call);
+  if (work == Work::report && stop_ && in.result.ok())
+    return void(stop_->announced.insert(reporting_.pairing));
+  if (work == Work::report)
+    return waits_.until(Work::report, now_.at + (stop_ ? kStopReportsApart : kServersAskedApart));
   if (work == Work::save)
     return in.result.ok() ? void(saved_ = saving_) : waits_.until(Work::save, now_.at + kSavesApart);
   if (!work) return;

@@ -9,7 +9,7 @@ namespace {
 using model::FailoverStage;
 
 constexpr Duration kPingsApart = 2s, kRetriesApart = 500ms, kReportsApart = 2s;
-constexpr Duration kContactLostAfter = 10s;
+constexpr Duration kContactLostAfter = 10s, kStopStoredWithin = 4s;
 // Each report is an entry of the log, and the text of an error may keep changing.
 constexpr Duration kDetailsApart = 15s;
 // After so many, the difference itself may be what cannot be received. A whole copy needs the space twice.
@@ -38,6 +38,7 @@ Replica::Replica(NodeId self, const Stored& saved, Instant now, Logger logger)
   for (const auto& [order, copy] : saved) {
     auto& entry = entries_[order.standby.pairing] = {
         .order = order, .copy = copy, .lease_ends = now + limits::kStandbyLease, .created = now};
+    entry.stopped_agent = order.standby.stopped_agent;
     if (order.standby.is_fenced()) entry.state = Fenced{};
   }
 }
@@ -53,6 +54,7 @@ Replica::Output Replica::step(const Input& input, Now now) {
     if (!waits_.pending({pairing, Lane::report})) report(entry);
   }
   out_.calls = outbox_.take();
+  out_.may_stop = stop_by_ && (saved_ == version_ || now_.at >= *stop_by_);
   return std::exchange(out_, {});
 }
 
@@ -127,6 +129,19 @@ void Replica::on(const PassAsked& in) {
   out_.passes.emplace_back(in.pass, Error{Errc::busy, "the standby has stopped working"});
 }
 
+void Replica::on(const Stopping&) {
+  stop_by_ = now_.at + kStopStoredWithin;
+  waits_.until({"", Lane::stop}, *stop_by_);
+  for (auto& [pairing, entry] : entries_)
+    if (in_contact(entry)) note_stop(entry);
+}
+
+// REQUIRES: the entry has a stamp.
+void Replica::note_stop(Entry& entry) {
+  const auto stopped = entry.stamp->stopping ? entry.stamp->agent : stop_by_ ? model::kAgentOfStandby : "";
+  if (std::exchange(entry.stopped_agent, stopped) != stopped) ++version_;
+}
+
 void Replica::on(const Woke&) { (void)waits_.take_due(now_.at); }
 
 void Replica::on(const Replied& in) {
@@ -146,9 +161,11 @@ void Replica::on(const Replied& in) {
   entry.work_due = now_.at + entry.retry.next();
 }
 
+// The stop of an agent is stored too: if the whole cluster is shut down, no server may know of it.
 void Replica::save() {
   Save all;
-  for (const auto& [pairing, entry] : entries_) all.orders.push_back(entry.order);
+  for (const auto& [pairing, entry] : entries_)
+    all.orders.emplace_back(entry.order).standby.stopped_agent = entry.stopped_agent;
   saving_ = version_;
   waits_.call({"", Lane::save}, std::move(all));
 }
@@ -158,7 +175,8 @@ void Replica::ping(Entry& entry) {
   const bool extends = entry.stamp && std::holds_alternative<Following>(entry.state);
   if (extends) entry.lease_ends = std::max(entry.lease_ends, *entry.heard + limits::kStandbyLease);
   waits_.call(key_of(entry, Lane::ping),
-              Ping{entry.order, entry.through_servers, extends ? entry.stamp : std::nullopt});
+              Ping{entry.order, entry.through_servers, extends ? entry.stamp : std::nullopt,
+                   entry.copy ? entry.copied : std::nullopt});
 }
 
 // The way through the servers is for a primary behind a NAT. The direct one is tried again after each
@@ -173,7 +191,7 @@ void Replica::on_pinged(Entry& entry, const Result<Stamp>& stamp) {
     if (is_new_agent && entry.stamp) entry.through_servers = false;
     entry.stamp = *stamp;
     entry.heard = now_.at;
-    return;
+    return note_stop(entry);
   }
   if (stamp.error().code != Errc::busy) entry.through_servers = !entry.through_servers;
   if (now_.at - entry.heard.value_or(entry.created) < kContactLostAfter || entry.promoting ||
@@ -211,6 +229,7 @@ void Replica::work(Entry& entry) {
 
 void Replica::pull(Entry& entry) {
   Pull request{entry.order, entry.through_servers, entry.bad_streams >= kBadStreamsBeforeWhole};
+  entry.pulling = entry.stamp;
   entry.pulls_for_pass = !entry.passes.empty();
   if (entry.pulls_for_pass && entry.passes.front().move.stage == model::MoveStage::finishing)
     request.move = entry.passes.front().move;
@@ -228,6 +247,7 @@ void Replica::on_pulled(Entry& entry, const Result<Copy>& copy) {
   }
   if (copy.ok()) {
     entry.copy = *copy;
+    entry.copied = entry.pulling;
     entry.error.clear();
     entry.retry.reset();
     entry.bad_streams = 0;
@@ -255,6 +275,8 @@ void Replica::report(Entry& entry) {
   const auto& standby = entry.order.standby;
   if (standby.is_in(FailoverStage::switching)) return;
   model::StandbyReport news{standby.id, standby.pairing, {.epoch = entry.order.epoch}};
+  if (entry.stopped_agent != model::kAgentOfStandby || !in_contact(entry))
+    news.stopped_agent = entry.stopped_agent;
   auto& status = news.status;
   if (entry.copy) {
     news.age = now_.wall - entry.copy->time.at;

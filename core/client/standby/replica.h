@@ -30,6 +30,7 @@ class Replica {
     Order order;
     bool through_servers = false;
     std::optional<Stamp> extends = {};
+    std::optional<Stamp> copied = {};  // see Primary::Copied
   };
   // Answered by Copy. One that fails or is cancelled leaves the last copy as it is.
   // Errc::corrupt: the stream could not be applied.
@@ -55,12 +56,15 @@ class Replica {
     CallId pass = 0;
     model::VolumeMove move;
   };
-  using Input = std::variant<volumes::Orders, PassAsked, Replied, Woke>;
+  // The agent wants to stop, and waits for Output::may_stop.
+  struct Stopping {};
+  using Input = std::variant<volumes::Orders, PassAsked, Stopping, Replied, Woke>;
   using Wake = Woke;
 
   struct Output {
     Calls<Request> calls;
     std::vector<std::pair<CallId, Status>> passes;  // that have ended
+    bool may_stop = false;
   };
 
   // `saved`: by the last agent, with the copies that the pool has.
@@ -76,7 +80,7 @@ class Replica {
   bool serves(const model::VolumeMove& move) const { return !pairing_for(move).empty(); }
 
  private:
-  enum class Lane { save, ping, work, report };
+  enum class Lane { save, ping, work, report, stop };
   using Key = std::pair<std::string, Lane>;
 
   struct Following {};
@@ -96,6 +100,9 @@ class Replica {
     std::variant<Following, Fenced, Finished, Dropping> state = Following{};
     std::optional<Stamp> stamp = {};
     std::optional<Instant> heard = {};  // when that came
+    std::optional<Stamp> pulling = {},
+                         copied = {};  // the last stamps before the present pull, and before `copy`
+    std::string stopped_agent = {};    // see model::VolumeStandby
     Instant created = {}, work_due = {}, details_due = {};
     WallTime reported_copy = {};
     bool through_servers = false, promoting = false;
@@ -108,12 +115,14 @@ class Replica {
 
   void on(const volumes::Orders& orders);
   void on(const PassAsked& in);
+  void on(const Stopping&);
   void on(const Replied& in);
   void on(const Woke&);
   void follow(Entry& entry, const Order& order);
   void on_pinged(Entry& entry, const Result<Stamp>& stamp);
   void on_pulled(Entry& entry, const Result<Copy>& copy);
   void on_promoted(Entry& entry, const Result<Promoted>& promoted);
+  void note_stop(Entry& entry);
   void abandon_work(Entry& entry, const Error& why);
 
   void save();
@@ -130,6 +139,7 @@ class Replica {
   Now now_;
   std::map<std::string, Entry> entries_;                // by pairing
   std::uint64_t version_ = 0, saving_ = 0, saved_ = 0;  // of their orders
+  std::optional<Instant> stop_by_;                      // the agent stops then at the latest
   Output out_;
   Outbox<Request> outbox_;
   Waits<Key, Request> waits_{outbox_};

@@ -23,6 +23,10 @@ inline constexpr Duration kLeaseMargin = limits::kVolumeLeaseGrace + 1s;
 // An attribute of nodes: "true", or why the node has no Btrfs pool.
 inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
 
+// As VolumeStandby::stopped_agent: the standby's own agent was stopped, and has not heard the primary since.
+// In a shutdown of the whole cluster, the primary may have had nobody left to tell of its stop.
+inline constexpr const char* kAgentOfStandby = "standby";
+
 struct StandbyMember {
   std::string id = {}, name = {}, generation = {};
   template <class Visit>
@@ -111,6 +115,9 @@ struct VolumeStandby {
   StandbyStatus status = {};
   bool suspended = false;  // an operator has canceled a failover, so none begins until the primary is back
   std::optional<Failover> failover = {};  // the last
+  // The run of the primary's agent that was stopped while the copy may have lacked writes. No failover begins
+  // by itself until a later run has cleared this.
+  std::string stopped_agent = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeStandby::id);
@@ -127,6 +134,7 @@ struct VolumeStandby {
     visit("Status", &VolumeStandby::status);
     visit("Suspended", &VolumeStandby::suspended);
     visit("LastFailover", &VolumeStandby::failover);
+    visit("StoppedAgent", &VolumeStandby::stopped_agent, kLevel6);
   }
 
   bool is_fenced() const { return failover && failover->stage < FailoverStage::done; }
@@ -152,12 +160,15 @@ struct StandbyOrder {
   }
 };
 
+// The primary sends only `pairing` and the last two members.
 struct StandbyReport {
   std::string id = {}, pairing = {};
-  StandbyStatus status = {};  // without its time
-  Duration age = {};          // of the copy
-  std::string failover = {};  // the id of the one whose stage `promoting` has ended
-  TrashIds entries = {};      // none: that has failed
+  StandbyStatus status = {};       // without its time
+  Duration age = {};               // of the copy
+  std::string failover = {};       // the id of the one whose stage `promoting` has ended
+  TrashIds entries = {};           // none: that has failed
+  std::string stopped_agent = {};  // see VolumeStandby
+  bool resumed = false;            // a later run of that agent sends copies again
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &StandbyReport::id);
@@ -166,6 +177,8 @@ struct StandbyReport {
     visit("Age", &StandbyReport::age);
     visit("FailoverID", &StandbyReport::failover);
     visit("Entries", &StandbyReport::entries);
+    visit("StoppedAgent", &StandbyReport::stopped_agent, kLevel6);
+    visit("Resumed", &StandbyReport::resumed, kLevel6);
   }
 };
 

@@ -4,6 +4,7 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/procedures/adapters.h"
 #include "core/server/state.h"
+#include "core/server/volume_standby/problems.h"
 
 namespace core::server {
 
@@ -194,7 +195,9 @@ void rebuild_problems(State& s) {
 void on_problem_change(State& s, const model::Change& change) {
   s.duties->problems.on_change(change, s.now, s.wall);
   const auto* record = model::record_in(change);
-  if (record != nullptr && (procedures::may_have_procedures(*record) || concerns_copies(*record)))
+  const auto* changed = change.fact.get_if<model::NodeChanged>();
+  if ((record != nullptr && (procedures::may_have_procedures(*record) || concerns_copies(*record))) ||
+      (changed != nullptr && is_down_after_stop(*s.view, *changed->node)))
     s.duties->problems.look_at(leader::ProblemTracker::Part::volumes, s.now + kChangesGathered);
 }
 

@@ -2,6 +2,7 @@
 // The orders and reports about standbys, and an operator's request for a failover.
 #include <algorithm>
 
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/locks.h"
@@ -10,6 +11,8 @@
 
 namespace core::server {
 namespace {
+
+constexpr std::size_t kAgentIdBytes = 36;  // a UUID
 
 Result<Prepared> cancel_failover(model::VolumeStandby standby, const std::string& id, const Setting& s) {
   if (!standby.is_fenced() || standby.failover->id != id || standby.is_in(model::FailoverStage::switching))
@@ -23,6 +26,34 @@ Result<Prepared> cancel_failover(model::VolumeStandby standby, const std::string
 WallTime time_of_copy(Duration age, WallTime now) {
   const auto exact = now + -std::clamp<Duration>(age, {}, 10 * limits::kYear);
   return {exact.ns - exact.ns % Duration(1s).count()};
+}
+
+// Both nodes report the stop of the primary's agent, since either may be unable to reach the servers.
+// The stop of the standby's agent replaces no such report, and ends when the standby is current again.
+void note_stopped_agent(model::VolumeStandby& standby, const model::StandbyReport& report,
+                        const model::StateView& view) {
+  if (model::cluster_level(view) < kLevel6) return;
+  if (report.status.current && standby.stopped_agent == model::kAgentOfStandby) standby.stopped_agent.clear();
+  if (report.stopped_agent == model::kAgentOfStandby ? standby.stopped_agent.empty()
+                                                     : !report.stopped_agent.empty())
+    standby.stopped_agent = report.stopped_agent.substr(0, kAgentIdBytes);
+}
+
+// The primary's agent stops, or has resumed after such a stop.
+Prepared prepare_report_of_primary(const model::StandbyReport& report, const NodeId& node,
+                                   const model::StateView& view) {
+  const model::VolumeStandby* stored = nullptr;
+  view.each<model::VolumeStandby>([&](const model::VolumeStandby& one) {
+    if (one.primary == node && one.pairing == report.pairing) stored = &one;
+  });
+  if (stored == nullptr || stored->is_in(model::FailoverStage::switching)) return Answer{};
+  auto standby = *stored;
+  if (!report.resumed)
+    note_stopped_agent(standby, report, view);
+  else if (standby.stopped_agent == report.stopped_agent)
+    standby.stopped_agent.clear();
+  if (standby.stopped_agent == stored->stopped_agent) return Answer{};
+  return Write{storing_standby(standby, view), Answer{}};
 }
 
 }  // namespace
@@ -79,6 +110,7 @@ Result<Prepared> prepare(const FailOverVolume& command, Setting& s) {
 Result<Prepared> prepare(ReportStandby&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
   auto& report = command.report;
+  if (report.id.empty()) return prepare_report_of_primary(report, node->id, s.view);
   const auto* stored = s.view.get<model::VolumeStandby>(report.id);
   if (stored == nullptr || stored->pairing != report.pairing ||
       stored->is_in(model::FailoverStage::switching))
@@ -91,6 +123,7 @@ Result<Prepared> prepare(ReportStandby&& command, Setting& s) {
                                    .epoch = (report.status.current ? report.status : stored->status).epoch};
   for (const auto& member : standby.members)
     if (model::has_all(report.status.copied, {member})) status.copied.push_back(member);
+  note_stopped_agent(standby, report, s.view);
   if (standby.is_in(model::FailoverStage::promoting) && report.failover == standby.failover->id)
     finish_promotion(standby, std::move(report.entries), s);
   return Prepared(Write{storing_standby(standby, s.view), Answer{}});

@@ -47,6 +47,12 @@ Status check_member(const VolumeStandby& standby, const model::StandbyMember& me
   return node ? check_name_is_free_on(*node, *volume, view) : refused("has lost its standby");
 }
 
+std::string agent_was_stopped(const VolumeStandby& standby) {
+  return std::string("the agent of ") +
+         (standby.stopped_agent == model::kAgentOfStandby ? "the standby" : "the volume's node") +
+         " was stopped, and the writes since the standby's copy are only on the volume's node";
+}
+
 std::string too_old(const VolumeStandby& standby, WallTime at) {
   if (at - standby.status.time.at <= standby.policy.max_age) return "";
   return "the copy is older than max_age (" + format_duration(standby.policy.max_age) + ")";
@@ -59,6 +65,7 @@ std::string why_to_give_up(const VolumeStandby& standby, const model::StateView&
   if (failover.stage == FailoverStage::switching) return "";
   if (failover.automatic && !is_primary_down(standby, view))
     return "node " + failover.from + " is back, and keeps the data";
+  if (failover.automatic && !standby.stopped_agent.empty()) return agent_was_stopped(standby);
   const auto possible = check_failover(standby, view);
   return possible.ok() ? "" : possible.error().detail;
 }
@@ -111,6 +118,7 @@ Status check_failover(const VolumeStandby& standby, const model::StateView& view
 // Restored servers may name a standby that has been replaced, and do not know who extends the lease now.
 std::string why_not_automatic(const VolumeStandby& standby, const model::StateView& view, WallTime now) {
   if (!standby.policy.failover) return "a standby block lacks failover = true";
+  if (!standby.stopped_agent.empty()) return agent_was_stopped(standby);
   if (standby.suspended) return "the last failover was canceled, or has failed on the standby";
   if (const auto possible = check_failover(standby, view); !possible.ok()) return possible.error().detail;
   if (standby.status.epoch != model::Epochs::of(view).current())
@@ -169,6 +177,7 @@ void pair_with(VolumeStandby& standby, const NodeId& node, Rng& rng) {
   standby.pairing = node.empty() ? "" : make_uuid(rng);
   standby.obstacle.clear();
   standby.status = {};
+  standby.stopped_agent.clear();
 }
 
 void add_condition(model::RecordsChanged& event, const model::RecordKey& key, const model::StateView& view) {

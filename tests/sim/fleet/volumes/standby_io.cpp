@@ -45,6 +45,8 @@ void StandbyIo::carry_out(const Primary::Output& out) {
     if (const auto* save = std::get_if<Primary::Save>(&call.request))
       tools_.on_worker(
           [this, reply, list = save->volumes] { machine_.leased_volumes = list, reply(core::ok_status()); });
+    else if (const auto* report = std::get_if<core::model::StandbyReport>(&call.request))
+      tools_.report(*report, reply);
     else
       tools_.link.read_current([this, reply](const core::Result<std::shared_ptr<const Link::View>>& view) {
         using Fetched = core::Result<core::model::NodeOrders>;

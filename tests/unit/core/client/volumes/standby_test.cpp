@@ -20,6 +20,7 @@ struct PairedNode {
   Instant now{1h};
   std::map<CallId, typename Machine::Request> open;
   std::optional<client::VolumeLeases::Term> term;
+  bool may_stop = false;
 
   PairedNode() {
     standby = {.ns = "default",
@@ -32,6 +33,7 @@ struct PairedNode {
     const auto out = machine->step(input, {now, {}});
     for (const auto& call : out.calls.started) open.emplace(call.id, call.request);
     for (const auto call : out.calls.cancelled) open.erase(call);
+    may_stop = out.may_stop;
     if constexpr (std::is_same_v<Machine, Primary>)
       if (out.leases)
         term =
@@ -55,6 +57,12 @@ struct PairedPrimary : PairedNode<Primary> {
   PairedPrimary() { machine.emplace(standby.primary, "agent", LeasedVolumes()), follow(); }
   Stamp stamp() const { return machine->stamp_for(standby.pairing, now).value(); }
   void extend(const Stamp& by) { tell(Primary::Extended{standby.pairing, by}); }
+  // These two: a second later.
+  void use(bool used) {
+    pass(1s);
+    tell(used ? Primary::InUse{{{standby.ns, standby.members[0].name}}} : Primary::InUse{});
+  }
+  void copy() { pass(1s), tell(Primary::Copied{standby.pairing, stamp()}); }
 };
 
 struct PairedReplica : PairedNode<Replica> {
@@ -117,6 +125,90 @@ TEST_CASE("a lease is lifted only while the node has the volume", "[client][stan
   if (has_left) node.orders.volumes.clear();
   node.follow();
   CHECK(node.term.has_value() == has_left);
+}
+
+TEST_CASE("an agent announces its stop if the standby may lack a write", "[client][standby]") {
+  const bool servers_answer = GENERATE(false, true);
+  PairedPrimary node;
+  node.use(true);
+  SECTION("of a task that runs") { node.copy(); }
+  SECTION("of a task that has ended after the copy") { node.copy(), node.use(false); }
+  SECTION("of a short task") { node.use(false), node.copy(), node.use(true), node.use(false); }
+  SECTION("from before the agent's start") {
+    node.use(false);
+    node.tell(Primary::Copied{node.standby.pairing, {"an earlier agent", 9h}});
+  }
+  node.tell(Primary::Stopping{});
+  CHECK(node.stamp().stopping);
+  CHECK_FALSE(node.may_stop);
+  if (servers_answer)
+    CHECK(node.answer<model::StandbyReport>().value().stopped_agent == "agent");
+  else
+    node.pass(4s);
+  CHECK(node.may_stop);
+}
+
+TEST_CASE("an agent whose standby has every write stops at once, and starts no task", "[client][standby]") {
+  PairedPrimary node;
+  node.use(false);
+  node.copy();
+  node.tell(Primary::Stopping{});
+  node.extend(node.stamp());
+  CHECK(node.may_stop);
+  CHECK_FALSE(node.stamp().stopping);
+  CHECK_FALSE(node.answer<model::StandbyReport>().has_value());
+  CHECK_FALSE(node.term->ends.has_value());
+}
+
+TEST_CASE("the next agent clears the stop once the standby is current", "[client][standby]") {
+  PairedPrimary node;
+  node.standby.stopped_agent = "an earlier agent";
+  node.follow();
+  CHECK_FALSE(node.answer<model::StandbyReport>().has_value());
+  node.standby.status.current = true;
+  node.follow();
+  const auto report = node.answer<model::StandbyReport>().value();
+  CHECK(report.resumed);
+  CHECK(report.stopped_agent == "an earlier agent");
+}
+
+TEST_CASE("a standby names the stamp from before its copy was taken", "[client][standby]") {
+  PairedReplica node;
+  const auto copied = [&](Duration stamped) {
+    const auto ping = node.answer<Replica::Ping>(Stamp{"agent", stamped}).value();
+    return node.pass(2s), ping.copied.value_or(Stamp{}).since_boot.count();
+  };
+  copied(Duration(1));
+  CHECK(copied(Duration(2)) == 0);
+  REQUIRE(node.answer<Replica::Pull>(Copy{node.standby.members}).has_value());
+  copied(Duration(3));  // was under way
+  CHECK(copied(Duration(4)) == 1);
+}
+
+TEST_CASE("a standby remembers the stop of the primary's agent until the next one answers",
+          "[client][standby]") {
+  PairedReplica node;
+  node.answer<Replica::Ping>(Stamp{"agent", {}, true});
+  const auto saved = node.answer<Replica::Save>().value().orders;
+  node.start_agent({{saved.at(0), Copy{node.standby.members}}});
+  CHECK(node.answer<model::StandbyReport>().value().stopped_agent == "agent");
+  node.answer<Replica::Ping>(Stamp{"the next agent"});
+  node.pass(2s);
+  CHECK(node.answer<model::StandbyReport>().value().stopped_agent.empty());
+}
+
+TEST_CASE("a standby stores its own stop, unless the primary was silent before", "[client][standby]") {
+  PairedReplica node;
+  node.extends();
+  const bool silent = GENERATE(false, true);
+  if (silent) node.pass(10s);
+  node.tell(Replica::Stopping{});
+  CHECK(node.may_stop == silent);
+  if (silent) return;
+  const auto saved = node.answer<Replica::Save>().value().orders;
+  CHECK(node.may_stop);
+  node.start_agent({{saved.at(0), Copy{node.standby.members}}});
+  CHECK(node.answer<model::StandbyReport>().value().stopped_agent == model::kAgentOfStandby);
 }
 
 TEST_CASE("a standby stores a failover, and waits out its last extension", "[client][standby]") {

@@ -14,8 +14,9 @@ namespace {
 
 // Only the volume "a" has the block.
 struct StandbyShop : moving_shop::MovingShop {
-  explicit StandbyShop(const std::optional<StandbyPolicy>& policy = StandbyPolicy{.failover = true}) {
-    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(kLevel5)}, .removed = {}});
+  explicit StandbyShop(const std::optional<StandbyPolicy>& policy = StandbyPolicy{.failover = true},
+                       FeatureLevel level = kLevel6) {
+    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(level)}, .removed = {}});
     for (std::uint64_t n = 1; n <= 3; ++n) set_support(node(n), "true");
     set_block(policy);
     run();
@@ -58,15 +59,21 @@ struct StandbyShop : moving_shop::MovingShop {
                             [&](const auto& one) { fed.done(one); });
     }
   }
-  std::string report_copy(Duration age, const NodeId& by = {}) {
+  std::string report_copy(Duration age, const NodeId& by = {}, const char* stopped_agent = "") {
     const auto now = standby();
     StandbyReport news{now.id, now.pairing, {.copied = now.members, .current = age < 30s}, age};
+    news.stopped_agent = stopped_agent;
     if (now.is_in(FailoverStage::promoting)) {
       news.failover = now.failover->id;
       for (const auto& member : now.members) news.entries[member.id] = "entry-of-" + member.name;
     }
     const auto sender = fed.view().node(by.empty() ? now.node : by);
     return ask(server::ReportStandby{sender->id, sender->secret_id, news});
+  }
+  void report_agent(const char* agent, bool resumed = false, const NodeId& by = {}) {
+    const auto sender = fed.view().node(by.empty() ? standby().primary : by);
+    const StandbyReport news{.pairing = standby().pairing, .stopped_agent = agent, .resumed = resumed};
+    REQUIRE(ask(server::ReportStandby{sender->id, sender->secret_id, news}) == "");
   }
   void lose_primary(Duration age_of_copy = 1s) {
     REQUIRE(report_copy(age_of_copy) == "");
@@ -120,6 +127,42 @@ TEST_CASE("only an operator fails over without the block's consent, or to an old
   CHECK(s.standby().is_fenced());
 }
 
+TEST_CASE("only an operator fails over after the orderly stop of an agent", "[volumes][standby]") {
+  StandbyShop s;
+  SECTION("that the agent has reported") { s.report_agent("first"); }
+  SECTION("that the standby has reported") { s.report_copy(1s, {}, "first"); }
+  SECTION("also if an earlier stop is cleared late") {
+    s.report_agent("second");
+    s.report_agent("first", true);
+  }
+  s.lose_primary();
+  CHECK_FALSE(s.standby().is_fenced());
+  CHECK_THAT(s.problems(), Catch::Contains("was stopped, and the writes since"));
+  CHECK(s.fail_over() == "");
+  s.lead_for(18s);
+  s.report_copy(40s, {}, "first");
+  CHECK(s.standby().is_in(FailoverStage::switching));
+}
+
+TEST_CASE("a standby that was stopped takes over by itself only after it has been current again",
+          "[volumes][standby]") {
+  StandbyShop s;
+  s.report_copy(40s, {}, kAgentOfStandby);
+  const bool current = GENERATE(false, true);
+  s.lose_primary(current ? 1s : 41s);
+  CHECK(s.standby().is_fenced() == current);
+}
+
+TEST_CASE("a crash fails over unless a stop of the primary's agent is stored", "[volumes][standby]") {
+  const auto level = GENERATE(kLevel5, kLevel6);
+  StandbyShop s(StandbyPolicy{.failover = true}, level);
+  s.report_agent("first");
+  if (level == kLevel6) s.report_agent("first", true);
+  s.report_agent("of another node", false, s.standby().node);
+  s.lose_primary();
+  CHECK(s.standby().is_fenced());
+}
+
 TEST_CASE("the servers do not fail over to a standby that does not fit", "[volumes][standby]") {
   StandbyShop s;
   s.report_copy(1s);
@@ -143,6 +186,7 @@ TEST_CASE("an automatic failover is called off until it has switched", "[volumes
     s.report_copy(40s);
   }
   SECTION("when the copy turns out to be too old") { s.report_copy(1h); }
+  SECTION("when the standby has seen the agent stop") { s.report_copy(40s, {}, "agent"); }
   SECTION("by an operator") {
     CHECK(s.ask(server::FailOverVolume{"default", s.volume("a").id, s.standby().failover->id, true}) == "");
   }
