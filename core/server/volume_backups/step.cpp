@@ -23,6 +23,8 @@ constexpr Duration kFirstBackupWithin = 10min;
 constexpr Duration kFirstBackupRetry = 1min;
 constexpr std::uint32_t kBackupRetryDoublings = 6;
 constexpr std::size_t kOutcomesShown = 8;
+// A backup outlasts `keep` while it is more than so many times as large as each later one.
+constexpr std::uint64_t kShrinkFactor = 2;
 
 bool job_asks_for(const model::Job& job, const std::string& name) {
   return std::ranges::any_of(
@@ -258,7 +260,8 @@ bool BackupStep::misses_newest(const std::vector<model::VolumeBackup>& snapshots
 }
 
 // Twins share a repository. Each looks after its own snapshots, and all show those of volumes that are gone.
-// A backup without any data pushes out no other, and lasts only until the next one.
+// A backup without any data pushes out no other, and lasts only until the next one. The last backup before a
+// great shrink stays too, since the later ones may be dumps of the wrong database, or of an emptied volume.
 void BackupStep::take_listing(model::BackupReport report) {
   auto& snapshots = report.snapshots;
   if (run().stage == BackupStage::listing && misses_newest(snapshots)) {  // they can be restored by their ids
@@ -281,11 +284,17 @@ void BackupStep::take_listing(model::BackupReport report) {
   auto& shown = backups().backups;
   shown.clear();
   std::int64_t kept = counts(run().backup) ? 1 : 0;  // the one that this run has made, whatever its time
+  auto largest = run().backup.bytes;                 // of those that stay
+  const auto stays = [&](const model::VolumeBackup& one) {
+    if (one.run == run().id) return true;
+    if (!counts(one) || (++kept > backups().policy.keep && one.bytes <= kShrinkFactor * largest))
+      return false;
+    largest = std::max(largest, one.bytes);
+    return true;
+  };
   for (auto& one : snapshots) {
     const bool own = one.volume == volume_.id;
-    const bool surplus =
-        own && expires &&
-        (!one.complete || (one.run != run().id && (!counts(one) || ++kept > backups().policy.keep)));
+    const bool surplus = own && expires && (!one.complete || !stays(one));
     if (surplus && std::ssize(run().expired) < limits::kVolumeBackupsListedMax)
       run().expired.push_back(one.id);
     if (surplus || !one.complete || std::ssize(shown) >= limits::kVolumeBackupsListedMax) continue;

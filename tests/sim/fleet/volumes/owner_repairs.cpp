@@ -152,9 +152,14 @@ std::string VolumeOwner::check_backups(const Volume& volume) const {
   for (const auto& one : all->backups)
     if (!fleet_.repository.snapshots.contains(one.id))
       return "I29: a backup is listed that the repository does not have";
-  return std::ranges::count(all->backups, all->volume, &core::model::VolumeBackup::volume) > policy_.keep
-             ? "old backups of the volume are kept"
-             : "";
+  std::int64_t count = 0;
+  std::uint64_t largest = 0;
+  for (const auto& one : all->backups) {
+    if (one.volume != all->volume) continue;
+    if (++count > policy_.keep && one.bytes <= 2 * largest) return "old backups of the volume are kept";
+    largest = std::max(largest, one.bytes);
+  }
+  return "";
 }
 
 std::string VolumeOwner::check_converged() const {

@@ -441,6 +441,29 @@ TEST_CASE("backups without data neither push out nor hide the others", "[backups
   CHECK(s.all().run->backup.id == s.repository[1].id);
 }
 
+TEST_CASE("the last backup before a great shrink stays until the backups have grown again", "[backups]") {
+  using Sizes = std::vector<std::uint64_t>;
+  BackupScene s(kLevel5);
+  const auto kept_after = [&](const Sizes& saved) {
+    for (const auto bytes : saved) {
+      s.pass(1h);
+      s.save(bytes);
+      const auto run = s.all().run;
+      if (!run) continue;
+      for (const auto& id : run->expired)
+        std::erase_if(s.repository, [&](const auto& one) { return one.id == id; });
+      s.report({});
+    }
+    Sizes out;
+    const auto all = s.all();
+    for (const auto& one : all.backups) out.push_back(one.bytes);
+    return out;
+  };
+  CHECK(kept_after({9000, 8000, 700, 701, 702}) == Sizes{702, 701, 8000});
+  CHECK(kept_after({10, 11, 12}) == Sizes{12, 11, 702, 8000});
+  CHECK(kept_after({4000}) == Sizes{4000, 12});
+}
+
 TEST_CASE("a trial cluster makes no backups", "[backups]") {
   BackupScene s(kLevel5);
   s.write(RecordsChanged{
