@@ -2,6 +2,7 @@
 #include "core/leader/gc.h"
 
 #include "core/base/limits.h"
+#include "core/leader/node_data.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/cluster/stopping.h"
 
@@ -92,7 +93,8 @@ class Collector {
     view_.each_node([&](const model::NodePtr& node) {
       if (writers.contains(node->id)) return;
       if (node->status != model::NodeStatus::down || !cutoff.reached(node->status_updated_at)) return;
-      if (view_.pick_on(node->id, model::is_live).empty()) nodes_.push_back(node->id);
+      if (view_.pick_on(node->id, model::is_live).empty() && !has_unsettled_data(view_, node->id))
+        nodes_.push_back(node->id);
     });
   }
   std::vector<model::Event> events() const;
@@ -149,8 +151,9 @@ class Collector {
 
   // Its client deletes the directory of an allocation that the servers no longer know.
   bool has_awaited_data(const model::Allocation& alloc) const {
-    return view_.node(alloc.node_id) && (model::hand_over_of(alloc, view_) != model::HandOver::none ||
-                                         model::has_data_left_behind(alloc, view_));
+    return view_.node(alloc.node_id) &&
+           (model::hand_over_of(alloc, view_) != model::HandOver::none ||
+            model::has_data_left_behind(alloc, view_) || has_left_data_on_node(view_, alloc));
   }
 
   // Without it the scheduler would run a group again that may complete.

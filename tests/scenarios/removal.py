@@ -68,6 +68,8 @@ def client_with_volume(results: Results) -> None:
     # The machine is cut off while it is removed, and learns of it afterwards.
     two.ok('iptables -A OUTPUT -o eth0 -p tcp -j REJECT --reject-with tcp-reset')
     one.ok(f'nomad operator api -X PUT /v1/node/{one.get("/v1/nodes")[0]["ID"]}/purge | grep Warnings')
+    code, said = one.run('nomad cluster remove two')
+    results.check(code == 1 and 'ledger' in said and '-force' in said, f'without its node the removal ends with {code}: {said}')
     results.check('certificate is refused' in one.ok('nomad cluster remove -force two'), 'the certificate of a purged node is not revoked')
     results.check('two is removed' in one.ok('nomad cluster remove two'), 'the command cannot be repeated')
     results.equal('the tasks of a machine that has only lost its servers', sleeps(7001), 1)

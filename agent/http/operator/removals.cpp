@@ -38,7 +38,10 @@ core::Result<cs::JobGroups> unplaced_groups(const core::Result<cs::QueryAnswer>&
 void add_stranded(const Call& call, cs::RemovalPlan plan,
                   const std::shared_ptr<const core::model::StateView>& view, const OnRemovalPlan& then) {
   plan.by_leader = core::model::cluster_level(*view) >= core::kLevel4;
-  if (!view->node(plan.machine.node)) return then(plan);
+  if (!view->node(plan.machine.node)) {
+    plan.stranded = cs::stranded_by(*view, cs::last_node_of(*view, plan.machine));
+    return then(plan);
+  }
   auto query = call.query(cs::Simulate{
       .drain = {plan.machine.node.text}, .region = call.region(), .now = call.api().streams.loop.wall()});
   if (!query.ok()) return call.fail(query.error());

@@ -118,7 +118,9 @@ void take_removal_step(RemovalStep step, const Removal& removal, Setting& s, Nex
       return advance(RemovalStage::stopped, kRemovalOfLastVoter);
     case RemovalStep::detach: {
       // The node may have fallen silent during the drain.
-      const auto safe = removal.force ? ok_status() : check_nothing_lost(stranded_by(s.view, machine.node));
+      const auto safe = removal.force
+                            ? ok_status()
+                            : check_nothing_lost(stranded_by(s.view, last_node_of(s.view, machine)));
       return safe.ok() ? advance(RemovalStage::detaching)
                        : advance(RemovalStage::stopped, safe.error().detail);
     }
@@ -159,7 +161,7 @@ Result<Prepared> prepare(const RemoveMachine& command, Setting& s) {
   const bool moves = !stored && !(command.force && command.deadline && *command.deadline < Duration::zero());
   auto volumes = moves ? plan_node_moves(s.view, machine.node, s.rng) : NodeMoves{};
   if (!stored && !command.force)
-    TRY(check_nothing_lost(stranded_by(s.view, machine.node, {}, false, &volumes)));
+    TRY(check_nothing_lost(stranded_by(s.view, last_node_of(s.view, machine), {}, false, &volumes)));
   removal.deadline = command.deadline.value_or(stored ? stored->deadline : kRemovalDeadline);
   removal.force = command.force;
   const auto id = machine.id();

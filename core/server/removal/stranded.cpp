@@ -6,9 +6,12 @@
 
 #include "core/health/lost_volumes.h"
 #include "core/ingress/jobs.h"
+#include "core/leader/node_data.h"
+#include "core/model/access/members.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/orders.h"
@@ -27,24 +30,6 @@ std::string job_label(const model::Allocation& alloc) {
   return "job " + quoted(job.id.text) + (job.ns == "default" ? "" : " in namespace " + quoted(job.ns));
 }
 
-// Whether the allocation is the newest of an instance that its job still wants. System jobs do not count:
-// their data is about the node.
-bool is_current_instance(const model::StateView& view, const model::Allocation& alloc) {
-  const auto job = view.job(alloc.job_key());
-  if (!job || job->stop || job->everywhere(alloc.task_group)) return false;
-  if (!alloc.terminal()) return true;
-  const auto* group = job->group(alloc.task_group);
-  if (group == nullptr || !alloc.next_allocation->empty()) return false;
-  if (job->ends() && (job->status == model::JobStatus::dead ||
-                      (alloc.client_status == model::ClientStatus::complete && !alloc.server_terminal())))
-    return false;
-  if (std::cmp_greater_equal(model::name_index(alloc.name).value_or(0), group->count.value_or(1)))
-    return false;
-  return std::ranges::none_of(view.allocs_of(alloc.job_key()), [&](const model::AllocPtr& other) {
-    return other->name == alloc.name && other->create_index > alloc.create_index;
-  });
-}
-
 // Why the allocation's ephemeral disk would not reach its successor; empty if it would, or need not.
 std::string why_disk_stays(const model::StateView& view, bool silent, const model::Allocation& alloc,
                            const model::EphemeralDisk& disk, bool no_room) {
@@ -55,7 +40,7 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
   if (left_behind) return "the node cannot hand it over, so its replacement starts with an empty disk";
   if (model::has_data_left_behind(alloc, view)) return "its replacement has started without it";
   if (!disk.migrate)
-    return disk.sticky && is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
+    return disk.sticky && leader::is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
   const auto hand_over = model::hand_over_of(alloc, view);
   if (hand_over == model::HandOver::none || alloc.job->everywhere(alloc.task_group)) return "";
   if (silent) return "the node cannot hand it over";
@@ -64,9 +49,10 @@ std::string why_disk_stays(const model::StateView& view, bool silent, const mode
   return no_room || hand_over == model::HandOver::unplaced ? "no other node takes the allocation" : "";
 }
 
-void add_host_volumes(const model::StateView& view, const model::Node& node,
+void add_host_volumes(const model::StateView& view, const NodeId& id,
                       std::map<std::string, std::set<std::string>> writers, const NodeMoves& moves,
                       std::vector<Stranded>& out) {
+  const auto node = view.node(id);
   const auto add = [&](const std::string& ns, const std::string& name, const std::string& path,
                        const std::optional<health::SpareCopy>& copy) {
     auto text = (copy ? "host volume " : "the only copy of host volume ") + quoted(name) +
@@ -75,12 +61,11 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
     for (const auto& job : writers[name]) text += std::exchange(joint, ", ") + job;
     if (copy)
       text += "; its newest copy is " + copy->text() +
-              (node.away() ? ", which `" + copy->command + "` brings back" : "");
+              (!node || node->away() ? ", which `" + copy->command + "` brings back" : "");
     out.push_back({StrandedKind::host_volume, ns, name, std::move(text)});
   };
   model::each_made_volume(view, [&](const model::MadeVolume& volume, const model::RecordPtr&) {
-    if (volume.node != node.id || volume.host_path.empty() ||
-        volume.state == model::MadeVolumeState::deleting)
+    if (volume.node != id || volume.host_path.empty() || volume.state == model::MadeVolumeState::deleting)
       return;
     for (const auto& move : moves.moves)
       if (move.has_volume(volume.id))
@@ -90,7 +75,8 @@ void add_host_volumes(const model::StateView& view, const model::Node& node,
     if (const auto why = moves.stuck.find(volume.id); why != moves.stuck.end())
       out.back().text += "; it cannot be moved: " + why->second;
   });
-  for (const auto& [name, volume] : node.host_volumes)
+  if (!node) return;
+  for (const auto& [name, volume] : node->host_volumes)
     if (volume.id.empty() && !volume.read_only && !writers[name].empty())
       add("", name, volume.path, std::nullopt);
 }
@@ -156,11 +142,16 @@ std::vector<Stranded> unconfirmed_writers(const model::StateView& view, const No
 
 }  // namespace
 
+NodeId last_node_of(const model::StateView& view, const model::MachineIds& machine) {
+  const auto* member = machine.node.empty() ? view.get<model::ClusterMember>(machine.member) : nullptr;
+  return member != nullptr && !view.node(member->node) ? member->node : machine.node;
+}
+
 std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id, const JobGroups& unplaced,
                                   bool at_once, const NodeMoves* moves) {
+  if (id.empty()) return {};
   const auto node = view.node(id);
-  if (!node) return {};
-  const bool silent = at_once || node->away() || model::is_awaited_after_restore(view, id);
+  const bool silent = at_once || !node || node->away() || model::is_awaited_after_restore(view, id);
   auto out = unconfirmed_writers(view, id, silent);
   std::map<std::string, std::set<std::string>> writers;  // host volume -> jobs
   auto moving = moves != nullptr ? *moves : NodeMoves{};
@@ -188,7 +179,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
       out.push_back({StrandedKind::disk, job.ns, job.id.text,
                      "the sticky disk of " + alloc->name + " (" + job_label(*alloc) +
                          ") cannot leave this machine: " + why});
-    if ((group->volumes.empty() && !no_room) || !is_current_instance(view, *alloc)) continue;
+    if ((group->volumes.empty() && !no_room) || !leader::is_current_instance(view, *alloc)) continue;
     for (const auto& [name, request] : group->volumes)
       if (model::asks_for_host(request) && !request.read_only)
         writers[model::volume_source_of(request, alloc->name)].insert(job_label(*alloc));
@@ -196,7 +187,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
       out.push_back({StrandedKind::job, job.ns, job.id.text,
                      "group " + quoted(group->name) + " of " + job_label(*alloc) + " fits on no other node"});
   }
-  add_host_volumes(view, *node, std::move(writers), moving, out);
+  add_host_volumes(view, id, std::move(writers), moving, out);
   add_rival_copies(view, id, out);
   add_standbys(view, id, out);
   add_earlier_data(view, id, out);

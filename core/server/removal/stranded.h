@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/model/node/removal.h"
 #include "core/model/view.h"
 
 namespace core::server {
@@ -36,8 +37,12 @@ struct Stranded {
 struct NodeMoves;  // core/server/volume_moves/planning.h
 using JobGroups = std::set<std::pair<model::JobKey, std::string>>;
 
-// `unplaced`: the groups for which a simulated drain of the node finds no room. `at_once`: the node is not
-// drained first, so it counts as one that does not answer. `moves`: what the removal will move first.
+// The machine's node, also if that was collected or purged: the machine's disk still has its volumes.
+NodeId last_node_of(const model::StateView& view, const model::MachineIds& machine);
+
+// `node` need not exist any more. `unplaced`: the groups for which a simulated drain of the node finds no
+// room. `at_once`: the node is not drained first, so it counts as one that does not answer. `moves`: what the
+// removal will move first.
 std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& node,
                                   const JobGroups& unplaced = {}, bool at_once = false,
                                   const NodeMoves* moves = nullptr);

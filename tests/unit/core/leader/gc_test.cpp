@@ -4,7 +4,10 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/limits.h"
+#include "core/model/volume/copies.h"
+#include "core/server/stored_records.h"
 #include "tests/support/builders.h"
+#include "tests/support/host_volume_scene.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
 
@@ -281,6 +284,47 @@ TEST_CASE("a node goes when it was down for long and nothing lives there", "[lea
   CHECK(found(w.state, "node-gc").nodes == Ids{test::uuid(1)});
   w.alloc(2, w.eval(1), ClientStatus::running);
   CHECK(found(w.state, "node-gc").nodes.empty());
+}
+
+TEST_CASE("a node and its allocation stay while an instance waits for the data there", "[leader][gc]") {
+  World w;
+  const bool sticky = GENERATE(false, true);
+  const auto keeps_data = [&](Job& j) {
+    j.status = JobStatus::pending;
+    if (sticky)
+      j.groups[0].ephemeral_disk = EphemeralDisk{true, false, 300};
+    else
+      j.groups[0].volumes["data"] = test::host_volume_command();
+  };
+  w.job = JobBuilder().count(5).with(keeps_data).share();
+  w.node = NodeBuilder(1)
+               .status(NodeStatus::down)
+               .with([](Node& n) {
+                 n.host_volumes["data"] = {"data", "/srv", false, ""};
+               })
+               .share();
+  w.state.put(w.job).put(w.node);
+  const bool replaced = GENERATE(false, true);
+  w.alloc(2, w.eval(1), ClientStatus::lost, kOld, [&](Allocation& a) {
+    a.desired_status = DesiredStatus::stop;
+    if (replaced) a.next_allocation = AllocId{"replacement"};
+  });
+  const auto out = found(w.state, "force-gc");
+  CHECK(out.allocs.empty() == !replaced);
+  CHECK(out.nodes.empty() == !replaced);
+}
+
+TEST_CASE("a node stays while it may have the newest copy of a volume", "[leader][gc]") {
+  World w;
+  w.state.put(NodeBuilder(1).status(NodeStatus::down).share());
+  const auto volume = test::on(w.node->id, test::made_volume(1));
+  VolumeMark mark{volume};
+  const bool forked = GENERATE(false, true);
+  if (forked) mark.volume.generation.id = "unknown to the servers";
+  for (const auto& record : {to_record(volume), to_record(NodeCopies{.node = w.node->id, .copies = {mark}})})
+    w.state.apply(
+        {Change{.index = w.state.index().next(), .fact = RecordChanged{server::stored_record(record)}}});
+  CHECK(found(w.state, "force-gc").nodes.empty() == forked);
 }
 
 TEST_CASE("a forced collection asks for no age", "[leader][gc]") {

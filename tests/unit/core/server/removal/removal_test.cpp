@@ -194,6 +194,19 @@ TEST_CASE("host volumes are stranded if they were made, or are written to", "[re
   CHECK(s.kinds().size() == 2);
 }
 
+TEST_CASE("the volumes of a machine whose node was collected need force", "[removal]") {
+  RemovalScene s;
+  s.store(to_record(test::on(s.node->id, test::made_volume(1, "orders"))));
+  s.state.apply({Change{.index = s.state.index().next(), .fact = NodeRemoved{s.node->id, s.node}}});
+  const bool knows_node = GENERATE(false, true);
+  if (!knows_node) s.machine.node = {};
+  auto context = s.setting();
+  CHECK_THAT(prepare(RemoveMachine{s.machine}, context).error().detail, Catch::Contains("orders"));
+  CHECK(prepare(RemoveMachine{s.machine, {}, true}, context).ok());
+  s.store_removal(RemovalStage::draining);
+  CHECK(s.next_stage() == RemovalStage::stopped);
+}
+
 TEST_CASE("a sticky disk is stranded unless it can migrate", "[removal]") {
   RemovalScene s;
   const bool migrate = GENERATE(false, true);
