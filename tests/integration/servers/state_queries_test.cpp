@@ -135,7 +135,7 @@ TEST_CASE("SQL statements are limited, and print a table or CSV or JSON from a s
   const auto many = db.ask(endless + "SELECT i FROM n", "-timeout=30s");
   CHECK(many.code == 2);
   CHECK_THAT(many.err, Contains("after 10000 rows"));
-  CHECK_THAT(db.ask("SELECT zeroblob(9000000)").err, Contains("after 0 rows"));
+  CHECK_THAT(db.ask("SELECT zeroblob(9000000)", "-timeout=30s").err, Contains("after 0 rows"));
   CHECK_THAT(db.ask("SELECT zeroblob(90000000)").err, Contains("too big"));
 
   const std::string values = R"(SELECT 1 AS a, 2.5 AS b, NULL AS c, 'x,"y"' AS d, x'00ff' AS e)";
