@@ -2,9 +2,9 @@
 // The leader's duties that follow the state. A duty is one member of Duties, and one entry of kDuties.
 #include "core/model/node/last_drain.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/volume/standby.h"
 #include "core/procedures/adapters.h"
 #include "core/server/state.h"
-#include "core/server/volume_standby/problems.h"
 
 namespace core::server {
 
@@ -190,6 +190,16 @@ void rebuild_problems(State& s) {
   s.duties->problems.rebuild(*s.view, s.now, s.wall);
   if (s.view->record(ingress::kSettingsRecord))
     s.duties->problems.look_at(leader::ProblemTracker::Part::routes, s.now);
+}
+
+// Whether volumes wait for this node because an agent was stopped, which is a problem at once.
+bool is_down_after_stop(const model::StateView& view, const model::Node& node) {
+  bool found = false;
+  if (node.away())
+    view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+      found |= standby.primary == node.id && !standby.stopped_agent.empty();
+    });
+  return found;
 }
 
 void on_problem_change(State& s, const model::Change& change) {

@@ -79,13 +79,4 @@ std::vector<health::Suspicion> standby_problems(const model::StateView& view, Wa
   return out;
 }
 
-bool is_down_after_stop(const model::StateView& view, const model::Node& node) {
-  bool found = false;
-  if (node.away())
-    view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
-      found |= standby.primary == node.id && !standby.stopped_agent.empty();
-    });
-  return found;
-}
-
 }  // namespace core::server

@@ -10,7 +10,5 @@
 namespace core::server {
 
 std::vector<health::Suspicion> standby_problems(const model::StateView& view, WallTime now);
-// Whether volumes wait for this node because an agent was stopped, which is a problem at once.
-bool is_down_after_stop(const model::StateView& view, const model::Node& node);
 
 }  // namespace core::server
