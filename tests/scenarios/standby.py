@@ -99,7 +99,7 @@ def procedures(results: Results) -> None:
     writer.stop()
     succeeds(api, 'volume', 'delete', '-type', 'host', '-purge', 'rows')
     host.until('the pools are empty', lambda: api.command('volume', 'trash', '-empty', '-yes') and not host.shell(
-        f'find {host.WORK}/c?/host_volumes/.pool -type f 2>/dev/null || true'))
+        f'find {host.WORK}/c?/host_volumes/.pool -type f 2>/dev/null | cat -v'))
 
 
 def leases(results: Results) -> None:
