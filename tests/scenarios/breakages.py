@@ -125,15 +125,20 @@ def breakages(results: Results) -> None:
         agent.ask('/v1/var/nomad/jobs/password', {'Items': {'word': 'good'}})
         submit(agent, site('upstream'))
         host.until('the upstream is registered', lambda: agent.get('/v1/service/upstream'))
-        staged = of_changes(agent) + of_tasks() + of_placement()
-        for one in staged:
+        changes, placements, tasks = of_changes(agent), of_placement(), of_tasks()
+        staged = changes + placements + tasks
+        for one in changes:
             submit(agent, one.job)
-        for one in staged:
-            if one.then:
-                host.until(f'{one.name} is healthy', lambda name=one.name: health(agent, name) == 'healthy')  # type: ignore[misc]
-                one.then()
-        for one in staged:
-            examine(results, agent, hooks, one)
+        # In waves, since only the first 20 alerts of a message have their text.
+        for wave in (placements, tasks, changes):
+            for one in wave:
+                if wave is not changes:
+                    submit(agent, one.job)
+                if one.then:
+                    host.until(f'{one.name} is healthy', lambda name=one.name: health(agent, name) == 'healthy')  # type: ignore[misc]
+                    one.then()
+            for one in wave:
+                examine(results, agent, hooks, one)
         results.equal('alerts', sum(len(message['Alerts']) for message in hooks.messages()), len(staged))
         stored = b''.join(path.read_bytes() for path in (agent.data / 'server').rglob('*') if path.is_file())
         results.check(b'keeps failing' in stored and b'hunter2' not in stored, 'the servers store no verdict, or a value of a variable')
