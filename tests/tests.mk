@@ -144,9 +144,10 @@ test-all-programs: | $(filter demo test,$(MAKECMDGOALS))
 test-all: test-all-programs
 	@$(MAKE) --no-print-directory run-test-all
 simulator: $(OUT)/sim
+# The mutants' seeds use one processor, so they go first, while the queue fills the others.
 run-test-all: | test-deps
-	@$(WITH_PROGRAM) tests/run.sh $(call seeds,200,50,500,10) \
-	  'tests/mutants/seeds.sh $(OUT)/sim' --beside \
+	@$(WITH_PROGRAM) tests/run.sh 'tests/mutants/seeds.sh $(OUT)/sim' \
+	  $(call seeds,200,50,500,10) --beside \
 	  $(call queue,$(INTEGRATION),,$(SURFACE) tests/surface/released.py \
 	    tests/install.sh tests/web/pages.sh)
 

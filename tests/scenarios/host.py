@@ -36,9 +36,10 @@ def prepare() -> None:
         del os.environ[name]
     shell(f"""mount -t tmpfs -o mode=755,size=100g tmpfs /run; mount -t tmpfs tmpfs /var/lib; mount -t tmpfs tmpfs /dev/shm; mount --make-rshared /
         mkdir {WORK} {WORK}/tools; cp /bin/busybox {WORK}/tools
-        for name in $(/bin/busybox --list | grep -vx busybox); do ln -s busybox {WORK}/tools/$name; done
         ip link set lo up; ip link add eth0 type veth peer name far0; ip address add {ADDRESS}/24 dev eth0
         ip link set eth0 up; ip link set far0 up; ip route add default via 10.9.0.1""")
+    for name in set(shell('/bin/busybox --list').split()) - {'busybox'}:
+        (WORK / 'tools' / name).symlink_to('busybox')
 
 
 def start(name: str, *command: Any, **options: Any) -> subprocess.Popen[bytes]:
