@@ -172,7 +172,7 @@ void list_allocations(const Call& call);
 core::Status stop_allocation(const Call& call);
 // agent/http/operator/metrics.cpp
 void metrics(const Call& call);
-// agent/http/ingress/ingress.cpp
+// agent/features/ingress/http/ingress.cpp
 core::Status read_ingress(const Call& call);
 void job_ingress(const Call& call);
 core::Status enable_ingress(const Call& call);

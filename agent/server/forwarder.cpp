@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "agent/server/keys/ingress_secrets.h"
+#include "agent/features/ingress/server/ingress_secrets.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/server/keys/ingress_secrets.h"
+#include "agent/features/ingress/server/ingress_secrets.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"

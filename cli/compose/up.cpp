@@ -4,12 +4,12 @@
 #include <unistd.h>
 #include <algorithm>
 
-#include "cli/common/job_urls.h"
 #include "cli/common/log_stream.h"
 #include "cli/compose/logs.h"
 #include "cli/compose/ps.h"
 #include "cli/compose/schedules.h"
-#include "core/ingress/wishes.h"
+#include "cli/features/ingress/job_urls.h"
+#include "core/features/ingress/wishes.h"
 
 namespace cli::compose {
 namespace {

@@ -10,7 +10,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
-#include "cli/job/ingress.h"
+#include "cli/features/ingress/ingress.h"
 #include "cli/job/launch_text.h"
 #include "cli/project/project.h"
 #include "core/model/access/variable.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/ingress/records.h"
+#include "core/features/ingress/records.h"
 #include "core/model/node/removal.h"
 #include "core/model/settings/ca_rotation.h"
 #include "core/model/stored_record.h"

@@ -2,9 +2,9 @@
 // Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
 #include <algorithm>
 
-#include "core/ingress/jobs.h"
-#include "core/ingress/report.h"
-#include "core/ingress/traffic/problems.h"
+#include "core/features/ingress/jobs.h"
+#include "core/features/ingress/report.h"
+#include "core/features/ingress/traffic/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/procedures/stuck.h"

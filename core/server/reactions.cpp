@@ -4,7 +4,7 @@
 #include <set>
 #include <variant>
 
-#include "core/ingress/jobs.h"
+#include "core/features/ingress/jobs.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/ingress/records.h"
+#include "core/features/ingress/records.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"

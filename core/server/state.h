@@ -9,7 +9,8 @@
 #include <set>
 #include <span>
 
-#include "core/ingress/traffic/judge.h"
+#include "core/features/ingress/server/duty.h"
+#include "core/features/ingress/traffic/judge.h"
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
 #include "core/leader/deployments.h"
@@ -30,7 +31,6 @@
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/images/upkeep.h"
-#include "core/server/ingress/duty.h"
 #include "core/server/load/pressure.h"
 #include "core/server/loading.h"
 #include "core/server/mesh/subnets.h"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/stored_records.h"
 
+#include "core/features/ingress/records.h"
 #include "core/health/alerts.h"
 #include "core/health/problem.h"
-#include "core/ingress/records.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"

@@ -7,8 +7,8 @@
 #include "core/base/assert.h"
 #include "core/base/text/ascii.h"
 #include "core/dns/zone.h"
-#include "core/ingress/tags.h"
-#include "core/ingress/traffic/reading.h"
+#include "core/features/ingress/tags.h"
+#include "core/features/ingress/traffic/reading.h"
 #include "core/model/job/ingress.h"
 #include "tests/fuzz/target.h"
 
@@ -90,7 +90,7 @@ void traefik_texts(core::ByteView in) {
 
 std::vector<Target> routing_targets() {
   return {{"dns", dns_message, dns_examples},
-          {"traefik", traefik_texts, [] { return literals_of("core/server/ingress"); }}};
+          {"traefik", traefik_texts, [] { return literals_of("core/features/ingress/server"); }}};
 }
 
 }  // namespace fuzz

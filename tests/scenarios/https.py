@@ -189,7 +189,7 @@ def images(results: Results) -> None:
     host.start_docker()
     ca = acme.Authority()
     acme.point('shop.example.com', host.ADDRESS)
-    pinned = re.findall(r'Image = "(.+?)"', (programs.ROOT / 'core/ingress/jobs.h').read_text())
+    pinned = re.findall(r'Image = "(.+?)"', (programs.ROOT / 'core/features/ingress/jobs.h').read_text())
     starts = {'traefik': OLDER_TRAEFIK, 'lego': 'exec /lego "$@"'}
     for (name, start), image in zip(starts.items(), pinned, strict=True):
         host.shell(f"""cd {host.WORK}; mkdir root-{name}; cp {programs.path(name)} root-{name}/{name}

@@ -9,7 +9,7 @@
 #include "agent/client/paths/beneath.h"
 #include "agent/client/usage/host_use.h"
 #include "agent/metrics/disk_space.h"
-#include "core/ingress/jobs.h"
+#include "core/features/ingress/jobs.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {

@@ -11,7 +11,8 @@
 
 namespace core::client::hooks {
 
-// `routes`: as core/ingress/proxy_config.h writes them. A service keeps its instances if all are in `silent`.
+// `routes`: as core/features/ingress/proxy_config.h writes them. A service keeps its instances if all are in
+// `silent`.
 std::string reachable_routes(std::string_view routes, const std::vector<model::Ipv4Range>& silent);
 
 }  // namespace core::client::hooks

@@ -7,7 +7,7 @@
 
 #include "core/base/text/ascii.h"
 #include "core/compose/job/images.h"
-#include "core/ingress/wishes.h"
+#include "core/features/ingress/wishes.h"
 
 namespace core::compose {
 namespace {

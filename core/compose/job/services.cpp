@@ -6,7 +6,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/compose/job/draft.h"
-#include "core/ingress/wishes.h"
+#include "core/features/ingress/wishes.h"
 #include "core/model/names/routed_ports.h"
 
 namespace core::compose::drafting {

@@ -15,7 +15,7 @@ bool Workload::includes(const Workload& one) const {
 }
 
 bool Workload::owns_variable(std::string_view path) const {
-  // The jobs of core/ingress/jobs.h.
+  // The jobs of core/features/ingress/jobs.h.
   if (ns == kIngressNamespace && ((job == "proxy" && path.starts_with("certificates/")) ||
                                   (job.starts_with("certificate-") && path.starts_with("acme/"))))
     return true;

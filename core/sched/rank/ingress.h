@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What sets the jobs of the ingress (core/ingress/jobs.h) apart for the scheduler.
+// What sets the jobs of the ingress (core/features/ingress/jobs.h) apart for the scheduler.
 #pragma once
 
 #include <set>

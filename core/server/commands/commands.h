@@ -89,7 +89,8 @@ Result<Prepared> prepare(const RemoveRootKey& command, Setting& s);
 Result<Prepared> prepare(const RotateCa& command, Setting& s);
 Result<Prepared> prepare(const CancelCaRotation& command, Setting& s);
 Result<Prepared> prepare(const CompleteCaStep& command, Setting& s);
-Result<Prepared> prepare(ConfigureIngress&& command, Setting& s);  // these three: core/server/ingress
+Result<Prepared> prepare(ConfigureIngress&& command,
+                         Setting& s);  // these three: core/features/ingress/server
 Result<Prepared> prepare(ChangeCertificate&& command, Setting& s);
 Result<Prepared> prepare(ReportOrder&& command, Setting& s);
 Result<Prepared> prepare(ChangeCsiVolume&& command, Setting& s);

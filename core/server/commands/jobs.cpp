@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
-#include "core/ingress/owners.h"
+#include "core/features/ingress/owners.h"
 #include "core/model/alloc/job_eval.h"
 #include "core/model/images/pinning.h"
 #include "core/model/images/pushed_image.h"

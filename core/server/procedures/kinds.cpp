@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/procedures/kinds.h"
 
+#include "core/features/ingress/server/order_steps.h"
 #include "core/server/cluster/ca_rotation.h"
-#include "core/server/ingress/order_steps.h"
 #include "core/server/removal/removals.h"
 #include "core/server/volume_backups/step.h"
 #include "core/server/volume_moves/advancing.h"

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <map>
 
-#include "core/ingress/jobs.h"
-#include "core/ingress/records.h"
+#include "core/features/ingress/jobs.h"
+#include "core/features/ingress/records.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/standby.h"
 

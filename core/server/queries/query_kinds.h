@@ -249,7 +249,7 @@ struct ListJobServices {
   std::string id = {};
 };
 
-// The state of the ingress (core/ingress/report.h), or of one job in it.
+// The state of the ingress (core/features/ingress/report.h), or of one job in it.
 struct GetIngress {
   static constexpr QueryInfo kInfo{"ingress", "ingress.status", ReadFrom::view, Topic::ingress};
   std::string job = {};
@@ -260,7 +260,7 @@ struct GetIngress {
     visit("Now", &GetIngress::now);
   }
 };
-// A text for the templates of the ingress's own jobs (core/ingress/jobs.h), as a JSON string.
+// A text for the templates of the ingress's own jobs (core/features/ingress/jobs.h), as a JSON string.
 struct GetIngressPart {
   static constexpr QueryInfo kInfo{"ingress-part", "ingress.part", ReadFrom::view, Topic::ingress};
   std::string id = {};

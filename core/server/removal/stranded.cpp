@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/features/ingress/jobs.h"
 #include "core/health/lost_volumes.h"
-#include "core/ingress/jobs.h"
 #include "core/leader/node_data.h"
 #include "core/model/access/members.h"
 #include "core/model/alloc/hand_over.h"

@@ -2,8 +2,8 @@
 #include "tests/sim/checks/traffic.h"
 
 #include "core/base/rng.h"
-#include "core/ingress/traffic/judge.h"
-#include "core/ingress/traffic/meter.h"
+#include "core/features/ingress/traffic/judge.h"
+#include "core/features/ingress/traffic/meter.h"
 
 namespace sim {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "core/ingress/jobs.h"
-#include "core/ingress/owners.h"
-#include "core/ingress/report.h"
+#include "core/features/ingress/jobs.h"
+#include "core/features/ingress/owners.h"
+#include "core/features/ingress/report.h"
 #include "core/model/settings/name_space.h"
 #include "tests/support/builders.h"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 // Users of two namespaces who ask for the same hosts, an operator who switches the ingress, and a CA. Runs
-// OrderReports and ProxyCare for each machine as agent/client/ingress does, and checks the leader's
+// OrderReports and ProxyCare for each machine as agent/features/ingress/client does, and checks the leader's
 // IngressDuty. Nothing is routed: a run of lego is a task that ends, and its certificate is only a name and
 // two times.
 #pragma once
 
-#include "core/client/ingress/order_reports.h"
-#include "core/client/ingress/proxy_care.h"
-#include "core/ingress/records.h"
+#include "core/features/ingress/client/order_reports.h"
+#include "core/features/ingress/client/proxy_care.h"
+#include "core/features/ingress/records.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Templates, their sources, and their change_mode.
-#include "core/ingress/config_tree.h"
+#include "core/features/ingress/config_tree.h"
 #include "tests/unit/core/client/hooks/rig.h"
 
 using namespace test::hooks;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "core/ingress/jobs.h"
+#include "core/features/ingress/jobs.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"

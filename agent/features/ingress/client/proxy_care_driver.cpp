@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/features/ingress/client/proxy_care_driver.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "agent/features/ingress/client/silent_connections.h"
+#include "core/features/ingress/jobs.h"
+#include "core/model/cluster/stopping.h"
+
+namespace agent::client {
+namespace {
+
+using core::ingress::kProxyTask;
+
+// Empty for a local program.
+std::string configured_image(const core::model::Task& task) {
+  const auto option = task.config.find("image");
+  if (option == task.config.end()) return {};
+  const auto name = core::from_json<std::string>(option->second.text);
+  return name.ok() ? *name : "";
+}
+
+std::set<std::string> images_of_proxy(const core::model::Allocation& alloc) {
+  std::set out{configured_image(*core::client::task_of(alloc, kProxyTask))};
+  for (const auto& service : core::client::group_of(alloc)->services)
+    if (const auto lego = service.meta.find(core::ingress::kLegoImageMeta); lego != service.meta.end())
+      out.insert(lego->second);
+  out.erase("");
+  return out;
+}
+
+std::optional<core::client::ProxyListener> listener_of_proxy(const core::client::AllocRunner& runner) {
+  core::client::ProxyListener out;
+  core::model::each_held_port(*runner.alloc(), [&](const std::string&, const core::model::Port& port) {
+    if (port.label == "web") out.http_port = port.value;
+    if (port.label == "websecure") out.https_port = port.value;
+  });
+  bool runs = false;
+  runner.each_task([&](const std::string& task, const core::model::TaskState& state) {
+    if (task != kProxyTask) return;
+    runs = state.state == core::model::TaskStatus::running;
+    out.since = state.started_at.at;
+  });
+  return runs && out.http_port != 0 && out.https_port != 0 ? std::optional(out) : std::nullopt;
+}
+
+// Drivers fetch the image of a task, so this is the proxy as if it ran from that image.
+core::model::AllocPtr proxy_with_image(core::model::Allocation alloc, const std::string& image) {
+  auto job = *alloc.job;
+  for (auto& group : job.groups)
+    for (auto& task : group.tasks) {
+      task.config.erase("force_pull");
+      if (configured_image(task) == image) continue;
+      task.driver = "docker";
+      task.config = {{"image", {core::to_json(image)}}};
+      task.pushed_image.clear();
+    }
+  alloc.job = std::make_shared<const core::model::Job>(std::move(job));
+  return std::make_shared<const core::model::Allocation>(std::move(alloc));
+}
+
+}  // namespace
+
+ProxyCareDriver::ProxyCareDriver(net::uv::Loop& loop, NodeDriver& node, const core::Logger& logger)
+    : loop_(loop),
+      node_(node),
+      log_(logger.named("ingress")),
+      care_(loop, [this](Care::Output& out) { carry_out(out); }) {
+  node_.follow_allocs(lifetime_.guard(std::bind_front(&ProxyCareDriver::observe, this)));
+  for (const auto& [id, runner] : node_.runners()) observe(id, &runner);
+}
+
+void ProxyCareDriver::observe(const core::AllocId& id, const core::client::AllocRunner* runner) {
+  if (runner != nullptr && runner->alloc()->ns == core::model::kIngressNamespace && !runner->done() &&
+      core::client::task_of(*runner->alloc(), kProxyTask) != nullptr) {
+    proxies_[id] = runner->alloc();
+    care_.tell(Care::Seen{id, images_of_proxy(*runner->alloc()), listener_of_proxy(*runner)});
+  } else if (proxies_.erase(id) > 0) {
+    care_.tell(Care::Seen{id});
+  }
+}
+
+void ProxyCareDriver::carry_out(Care::Output& out) {
+  for (const auto& call : out.started)
+    std::visit([&](const auto& request) { start(call.id, request); }, call.request);
+  for (const auto call : out.dropped) holds_.erase(call);
+  // Deferred, since a step of the node would call observe() within this step.
+  loop_.defer(lifetime_.guard([this, names = fmt::format("{}", fmt::join(out.present, ","))] {
+    node_.change_node([&](core::model::Node& node) {
+      if (node.attributes.find(core::ingress::kImagesAttribute).value_or("") == names) return false;
+      auto attributes = node.attributes.to_map();
+      attributes.erase(core::ingress::kImagesAttribute);
+      if (!names.empty()) attributes.emplace(core::ingress::kImagesAttribute, names);
+      node.attributes = core::model::StringMap(attributes);
+      return true;
+    });
+  }));
+}
+
+// The reply comes in the next turn of the loop, because it may destroy the work that calls this.
+void ProxyCareDriver::start(core::CallId call, const Care::HoldImage& request) {
+  const auto done = [this, call](const std::optional<SetupFailure>& failure) {
+    if (!failure) return care_.tell_soon(Care::Replied{call, {core::Unit{}}});
+    LOG(log_, warn, "cannot keep an image of the ingress; retrying", {"error", failure->error});
+    care_.tell_soon(Care::Replied{call, failure->error});
+  };
+  auto& hold = holds_[call] =
+      node_.hold_image(proxy_with_image(*proxies_.at(request.alloc), request.image), kProxyTask,
+                       {.tell = [](const std::string&, const std::string&) {}, .done = done});
+  if (!hold) done(SetupFailure{{core::Errc::unsupported, "this node cannot run " + request.image}});
+}
+
+void ProxyCareDriver::start(core::CallId call, const Care::CloseSilent& request) {
+  const net::uv::Done<core::Unit> done = lifetime_.guard([this, call](const core::Status& closed) {
+    if (!closed.ok() && !std::exchange(warned_of_connections_, true))
+      LOG(log_, warn, "silent connections stay open until the proxy's read timeout",
+          {"error", closed.error()});
+    care_.reply_to<Care::Replied>(call)(closed);
+  });
+  const auto submitted = node_.slow_worker().submit(
+      [request, now = loop_.wall()] { return close_silent_connections(request.proxy, now); }, done);
+  if (!submitted.ok()) done(submitted.error());
+}
+
+}  // namespace agent::client

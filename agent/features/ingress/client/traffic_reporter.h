@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MPL-2.0
+// Carries out core::ingress::TrafficMeter, and gives its samples to the usage history, the metrics and the
+// leader.
+#pragma once
+
+#include "agent/client/usage/node_watch.h"
+#include "agent/gateway.h"
+#include "core/features/ingress/traffic/meter.h"
+#include "core/metrics/registry.h"
+#include "net/http/client/client.h"
+
+namespace agent::client {
+
+class TrafficReporter {
+ public:
+  // All must outlive the object.
+  TrafficReporter(net::uv::Loop& loop, NodeDriver& node, Gateway& servers, NodeWatch& history,
+                  core::metrics::Registry& metrics);
+
+ private:
+  using Meter = core::ingress::TrafficMeter;
+  using Done = net::uv::Done<core::ingress::ProxyReading>;
+  struct LogPlace {
+    std::string file;
+    std::int64_t offset = 0;
+  };
+
+  void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
+  void ask_proxy(const core::AllocId& id, const Done& done);
+  void read_files(const core::AllocId& id, core::ingress::ProxyTexts texts, const Done& done);
+  void publish(std::vector<core::usage::RouteSample> samples);
+  std::vector<core::metrics::Counter> counters_for(const core::usage::RouteKey& route);
+
+  NodeDriver& node_;
+  Gateway& servers_;
+  NodeWatch& history_;
+  core::metrics::Registry& metrics_;
+  std::map<core::usage::RouteKey, std::vector<core::metrics::Counter>> counters_;
+  std::shared_ptr<LogPlace> log_ = std::make_shared<LogPlace>();  // only the worker looks into it
+  bool sending_ = false;
+  net::http::Client client_;
+  net::uv::StepDriver<Meter> meter_;
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace agent::client

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MPL-2.0
+// A host or a TCP port belongs to the namespace that has asked for it first, until none of its jobs that are
+// not stopped asks for it. A wildcard and the hosts that it matches belong to the same namespace.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/features/ingress/records.h"
+
+namespace core::ingress {
+
+class Owners {
+ public:
+  explicit Owners(const Book& book);
+  // Gives the job what no other namespace has. Later calls know of it.
+  Claim grant(const model::JobKey& job, const Wishes& wishes);
+
+ private:
+  void add(const Claim& claim);
+  bool is_foreign(const std::string& host, const std::string& ns) const;
+  std::string port_refusal(std::int64_t port, const std::string& ns) const;
+
+  ProxyPorts proxy_;
+  std::map<std::string, std::string> hosts_;
+  std::map<std::string, std::set<std::string>> below_;  // by wildcard: the namespaces of the hosts it matches
+  std::map<std::int64_t, std::string> ports_;
+};
+
+// What the job and its registered instances ask for now. Tags count only while the ingress is enabled, since
+// they may be meant for another proxy. Unset: the job needs no claim.
+std::optional<Wishes> present_wishes(const model::StateView& view, const model::JobKey& job, bool enabled);
+
+// For a job that is being registered: Errc::rejected if it cannot get a host or a port, else its warnings.
+Result<std::vector<std::string>> check_job(const model::Job& job, const model::StateView& view);
+
+}  // namespace core::ingress

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MPL-2.0
+// The dynamic configuration of Traefik, as a function of the state. A router is written only for hosts that
+// its job has got, and a rule for any host is closed for the hosts of other namespaces. The names of routers,
+// services and middlewares are valid within one namespace.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/features/ingress/records.h"
+#include "core/usage/traffic.h"
+
+namespace core::ingress {
+
+// What the proxies do with the requests for a URL.
+struct Route {
+  std::set<std::string> urls = {};  // a router may have several hosts
+  std::vector<std::string> routers = {};
+  std::map<std::string, model::AllocPtr> instances = {};  // the ready ones, by address
+  std::string closed = {};                                // why it answers 503
+  bool redirects = false;                                 // so it needs no instance
+};
+struct Routing {
+  std::string config;  // for HTTP and HTTPS
+  std::map<usage::RouteKey, Route> routes;
+};
+Routing routing_of(const model::StateView& view, const Book& book);
+
+// The first line of a proxy's file of routes is a comment for its agent, with the route of each router.
+using RouterIndex = std::map<std::string, usage::RouteKey>;
+std::string routes_file(const Routing& routing);
+Result<RouterIndex> read_router_index(std::string_view file);
+
+// This and Routing::config are JSON that Traefik's file provider reads as YAML.
+std::string tcp_proxy_config(const model::StateView& view, const Book& book, std::int64_t port);
+
+// The paths of the variables with the certificates that the proxies serve, separated by spaces.
+std::string served_certificates(const Book& book);
+
+}  // namespace core::ingress

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MPL-2.0
+// The files of a proxy that follow from the settings alone. They are templates.
+#pragma once
+
+#include "core/features/ingress/records.h"
+
+namespace core::ingress {
+
+// Every proxy answers it with 200, for any host, and with 503 while it stops.
+inline constexpr const char* kHealthPath = "/.well-known/nomad/health";
+// The label of the port at which a proxy answers its agent, on 127.0.0.1.
+inline constexpr const char* kMetricsPort = "metrics";
+inline constexpr const char *kMetricsTarget = "/metrics",
+                            *kRejectedTarget = "/api/http/routers?status=disabled";
+
+// `ports`: by the names of Traefik's entry points. `image`: empty for a local program.
+std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports,
+                          std::string_view image);
+// What the proxy for HTTP adds to that, and the routers that it needs for it.
+std::string observing_config(const ProxySettings& settings);
+std::string own_routes();
+
+}  // namespace core::ingress

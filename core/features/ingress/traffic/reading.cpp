@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/ingress/traffic/reading.h"
+
+#include <charconv>
+
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
+
+namespace core::ingress {
+namespace {
+
+constexpr std::string_view kDurationBuckets = "traefik_router_request_duration_seconds_bucket{";
+constexpr std::int64_t kVisitorLeft = 499;
+
+struct RejectedRouter {
+  std::string name;
+  std::vector<std::string> errors;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("name", &RejectedRouter::name);
+    visit("error", &RejectedRouter::errors);
+  }
+};
+
+std::string_view label_of(std::string_view line, const std::string& name) {
+  const auto at = line.find(name + "=\"");
+  if (at == line.npos) return {};
+  line.remove_prefix(at + name.size() + 2);
+  return line.substr(0, line.find('"'));
+}
+
+double number_in(std::string_view text, double otherwise) {
+  std::from_chars(text.data(), text.data() + text.size(), otherwise);
+  return otherwise;
+}
+
+// Scanners get 501 for their odd methods.
+void count_requests(usage::Traffic& traffic, std::int64_t status, double seconds, std::uint64_t count) {
+  traffic.requests += count;
+  if (status == kVisitorLeft && seconds > 1)
+    traffic.abandoned += count;
+  else if (status >= 500 && status != 501)
+    traffic.errors += count;
+  else if (status >= 400)
+    traffic.refused += count;
+  if (status == 502 || status == 503) traffic.unavailable += count;
+}
+
+usage::RouteSample* sample_of(ProxyReading& reading, std::string_view router) {
+  const auto found = reading.find(std::string(router.substr(0, router.find('@'))));
+  return found == reading.end() ? nullptr : &found->second;
+}
+
+// The buckets of a series follow each other, and each includes those before it.
+void add_metrics(std::string_view text, ProxyReading& out) {
+  constexpr double kBeyond = 1e18;
+  const auto& bounds = usage::kLatencyBounds;
+  double before = 0;
+  for (const auto line : ascii::fields(text, "\n")) {
+    if (!line.starts_with(kDurationBuckets)) continue;
+    const auto bound = number_in(label_of(line, ",le"), kBeyond),
+               total = number_in(line.substr(line.rfind(' ') + 1), 0);
+    const auto gained = total - std::exchange(before, bound < kBeyond ? total : 0);
+    auto* sample = gained > 0 && gained < kBeyond ? sample_of(out, label_of(line, ",router")) : nullptr;
+    if (sample == nullptr) continue;
+    const auto count = static_cast<std::uint64_t>(gained);
+    const bool lasting = label_of(line, ",protocol") == "websocket" || label_of(line, ",protocol") == "sse";
+    count_requests(sample->traffic, parse_integer<int>(label_of(line, "{code")).value_or(0),
+                   lasting ? 0 : bound, count);
+    sample->traffic.latency.resize(bounds.size() + 1);
+    if (!lasting)
+      sample->traffic
+          .latency[static_cast<std::size_t>(std::ranges::lower_bound(bounds, bound) - bounds.begin())] +=
+          count;
+  }
+}
+
+}  // namespace
+
+std::optional<LoggedRequest> read_logged_request(std::string_view line) {
+  auto request = from_json<LoggedRequest>(line);
+  return request.ok() && !request->method.empty() ? std::optional(std::move(*request)) : std::nullopt;
+}
+
+Result<ProxyReading> read_proxy(const ProxyTexts& texts) {
+  TRY(const auto index, read_router_index(texts.routes));
+  ProxyReading out;
+  for (const auto& [router, route] : index) out[router].route = route;
+  add_metrics(texts.metrics, out);
+  for (const auto line : ascii::fields(texts.log, "\n"))
+    if (const auto request = read_logged_request(line); request && !request->instance.empty())
+      if (auto* sample = sample_of(out, request->router))
+        count_requests(sample->instances[request->instance], request->status,
+                       std::chrono::duration<double>(request->duration).count(), 1);
+  if (const auto rejected = from_json<std::vector<RejectedRouter>>(texts.rejected); rejected.ok())
+    for (const auto& router : *rejected)
+      if (auto* sample = sample_of(out, router.name); sample != nullptr && !router.errors.empty())
+        sample->rejection = router.errors.front();
+  return out;
+}
+
+}  // namespace core::ingress
