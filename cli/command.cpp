@@ -6,7 +6,7 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
-#include "cli/compose/arguments.h"
+#include "cli/features/compose/arguments.h"
 #include "cli/help.h"
 #include "cli/job_reference.h"
 #include "cli/man_page.h"

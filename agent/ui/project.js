@@ -8,7 +8,7 @@ import {command, inNamespace} from './words.js';
 export const isProject = (job) => Boolean(job.Meta?.compose_project) && !job.Meta.compose_run;
 
 // Such a group only stands for a periodic job, which `compose up` alone changes
-// (core/compose/job/schedule.h).
+// (core/features/compose/job/schedule.h).
 export const isScheduled = (group) => Boolean(group.Meta?.compose_schedule);
 // Only the command can finish an interrupted `up -V`, which has deleted some of the service's volumes.
 export const isRenewing = (group) => Boolean(group.Meta?.compose_renewing);
@@ -43,7 +43,7 @@ function nodesOf(job, group, allocs) {
 }
 
 // Each version of a job runs its ended groups again, such as a migration. So they are stopped, as the
-// commands do it (core/compose/job/stopping.h). Nobody waits for a stopped group, so a failed one that others
+// commands do it (core/features/compose/job/stopping.h). Nobody waits for a stopped group, so a failed one that others
 // need stays.
 function keepEnded(job, groups, allocs) {
   for (const group of groups) {

@@ -10,7 +10,7 @@
 
 #include "cli/common/job_file.h"
 #include "core/base/limits/attachments.h"
-#include "core/compose/read/env_file.h"
+#include "core/features/compose/read/env_file.h"
 
 extern char** environ;
 

@@ -10,9 +10,9 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "cli/features/compose/project/project.h"
 #include "cli/features/ingress/ingress.h"
 #include "cli/job/launch_text.h"
-#include "cli/project/project.h"
 #include "core/model/access/variable.h"
 #include "core/sched/rules/rule_faults.h"
 

@@ -9,9 +9,9 @@
 #include "cli/common/job_file.h"
 #include "cli/common/monitor.h"
 #include "cli/common/waiting_text.h"
+#include "cli/features/compose/project/project.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/plan_text.h"
-#include "cli/project/project.h"
 #include "core/model/alloc/eval.h"
 
 namespace cli {

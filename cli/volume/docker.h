@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/command.h"
-#include "core/compose/job/docker_data.h"
+#include "core/features/compose/job/docker_data.h"
 #include "net/uv/processes/child.h"
 
 namespace cli::docker {

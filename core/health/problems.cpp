@@ -83,7 +83,7 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
   }
 }
 
-// The keys are those of core/compose/job/translate.h.
+// The keys are those of core/features/compose/job/translate.h.
 
 std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
   return fmt::format("nomad compose {} {}-p {}{}", verb,

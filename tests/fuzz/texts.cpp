@@ -10,7 +10,7 @@
 #include "core/model/validation/warnings.h"
 #include "core/template/data_file.h"
 #include "tests/fuzz/target.h"
-#include "tests/unit/core/compose/read/memory_files.h"
+#include "tests/unit/core/features/compose/read/memory_files.h"
 #include "tests/unit/core/filter/things.h"
 
 namespace fuzz {
@@ -111,7 +111,7 @@ void login(ByteView in) {
 std::vector<Target> text_targets() {
   return {{"job-file", job_file, job_files},
           {"job-json", job_json, jobs_as_json},
-          {"compose-file", compose_file, [] { return literals_of("core/compose"); }},
+          {"compose-file", compose_file, [] { return literals_of("core/features/compose"); }},
           {"settings", settings, settings_files},
           {"filter", filter, [] { return literals_of("core/filter"); }},
           {"schedule", schedule, [] { return literals_of("core/cron"); }},

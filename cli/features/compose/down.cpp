@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: MPL-2.0
+// `compose down`.
+#include <algorithm>
+
+#include "cli/features/compose/renewal.h"
+#include "cli/features/compose/schedules.h"
+#include "cli/features/compose/up.h"
+#include "core/features/compose/job/volume_removal.h"
+#include "core/model/job/depends_on.h"
+
+namespace cli::compose {
+namespace {
+
+using project::ProjectVolume;
+
+Names volume_sources(const core::model::Job& job) {
+  Names out;
+  for (const auto& group : job.groups)
+    for (const auto& [label, volume] : group.volumes) out.insert(volume.source);
+  return out;
+}
+
+bool is_among(const ProjectVolume& volume, const Names& sources) {
+  return sources.contains(volume.name) || sources.contains(volume.name.substr(0, volume.name.find('[')));
+}
+
+// The volumes that the project has created, but for those that it now uses as external ones.
+core::Result<std::vector<ProjectVolume>> own_volumes(const Call& call, const Stack& stack) {
+  TRY(auto volumes, project::host_volumes(call));
+  Names external;
+  if (stack.files)
+    for (const auto& volume : stack.files->root["volumes"].children)
+      if (volume["external"].is_true()) external.insert(volume["name"].text);
+  if (stack.job)
+    for (const auto& group : stack.job->groups)
+      for (const auto& [label, volume] : group.volumes)
+        if (!volume.create) external.insert(volume.source);
+  std::erase_if(volumes, [&](const ProjectVolume& volume) {
+    return external.contains(volume.name) ||
+           (volume.created_by != stack.name && !volume.created_by.starts_with(one_off_prefix(stack.name)) &&
+            !volume.created_by.starts_with(core::compose::schedule_job_id(stack.name)));
+  });
+  return volumes;
+}
+
+// The job without these services, and without those that depend on them.
+core::model::Job without_services(core::model::Job job, Names gone) {
+  const auto is_gone = [&](const std::string& text) {
+    const auto dependency = core::model::read_dependency(text);
+    return dependency && gone.contains(dependency->group);
+  };
+  for (std::size_t known = 0; std::exchange(known, gone.size()) != gone.size();)
+    for (const auto& group : job.groups)
+      if (std::any_of(group.depends_on.begin(), group.depends_on.end(), is_gone)) gone.insert(group.name);
+  std::erase_if(job.groups, [&](const auto& group) { return gone.contains(group.name); });
+  for (auto& group : job.groups)
+    std::erase_if(group.tasks, [&](const auto& task) { return gone.contains(task.name); });
+  return job;
+}
+
+core::Result<int> remove_services(const Call& call, const Stack& stack, core::model::Job rest,
+                                  std::vector<ProjectVolume> volumes) {
+  // To submit a stopped job would start it.
+  auto removed = stack.job->stop ? Names() : services_of(*stack.job);
+  for (const auto& name : services_of(rest)) removed.erase(name);
+  for (const auto& name : removed)
+    call.say((call.has("dry-run") ? "==> Would remove service " : "==> Removing service ") + name);
+  const auto used = volume_sources(rest);
+  std::erase_if(volumes, [&](const ProjectVolume& volume) { return is_among(volume, used); });
+  if (!call.has("dry-run") && !removed.empty()) {
+    TRY(const auto now, progress_of(call, *stack.job));
+    TRY(submit_change(call, now, {}, std::move(rest)));
+    TRY(remove_schedules(call, stack.name, Removal::stale));
+    TRY(await_end(call, stack.name, removed));
+  } else if (!call.has("dry-run")) {
+    // `nomad job stop` has left the schedules.
+    TRY(pause_schedules(call, stack, {call.words.begin(), call.words.end()}));
+  }
+  return delete_volumes(call, volumes, call.has("dry-run"));
+}
+
+}  // namespace
+
+core::Result<int> down(Call& call) {
+  TRY(const auto stack, find_own_stack(call, Profiles::selected));
+  TRY(check_services(stack, call.words));
+  const core::compose::VolumeRemoval removal(stack.name, stack.files ? &*stack.files : nullptr,
+                                             stack.job ? &*stack.job : nullptr, call.words,
+                                             call.has("remove-orphans"));
+  std::vector<ProjectVolume> volumes;
+  if (call.has("volumes")) {
+    TRY(volumes, own_volumes(call, stack));
+    for (auto& volume : volumes) volume.why_kept = removal.why_kept(volume.name);
+  }
+  const bool runs = stack.job && !stack.job->stop, dry = call.has("dry-run");
+  if (!call.words.empty()) {
+    const auto used = stack.job ? volume_sources(*stack.job) : Names();
+    std::erase_if(volumes, [&](const ProjectVolume& volume) { return !is_among(volume, used); });
+    if (stack.job)
+      if (auto rest = without_services(*stack.job, {call.words.begin(), call.words.end()});
+          !rest.groups.empty())
+        return remove_services(call, stack, std::move(rest), std::move(volumes));
+  }
+  TRY(remove_schedules(call, stack.name, dry ? Removal::dry_run_of_all : Removal::all));
+  TRY(auto jobs, one_off_jobs(call, stack.name));
+  for (const auto& id : jobs) {
+    call.say((dry ? "==> Would delete job " : "==> Deleting job ") + id);
+    if (dry) continue;
+    TRY(stop_job(call, id));
+    TRY(purge_job(call, id));
+  }
+  if (runs) call.say((dry ? "==> Would stop project " : "==> Stopping project ") + core::quoted(stack.name));
+  if (stack.job && !dry) TRY(stop_job(call, stack.name));
+  const int code = delete_volumes(call, volumes, call.has("dry-run"));
+  if (dry) return code;
+  if (call.has("volumes") && stack.job && code == 0 && !removal.keeps_job()) TRY(purge_job(call, stack.name));
+  const bool keeps_data = !call.has("volumes") && stack.job && !volume_sources(*stack.job).empty();
+  call.say("==> Project " + core::quoted(stack.name) + (runs ? " is stopped" : " is not running") +
+           (keeps_data
+                ? ". Its volumes are kept; 'nomad compose down -v' deletes the named and anonymous ones"
+                : ""));
+  return code;
+}
+
+int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes, bool dry) {
+  int code = 0;
+  for (const auto& volume : volumes) {
+    if (!volume.why_kept.empty()) {
+      call.say("==> Keeping volume " + volume.name + ": " + volume.why_kept +
+               ". To delete it: nomad volume delete -type host " + volume.id);
+      continue;
+    }
+    call.say((dry ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
+    if (dry) continue;
+    if (const auto gone = call.api.remove("/v1/volume/host/" + path_id(volume.id)); !gone.ok()) {
+      call.err("Error deleting volume " + volume.name + ": " + gone.error().detail);
+      code = 1;
+    }
+  }
+  return code;
+}
+
+core::Result<std::vector<ProjectVolume>> anonymous_volumes(const Call& call, const Stack& stack,
+                                                           const Names& services) {
+  if (!stack.files)
+    return core::invalid("Finding the anonymous volumes needs the Compose file; name it with -f");
+  if (services.empty()) return std::vector<ProjectVolume>();
+  const core::compose::VolumeRemoval removal(stack.name, &*stack.files, nullptr,
+                                             {services.begin(), services.end()});
+  TRY(auto volumes, own_volumes(call, stack));
+  std::erase_if(volumes, [&](const ProjectVolume& volume) { return !removal.is_anonymous(volume.name); });
+  return volumes;
+}
+
+core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services) {
+  TRY(const auto volumes, anonymous_volumes(call, stack, services));
+  return delete_volumes(call, volumes, false);
+}
+
+}  // namespace cli::compose

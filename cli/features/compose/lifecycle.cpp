@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: MPL-2.0
+// `compose stop`, `start`, `restart`, `kill` and `rm`. They act on the registered job, and apply no change of
+// the files.
+#include <fmt/format.h>
+#include <unistd.h>
+#include <algorithm>
+
+#include "cli/common/progress.h"
+#include "cli/features/compose/follower.h"
+#include "cli/features/compose/schedules.h"
+#include "core/base/text/ascii.h"
+#include "core/model/job/depends_on.h"
+
+namespace cli::compose {
+namespace {
+
+using Act = core::Result<int> (*)(const Call& call, const Stack& stack, const Names& services);
+
+// Acts on the named services, or on all. `IdleCode` is the exit code if the project is down.
+template <Act act, int IdleCode = 0, Profiles Active = Profiles::selected>
+core::Result<int> on_services(Call& call) {
+  TRY(const auto stack, find_own_stack(call, Active));
+  TRY(check_services(stack, call.words));
+  if (!stack.job || stack.job->stop)
+    return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
+           IdleCode;
+  auto services = services_of(*stack.job);
+  std::erase_if(services, [&](const std::string& name) {
+    return call.words.empty() ? stack.files && stack.files->inactive.find(name) != nullptr
+                              : std::ranges::count(call.words, name) == 0;
+  });
+  return act(call, stack, services);
+}
+
+core::Status confirm_unsaved(const Call& call, const Stack& stack, const Names& services) {
+  auto legacy = core::compose::images_in(&*stack.job).legacy;
+  std::erase_if(legacy, [&](const std::string& name) { return !services.contains(name); });
+  if (legacy.empty()) return core::ok_status();
+  print_warnings(
+      call,
+      {fmt::format("these services are as release 0.4 made them, and lose what they have written to the "
+                   "VOLUMEs of their images and to uploaded files: {}. 'nomad compose cp' saves such files",
+                   fmt::join(legacy, ", "))});
+  if (call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0 &&
+      unless_confirmed(call.context, "Go on?", "Cancelled"))
+    return core::Error{core::Errc::rejected, "Nothing was changed."};
+  return core::ok_status();
+}
+
+// With the services that depend on them with `restart: true`. A dependency comes first.
+std::vector<std::string> restart_order(const Call& call, const Stack& stack, Names wanted) {
+  if (!stack.files) return {wanted.begin(), wanted.end()};
+  const auto& services = stack.files->root["services"];
+  for (std::size_t known = 0; !call.has("no-deps") && std::exchange(known, wanted.size()) != wanted.size();)
+    for (const auto& service : services.children)
+      for (const auto& dependency : service["depends_on"].children)
+        if (dependency["restart"].is_true() && wanted.contains(dependency.key)) wanted.insert(service.key);
+  std::vector<std::string> out;
+  while (!wanted.empty()) {
+    auto next = std::find_if(wanted.begin(), wanted.end(), [&](const std::string& name) {
+      const auto& needs = services[name]["depends_on"].children;
+      return std::none_of(needs.begin(), needs.end(),
+                          [&](const auto& need) { return wanted.contains(need.key); });
+    });
+    out.push_back(wanted.extract(next == wanted.end() ? wanted.begin() : next).value());
+  }
+  return out;
+}
+
+core::Status restart_container(const Call& call, const Container& container) {
+  constexpr auto kFailing = "Error restarting container";
+  const auto id = path_id(container.alloc.id.text);
+  TRY(call.put(kFailing, "/v1/client/allocation/" + id + "/restart",
+               "{\"TaskName\":" + core::to_json(container.service) + "}"));
+  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+    TRY(const auto alloc, call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + id));
+    if (alloc.task_states.unpack()[container.service].started_at != container.task.started_at) return true;
+    if (alloc.terminal())
+      return core::Error{core::Errc::rejected,
+                         std::string(kFailing) + ": " + container.service + " has stopped"};
+    return false;
+  });
+}
+
+Names stopped_among(const core::compose::Progress& now, Names services) {
+  std::erase_if(services, [&](const std::string& name) {
+    const auto* group = now.job.group(name);
+    return group == nullptr || (group->count != 0 && !now.all_ended(*group));
+  });
+  return services;
+}
+
+// Only a new version of the job starts a container that does not run.
+core::Result<int> start_again(const Call& call, const core::compose::Progress& now, const Names& services,
+                              core::model::Job next) {
+  start_groups(now, services, next);
+  if (core::to_json(next) == core::to_json(now.job)) return 0;
+  TRY(const auto evaluation, submit_change(call, now, services, next));
+  TRY(const int code, follow_services(call, now.job.id.text, services, {.until_started = true}, evaluation));
+  TRY(const auto after, progress_of(call, next));
+  print_warnings(call, displaced_instances(after, stopped_among(now, services)));
+  return code;
+}
+
+core::Result<int> start_named(const Call& call, const Stack& stack, const Names& named) {
+  for (const auto& name : call.words)
+    if (!named.contains(name))
+      call.err("Warning: service " + core::quoted(name) +
+               " has no container to start; 'nomad compose up' creates one");
+  if (named.empty()) return 0;
+  auto services = named;
+  for (std::size_t known = 0; std::exchange(known, services.size()) != services.size();)
+    for (const auto& group : stack.job->groups)
+      for (const auto& text : group.depends_on)
+        if (const auto awaited = core::model::read_dependency(text);
+            awaited && core::compose::has_service(group, services))
+          services.insert(awaited->group);
+  TRY(resume_schedules(call, stack, services));
+  TRY(const auto now, progress_of(call, *stack.job));
+  return start_again(call, now, services, now.job);
+}
+
+core::Result<int> stop_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(confirm_unsaved(call, stack, services));
+  TRY(stop_services(call, *stack.job, services));
+  TRY(pause_schedules(call, stack, services));
+  TRY(await_end(call, stack.name, services));
+  for (const auto& name : services) call.say("==> Stopped " + name);
+  return 0;
+}
+
+core::Result<int> restart_named(const Call& call, const Stack& stack, const Names& services) {
+  TRY(confirm_unsaved(call, stack, services));
+  TRY(const auto containers, containers_of(call, stack.name));
+  auto next = *stack.job;
+  Names idle;
+  for (const auto& service : restart_order(call, stack, services)) {
+    if (std::ranges::count(containers, service, &Container::service) == 0) idle.insert(service);
+    for (const auto& container : containers) {
+      if (container.service != service || container.alloc.server_terminal()) continue;
+      call.say("==> Restarting " + service + "-" + std::to_string(container.number));
+      if (container.state() == Container::State::running)
+        TRY(restart_container(call, container));
+      else
+        idle.insert(service);
+    }
+  }
+  TRY(resume_schedules(call, stack, idle));
+  TRY(const auto now, progress_of(call, *stack.job));
+  for (auto& group : next.groups)
+    if (core::compose::has_service(group, idle) && !core::compose::is_scheduled(group))
+      restart_group(now, group);
+  return start_again(call, now, idle, std::move(next));
+}
+
+// As under Docker, SIGKILL overrides the restart policy. So the stop is registered first.
+core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& services) {
+  auto signal = call.has("signal") ? call.text("signal") : "9";
+  const auto word = core::ascii::lower(signal);
+  const bool stops = word == "9" || word == "kill" || word == "sigkill";
+  signal = stops ? "SIGKILL" : word.starts_with("sig") ? signal : "SIG" + signal;
+  if (stops) TRY(confirm_unsaved(call, stack, services));
+  TRY(auto containers, containers_of(call, stack.name));
+  TRY(const auto schedules, schedules_of(call, stack, services));
+  for (const auto& schedule : schedules) {
+    TRY(const auto running, last_containers(call, schedule));
+    containers.insert(containers.end(), running.begin(), running.end());
+  }
+  if (stops) TRY(stop_services(call, *stack.job, services));
+  for (const auto& one : containers) {
+    if (!services.contains(one.service) || one.state() != Container::State::running) continue;
+    const auto sent = call.put(
+        "Error signalling container", "/v1/client/allocation/" + path_id(one.alloc.id.text) + "/signal",
+        core::to_json(std::map<std::string, std::string>{{"Signal", signal}, {"Task", one.service}}));
+    // The stop may have ended it already.
+    if (!sent.ok() && (!stops || sent.error().code == core::Errc::denied)) return sent.error();
+  }
+  if (stops) TRY(pause_schedules(call, stack, services));
+  if (stops) TRY(await_end(call, stack.name, services));
+  return 0;
+}
+
+core::Result<int> remove_named(const Call& call, const Stack& stack, const Names& services) {
+  if (call.has("volumes") && !stack.files) return call.misused("-volumes needs the Compose file");
+  TRY(const auto now, progress_of(call, *stack.job));
+  auto next = now.job;
+  if (call.has("stop")) TRY(core::compose::stop_groups(now, services, next));
+  TRY(const auto schedules, schedules_of(call, stack, services));
+  for (auto& group : next.groups)
+    for (const auto& schedule : schedules)
+      if (schedule.service == group.name && (schedule.is_paused() || call.has("stop")))
+        group.meta[core::model::kStoppedMeta] = "1";
+  const auto removed = remove_stopped(now, services, next);
+  if (removed.empty()) return call.say("No stopped containers"), 0;
+  if (!call.has("force"))
+    if (const auto code = unless_confirmed(call.context, fmt::format("Remove {}?", fmt::join(removed, ", ")),
+                                           "Nothing was removed"))
+      return *code;
+  if (next.groups.empty())
+    TRY(stop_job(call, stack.name));
+  else
+    TRY(submit_change(call, now, {}, std::move(next)));
+  TRY(remove_schedules(call, stack.name, Removal::stale));
+  TRY(await_end(call, stack.name, removed));
+  for (const auto& name : removed) call.say("==> Removed " + name);
+  return call.has("volumes") ? delete_anonymous_volumes(call, stack, removed) : 0;
+}
+
+}  // namespace
+
+core::Result<int> restart(Call& call) {
+  return call.words.empty() ? on_services<restart_named>(call)
+                            : on_services<restart_named, 0, Profiles::all>(call);
+}
+
+Commands lifecycle_commands() {
+  return {
+      {{"compose kill",
+        "Sends a signal to the containers of services",
+        {"[service...]"},
+        with_project_flags({option("signal", "name",
+                                   "Short: -s. Default: SIGKILL, after which the services stay stopped.")})},
+       on_services<kill_named>},
+      {{"compose rm",
+        "Removes the services that are stopped or have ended",
+        {"[service...]"},
+        with_project_flags(
+            {flag("force", "Short: -f. Do not ask."), flag("stop", "Short: -s. Also remove those that run."),
+             flag("volumes",
+                  "Short: -v. Move their anonymous volumes, and those of their images, to the trash.")})},
+       on_services<remove_named>},
+      {{"compose start",
+        "Starts the services that are stopped or have ended",
+        {"[service...]"},
+        with_project_flags({}),
+        "Also starts what they depend on. It does not apply changes of the files; 'compose up' does."},
+       on_services<start_named, 1>},
+      {{"compose stop",
+        "Stops services, and keeps them in the project",
+        {"[service...]"},
+        with_project_flags({unused("timeout", "seconds", "each service has its stop_grace_period")}),
+        "Their nodes keep their containers, with all files."},
+       on_services<stop_named>}};
+}
+
+}  // namespace cli::compose

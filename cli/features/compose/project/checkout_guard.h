@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MPL-2.0
+// Keeps a command away from another project of the same name (core/features/compose/decisions/checkouts.h).
+// The checkouts of a project are in a variable.
+#pragma once
+
+#include "cli/call.h"
+#include "core/features/compose/decisions/checkouts.h"
+
+namespace cli::project {
+
+class CheckoutGuard {
+ public:
+  // The references must outlive the object.
+  static core::Result<CheckoutGuard> read(const Call& call, const core::compose::Project& files,
+                                          const std::optional<core::model::Job>& registered);
+
+  // Errc::conflict if the files are of another project. Else returns CheckoutVerdict::doubtful_orphans.
+  core::Result<std::set<std::string>> check(const core::model::Job* next = nullptr) const;
+  // Records this checkout as one of the project, if the token may.
+  void remember() const;
+
+ private:
+  CheckoutGuard(const Call& call, const core::compose::Project& files) : call_(call), files_(files) {}
+
+  const Call& call_;
+  const core::compose::Project& files_;
+  const core::model::Job* registered_ = nullptr;
+  core::compose::Checkouts known_;
+  core::compose::Checkout here_;
+};
+
+// For a command that changes the registered job without deploying the files.
+core::Status check_checkout(const Call& call, const core::compose::Project& files,
+                            const std::optional<core::model::Job>& registered);
+
+}  // namespace cli::project

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// Keeps a project from starting on empty volumes unawares while the user's Docker has its data.
+#pragma once
+
+#include "cli/call.h"
+#include "core/features/compose/job/translate.h"
+
+namespace cli::project {
+
+enum class OnDockerData : std::uint8_t {
+  ask,   // Errc::rejected unless the user wants empty volumes
+  warn,  // the project starts
+  tell   // nothing starts
+};
+// Prints the commands that import the data. Docker is asked only if a volume would be created. `running` may
+// be null.
+core::Status notice_docker_data(const Call& call, const core::compose::Translation& next,
+                                const core::model::Job* running, OnDockerData how);
+
+}  // namespace cli::project

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MPL-2.0
+// Has nodes look up the images of a project, and keeps its pins (core/features/compose/job/images.h) in a
+// variable.
+#pragma once
+
+#include "cli/features/compose/project/project.h"
+
+namespace cli::project {
+
+class Pinning {
+ public:
+  using Services = std::set<std::string>;
+  struct Options {
+    bool dry_run = false;  // an image that cannot be found is only a warning
+    bool asks = false;     // before a legacy container loses files
+    bool quiet = false;
+    std::optional<core::compose::OneOff> one_off = {};
+  };
+  // The references must outlive the object.
+  Pinning(const Call& call, const core::compose::Project& project,
+          const std::optional<core::model::Job>& registered, Options options);
+
+  // With the images that are known so far.
+  core::Result<core::compose::Translation> translate() const;
+  const core::compose::ProjectImages& images() const { return images_; }
+  // Finds the images of these services. `draft` is from translate(), as it would be submitted. A legacy
+  // service stays one unless that replaces it.
+  // Returns whether that may be so for more of them now.
+  core::Result<bool> settle(const core::compose::Translation& draft, const Services& services);
+  // Warns of the files that these services lose, or will lose, for lack of a volume.
+  core::Status confirm_losses(const Services& services) const;
+  // Asks the registry for the service's image, which it gets at its next `up`.
+  core::Status pull(const core::compose::Translation& draft, const std::string& service);
+  // Stores the pins that these two have changed.
+  core::Status store() const;
+
+ private:
+  using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: the nodes cannot say
+  Found find(const core::compose::Translation& draft, const std::string& service, bool refresh);
+  core::Status settle_one(const core::compose::Translation& draft, const std::string& service);
+
+  const Call& call_;
+  const core::compose::Project& project_;
+  const core::model::Job* registered_;
+  Options options_;
+  core::compose::ProjectImages images_;
+  core::Result<core::compose::ServiceImages> stored_;
+  core::compose::ServiceImages pins_;
+  std::set<std::string> refreshed_;            // names of images
+  std::map<std::string, std::string> pushed_;  // digests by the image's name; empty: it is not pushed
+};
+
+}  // namespace cli::project

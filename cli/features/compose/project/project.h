@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MPL-2.0
+// From a Compose project on the user's machine to a job that can be submitted.
+#pragma once
+
+#include "cli/call.h"
+#include "cli/common/job_file.h"
+#include "core/features/compose/job/translate.h"
+#include "core/features/compose/read/read.h"
+
+namespace cli::project {
+
+// Reads each file once, so that standard input and pipes can be asked for again.
+class LocalFiles final : public core::compose::Files {
+ public:
+  Entry entry(const std::string& path) const override;
+  core::Result<std::string> read(const std::string& path) const override;
+  // For a file that the caller has read.
+  void remember(const std::string& path, std::string text) { read_[path] = std::move(text); }
+
+ private:
+  mutable std::map<std::string, std::string> read_;
+};
+
+// The working directory and the environment of this process.
+core::Result<core::compose::ReadOptions> process_options();
+
+// Without `asks_cluster`, nothing is refused because of what the cluster lacks. The warnings include the
+// project's.
+core::Result<core::compose::Translation> job_of(const Call& call, const core::compose::Project& project,
+                                                bool asks_cluster,
+                                                std::optional<core::compose::OneOff> one_off = {},
+                                                core::compose::ProjectImages images = {});
+
+struct Builds {
+  enum class Do : std::uint8_t {
+    build,
+    check,         // only whether they could be built
+    expect_pushed  // --no-build
+  } what = Do::build;
+  std::vector<std::string> services = {};  // empty: all
+  bool pull = false, quiet = false, no_cache = false;
+};
+// Builds and pushes the images of the services that have `build`. It checks all of them before it builds one.
+// Warnings are printed.
+core::Status provide_images(Call& call, const core::compose::Project& project, const Builds& builds);
+std::set<std::string> selected_services(const core::compose::Project& project);
+// The service's `image`, or the name that its build gets.
+std::string image_of(const core::compose::Project& project, const core::compose::Node& service);
+
+// Asks the nodes what the project's files would change in their volumes, and prints what is removed.
+// Errc::conflict: a file was changed on both sides.
+// Returns the services that need a new container to get their files.
+core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob& file);
+// The job with the text that is stored with its version.
+ReadJob as_job_file(const Call& call, core::compose::Translation translation);
+
+enum class Purpose : std::uint8_t { check, plan, run };
+// Reads the file that the command's first word names, which is a job file or a Compose file. To `run` the
+// latter, it builds the images.
+core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style style);
+
+}  // namespace cli::project

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/features/compose/project/requests.h"
+
+#include "cli/common/attachments.h"
+#include "cli/features/compose/project/uploads.h"
+#include "core/base/limits.h"
+
+namespace cli::project {
+namespace {
+
+struct ProjectVariable {
+  VariableItems items;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Items", &ProjectVariable::items);
+  }
+};
+
+core::json::Writer request_for(const ReadJob& file) {
+  core::json::Writer w;
+  w.begin_object();
+  w.key("Job");
+  w.raw(core::model::job_to_api(file.job));
+  write_attachments(w, file.attached);
+  return w;
+}
+
+}  // namespace
+
+core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id) {
+  const auto reply = call.get("Error querying job", "/v1/job/" + path_id(id));
+  if (!reply.ok() && reply.error().code == core::Errc::not_found) return std::optional<core::model::Job>();
+  if (!reply.ok()) return reply.error();
+  TRY(auto job, core::model::job_from_api(reply->body.root()));
+  return std::optional(std::move(job));
+}
+
+core::Result<Reply> plan_of(const Call& call, const ReadJob& file) {
+  auto w = request_for(file);
+  w.key("Diff");
+  w.boolean(true);
+  w.end_object();
+  return call.put("Error during plan", "/v1/job/" + path_id(file.job.id.text) + "/plan", w.take());
+}
+
+core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected) {
+  Uploads uploads(call);
+  TRY(uploads.send(file.attached));
+  auto w = request_for(file);
+  if (!file.submission.source.empty() && file.submission.size() <= core::limits::kSubmissionBytesMax) {
+    w.key("Submission");
+    core::encode(w, file.submission);
+  }
+  w.key("EnforceIndex");
+  w.boolean(true);
+  w.key("JobModifyIndex");
+  w.uint64(expected.value);
+  w.end_object();
+  return call.put("Error submitting job", "/v1/jobs", w.take());
+}
+
+core::Result<VariableItems> read_variable(const Call& call, std::string_view failing,
+                                          const std::string& path) {
+  auto stored = call.read<ProjectVariable>(failing, "/v1/var/" + path);
+  if (stored.ok()) return std::move(stored->items);
+  if (stored.error().code == core::Errc::not_found || stored.error().code == core::Errc::denied)
+    return VariableItems();
+  return stored.error();
+}
+
+core::Status store_variable(const Call& call, std::string_view failing, const std::string& path,
+                            VariableItems items) {
+  TRY(call.put(failing, "/v1/var/" + path, core::to_json(ProjectVariable{std::move(items)})));
+  return core::ok_status();
+}
+
+core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call) {
+  return call.read<std::vector<ProjectVolume>>("Error querying volumes", "/v1/volumes", {{"type", "host"}});
+}
+
+}  // namespace cli::project

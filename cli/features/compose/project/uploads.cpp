@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/features/compose/project/uploads.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "cli/common/attachments.h"
+#include "cli/features/compose/project/large_files.h"
+#include "cli/image/push.h"
+#include "core/base/digests/digest.h"
+#include "core/base/limits/attachments.h"
+#include "core/base/text/base64.h"
+#include "core/model/images/user_api.h"
+#include "core/model/job/compose_project.h"
+#include "core/model/job/job.h"
+#include "net/secure/at_rest.h"
+
+namespace cli::project {
+namespace {
+
+using core::jobspec::AttachmentSource;
+
+struct PackedTree {
+  LocalTree tree;
+  net::secure::Key key;
+  core::model::ImageContent content;
+  std::string image_name;
+};
+
+// By the key's purpose. A command makes its job several times, and should read the files only once.
+std::map<std::string, PackedTree>& packed_trees() {
+  static std::map<std::string, PackedTree> all;
+  return all;
+}
+
+core::Result<PackedTree*> packed_behind(const core::model::Attachment& content) {
+  TRY(const auto reference, core::model::large_reference(content));
+  for (auto& [purpose, packed] : packed_trees())
+    if (packed.content.digest() == reference.digest) return &packed;
+  return core::Error{core::Errc::conflict, "the files have changed meanwhile; try again"};
+}
+
+// For a token that may only plan, each content counts as changed anyway.
+core::Result<net::secure::Key> namespace_secret(const Call& call) {
+  constexpr auto kFailing = "cannot get the key for large files";
+  const auto reply = call.put(kFailing, "/v1/images/attachment-secret", "{}");
+  if (!reply.ok() && reply.error().code == core::Errc::denied) return net::secure::random_key();
+  if (!reply.ok() && reply.error().code == core::Errc::not_found)
+    return core::Error{core::Errc::unsupported, "more than 2 MiB of files need servers of release 0.5"};
+  if (!reply.ok()) return reply.error();
+  using Answer = std::map<std::string, std::string>;
+  TRY(auto answer, call.shown<Answer>(kFailing, reply->body.root()));
+  return net::secure::key_of(core::from_base64(answer["Secret"]).value_or(""));
+}
+
+// The jobs of `compose run` share the images of their project.
+core::Result<core::model::Attachment> reference_to(const Call& call, const core::model::Job& job,
+                                                   const std::string& name, const std::string& path) {
+  const auto project = job.meta.find(core::model::kProjectMeta);
+  const auto purpose = fmt::format("{}\n{}\n{}", call.api.name_space(),
+                                   project != job.meta.end() ? project->second : job.id.text, name);
+  TRY(auto tree, scan_tree(path));
+  auto known = packed_trees().find(purpose);
+  if (known == packed_trees().end() || known->second.tree.stamp != tree.stamp) {
+    TRY(const auto secret, namespace_secret(call));
+    const auto key = net::secure::derived(secret, purpose);
+    TRY(auto content, pack_tree(tree, key, [](core::ByteView) {}));
+    const auto image_name =
+        fmt::format("attachment.local/{:.12}:latest", core::to_hex(core::digest({purpose})));
+    known = packed_trees()
+                .insert_or_assign(purpose, PackedTree{std::move(tree), key, std::move(content), image_name})
+                .first;
+  }
+  return core::model::large_content(
+      {known->second.content.digest(), core::Bytes(net::secure::raw(known->second.key))});
+}
+
+core::Status push_packed(const Call& call, const std::string& name, PackedTree& packed) {
+  image::Scratch scratch;
+  TRY(scratch.make(call.context));
+  const auto path = scratch.file("layers");
+  std::ofstream file(path, std::ios::binary);
+  TRY(const auto again, pack_tree(packed.tree, packed.key, [&](core::ByteView bytes) { file << bytes; }));
+  file.close();
+  if (!file)
+    return core::Error{core::Errc::io, "cannot write " + path + "; set TMPDIR to a folder with more room"};
+  if (again.digest() != packed.content.digest())
+    return core::Error{core::Errc::conflict, "its files have changed while they were read; try again"};
+  TRY(const auto mapped, image::map_archive(path, image::scratch_root(call.context)));
+  image::ArchivedImage archive{{}, again, {}};
+  auto rest = *mapped;
+  const auto cut = [&](const core::model::ImageBlob& blob) {
+    archive.blobs[blob.digest] = rest.substr(0, blob.size);
+    rest.remove_prefix(blob.size);
+  };
+  cut(again.config);
+  std::for_each(again.layers.begin() + 1, again.layers.end(), cut);
+  cut(again.layers[0]);
+  TRY(const auto pushed, image::push(call, archive, packed.image_name, false));
+  call.err("==> Uploaded " + name + pushed.summary.substr(pushed.summary.find(')') + 1));
+  return core::ok_status();
+}
+
+// Values have a limit of their own, so only their bytes take room from files. No attachment has an empty
+// name.
+core::model::AttachmentContents with_values_as_one(const core::model::Job& job,
+                                                   core::model::AttachmentContents contents) {
+  std::string bytes;
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& use : task.attachments) {
+        const auto value = contents.find(use.name);
+        if (!use.destination.empty() || value == contents.end()) continue;
+        bytes += use.name;
+        for (const auto& entry : value->second) bytes += entry.data;
+        contents.erase(value);
+      }
+  if (!bytes.empty()) contents[""] = core::model::attached_value(std::move(bytes));
+  return contents;
+}
+
+}  // namespace
+
+core::Result<core::model::Attachment> read_local(const std::string& path) {
+  auto content = read_attachment(path);
+  if (content.ok()) return content;
+  TRY(const auto tree, scan_tree(path));
+  std::uint64_t bytes = 0;
+  for (const auto& file : tree.files) bytes += file.size;
+  // Which fault is found first in a large folder depends on the order of its entries.
+  if (content.error().code == core::Errc::invalid && bytes <= core::limits::kAttachedBytesMax &&
+      tree.files.size() <= core::limits::kAttachedFilesMax)
+    return content;
+  auto outline = core::model::outline_of(tree.files);
+  outline.front().mode |= core::model::kLargeMark;
+  return outline;
+}
+
+core::Status refer_to_large(const Call& call, const core::jobspec::JobFile& file, const std::string& folder,
+                            core::model::AttachmentContents& contents) {
+  std::vector<std::string> candidates;
+  for (const auto& source : file.attachments)
+    if (source.kind == AttachmentSource::Kind::path && core::model::is_only_mounted(file.job, source.name))
+      candidates.push_back(source.name);
+  for (const auto& name : core::model::choose_large(with_values_as_one(file.job, contents), candidates)) {
+    const auto& path = std::ranges::find(file.attachments, name, &AttachmentSource::name)->text;
+    auto reference = reference_to(call, file.job, name, (std::filesystem::path(folder) / path).string());
+    if (!reference.ok()) return core::within("attachment " + core::quoted(name), reference.error());
+    contents[name] = std::move(*reference);
+  }
+  return core::ok_status();
+}
+
+core::Status attach_files(Call& call, ReadJob& file, const std::string& path) {
+  const auto is_mounted_path = [&](const AttachmentSource& source) {
+    return source.kind == AttachmentSource::Kind::path && core::model::is_only_mounted(file.job, source.name);
+  };
+  if (std::ranges::none_of(file.attachments, is_mounted_path)) return core::ok_status();
+  const auto folder = std::filesystem::path(path).parent_path();
+  auto others = file.attachments;
+  std::erase_if(others, is_mounted_path);
+  TRY(file.attached, read_attachments(others, folder.string()));
+  for (const auto& source : file.attachments) {
+    if (!is_mounted_path(source)) continue;
+    auto content = read_local((folder / source.text).string());
+    if (!content.ok()) return core::within("attachment " + core::quoted(source.name), content.error());
+    file.attached[source.name] = std::move(*content);
+  }
+  if (!file.job.ns.empty() && file.job.ns != "default") call.api.use_namespace(file.job.ns);
+  if (!file.job.region.empty() && file.job.region != "global") call.api.use_region(file.job.region);
+  TRY(refer_to_large(call, file, folder.string(), file.attached));
+  // Those with a text stay, since they keep the job file from being stored.
+  std::erase_if(file.attachments,
+                [](const auto& source) { return source.kind != AttachmentSource::Kind::value; });
+  return core::ok_status();
+}
+
+core::Result<core::model::FileList> files_of(const core::model::Attachment& content) {
+  if (!core::model::is_large(content)) return core::model::list_of(content);
+  TRY(const auto* packed, packed_behind(content));
+  return packed->tree.files;
+}
+
+// A name that stays is moved by the next upload of its attachment.
+Uploads::~Uploads() {
+  for (const auto& name : names_) (void)call_.api.remove("/v1/image", {{"name", name}});
+}
+
+core::Status Uploads::send(const core::model::AttachmentContents& contents) {
+  using Images = std::vector<core::model::ShownImage>;
+  std::optional<Images> stored;
+  for (const auto& [name, content] : contents) {
+    if (!core::model::is_large(content)) continue;
+    TRY(auto* packed, packed_behind(content));
+    if (!stored) {
+      TRY(stored, call_.read<Images>("Error listing images", "/v1/images"));
+    }
+    const auto image = std::ranges::find(*stored, packed->content.digest(), &core::model::ShownImage::digest);
+    const bool kept = image != stored->end() &&
+                      std::ranges::count(image->copies, core::to_word(core::model::CopyState::complete),
+                                         &core::model::ShownImageCopy::state) > 0;
+    if (!kept || std::ranges::count(image->names, packed->image_name) > 0)
+      names_.push_back(packed->image_name);
+    if (const auto pushed = kept ? core::ok_status() : push_packed(call_, name, *packed); !pushed.ok())
+      return core::within("attachment " + core::quoted(name), pushed.error());
+  }
+  return core::ok_status();
+}
+
+}  // namespace cli::project

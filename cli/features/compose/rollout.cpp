@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: MPL-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "cli/common/monitor.h"
+#include "cli/features/compose/follower.h"
+#include "cli/features/compose/project/checkout_guard.h"
+#include "cli/features/compose/project/docker_data.h"
+#include "cli/features/compose/project/images.h"
+#include "cli/features/compose/project/uploads.h"
+#include "cli/features/compose/renewal.h"
+#include "cli/features/compose/schedules.h"
+#include "cli/features/compose/up.h"
+#include "cli/job/plan_text.h"
+#include "cli/job/run_wait.h"
+#include "core/features/compose/job/kept_meta.h"
+#include "core/features/compose/job/update.h"
+
+namespace cli::compose {
+namespace {
+
+using project::plan_of;
+using project::Planned;
+
+// A lack of room may pass, also through the update itself. A node that does not suit will not.
+core::Status refuse_unplaceable(const core::compose::Project& project, const Planned& plan) {
+  std::string text;
+  for (const auto& [group, metric] : plan.failed) {
+    const auto& service = project.root["services"][group];
+    const auto wanted =
+        std::max({service["scale"].integer(), service["deploy"]["replicas"].integer(), std::int64_t{1}});
+    if (service.is_null() || metric.nodes_exhausted > 0 || metric.nodes_filtered < metric.nodes_evaluated ||
+        metric.coalesced_failures + 1 < wanted)
+      continue;
+    text +=
+        core::compose::fault_at(service.place, "services." + group, "no node can run this service:\n").detail;
+    for (const auto& line : metric_lines(metric, "  ")) text += line + "\n";
+    if (const auto remedies = plan.remedies.find(group); remedies != plan.remedies.end())
+      for (const auto& remedy : remedies->second) text += "  Would help: " + remedy + "\n";
+  }
+  return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
+}
+
+// The job that a command makes of one registered version.
+class Proposal {
+ public:
+  Proposal(Call& call, const Rollout& how) : call_(call), how_(how) {}
+
+  // `first`: of the command's tries.
+  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files, bool first) {
+    TRY(project_, core::compose::read_project(options, files));
+    update_.services = selected_ = project::selected_services(project_);
+    if (selected_.empty())
+      return core::invalid("no service selected: the project has none, or none of their profiles is active");
+    // As under Docker Compose, the dependencies of the named services keep their containers.
+    if (how_.recreate)
+      update_.recreated =
+          options.services.empty() ? selected_ : Names(options.services.begin(), options.services.end());
+    update_.remove_orphans = how_.remove_orphans;
+    TRY(registered_, registered_job(call_, project_.name));
+    if (registered_ && !registered_->stop) {
+      if (!is_from_compose(*registered_)) return foreign_job(project_.name);
+      TRY(running_, progress_of(call_, *registered_));
+    }
+    if (first && registered_ && is_from_compose(*registered_)) {
+      auto resumed = selected_;
+      std::erase_if(resumed,
+                    [&](const auto& name) { return how_.renew_volumes && update_.recreated.contains(name); });
+      TRY(auto renewed, settle_renewal(call_, *registered_, selected_, resumed, how_.dry_run));
+      update_.recreated.merge(renewed);
+    }
+    // The job is one, so it has to be made with the services that run and were not selected.
+    options.services.assign(selected_.begin(), selected_.end());
+    for (const auto& name : running_ ? services_of(running_->job) : Names()) {
+      if (project_.inactive.find(name) != nullptr) options.services.push_back(name);
+      if (how_.keep_running) update_.services.erase(name);
+    }
+    if (options.services.size() > selected_.size()) {
+      options.keep = core::compose::ReadOptions::Keep::named;
+      TRY(project_, core::compose::read_project(options, files));
+    }
+    pinning_.emplace(call_, project_, registered_,
+                     project::Pinning::Options{how_.dry_run, how_.asks, how_.quiet_pull});
+    return translate();
+  }
+
+  core::Status build() {
+    auto builds = how_.builds;
+    builds.services.assign(update_.services.begin(), update_.services.end());
+    // A push changes what an image's name means, so refusals come first.
+    if (has_builds()) TRY(check());
+    return builds.services.empty() ? core::ok_status() : project::provide_images(call_, project_, builds);
+  }
+
+  core::Status pin() {
+    // A pin also replaces the dependents with `restart: true`, which may be legacy ones.
+    for (bool again = true; again;) {
+      const auto before = pinning_->images();
+      TRY(again, pinning_->settle(next_, update_.services));
+      const auto& after = pinning_->images();
+      // The cluster may have changed during a build.
+      if (has_builds() || after.legacy != before.legacy ||
+          core::to_json(after.known) != core::to_json(before.known))
+        TRY(translate());
+    }
+    return pinning_->confirm_losses(update_.services);
+  }
+
+  // Prints those that are not in `said`, and adds them.
+  void warn(Names& said) const {
+    auto all = next_.warnings;
+    if (!kept_orphans_.empty())
+      all.push_back(fmt::format(
+          "these services stay, because another folder has deployed them: {}. If that was a checkout "
+          "of this project, --remove-orphans removes them. If not, give this project a name of its own",
+          fmt::join(kept_orphans_, ", ")));
+    for (const auto& warning : all)
+      if (said.insert(warning).second) print_warnings(call_, {warning});
+  }
+
+  core::Status notice_docker_data() const {
+    using On = project::OnDockerData;
+    return project::notice_docker_data(call_, next_, running_ ? &running_->job : nullptr,
+                                       how_.dry_run ? On::tell : (how_.asks ? On::ask : On::warn));
+  }
+
+  // Stops the services for that. Returns the exit code.
+  core::Result<int> renew_volumes(project::Uploads& uploads) const {
+    TRY(check());
+    TRY(project::check_seeds(call_, file()));
+    // A failed upload must not leave the services stopped.
+    TRY(uploads.send(next_.attachments));
+    return renew_anonymous_volumes(call_, running_ ? &*running_ : nullptr, update_.recreated);
+  }
+
+  // All of it from the files, so that it has a text.
+  core::Result<core::compose::Translation> unmerged() const {
+    TRY(auto out, pinning_->translate());
+    core::compose::print_kept_meta(next_.job, out.text);
+    return out;
+  }
+
+  // Unset: the job is no longer at the version that was read.
+  core::Result<std::optional<RolledOut>> carry_out() {
+    RolledOut out{.project = project_.name, .services = selected_, .index = {}};
+    TRY(const auto outdated, project::check_seeds(call_, file()));
+    for (auto& group : next_.job.groups)
+      if (core::compose::has_service(group, outdated)) core::compose::mark_recreated(group);
+    TRY(auto answer, plan_of(call_, file()));
+    TRY(const auto plan, call_.shown<Planned>("Error during plan", answer.body.root()));
+    if (plan.job_modify_index != base()) return std::optional<RolledOut>();
+    ScheduleUpdate schedules;
+    TRY(schedules.prepare(call_, project_, next_.job, update_.services));
+    std::string evaluation;
+    if (running_ && plan.diff && plan.diff->type == core::model::DiffType::none) {
+      if (!how_.dry_run) TRY(project::Uploads(call_).send(next_.attachments));  // all copies may be lost
+      if (schedules.empty())
+        call_.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
+      if (!plan.failed.empty() && !how_.dry_run) {
+        call_.err("Some containers are still not placed; see 'nomad why " + out.project + "'");
+        out.code = 2;
+      }
+    } else {
+      if (running_ && keep_ended(*running_, selected_, next_.job)) {
+        TRY(answer, plan_of(call_, file()));
+      }
+      if (!how_.is_brief(call_)) TRY(show_plan(answer));
+      TRY(refuse_unplaceable(project_, plan));
+      if (how_.dry_run) TRY(schedules.carry_out(call_, out.project, true));
+      if (how_.dry_run) return std::optional(out);
+      const auto submitted = register_job(out.index);
+      if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
+      TRY(evaluation, submitted);
+    }
+    if (guard_ && kept_orphans_.empty() && !how_.dry_run) guard_->remember();
+    TRY(schedules.carry_out(call_, out.project, how_.dry_run));
+    if (how_.keep_running && !how_.dry_run)
+      TRY(resume_schedules(call_, {out.project, {}, next_.job}, selected_));
+    if (how_.dry_run || out.code != 0) return std::optional(out);
+    if (const auto stored = pinning_->store(); !stored.ok() && !evaluation.empty())
+      print_warnings(call_, {stored.error().detail + ". After 'down', the tags may be looked up again"});
+    TRY(out.code, follow_services(call_, out.project, selected_, how_, evaluation));
+    return std::optional(out);
+  }
+
+ private:
+  core::Index base() const { return registered_ ? registered_->job_modify_index : core::Index(); }
+  ReadJob file() const { return project::as_job_file(call_, next_); }
+  core::Status check() const { return check_placement(call_, project_, file()); }
+  bool has_builds() const {
+    return std::ranges::any_of(project_.root["services"].children,
+                               [](const auto& service) { return !service["build"].is_null(); });
+  }
+
+  core::Status guard_checkout() {
+    TRY(auto guard, project::CheckoutGuard::read(call_, project_, registered_));
+    TRY(auto orphans, guard_.emplace(std::move(guard)).check(how_.remove_orphans ? &next_.job : nullptr));
+    if (running_ && !how_.insists_on_orphans) kept_orphans_ = std::move(orphans);
+    if (!kept_orphans_.empty()) update_.remove_orphans = false;
+    return core::ok_status();
+  }
+
+  core::Status translate() {
+    TRY(next_, pinning_->translate());
+    if (how_.checks_checkout && !guard_) TRY(guard_checkout());
+    if (registered_) core::compose::renew_removed(*registered_, next_.job);
+    if (!running_) return core::ok_status();
+    TRY(merge_update(running_->job, update_, next_));
+    start_groups(*running_, selected_, next_.job);
+    return core::ok_status();
+  }
+
+  core::Status show_plan(const Reply& answer) const {
+    call_.say("==> Plan for project " + core::quoted(project_.name));
+    TRY(auto changes, diff_text(answer.body.root().find("Diff").value, false));
+    print_coloured(call_, changes.trim().add("\n\n"));
+    return core::ok_status();
+  }
+
+  bool is_overtaken() const {
+    const auto now = registered_job(call_, project_.name);
+    return now.ok() && *now && (*now)->job_modify_index != base();
+  }
+
+  // Returns the evaluation.
+  core::Result<std::string> register_job(core::Index& version) const {
+    TRY(const auto reply, submit(call_, file(), base()));
+    if (const auto found = reply.body.root().find("Warnings");
+        found.present && found.value.kind() == core::json::Kind::string && !found.value.string().empty())
+      call_.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call_.context.columns));
+    TRY(const auto registration, call_.shown<Registration>("Error submitting job", reply.body.root()));
+    version = registration.version;
+    return call_.evaluation("Error submitting job", reply);
+  }
+
+  Call& call_;
+  const Rollout& how_;
+  core::compose::Project project_;
+  Names selected_;
+  core::compose::Update update_;
+  std::optional<core::model::Job> registered_;
+  std::optional<core::compose::Progress> running_;
+  std::optional<project::CheckoutGuard> guard_;
+  Names kept_orphans_;  // they may be the services of another project
+  std::optional<project::Pinning> pinning_;
+  core::compose::Translation next_;
+};
+
+}  // namespace
+
+core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file) {
+  TRY(const auto reply, plan_of(call, file));
+  TRY(const auto plan, call.shown<Planned>("Error during plan", reply.body.root()));
+  return refuse_unplaceable(project, plan);
+}
+
+core::Result<core::compose::Translation> job_for_cluster(Call& call,
+                                                         const core::compose::ReadOptions& options,
+                                                         const project::LocalFiles& files) {
+  const Rollout how{.checks_checkout = false, .dry_run = true};
+  Proposal proposal(call, how);
+  TRY(proposal.read(options, files, false));
+  TRY(proposal.pin());
+  return proposal.unmerged();
+}
+
+core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
+                                 const project::LocalFiles& files, Rollout how) {
+  constexpr int kTries = 5;
+  project::Uploads uploads(call);
+  auto said = how.warned;
+  for (int tries = 0; tries < kTries; ++tries) {
+    Proposal proposal(call, how);
+    TRY(proposal.read(options, files, tries == 0));
+    if (tries == 0) TRY(proposal.build());
+    TRY(proposal.pin());
+    proposal.warn(said);
+    if (tries == 0) TRY(proposal.notice_docker_data());
+    if (!how.dry_run && std::exchange(how.renew_volumes, false)) {
+      TRY(const int code, proposal.renew_volumes(uploads));
+      if (code != 0)
+        return core::Error{core::Errc::conflict,
+                           "The services are stopped; 'nomad compose start' starts them."};
+      continue;
+    }
+    TRY(auto done, proposal.carry_out());
+    if (done) return std::move(*done);
+    call.say("==> The project has changed meanwhile; planning again");
+  }
+  return core::Error{core::Errc::conflict, "Others keep changing the project. Try again."};
+}
+
+core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,
+                                               const project::LocalFiles& files) {
+  using Kind = core::compose::Node::Kind;
+  if (call.has("build") && call.has("no-build"))
+    return call.misused("-build and -no-build cannot be used together");
+  project::Builds out;
+  if (call.has("no-build")) out.what = project::Builds::Do::expect_pushed;
+  out.quiet = call.has("quiet-build");
+  const auto policy = call.text("pull");
+  if (policy.empty() || policy == "policy") return out;
+  if (policy != "always" && policy != "missing" && policy != "never")
+    return call.misused("-pull takes always, missing or never");
+  out.pull = policy == "always";
+  TRY(const auto read, core::compose::read_project(options, files));
+  for (const auto& service : read.root["services"].children) {
+    if (!service["build"].is_null()) continue;
+    auto* known = options.overrides.find(service.key);
+    (known != nullptr ? *known : options.overrides.set(service.key, typed_value(Kind::map)))
+        .set_text("pull_policy", policy);
+  }
+  return out;
+}
+
+}  // namespace cli::compose

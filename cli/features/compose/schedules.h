@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MPL-2.0
+// The periodic jobs of a project (core/features/compose/job/schedule.h). They follow the project's job: each
+// command changes that first.
+#pragma once
+
+#include "cli/features/compose/project/project.h"
+#include "cli/features/compose/stack.h"
+#include "core/features/compose/job/schedule.h"
+
+namespace cli::compose {
+
+// The periodic jobs that `up` has to register.
+class ScheduleUpdate {
+ public:
+  // Plans those of `services` that `next`, the project's job, schedules. Changes nothing.
+  core::Status prepare(const Call& call, const core::compose::Project& project, const core::model::Job& next,
+                       const Names& services);
+  bool empty() const { return changed_.empty(); }
+  // Call it when the project's job is registered. It also removes the periodic jobs that are no longer
+  // wanted.
+  core::Status carry_out(const Call& call, const std::string& project, bool dry_run) const;
+
+ private:
+  std::vector<std::pair<ReadJob, core::Index>> changed_;  // with the modify index of the registered one
+};
+
+enum class Removal : std::uint8_t { stale, all, dry_run_of_all };
+// Deletes periodic jobs with their runs, and waits until those have ended.
+core::Status remove_schedules(const Call& call, const std::string& project, Removal which);
+// stop_job() for a project's job. Nothing stays scheduled.
+core::Status stop_project(const Call& call, const std::string& project);
+
+struct Schedule {
+  std::string service;
+  core::model::Job job;
+  std::string last_run;  // the id of its job; empty if there is none
+
+  bool is_paused() const { return job.stop || !job.periodic->enabled; }
+};
+// Those of these services that are scheduled. One whose job is missing gets a warning.
+core::Result<std::vector<Schedule>> schedules_of(const Call& call, const Stack& stack, const Names& services);
+// Of its last run.
+inline core::Result<std::vector<Container>> last_containers(const Call& call, const Schedule& schedule) {
+  return schedule.last_run.empty() ? std::vector<Container>() : containers_of(call, schedule.last_run);
+}
+// Launches no more runs, and ends those that are under way.
+core::Status pause_schedules(const Call& call, const Stack& stack, const Names& services);
+// Launches nothing before its next time.
+core::Status resume_schedules(const Call& call, const Stack& stack, const Names& services);
+
+}  // namespace cli::compose

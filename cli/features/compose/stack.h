@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MPL-2.0
+// A project as the cluster has it: its job, the jobs of `compose run`, and their containers.
+#pragma once
+
+#include <set>
+
+#include "cli/call.h"
+#include "cli/features/compose/project/requests.h"
+#include "core/features/compose/job/stopping.h"
+#include "core/features/compose/read/project.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/job/compose_project.h"
+
+namespace cli::compose {
+
+using Names = std::set<std::string>;
+
+using project::registered_job;
+using project::submit;
+
+Names services_of(const core::model::Job& job);
+// The error for a job that has the project's name, and was not made of a Compose file.
+core::Error foreign_job(const std::string& name);
+core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);
+// The ids of the jobs of `compose run` begin with this. A project's name has no dot.
+inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }
+core::Result<std::vector<std::string>> one_off_jobs(const Call& call, const std::string& project);
+
+struct Stack {
+  std::string name;
+  std::optional<core::compose::Project> files;  // unset if only the name was given
+  std::optional<core::model::Job> job;
+};
+enum class Profiles : std::uint8_t { all, selected };
+// For the commands that act on what runs. They need no files if the project is named.
+core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all);
+// The same for a command that changes the project. It refuses files that are of another one.
+core::Result<Stack> find_own_stack(const Call& call, Profiles active = Profiles::all);
+// An error for the first name that neither the job nor the files have.
+core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
+
+core::Result<std::vector<core::model::Allocation>> allocations_of(const Call& call, const std::string& job);
+
+// One task of one allocation.
+struct Container {
+  enum class State : std::uint8_t { created, running, restarting, exited };
+
+  core::model::Allocation alloc;
+  std::string service;
+  std::int64_t number = 1;  // among those of the service
+  core::model::TaskState task;
+
+  State state() const;
+  bool has_started() const { return task.started_at.at.set(); }
+  // Of the last run that has ended; 128 plus the number of a signal.
+  std::optional<int> exit_code() const;
+};
+// The number of the containers of an allocation: 3 for the name "shop.web[2]".
+std::int64_t number_in(std::string_view name);
+// Sorted by service and number. Without the allocations that others have replaced or that were stopped,
+// except those of the stopped services of `registered`.
+core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job,
+                                                   const core::model::Job* registered = nullptr);
+
+// Of the service that the command's first word names; with -index, that one.
+core::Result<Container> running_container(const Call& call, const Stack& stack);
+// REQUIRES: the job is as it is registered.
+core::Result<core::compose::Progress> progress_of(const Call& call, core::model::Job job);
+// Registers a change of these services, and leaves the others as they are, also those that have ended.
+// Returns the evaluation.
+core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
+                                        const Names& services, core::model::Job next);
+// Waits until their containers have ended, but for those on nodes that are down.
+core::Status await_end(const Call& call, const std::string& project, const Names& services);
+// Registers that they are stopped, unless they are. Call await_end() next.
+core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);
+// down.cpp: moves their anonymous volumes and those of their images to the trash. Returns the exit code.
+core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services);
+// Stops the job, and waits until its containers have ended, but for those on nodes that are down.
+core::Status stop_job(const Call& call, const std::string& id);
+core::Status purge_job(const Call& call, const std::string& id);
+
+inline constexpr core::Duration kPollInterval = std::chrono::milliseconds(200);
+
+}  // namespace cli::compose

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MPL-2.0
+// Brings services up, for `compose up`, and for what `compose run` depends on.
+#pragma once
+
+#include "cli/features/compose/commands.h"
+#include "cli/features/compose/stack.h"
+
+namespace cli::compose {
+
+struct Rollout {
+  project::Builds builds = {};
+  bool keep_running = false;  // only add services
+  bool recreate = false;      // replace the containers even if nothing has changed
+  bool remove_orphans = true;
+  bool insists_on_orphans =
+      false;  // the user has asked for their removal, so also if another folder has started them
+  bool checks_checkout = true;  // see CheckoutGuard
+  bool dry_run = false;
+  bool until_started = false;  // and not until healthy
+  std::optional<core::WallTime> deadline = {};
+  bool renew_volumes = false;  // the anonymous ones, and those of the images
+  bool asks = false;           // before files are lost
+  bool quiet_pull = false, verbose = false;
+  Names warned = {};  // what the command has printed already
+
+  // Whether only a line for each service is printed.
+  bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }
+};
+
+struct RolledOut {
+  int code = 0;  // of the command
+  std::string project;
+  Names services;     // those that the options select
+  core::Index index;  // of the job's version, if it is new
+};
+
+// Registers the services that `options` select, and follows their deployment. Other services of the files
+// stay as they are registered.
+core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
+                                 const project::LocalFiles& files, Rollout how);
+
+// The job that roll_out() would register, with its pins and the volumes of its images. Changes nothing.
+core::Result<core::compose::Translation> job_for_cluster(Call& call,
+                                                         const core::compose::ReadOptions& options,
+                                                         const project::LocalFiles& files);
+
+// What -no-build, -pull and -quiet-build say. -pull overrides the policy of the selected services.
+core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,
+                                               const project::LocalFiles& files);
+
+// Overrides the number of a service's containers.
+void set_scale(core::compose::ReadOptions& options, const std::string& service, const std::string& count);
+// Plans the job. An error if it has a service that no node can run.
+core::Status check_placement(const Call& call, const core::compose::Project& project, const ReadJob& file);
+
+}  // namespace cli::compose

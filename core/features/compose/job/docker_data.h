@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+// Finds the data that Docker Compose has kept for a project, where the project's job would start on new,
+// empty volumes.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/fields.h"
+#include "core/features/compose/job/translate.h"
+
+namespace core::compose {
+
+// As `docker inspect` prints it.
+struct DockerContainer {
+  struct Mount {
+    std::string volume = {}, source = {}, destination = {};  // `volume` is empty for a path
+    bool writable = false;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("Name", &Mount::volume);
+      visit("Source", &Mount::source);
+      visit("Destination", &Mount::destination);
+      visit("RW", &Mount::writable);
+    }
+  };
+  std::string name = {}, started = {};
+  bool running = false;
+  std::map<std::string, std::string> labels = {};
+  std::vector<Mount> mounts = {};
+  std::string hostname = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &DockerContainer::name);
+    visit("StartedAt", &DockerContainer::started);
+    visit("Running", &DockerContainer::running);
+    visit("Labels", &DockerContainer::labels);
+    visit("Mounts", &DockerContainer::mounts);
+    visit("Hostname", &DockerContainer::hostname);
+  }
+};
+
+struct DockerData {
+  std::set<std::string> volumes;
+  std::vector<DockerContainer> containers;  // of the project
+};
+
+struct DockerImport {
+  std::string volume, source;
+  NodeId node;  // that suits all services that need the volume beside them; empty if none is known
+};
+
+// The names of the host volumes that the job's instances mount, and create if they are missing.
+std::set<std::string> created_volumes(const model::Job& job);
+// `existing`: the nodes of the namespace's host volumes, by name.
+std::vector<DockerImport> docker_imports(const Translation& next,
+                                         const std::map<std::string, NodeId>& existing,
+                                         const DockerData& docker);
+// "SERVICE: NAME" for each container that has written to one of `imports`, and would get another host name.
+std::vector<std::string> lost_hostnames(const model::Job& next, const std::vector<DockerImport>& imports,
+                                        const DockerData& docker);
+
+}  // namespace core::compose

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: MPL-2.0
+// The job while it is being made, and the steps that make it. Each step reads some keys of a service.
+#pragma once
+
+#include <list>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/features/compose/job/block.h"
+#include "core/features/compose/job/translate.h"
+
+namespace core::compose::drafting {
+
+// The project, what has been read of it, and what there is to say about it.
+class Draft {
+ public:
+  Draft(const Project& of, const Facts& known);
+
+  const Project& project;
+  const Facts& facts;
+
+  // Notes that the key and all below it is dealt with.
+  const Node& take(const Node& node);
+  // These take the node, too. They say nothing about a node that is not given.
+  void warn(const Node& node, std::string_view what);
+  void refuse(const Node& node, std::string_view what);
+  // Refuses each key below `node` that nobody has taken.
+  void refuse_rest(const Node& node);
+
+  // Of a string or of a list's elements, each as literal().
+  Texts texts(const Node& node);
+  TextMap text_map(const Node& node);
+  // Like texts(), but a word that holds the value of a variable is an attachment of the task.
+  Texts command_words(const Node& node, const std::string& name, Block& task);
+  Duration time(const Node& node, Duration usual);
+
+  // Adds an attachment with the node's text. `variable`: its name, if it is one of `environment`.
+  void attach_value(const std::string& name, const Node& node, const std::string& variable = "");
+  // Adds one with what is at the path, or refuses `at`. Returns its name; empty if it is refused.
+  std::string attach_path(const std::string& path, const Node& at);
+  // Below the project's directory: without that.
+  std::string short_path(const std::string& path) const;
+
+  // Null if it is not known.
+  const ServiceImage* image_of(const std::string& service) const;
+  bool is_legacy(const std::string& service) const { return facts.images.legacy.contains(service); }
+  bool has_volume(const std::string& name) const { return facts.volumes && facts.volumes->contains(name); }
+  // One line for each text about a key, however many services have it.
+  std::vector<std::string> warnings() const;
+
+  std::vector<std::string> refusals;
+  std::map<std::string, std::set<std::string>> missing_grants;  // by the name of a node; they lift refusals
+  model::AttachmentContents attachments;
+  std::map<std::string, Block> sources;  // the `attachment` blocks
+
+ private:
+  void note_paths(const Node& node, const std::string& path);
+  void say(const Node& node, std::string_view what, std::vector<std::string>& lines);
+  void store(const std::string& name, model::Attachment content, const Node& at);
+  std::string with_variables(const Node& node) const;
+
+  std::map<const Node*, std::string> paths_;
+  std::set<const Node*> taken_;
+  std::vector<std::pair<std::string, std::vector<std::string>>> warnings_;  // key and text, and their lines
+  std::size_t attached_bytes_ = 0;
+};
+
+// Neither null nor false, nor an empty text, list or map.
+bool is_given(const Node& node);
+// Letters, digits and `others` stay; the rest becomes '-'. A text over `most` bytes ends in a digest.
+std::string plain_name(std::string_view text, std::string_view others, std::size_t most);
+std::string short_digest(std::string_view text);
+
+// What a node must have. "DRIVER" in `attribute` stands for the driver's name.
+struct Need {
+  std::string attribute, operation, value;  // as in a constraint, without ${}
+  const Node* at = nullptr;
+  std::string lack;        // the refusal if no node has it, with the way out
+  bool constrains = true;  // false: the scheduler sees to it without a constraint
+  std::string grant = {};  // the word for `nomad node allow` that meets it, if there is one
+};
+
+struct Group;
+struct Service {
+  Service(const Node& of, Group& in) : node(of), name(of.key), group(in), task("task", name) {}
+
+  const Node& node;
+  std::string name;
+  Group& group;
+  Block task, config{"config"};
+  std::list<Block> parts;  // the task's blocks after `config`
+  TextMap meta;
+  bool may_complete = false, restarts = false, checked = false;
+
+  const Node& operator[](std::string_view key) const { return node[key]; }
+  Block& add(std::string_view type, std::string_view label = {}) { return parts.emplace_back(type, label); }
+};
+
+// A service, and those that use its network.
+struct Group {
+  explicit Group(const std::string& called) : name(called), block("group", name) {}
+
+  std::string name;
+  Block block;
+  std::list<Service> services;  // the first has the network
+  std::vector<Need> needs;
+  std::vector<NodeId> nodes;  // that meet them
+  std::map<std::string, Block> volumes;
+  std::int64_t count = 1, log_mb = 0;
+  bool every_node = false, own_volumes = false, on_host = false, routed = false;
+  bool scheduled = false;            // it only stands for a periodic job, and has the count 0
+  const Node* fixed_port = nullptr;  // the first that is published with a number
+  const Node* host_path = nullptr;   // the first
+  Duration start_period{};           // the longest of its checks
+
+  Service& owner() { return services.front(); }
+  void need_engine(const Node& at);
+  void need_volumes(const Node& at, const std::string& what);
+  // `words`: any of them in the node's attribute driver.DRIVER.allows. The first is the grant.
+  void need_permission(const Node& at, const std::string& words, const std::string& setting);
+};
+
+// The services of the job, by the name of each.
+using Services = std::map<std::string, Service*>;
+
+// network.cpp: the service whose network this one uses, itself if it has its own.
+const Node& network_owner(const Draft& draft, const Node& service);
+
+// In the order in which they run.
+void draft_count(Draft& draft, Group& group);                     // rollout.cpp
+void draft_schedule(Draft& draft, Group& group);                  // schedule.cpp
+void draft_container(Draft& draft, Service& service);             // container.cpp
+void draft_limits(Draft& draft, Service& service);                // limits.cpp
+void draft_volumes(Draft& draft, Service& service);               // volumes.cpp
+void draft_secrets(Draft& draft, Service& service);               // secrets.cpp
+void draft_restart(Draft& draft, Service& service);               // rollout.cpp
+void draft_network(Draft& draft, Group& group);                   // network.cpp
+void draft_services(Draft& draft, Service& service);              // services.cpp
+void draft_update(Draft& draft, Group& group);                    // rollout.cpp
+void draft_placement(Draft& draft, Group& group);                 // placement.cpp
+void draft_dependencies(Draft& draft, const Services& services);  // rollout.cpp
+
+// schedule.cpp: makes the job a periodic one.
+void draft_periodic(const Node& service, Block& job, TextMap& meta);
+// backups.cpp: adds an `x-backup`, which may be null, to the `create` block of a volume.
+void draft_backup(Draft& draft, const Node& asked, Block& create);
+// The same for the `x-standby` of a volume or a mount.
+void draft_standby(Draft& draft, const Node& volume, Block& create);
+// folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
+std::string project_path(const Project& project, const Node& mount);
+// container.cpp: the file that an entry of `security_opt` names; empty for other entries.
+std::string seccomp_path(const Project& project, const Node& option);
+// secrets.cpp: gives the files of an `attach` block to the service's user, if that is a number.
+void give_to_user(const Service& service, Block& attach);
+
+}  // namespace core::compose::drafting

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/compose/job/kept_meta.h"
+
+#include "core/model/alloc/kept_container.h"
+
+namespace core::compose {
+namespace {
+
+constexpr const char* kKeptMeta[] = {model::kRecreatedMeta, model::kStartedMeta, model::kNodesMeta};
+
+}  // namespace
+
+void copy_kept_meta(const model::TaskGroup& registered, model::TaskGroup& next) {
+  for (const auto* key : kKeptMeta)
+    if (const auto found = registered.meta.find(key); found != registered.meta.end())
+      next.meta[key] = found->second;
+}
+
+// The values are numbers and ids of nodes, which need no escapes.
+void print_kept_meta(const model::Job& job, std::string& text) {
+  for (const auto& group : job.groups) {
+    std::string lines;
+    for (const std::string key : kKeptMeta)
+      if (const auto found = group.meta.find(key);
+          found != group.meta.end() && found->second.find_first_of("\"\\{\n") == std::string::npos)
+        lines += "      " + key + " = \"" + found->second + "\"\n";
+    const auto head = "\n  group \"" + group.name + "\" {\n";
+    if (const auto at = text.find(head); at != std::string::npos && !lines.empty())
+      text.insert(at + head.size(), "    meta {\n" + lines + "    }\n");
+  }
+}
+
+}  // namespace core::compose

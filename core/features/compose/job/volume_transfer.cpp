@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/compose/job/volume_transfer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/features/compose/job/volume_names.h"
+
+namespace core::compose {
+namespace {
+
+// Null if no task of the group writes to the volume, or if there is no group. All pins count as one volume,
+// since each service has its own for the same paths.
+const model::Task* writer_in(const model::TaskGroup* group, const std::string& volume) {
+  if (group == nullptr || group->count == 0) return nullptr;
+  const auto is_pin = [](const auto& one) { return looks_like_pin_volume(one.first); };
+  if (looks_like_pin_volume(volume) && std::ranges::any_of(group->volumes, is_pin))
+    return &group->tasks.at(0);
+  for (const auto& task : group->tasks)
+    for (const auto& mount : task.volume_mounts)
+      if (mount.volume == volume && !mount.read_only) return &task;
+  return nullptr;
+}
+
+// An error if the giver writes to the volume, and a group of `next` begins to.
+Status check_takers(const model::Job& running, const model::TaskGroup& giver, const std::string& volume,
+                    const model::Job& next) {
+  const auto* from = writer_in(&giver, volume);
+  for (const auto& taker : next.groups)
+    if (const auto* to = writer_in(&taker, volume);
+        from != nullptr && to != nullptr && writer_in(running.group(taker.name), volume) == nullptr)
+      return Error{
+          Errc::conflict,
+          fmt::format("The new container of {0} could write to {1} while the old container of {2} "
+                      "still does. Run 'nomad compose down {2}' first. Nothing was changed.",
+                      to->name, looks_like_pin_volume(volume) ? "paths of the node" : "volume " + volume,
+                      from->name)};
+  return ok_status();
+}
+
+}  // namespace
+
+Status check_volume_transfers(const model::Job& running, const model::Job& next) {
+  for (const auto& giver : running.groups)
+    for (const auto& [volume, request] : giver.volumes)
+      if (const auto* updated = next.group(giver.name);
+          updated != nullptr && writer_in(updated, volume) == nullptr)
+        TRY(check_takers(running, giver, volume, next));
+  return ok_status();
+}
+
+Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next) {
+  for (const auto& [volume, request] : orphan.volumes) TRY(check_takers(running, orphan, volume, next));
+  return ok_status();
+}
+
+}  // namespace core::compose

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MPL-2.0
+// Reads a Compose project as Docker Compose does. It does no I/O of its own.
+#pragma once
+
+#include "core/features/compose/read/project.h"
+
+namespace core::compose {
+
+// The files of the user. Paths are absolute, but for "-", which is standard input.
+class Files {
+ public:
+  enum class Entry : std::uint8_t { absent, file, directory };
+  virtual ~Files() = default;
+  virtual Entry entry(const std::string& path) const = 0;
+  // The error says why, and does not name the file.
+  virtual Result<std::string> read(const std::string& path) const = 0;
+};
+
+struct ReadOptions {
+  std::string working_directory;  // absolute; other paths may be relative to it
+  std::map<std::string, std::string> environment = {};
+
+  // Docker Compose's flags. Where one is empty, its COMPOSE_* variable counts, and then the default.
+  std::vector<std::string> files = {}, env_files = {}, profiles = {};
+  std::string name = {}, project_directory = {};
+
+  // The services that a command names. Their profiles become active.
+  std::vector<std::string> services = {};
+  enum class Keep : std::uint8_t { all, named_and_needed, named } keep = Keep::all;
+
+  // Services as a file would have them, which are laid on those of the files. They are not interpolated.
+  Node overrides = {};
+
+  // Steps that `config` can leave out. Such a project is only good for printing.
+  bool interpolate = true, normalize = true, resolve_paths = true, resolve_env_files = true, check = true;
+  bool all_resources = false;  // keep the networks, volumes, secrets and configs that no service uses
+};
+
+// Errc::not_found if no Compose file is named and none is found. Other errors begin with file, line and key.
+Result<Project> read_project(const ReadOptions& options, const Files& files);
+
+// Whether the text is YAML with `services` or `include` at its top, and so no job file.
+bool looks_like_compose(std::string_view text);
+
+}  // namespace core::compose

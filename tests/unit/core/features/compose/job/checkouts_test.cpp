@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/compose/decisions/checkouts.h"
+
+#include <catch2/catch.hpp>
+
+#include "core/features/compose/job/translate.h"
+#include "tests/unit/core/features/compose/read/memory_files.h"
+
+using namespace core;
+using Catch::Contains;
+
+namespace {
+
+constexpr const char* kBlog =
+    "web: {image: 'ann/blog:1', x-ingress: blog.example.com}, db: {image: postgres}";
+
+compose::Project project_with(const std::string& services, const std::string& head = "") {
+  const test::MemoryFiles files{{"/deploy/compose.yaml", head + "services: {" + services + "}"}};
+  return compose::read_project({"/deploy"}, files).value();
+}
+
+model::Job job_of(const compose::Project& project) {
+  compose::Facts facts;
+  for (const auto& service : project.root["services"].children)
+    facts.images.known[service.key] = {service["image"].text};
+  return compose::translate(project, facts).value().job;
+}
+
+// The blog is deployed from its folder, and a command runs in another one.
+struct TwoFolders {
+  compose::Checkouts known{{"laptop:/blog/deploy"}};
+  std::string deployed = kBlog;
+  compose::Checkout here{"laptop:/other/deploy"};
+
+  compose::CheckoutVerdict up(const std::string& services, const std::string& head = "") const {
+    const auto files = project_with(services, head);
+    const auto registered = job_of(project_with(deployed)), next = job_of(files);
+    return judge_checkout(files, here, known, &registered, &next);
+  }
+  bool takes_over(const std::string& services, const std::string& head = "") const {
+    const auto verdict = up(services, head);
+    return verdict.difference.empty() && verdict.doubtful_orphans.empty();
+  }
+};
+
+}  // namespace
+
+TEST_CASE("another folder may update a project, but not end its services", "[compose]") {
+  const TwoFolders two;
+  CHECK(two.takes_over(kBlog));
+  CHECK(two.takes_over(
+      "web: {image: 'registry.example/blog:2'}, db: {image: postgres}, cache: {image: redis}"));
+  CHECK(two.takes_over("web: {image: blog}, db: {image: postgres, profiles: [own]}"));
+  CHECK_THAT(two.up("wiki: {image: blog}, db: {image: postgres}").difference,
+             Contains("has the service web"));
+  CHECK_THAT(two.up("web: {image: wiki}, db: {image: postgres}").difference, Contains("has the image blog"));
+  CHECK_THAT(two.up("web: {image: blog, x-ingress: wiki.example.com}, db: {image: postgres}").difference,
+             Contains("serves blog.example.com"));
+  CHECK(two.takes_over("site: {image: other, x-ingress: blog.example.com}"));
+  const auto fewer = two.up("db: {image: postgres}");
+  CHECK(fewer.difference.empty());
+  CHECK(fewer.doubtful_orphans == std::set<std::string>{"web"});
+}
+
+TEST_CASE("a project's name, its folder and its repository each allow any change", "[compose]") {
+  TwoFolders two;
+  two.known = {{"ci:/build/deploy", "", "ann/blog /deploy/"}, {"laptop:/blog/deploy", "c0ffee /deploy/"}};
+  const auto* wiki = "wiki: {image: wiki}";
+  CHECK_FALSE(two.takes_over(wiki));
+  CHECK(two.takes_over(wiki, "name: deploy\n"));
+  two.here =
+      GENERATE(compose::Checkout{"laptop:/blog/deploy"}, compose::Checkout{"new:/deploy", "c0ffee /deploy/"},
+               compose::Checkout{"new:/deploy", "", "ann/blog /deploy/"});
+  CHECK(two.takes_over(wiki));
+}
+
+TEST_CASE("another repository is another project, whatever its files say", "[compose]") {
+  TwoFolders two;
+  two.known[0].history = "c0ffee /blog/deploy/";
+  two.here.history = GENERATE("decade /blog/deploy/", "c0ffee /wiki/deploy/");
+  CHECK_THAT(two.up(kBlog).difference, Contains("git repository"));
+  CHECK_THAT(judge_checkout(project_with(kBlog), two.here, two.known, nullptr, nullptr).difference,
+             Contains("git repository"));
+}
+
+TEST_CASE("clones of one template with remotes of their own are judged by their files", "[compose]") {
+  TwoFolders two;
+  two.known[0] = {"laptop:/blog/deploy", "c0ffee /", "ann/blog /"};
+  two.here = {"laptop:/other/deploy", "c0ffee /", "bob/fork /"};
+  CHECK(two.takes_over(kBlog));
+  CHECK_FALSE(two.up("wiki: {image: wiki}, db: {image: postgres}").difference.empty());
+}
+
+TEST_CASE("without known checkouts only an exchange of the main services is refused", "[compose]") {
+  TwoFolders two;
+  two.known.clear();
+  CHECK(two.takes_over("db: {image: mariadb}"));
+  CHECK(two.takes_over("renamed: {image: blog}, db: {image: postgres}"));
+  CHECK_FALSE(two.up("wiki: {image: wiki}, db: {image: postgres}").difference.empty());
+  two.deployed += ", cache: {image: memcached}";
+  CHECK(two.takes_over("web: {image: blog}, db: {image: postgres}, store: {image: redis}"));
+  CHECK_FALSE(two.takes_over(
+      "wiki: {image: wiki, x-ingress: wiki.example.com}, db: {image: postgres}, cache: {image: memcached}"));
+}
+
+TEST_CASE("a repository has one name, however its URL is spelled", "[compose]") {
+  for (const auto* url : {"git@example.com:ann/shop.git", "https://ci:s3/cret@example.com/Ann/shop",
+                          "ssh://git@example.com:22/ann/shop.git/", "https://example.com/ann/shop?token=a/b"})
+    CHECK(compose::repository_of(url) == "ann/shop");
+  CHECK(compose::repository_of("").empty());
+}
