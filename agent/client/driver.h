@@ -22,7 +22,7 @@
 #include "core/client/io.h"
 #include "core/client/task_address.h"
 #include "core/container/exec_changes.h"
-#include "core/model/images/lookup.h"
+#include "core/features/images/model/lookup.h"
 #include "core/model/node/node.h"
 
 namespace net::uv {

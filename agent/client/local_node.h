@@ -13,9 +13,9 @@
 #include "agent/client/driver.h"
 #include "agent/client/fingerprint/node_meta.h"
 #include "core/client/io.h"
+#include "core/features/images/model/lookup.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/check.h"
-#include "core/model/images/lookup.h"
 #include "net/uv/done.h"
 
 namespace core::client::volumes {

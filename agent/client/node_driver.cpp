@@ -10,9 +10,9 @@
 #include "agent/client/drivers/signals.h"
 #include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/fingerprint/fingerprint.h"
-#include "agent/client/images/depot_role.h"
 #include "agent/client/networks/port_session.h"
 #include "agent/client/users.h"
+#include "agent/features/images/client/depot_role.h"
 #include "core/client/disks/local_data.h"
 #include "core/client/env/host_env.h"
 

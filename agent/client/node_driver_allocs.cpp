@@ -4,9 +4,9 @@
 
 #include "agent/client/alloc_dir/dispatch_payload.h"
 #include "agent/client/alloc_dir/volumes.h"
-#include "agent/client/images/depot_role.h"
 #include "agent/client/logs/kept_logs.h"
 #include "agent/client/node_driver.h"
+#include "agent/features/images/client/depot_role.h"
 #include "core/client/disks/local_data.h"
 #include "core/model/job/containers.h"
 

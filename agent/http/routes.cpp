@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "agent/discovery/rendezvous_messages.h"
+#include "agent/features/images/http/images.h"
 #include "agent/http/history.h"
-#include "agent/http/images/images.h"
 #include "agent/http/node/port_forward.h"
 #include "agent/http/node/volume_size.h"
 #include "agent/http/usage/usage.h"

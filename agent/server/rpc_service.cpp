@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/server/images/image_service.h"
+#include "agent/features/images/server/image_service.h"
 #include "agent/server/keys/backup_orders.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"

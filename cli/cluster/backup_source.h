@@ -9,7 +9,7 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
-#include "cli/image/builder.h"
+#include "cli/features/images/builder.h"
 #include "core/server/cluster/enrollment.h"
 #include "net/secure/keys.h"
 

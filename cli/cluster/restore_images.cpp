@@ -6,7 +6,7 @@
 #include "cli/cluster/launcher.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
-#include "core/model/images/user_api.h"
+#include "core/features/images/model/user_api.h"
 #include "core/server/backup/saved_images.h"
 #include "net/secure/sealed_box.h"
 

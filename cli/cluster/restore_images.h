@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/cluster/backup_source.h"
-#include "core/model/images/pushed_image.h"
+#include "core/features/images/model/pushed_image.h"
 
 namespace cli::enroll {
 

@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "agent/run.h"
-#include "cli/image/builder.h"
+#include "cli/features/images/builder.h"
 #include "cli/volume/docker.h"
 #include "cli/volume/host_volume.h"
 #include "cli/volume/trash.h"

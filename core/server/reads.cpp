@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
 #include "core/model/alloc/job_health.h"
-#include "core/model/images/pushed_image.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/copies.h"

@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "core/features/images/server/upkeep.h"
 #include "core/features/ingress/server/duty.h"
 #include "core/features/ingress/traffic/judge.h"
 #include "core/leader/blocked_evals.h"
@@ -30,7 +31,6 @@
 #include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
-#include "core/server/images/upkeep.h"
 #include "core/server/load/pressure.h"
 #include "core/server/loading.h"
 #include "core/server/mesh/subnets.h"

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/stored_records.h"
 
+#include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
 #include "core/health/alerts.h"
 #include "core/health/problem.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"
-#include "core/model/images/pushed_image.h"
 #include "core/model/job/job_records.h"
 #include "core/model/network/peer.h"
 #include "core/model/settings/cluster_level.h"

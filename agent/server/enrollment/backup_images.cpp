@@ -7,7 +7,7 @@
 #include "core/base/digests/digest_stream.h"
 #include "core/base/limits/images.h"
 #include "core/base/text/base64.h"
-#include "core/model/images/node_api.h"
+#include "core/features/images/model/node_api.h"
 #include "core/model/node/advertised.h"
 #include "core/server/backup/saved_images.h"
 #include "net/http/target.h"

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/features/images/server/placing.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/server/backup/saved_images.h"
 #include "core/server/cluster/backups.h"
-#include "core/server/images/placing.h"
 
 namespace core::server {
 namespace {

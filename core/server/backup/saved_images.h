@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/images/pushed_image.h"
+#include "core/features/images/model/pushed_image.h"
 #include "core/model/view.h"
 #include "core/server/cluster/backups.h"
 

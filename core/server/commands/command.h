@@ -10,6 +10,7 @@
 
 #include "core/base/containers/one_of.h"
 #include "core/base/feature_level.h"
+#include "core/features/images/server/image_commands.h"
 #include "core/features/ingress/server/ingress_commands.h"
 #include "core/model/caller.h"
 #include "core/model/log/event.h"
@@ -19,7 +20,6 @@
 #include "core/server/commands/ca_commands.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
-#include "core/server/commands/image_commands.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/member_commands.h"
 #include "core/server/commands/network_command.h"

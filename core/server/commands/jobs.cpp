@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
+#include "core/features/images/model/pinning.h"
+#include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/owners.h"
 #include "core/model/alloc/job_eval.h"
-#include "core/model/images/pinning.h"
-#include "core/model/images/pushed_image.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
 #include "core/model/job/large_attachment.h"

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
+#include "core/features/images/server/answers.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/procedure.h"
 #include "core/server/cluster/enrollment.h"
-#include "core/server/images/answers.h"
 #include "core/server/nodes/drain_event.h"
 #include "core/server/removal/stranded.h"
 #include "core/server/volume_moves/planning.h"

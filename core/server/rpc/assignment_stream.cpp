@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/base/limits.h"
+#include "core/features/images/model/pushed_image.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/images/pushed_image.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "core/model/images/node_api.h"
+#include "core/features/images/model/node_api.h"
 #include "core/model/names/update.h"
 #include "core/model/network/peer_news.h"
 #include "core/server/cluster/peer_api.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/server/images/answers.h"
-#include "core/server/images/placing.h"
+#include "core/features/images/server/answers.h"
+#include "core/features/images/server/placing.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // Users who push, use and delete images, and the Depot of each machine with its blobs. Does what
-// agent/client/images does, over a network that drops and damages parts, and checks the leader's ImageUpkeep.
+// agent/features/images/client does, over a network that drops and damages parts, and checks the leader's
+// ImageUpkeep.
 #pragma once
 
-#include "core/client/images/depot.h"
+#include "core/features/images/client/depot.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

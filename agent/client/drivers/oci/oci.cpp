@@ -5,7 +5,7 @@
 #include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/oci/oci_task.h"
 #include "agent/client/drivers/processes.h"
-#include "agent/client/images/lookups.h"
+#include "agent/features/images/client/lookups.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client::oci {

@@ -6,11 +6,11 @@
 
 #include "cli/common/progress.h"
 #include "cli/features/compose/project/requests.h"
-#include "cli/image/build.h"
+#include "cli/features/images/build.h"
 #include "core/features/compose/decisions/image_search.h"
 #include "core/features/compose/job/progress.h"
 #include "core/features/compose/job/schedule.h"
-#include "core/model/images/lookup.h"
+#include "core/features/images/model/lookup.h"
 #include "core/oci/manifest.h"
 #include "net/secure/keys.h"
 

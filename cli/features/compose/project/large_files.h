@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "core/model/images/pushed_image.h"
+#include "core/features/images/model/pushed_image.h"
 #include "core/model/job/large_attachment.h"
 #include "net/secure/keys.h"
 

@@ -8,11 +8,11 @@
 
 #include "cli/common/attachments.h"
 #include "cli/features/compose/project/large_files.h"
-#include "cli/image/push.h"
+#include "cli/features/images/push.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
 #include "core/base/text/base64.h"
-#include "core/model/images/user_api.h"
+#include "core/features/images/model/user_api.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/job/job.h"
 #include "net/secure/at_rest.h"

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "core/model/images/lookup.h"
+#include "core/features/images/model/lookup.h"
 
 namespace core::compose {
 

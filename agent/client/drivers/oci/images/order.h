@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/fields.h"
-#include "core/model/images/pushed_image.h"
+#include "core/features/images/model/pushed_image.h"
 
 namespace agent::client::images {
 

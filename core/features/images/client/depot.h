@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function for the blobs of pushed images on one node: it fetches those that the node has to keep
+// or that a task needs, reports the copies to the servers, and removes the rest.
+//
+//   begin ─> [locating] ─> checking ─> [locating] ─> copying ─> done
+//                             └───────────────────────────────────^
+//
+// Each source is tried at its own port, and then through the servers.
+//
+// Guarantees: a copy is reported complete, and a task gets an image, only after each blob has matched its
+// digest. No blob is removed that the servers list for this node, that a task holds, or that a push relies
+// on. A node without pushed images sends no request.
+#pragma once
+
+#include <map>
+
+#include "core/base/backoff.h"
+#include "core/client/orders/channel.h"
+#include "core/features/images/client/depot_io.h"
+
+namespace core::client::depot {
+
+class Depot {
+ public:
+  using Input = depot::Input;
+  using Output = depot::Output;
+  using Wake = Woke;
+
+  // `stocked`: an earlier agent has left blobs.
+  explicit Depot(bool stocked) : stocked_(stocked) {
+    if (stocked) channel_.fetch_by(Instant{});
+  }
+  Depot(const Depot&) = delete;
+  Depot& operator=(const Depot&) = delete;
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const;
+  // Nothing is listed, needed or being fetched.
+  bool empty() const { return listed_.empty() && work_.empty() && held_.empty(); }
+
+ private:
+  struct Listed {
+    std::optional<model::CopyState> copy;  // as the servers have it
+    std::optional<model::ImageContent> content = {};
+    std::optional<bool> whole = {};  // the result of the last work
+    Backoff retry{2s, 5min};
+  };
+  enum class Stage { locating, checking, copying };
+  struct Work {
+    Stage stage = Stage::locating;
+    CallId call = 0;
+    std::set<Ticket> waiters = {};
+    std::optional<model::ImageContent> content = {};
+    std::optional<std::vector<model::ImageSource>> sources = {};
+    std::optional<Missing> missing = {};
+    std::size_t route = 0;  // twice the number of the source, and one more for the way through the servers
+    bool reached = false;   // the route has given a part
+    bool repeated = false;  // the source has had its second attempt at a blob that did not match
+    std::string errors = {};
+  };
+  using Key = model::ImageKey;
+
+  void on(const Announced& in);
+  void on(const Need& in);
+  void on(const Release& in);
+  void on(const Uploading& in);
+  void on(const Replied& in);
+  void on(const Woke&) {}
+  void on_listed(const Result<model::ListedNodeImages>& answer);
+  void on_reply(const Key& key, Work& work, const Replied& in);
+  void on_copied(const Key& key, Work& work, const Result<Copied>& copied);
+  Work& begin(const Key& key);
+  void go_on(const Key& key, Work& work);
+  void finish(const Key& key, const Status& outcome);
+  void note_result(const Key& key, Listed& listed, const Status& outcome);
+  void reserve(const std::string& ns, const Blobs& blobs, Duration time);
+  void sweep();
+
+  Now now_ = {};
+  Output out_;
+  Outbox<Request> outbox_;
+  OrderChannel<Request> channel_{outbox_, {{1s, 1min}}};
+  bool stocked_;  // there may be blobs on the disk
+  std::string stamp_;
+  std::optional<Instant> list_at_;  // although the stamp is the same
+  bool must_sweep_ = false;
+  CallId sweeping_ = 0;
+  std::map<Key, Listed> listed_;
+  Deadlines<Key> checks_;  // of listed images
+  std::set<Key> queued_;   // their check is due
+  std::map<Key, Work> work_;
+  std::map<Ticket, std::pair<Key, model::ImageContent>> held_;
+  std::map<BlobKey, Instant> reserved_;
+};
+
+}  // namespace core::client::depot

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MPL-2.0
+// The inputs and outputs of Depot. Requests are calls (core/base/calls.h); each names its response. The
+// driver carries out Check, Sweep and the writes of Copy in the order in which they reach the disk's queue.
+#pragma once
+
+#include <set>
+#include <variant>
+
+#include "core/base/calls.h"
+#include "core/client/io.h"
+#include "core/features/images/model/node_api.h"
+
+namespace core::client::depot {
+
+// Stands for one user of an image, from Need until Release. The driver chooses it.
+using Ticket = std::uint64_t;
+using Blobs = std::vector<model::ImageBlob>;
+using BlobKey = std::pair<std::string, std::string>;  // namespace and digest
+
+// ---- requests ----
+
+struct List {};  // response: model::ListedNodeImages
+struct Locate {  // response: model::LocatedImage
+  model::ImageKey image;
+};
+struct Report {  // response: Unit
+  model::ImageKey image;
+  std::string error;
+};
+struct Check {  // removes the blobs that do not match their digests; response: Missing
+  std::string ns;
+  Blobs blobs;
+};
+// Fetches a part of a blob and stores it. With the last part the blob is verified: Errc::corrupt, and the
+// parts are gone. Response: Copied.
+struct Copy {
+  std::string ns;
+  model::ImageBlob blob;
+  std::uint64_t offset = 0, length = 0;
+  model::ImageSource source;  // with the one token that is needed
+  bool through_servers = false;
+  Duration timeout{};
+};
+struct Sweep {  // removes all other blobs, also partial ones; response: Swept
+  std::set<BlobKey> kept;
+};
+using Request = std::variant<List, Locate, Report, Check, Copy, Sweep>;
+
+struct Missing {
+  struct Blob {
+    model::ImageBlob blob;
+    std::uint64_t offset = 0;  // the bytes that the node has of it
+  };
+  std::vector<Blob> blobs;
+};
+struct Copied {
+  std::uint64_t offset = 0;  // the bytes that the node has now; the size if the blob is verified
+};
+struct Swept {
+  bool empty = false;  // no blob is left
+};
+using Response = std::variant<Unit, model::ListedNodeImages, model::LocatedImage, Missing, Copied, Swept>;
+
+// ---- in ----
+
+struct Announced {  // with each assignment: model::node_images_stamp()
+  std::string stamp;
+};
+struct Need {  // answered once in Output::ready
+  Ticket ticket = 0;
+  model::ImageKey image;
+};
+struct Release {
+  Ticket ticket = 0;
+};
+struct Uploading {  // a push sends these blobs, or relies on them
+  std::string ns;
+  Blobs blobs;
+};
+using Replied = Reply<Response>;
+using Input = std::variant<Announced, Need, Release, Uploading, Replied, Woke>;
+
+// ---- out ----
+
+struct Output {
+  Calls<Request> calls;
+  std::vector<std::pair<Ticket, std::string>> progress;
+  // The blobs are verified and stay until Release. Errc::unavailable: another attempt may help.
+  std::vector<std::pair<Ticket, Result<model::ImageContent>>> ready;
+  std::vector<std::pair<model::ImageKey, Error>> failures;  // for the log
+};
+
+}  // namespace core::client::depot

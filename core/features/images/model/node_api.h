@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: MPL-2.0
+// What nodes ask the servers about pushed images and registry logins, and the answers.
+//
+// Servers never call a node. It hears with its assignments that the copies which it should keep have changed,
+// lists them, fetches what it lacks from other nodes, and reports the result (ReportImage).
+#pragma once
+
+#include "core/features/images/model/pushed_image.h"
+#include "core/model/caller.h"
+
+namespace core::model {
+
+struct ListNodeImages {  // answer: ListedNodeImages
+  static constexpr const char* kName = "Image.ListForNode";
+  static constexpr std::uint16_t kMethod = 203;
+  static constexpr auto kCaller = Caller::node;
+  NodeId node;
+  std::string secret_id;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ListNodeImages::node);
+    visit("SecretID", &ListNodeImages::secret_id);
+  }
+};
+struct ListedNodeImages {
+  std::vector<NodeImage> images;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Images", &ListedNodeImages::images);
+  }
+};
+
+struct LocateImage {  // answer: LocatedImage
+  static constexpr const char* kName = "Image.Locate";
+  static constexpr std::uint16_t kMethod = 204;
+  static constexpr auto kCaller = Caller::node;
+  ImageKey image;
+  NodeId node = {};
+  std::string secret_id = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Image", &LocateImage::image);
+    visit("NodeID", &LocateImage::node);
+    visit("SecretID", &LocateImage::secret_id);
+  }
+};
+// Another node that may have the image.
+struct ImageSource {
+  NodeId node;
+  std::string name, address;
+  std::map<std::string, std::string> tokens;  // by the digest of a blob
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ImageSource::node);
+    visit("Name", &ImageSource::name);
+    visit("Address", &ImageSource::address);
+    visit("Tokens", &ImageSource::tokens);
+  }
+};
+struct LocatedImage {
+  ImageContent content;
+  std::vector<ImageSource> sources;  // in the order of trying
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Content", &LocatedImage::content);
+    visit("Sources", &LocatedImage::sources);
+  }
+};
+// Lets its bearer read one blob from one node. Only the servers and that node know the secret.
+inline std::string blob_token(std::string_view node_secret, const std::string& ns,
+                              const std::string& digest) {
+  return hex(sha256(std::string(node_secret) + "\nblob " + digest + " of " + ns));
+}
+
+struct FetchRegistryLogin {  // answer: RegistryLogin
+  static constexpr const char* kName = "Registry.FetchLogin";
+  static constexpr std::uint16_t kMethod = 205;
+  static constexpr auto kCaller = Caller::node;
+  AllocId alloc;
+  std::string registry;
+  NodeId node = {};
+  std::string secret_id = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("AllocID", &FetchRegistryLogin::alloc);
+    visit("Registry", &FetchRegistryLogin::registry);
+    visit("NodeID", &FetchRegistryLogin::node);
+    visit("SecretID", &FetchRegistryLogin::secret_id);
+  }
+};
+struct RegistryLogin {
+  std::string user, password;  // empty: the namespace has none
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Username", &RegistryLogin::user);
+    visit("Password", &RegistryLogin::password);
+  }
+};
+
+}  // namespace core::model
