@@ -6,10 +6,10 @@
 
 #include <utility>
 
-#include "agent/client/names/names_role.h"
 #include "agent/client/networks/bridge.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
+#include "agent/features/network/client/names/names_role.h"
 #include "agent/own_certificate.h"
 #include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"

@@ -18,12 +18,12 @@
 #include <memory>
 #include <string_view>
 
+#include "agent/features/network/server/names_fetches.h"
 #include "agent/gateway_acl.h"
 #include "agent/server/csi_service.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/vault_tokens.h"
-#include "agent/server/mesh/names_fetches.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"

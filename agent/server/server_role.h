@@ -12,6 +12,7 @@
 
 #include "agent/config/config.h"
 #include "agent/config/schedulers.h"
+#include "agent/features/network/server/peer_streams.h"
 #include "agent/server/archives.h"
 #include "agent/server/cluster/autopilot.h"
 #include "agent/server/cluster/departures.h"
@@ -26,7 +27,6 @@
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/keyrings.h"
 #include "agent/server/local_gateway.h"
-#include "agent/server/mesh/peer_streams.h"
 #include "agent/server/metrics/health_gauges.h"
 #include "agent/server/metrics/job_gauges.h"
 #include "agent/server/metrics/server_gauges.h"

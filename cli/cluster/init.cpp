@@ -10,7 +10,7 @@
 #include "cli/cluster/restore.h"
 #include "cli/cluster/restore_images.h"
 #include "cli/contexts.h"
-#include "cli/network/switching.h"
+#include "cli/features/network/switching.h"
 #include "core/model/settings/scheduler_config.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"

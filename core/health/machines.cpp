@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/health/unreachable.h"
+#include "core/features/network/model/unreachable.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/settings/server_conditions.h"
 

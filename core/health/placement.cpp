@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
+#include "core/features/network/model/cluster_network.h"
+#include "core/features/network/model/member.h"
 #include "core/model/job/ingress.h"
-#include "core/model/names/member.h"
-#include "core/model/network/cluster_network.h"
 #include "core/model/node/node.h"
 
 namespace core::health {

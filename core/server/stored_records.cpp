@@ -3,13 +3,13 @@
 
 #include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
+#include "core/features/network/model/peer.h"
 #include "core/health/alerts.h"
 #include "core/health/problem.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/job/job_records.h"
-#include "core/model/network/peer.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/name_space.h"
@@ -106,7 +106,7 @@ std::any contents_by_kind(const model::Record& record) {
                                model::ImageTag, model::NodeImages, model::NodeCopies, model::GivenUpVolume,
                                model::VolumeStandby, JoinTicket, ClusterMember, health::Ledger,
                                health::Silence>(record);
-    case name_address:   // only core/server/names reads it, once
+    case name_address:   // only core/features/network/server reads it, once
     case acl_bootstrap:  // only its existence and index count
       return {};
   }

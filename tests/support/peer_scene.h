@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "core/features/network/server/peer_feed.h"
+#include "core/features/network/server/subnets.h"
 #include "core/model/access/members.h"
 #include "core/model/cluster/cluster.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
-#include "core/server/mesh/peer_feed.h"
-#include "core/server/mesh/subnets.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Hosts with WireGuard devices, and the internet between them, for the step function of core/client/mesh. A
-// packet arrives at once or never.
+// Hosts with WireGuard devices, and the internet between them, for the step function of
+// core/features/network/client/mesh. A packet arrives at once or never.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/text/base64.h"
-#include "core/client/mesh/tunnels.h"
+#include "core/features/network/client/mesh/tunnels.h"
 
 namespace test {
 

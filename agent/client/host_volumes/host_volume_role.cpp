@@ -4,7 +4,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/host_volumes/pool/mount.h"
 #include "core/client/volumes/users.h"
-#include "core/model/network/cluster_network.h"
+#include "core/features/network/model/cluster_network.h"
 
 namespace agent::client {
 

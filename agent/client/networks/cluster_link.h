@@ -6,8 +6,8 @@
 #include <string>
 
 #include "core/base/json.h"
-#include "core/client/mesh/link.h"
-#include "core/client/names/names.h"
+#include "core/features/network/client/mesh/link.h"
+#include "core/features/network/client/names/names.h"
 
 namespace agent::client {
 

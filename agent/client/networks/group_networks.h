@@ -13,8 +13,8 @@
 #include "agent/client/networks/firewall.h"
 #include "agent/client/networks/remapped_users.h"
 #include "core/client/alloc_setup.h"
-#include "core/client/mesh/link.h"
 #include "core/client/services/transparent_proxy.h"
+#include "core/features/network/client/mesh/link.h"
 #include "core/model/alloc/alloc.h"
 
 namespace agent::client {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "core/client/firewall/reconciler.h"
-#include "core/client/names/refusals.h"
+#include "core/features/network/client/names/refusals.h"
 
 namespace agent::client {
 

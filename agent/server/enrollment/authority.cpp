@@ -7,7 +7,7 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
-#include "core/model/network/cluster_network.h"
+#include "core/features/network/model/cluster_network.h"
 #include "core/model/stored_record.h"
 #include "core/server/commands/members.h"
 #include "net/secure/keys.h"

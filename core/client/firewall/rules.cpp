@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include <algorithm>
-#include "core/client/firewall/cluster_rules.h"
+#include "core/features/network/client/names/cluster_rules.h"
 
 namespace core::client::firewall {
 namespace {

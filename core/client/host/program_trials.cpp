@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include "core/client/backups/restic.h"
-#include "core/client/firewall/cluster_rules.h"
-#include "core/model/network/cluster_network.h"
-#include "core/model/network/routes.h"
+#include "core/features/network/client/names/cluster_rules.h"
+#include "core/features/network/model/cluster_network.h"
+#include "core/features/network/model/routes.h"
 
 namespace core::client {
 namespace {

@@ -7,9 +7,9 @@
 #include "core/base/text/integer.h"
 #include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
+#include "core/features/network/model/member.h"
+#include "core/features/network/model/routed_ports.h"
 #include "core/model/cluster/stopping.h"
-#include "core/model/names/member.h"
-#include "core/model/names/routed_ports.h"
 
 namespace core::client::services {
 namespace {

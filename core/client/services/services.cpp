@@ -7,8 +7,8 @@
 
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
-#include "core/model/names/member.h"
-#include "core/model/names/routed_ports.h"
+#include "core/features/network/model/member.h"
+#include "core/features/network/model/routed_ports.h"
 
 namespace core::client::services {
 namespace {

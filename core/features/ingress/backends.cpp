@@ -5,7 +5,7 @@
 
 #include "core/base/text/integer.h"
 #include "core/features/ingress/jobs.h"
-#include "core/model/network/peer.h"
+#include "core/features/network/model/peer.h"
 
 namespace core::ingress {
 namespace {

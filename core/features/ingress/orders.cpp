@@ -6,7 +6,7 @@
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/utf8.h"
-#include "core/model/network/peer.h"
+#include "core/features/network/model/peer.h"
 
 namespace core::ingress {
 namespace {

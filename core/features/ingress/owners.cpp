@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits/ingress.h"
-#include "core/model/network/cluster_network.h"
+#include "core/features/network/model/cluster_network.h"
 
 namespace core::ingress {
 namespace {

@@ -5,10 +5,10 @@
 #include <map>
 #include <set>
 
+#include "core/features/network/model/member.h"
 #include "core/model/job/after.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/job/depends_on.h"
-#include "core/model/names/member.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/model/network/peer.h"
+#include "core/features/network/model/peer.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/ca_rotation.h"
 #include "core/model/settings/cluster_level.h"

@@ -59,7 +59,7 @@ Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/ser
 Result<Prepared> prepare(PushImage&& command, Setting& s);  // core/features/images/server, like the next two
 Result<Prepared> prepare(const DeleteImage& command, Setting& s);
 Result<Prepared> prepare(const ReportImage& command, Setting& s);
-Result<Prepared> prepare(const SwitchNetwork& command, Setting& s);  // core/server/mesh
+Result<Prepared> prepare(const SwitchNetwork& command, Setting& s);  // core/features/network/server
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s);
 Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <map>
 
+#include "core/features/network/server/directory.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
@@ -9,7 +10,6 @@
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
 #include "core/server/commands/members.h"
-#include "core/server/names/directory.h"
 #include "core/server/nodes/drain_event.h"
 #include "core/server/proposals.h"
 

@@ -6,8 +6,8 @@
 #include <cstdint>
 
 #include "core/features/images/model/node_api.h"
-#include "core/model/names/update.h"
-#include "core/model/network/peer_news.h"
+#include "core/features/network/model/peer_news.h"
+#include "core/features/network/model/update.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/queries/query.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <list>
 
+#include "core/features/network/model/cluster_network.h"
 #include "core/health/split_volumes.h"
-#include "core/model/network/cluster_network.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/volume/standby.h"

@@ -22,7 +22,7 @@ using agent::client::ServerRounds;
 
 constexpr core::Duration kRetry = 1s;
 constexpr std::uint64_t kRegisteringAtOnce = 32;
-// The pause of core/client/names/names.cpp after a change.
+// The pause of core/features/network/client/names/names.cpp after a change.
 constexpr core::Duration kNamesPause = 10ms, kNamesPausePerEntry = 5us;
 
 // How far a client knows the cluster network.

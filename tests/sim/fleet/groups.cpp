@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/groups.h"
 
-#include "core/model/network/peer.h"
-#include "core/server/names/directory.h"
+#include "core/features/network/model/peer.h"
+#include "core/features/network/server/directory.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/fleet/agent.h"

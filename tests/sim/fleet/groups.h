@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// Groups in the cluster network: runs core/client/names in each agent, and checks the names and the rules.
-// The job has a group "g" in a segment, with many aliases, and a group "db" outside that segment.
+// Groups in the cluster network: runs core/features/network/client/names in each agent, and checks the names
+// and the rules. The job has a group "g" in a segment, with many aliases, and a group "db" outside that
+// segment.
 #pragma once
 
 #include "core/client/client.h"
-#include "core/client/names/names.h"
+#include "core/features/network/client/names/names.h"
 #include "tests/sim/fleet/link.h"
 
 namespace sim::fleet {

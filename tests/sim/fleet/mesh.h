@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/server/mesh/peer_feed.h"
+#include "core/features/network/server/peer_feed.h"
 #include "tests/sim/fleet/fleet.h"
 #include "tests/support/tunnel_world.h"
 

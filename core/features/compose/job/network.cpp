@@ -7,8 +7,8 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/features/compose/job/draft.h"
+#include "core/features/network/model/cluster_network.h"
 #include "core/model/names/job_rules.h"
-#include "core/model/network/cluster_network.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -57,7 +57,7 @@ void check_name(Draft& draft, const Node& name) {
 }
 
 // The names under which Docker knows the service's container in each of its networks. Those of replicas
-// follow from their index (core/model/names/member.cpp).
+// follow from their index (core/features/network/model/member.cpp).
 Texts names_of(const Draft& draft, const Group& group, const Node& service) {
   Texts out{service.key};
   if (is_given(service["container_name"]))

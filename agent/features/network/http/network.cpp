@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/cluster/network: the state of the cluster network, and its switch.
+#include "agent/features/network/client/mesh/host_links.h"
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+#include "agent/server/enrollment/authority.h"
+#include "core/features/network/server/network_status.h"
+
+namespace agent::http {
+namespace {
+
+struct NetworkRequest {
+  std::optional<bool> enabled;
+  std::string range;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Enabled", &NetworkRequest::enabled);
+    visit("Range", &NetworkRequest::range);
+  }
+};
+
+}  // namespace
+
+void read_network(const Call& call) {
+  call.api().authority->current([call](const auto& view) {
+    view.ok() ? call.ok(core::to_json(cs::network_status(**view))) : call.fail(view.error());
+  });
+}
+
+core::Status switch_network(const Call& call) {
+  TRY(const auto request, body_as<NetworkRequest>(call));
+  if (!request.enabled) return core::invalid("Enabled must be true or false");
+  TRY(auto routes, client::mesh::host_routes());
+  call.submit(cs::SwitchNetwork{*request.enabled, request.range, std::move(routes)},
+              [call](const core::Result<cs::Answer>& answer) {
+                answer.ok() ? read_network(call) : call.fail(answer.error());
+              });
+  return core::ok_status();
+}
+
+}  // namespace agent::http

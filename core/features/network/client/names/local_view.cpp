@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/network/client/names/local_view.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/limits/cluster_names.h"
+#include "core/base/text/ascii.h"
+#include "core/features/network/model/admission.h"
+#include "core/model/names/job_rules.h"
+#include "core/model/node/host_networks.h"
+
+namespace core::client::names {
+namespace {
+
+using model::Ipv4;
+using model::Readiness;
+
+// In the order of their precedence.
+std::vector<std::string> scopes_of(const model::Allocation& asker) {
+  std::vector<std::string> out{model::job_scope(asker.job_key())};
+  for (const bool shared : {false, true})
+    for (const auto& segment : model::cluster_network_of(asker)->segments)
+      if (segment.shared == shared) out.push_back(model::segment_scope(asker.job_key(), segment));
+  out.push_back(model::service_scope(asker.ns));
+  return out;
+}
+
+// An address may be given again before the servers have heard of its last holder's end.
+std::vector<const Catalogue::Member*> current_members(const Catalogue& catalogue, const LocalGroups& local,
+                                                      const model::Ipv4Range& subnet) {
+  std::vector<const Catalogue::Member*> out;
+  std::map<Ipv4, const Catalogue::Member*> holders;
+  for (const auto& [id, one] : catalogue.members()) {
+    if (local.contains(id) || subnet.contains(one.member.address)) continue;
+    if (one.member.address == 0) {
+      out.push_back(&one);
+    } else if (auto& holder = holders[one.member.address];
+               holder == nullptr || holder->member.placed < one.member.placed) {
+      holder = &one;
+    }
+  }
+  for (const auto& [id, group] : local) holders[group.as.member.address] = &group.as;
+  for (const auto& [address, holder] : holders) out.push_back(holder);
+  return out;
+}
+
+struct BestMembers {
+  Readiness readiness = Readiness::down;
+  std::vector<Ipv4> addresses;
+  bool reachable = false;
+  void add(Readiness one, Ipv4 address, bool reached) {
+    if (std::pair(one, reached) > std::pair(readiness, reachable)) *this = {one, {}, reached};
+    if (one == readiness && reached == reachable && one >= Readiness::running) addresses.push_back(address);
+  }
+};
+
+// So it is while the servers wait for its node to return.
+bool is_out_of_all_names(const model::NetworkMember& member) {
+  return std::ranges::all_of(member.names,
+                             [](const auto& name) { return name.readiness == Readiness::down; });
+}
+
+}  // namespace
+
+firewall::ClusterSite site_around(const LocalGroups& local) {
+  constexpr int kSmallestSubnet = 24;
+  auto subnet = model::Ipv4Range::around(local.begin()->second.as.member.address, kSmallestSubnet);
+  for (const auto& [id, one] : local)
+    while (!subnet.contains(one.as.member.address))
+      subnet = model::Ipv4Range::around(subnet.first, subnet.prefix - 1);
+  return {.range = subnet, .services = {subnet.last(), 32}, .subnet = subnet, .device = ""};
+}
+
+void add_members(const Catalogue& catalogue, const LocalGroups& local,
+                 const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules) {
+  std::set<std::string> scopes{std::string(model::kServiceScopes)};
+  for (const auto& [id, one] : local) {
+    auto& group = rules.groups[one.as.member.address] = {
+        {}, model::ingress_ports_of(*one.alloc), model::is_internal(*model::cluster_network_of(*one.alloc))};
+    for (auto& admission : model::admissions_of(*one.alloc)) {
+      rules.audiences[admission.audience];
+      group.admitted.push_back({std::move(admission.audience), std::move(admission.ports)});
+    }
+    for (auto& scope : scopes_of(*one.alloc))
+      if (!scope.starts_with(model::kServiceScopes)) scopes.insert(std::move(scope));
+  }
+  if (local.empty()) return;
+  std::map<std::string_view, BestMembers> names;
+  const auto& addresses = catalogue.addresses();
+  for (const auto& scope : scopes)
+    for (auto at = addresses.lower_bound(scope); at != addresses.end() && at->first.starts_with(scope); ++at)
+      names[at->first];
+  for (const auto* one : current_members(catalogue, local, rules.site.subnet)) {
+    const auto address = one->member.address;
+    const bool reached =
+        std::ranges::none_of(silent, [&](const auto& subnet) { return subnet.contains(address); });
+    for (const auto& name : one->member.names)
+      if (const auto found = names.find(name.key); found != names.end())
+        found->second.add(name.readiness, address, reached);
+    if (address == 0) continue;
+    // Connections to others than members are reset.
+    if (reached || !is_out_of_all_names(one->member)) rules.members.insert(address);
+    for (const auto& audience : one->audiences)
+      if (const auto found = rules.audiences.find(audience); found != rules.audiences.end())
+        found->second.insert(address);
+  }
+  for (auto& [key, best] : names)
+    if (best.readiness != Readiness::coming)
+      rules.backends[addresses.at(std::string(key))] = std::move(best.addresses);
+}
+
+std::vector<std::pair<Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc) {
+  std::vector<std::pair<Ipv4, std::int64_t>> out;
+  const auto add = [&](const std::vector<model::NetworkResource>& networks) {
+    for (const auto& network : networks)
+      for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+        for (const auto& port : *ports) {
+          const auto address = model::wanted_host_network(port).empty() ? std::optional<Ipv4>(0)
+                                                                        : model::ipv4_from_text(network.ip);
+          if (!network.is_host() || !address || port.value < 1) continue;
+          for (auto number = port.value; number <= std::min(port.last(), model::kPortMax); ++number)
+            out.emplace_back(*address, number);
+        }
+  };
+  add(alloc.shared->networks);
+  for (const auto& [task, resources] : *alloc.task_resources) add(resources.networks);
+  return out;
+}
+
+std::optional<Ipv4> resolve(const Catalogue& catalogue, const model::Allocation& asker,
+                            std::string_view name) {
+  if (!model::is_cluster_name(name)) return std::nullopt;
+  const auto find = [&](const std::string& scope, std::string_view label) -> std::optional<Ipv4> {
+    const auto found = catalogue.addresses().find(model::name_key(scope, label));
+    return found == catalogue.addresses().end() ? std::nullopt : std::optional(found->second);
+  };
+  for (const auto& scope : scopes_of(asker))
+    if (const auto found = find(scope, name)) return found;
+  if (!ascii::lower(name).ends_with(kNamespaceDomain)) return std::nullopt;
+  const auto labels = ascii::split(name.substr(0, name.size() - kNamespaceDomain.size()), '.');
+  if (labels.size() != 2) return std::nullopt;
+  if (const auto found = find(model::service_scope(labels[1]), labels[0])) return found;
+  return find(model::service_scope(ascii::lower(labels[1])), labels[0]);
+}
+
+bool resolves_outside(const model::Allocation& asker) {
+  const auto& network = *model::cluster_network_of(asker);
+  const auto dns = model::dns_of(network);
+  return !model::is_internal(network) && dns.ok() && dns->servers.empty();
+}
+
+std::string hosts_lines(const Catalogue& catalogue, const model::Allocation& asker) {
+  std::set<std::string> names;
+  const auto& addresses = catalogue.addresses();
+  for (const auto& scope : scopes_of(asker))
+    for (auto at = addresses.lower_bound(scope);
+         at != addresses.end() && at->first.starts_with(scope) && names.size() < limits::kHostsNamesMax; ++at)
+      names.insert(at->first.substr(scope.size()));
+  std::string out;
+  for (const auto& name : names)
+    if (const auto address = resolve(catalogue, asker, name))
+      out += model::ipv4_text(*address) + " " + name + "\n";
+  return out;
+}
+
+}  // namespace core::client::names

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the cluster network is like for the groups of one node. Pure functions.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/features/network/client/names/catalogue.h"
+#include "core/features/network/client/names/cluster_rules.h"
+
+namespace core::client::names {
+
+// A group of this node that has an address. The node knows it better than the servers do.
+struct LocalGroup {
+  model::AllocPtr alloc;
+  Catalogue::Member as;
+};
+using LocalGroups = std::map<AllocId, LocalGroup>;
+
+// For a node that has lost all record of the network while groups run: a network of only these groups, so
+// that their rules still hold. REQUIRES: there is a group.
+firewall::ClusterSite site_around(const LocalGroups& local);
+// Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. A name leads into the `silent`
+// subnets only if it has no equally ready instance elsewhere. REQUIRES: `site` is set.
+void add_members(const Catalogue& catalogue, const LocalGroups& local,
+                 const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules);
+// The ports that the allocation names on the node, in the form of ClusterRules::open_ports.
+std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);
+
+// `SERVICE.NAMESPACE.internal` is a service of any namespace.
+inline constexpr std::string_view kNamespaceDomain = ".internal";
+// A group of the asker's job comes first, then the names of its segments, then a service of its namespace.
+std::optional<model::Ipv4> resolve(const Catalogue& catalogue, const model::Allocation& asker,
+                                   std::string_view name);
+// Whether the agent answers other names too. If it refuses, a resolver asks the job's own servers.
+bool resolves_outside(const model::Allocation& asker);
+// The first of the short names that resolve() knows, as lines of /etc/hosts.
+std::string hosts_lines(const Catalogue& catalogue, const model::Allocation& asker);
+
+}  // namespace core::client::names

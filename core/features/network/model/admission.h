@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MPL-2.0
+// Who may connect to a group in the cluster network (core/model/job/resources/cluster_mode.h). The group's
+// node decides. An audience is a text that stands for a set of members: a namespace, a job, a group or a
+// segment.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/features/network/model/member.h"
+
+namespace core::model {
+
+std::vector<std::string> audiences_of(const NetworkMember& member);
+
+struct Admission {
+  std::string audience;
+  std::vector<std::int64_t> ports = {};  // empty: all
+  friend bool operator==(const Admission&, const Admission&) = default;
+};
+
+// These need cluster_network_of(alloc).
+std::vector<Admission> admissions_of(const Allocation& alloc);
+// Open to the nodes, whose proxies pass requests on. In order.
+std::vector<std::int64_t> ingress_ports_of(const Allocation& alloc);
+// Whether it reaches nothing outside the cluster network.
+bool is_internal(const NetworkResource& network);
+
+bool admits(const std::vector<Admission>& admissions, const NetworkMember& from, std::int64_t port);
+
+}  // namespace core::model
