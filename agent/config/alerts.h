@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/config/config.h"
-#include "core/server/alerts/alert_io.h"
+#include "core/features/alerts/alert_io.h"
 #include "net/http/client/client.h"
 
 namespace agent::config {

@@ -78,7 +78,7 @@ core::Status jobs_health(const Call& call);
 core::Status job_logs(const Call& call);
 core::Status node_job_logs(const Call& call);
 
-// agent/http/operator/alerts.cpp
+// agent/features/alerts/http/alerts.cpp
 void list_alerts(const Call& call);
 void test_alert(const Call& call);
 core::Status add_silence(const Call& call);

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/config/keys.h"
-#include "agent/server/alerts/alerts.h"
+#include "agent/features/alerts/server/alerts.h"
 #include "agent/server/cluster/machines.h"
 #include "agent/server/enrollment/backups.h"
 #include "agent/server/enrollment/ca_rotation.h"

@@ -10,7 +10,7 @@
 #include "cli/common/problems.h"
 #include "cli/text/plain_text.h"
 #include "core/base/limits/lost_machines.h"
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/readiness.h"

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 #include "core/history/procedures.h"
 #include "core/model/access/acl.h"
 #include "core/model/stored_record.h"

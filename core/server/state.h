@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "core/features/alerts/alert_duty.h"
 #include "core/features/images/server/upkeep.h"
 #include "core/features/ingress/server/duty.h"
 #include "core/features/ingress/traffic/judge.h"
@@ -29,7 +30,6 @@
 #include "core/leader/roll_call.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
-#include "core/server/alerts/alert_duty.h"
 #include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"

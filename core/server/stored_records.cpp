@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/stored_records.h"
 
+#include "core/features/alerts/alerts.h"
 #include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
 #include "core/features/network/model/peer.h"
-#include "core/health/alerts.h"
 #include "core/health/problem.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"

@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
+#include "core/features/alerts/alert_io.h"
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
-#include "core/server/alerts/alert_io.h"
 #include "core/server/applied.h"
 #include "core/server/backup/backup_io.h"
 #include "core/server/cluster/failover.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The receiver of the servers' alerts (core/server/alerts/alert_duty.h). It is unkind: it is down now and
+// The receiver of the servers' alerts (core/features/alerts/alert_duty.h). It is unkind: it is down now and
 // then, loses answers, asks for pauses, refuses every message about some objects, and fails on those about
 // others.
 //
@@ -9,7 +9,7 @@
 #include <map>
 #include <string>
 
-#include "core/server/alerts/alert_duty.h"
+#include "core/features/alerts/alert_duty.h"
 #include "tests/sim/cluster.h"
 
 namespace sim {

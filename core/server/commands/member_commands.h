@@ -7,7 +7,7 @@
 #include <string>
 
 #include "core/base/feature_level.h"
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 #include "core/model/log/event_members.h"
 
 namespace core::server {

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 #include "core/model/access/acl_enforcement.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/alerts/alert_duty.h"
+#include "core/features/alerts/alert_duty.h"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 
 #include <span>
 
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 
 namespace core::health {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 
 #include "core/model/stored_record.h"
 #include "core/sched/rules/text.h"

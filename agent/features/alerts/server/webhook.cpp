@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/server/alerts/webhook.h"
+#include "agent/features/alerts/server/webhook.h"
 
 #include <cstdlib>
 

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "core/base/rng.h"
-#include "core/server/alerts/alert_io.h"
+#include "core/features/alerts/alert_io.h"
 
 namespace core::server::alert {
 

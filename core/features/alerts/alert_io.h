@@ -4,7 +4,7 @@
 
 #include <variant>
 
-#include "core/health/alert_formats.h"
+#include "core/features/alerts/alert_formats.h"
 
 namespace core::server::alert {
 

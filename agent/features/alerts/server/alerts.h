@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Does the I/O of the `alert` blocks for core/server/alerts/alert_duty.h.
+// Does the I/O of the `alert` blocks for core/features/alerts/alert_duty.h.
 #pragma once
 
-#include "agent/server/alerts/webhook.h"
+#include "agent/features/alerts/server/webhook.h"
 #include "agent/server/queries/queries.h"
 
 namespace agent::server {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 
 #include <catch2/catch.hpp>
 
 #include "core/base/text/utf8.h"
-#include "core/health/alert_formats.h"
+#include "core/features/alerts/alert_formats.h"
 #include "tests/support/printers.h"
 
 using namespace core::health;

@@ -4,7 +4,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/moment.h"
-#include "core/health/alerts.h"
+#include "core/features/alerts/alerts.h"
 
 namespace cli {
 namespace {

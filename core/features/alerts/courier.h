@@ -10,7 +10,7 @@
 #include <map>
 
 #include "core/base/backoff.h"
-#include "core/server/alerts/alert_io.h"
+#include "core/features/alerts/alert_io.h"
 
 namespace core::server::alert {
 

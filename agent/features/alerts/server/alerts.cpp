@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/server/alerts/alerts.h"
+#include "agent/features/alerts/server/alerts.h"
 
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/members.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/alerts/courier.h"
+#include "core/features/alerts/courier.h"
 
 #include <algorithm>
 #include <set>

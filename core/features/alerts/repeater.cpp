@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/alerts/repeater.h"
+#include "core/features/alerts/repeater.h"
 
 #include <set>
 

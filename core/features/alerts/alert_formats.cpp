@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/health/alert_formats.h"
+#include "core/features/alerts/alert_formats.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

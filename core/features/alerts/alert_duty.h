@@ -8,12 +8,12 @@
 #pragma once
 
 #include "core/base/log.h"
+#include "core/features/alerts/alerter.h"
+#include "core/features/alerts/courier.h"
+#include "core/features/alerts/repeater.h"
 #include "core/leader/problems/tracker.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"
-#include "core/server/alerts/alerter.h"
-#include "core/server/alerts/courier.h"
-#include "core/server/alerts/repeater.h"
 
 namespace core::server {
 

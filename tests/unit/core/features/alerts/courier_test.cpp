@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/alerts/courier.h"
+#include "core/features/alerts/courier.h"
 
 #include <catch2/catch.hpp>
 
-#include "core/server/alerts/repeater.h"
+#include "core/features/alerts/repeater.h"
 #include "tests/support/printers.h"
 
 using namespace std::chrono_literals;

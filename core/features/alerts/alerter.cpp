@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/alerts/alerter.h"
+#include "core/features/alerts/alerter.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "core/server/alerts/alert_io.h"
+#include "core/features/alerts/alert_io.h"
 
 namespace core::server::alert {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/alerts: announced alerts, test messages and silences.
-#include "agent/server/alerts/alerts.h"
+#include "agent/features/alerts/server/alerts.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/limits.h"
