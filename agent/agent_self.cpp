@@ -13,7 +13,7 @@
 #include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
-#include "core/server/commands/members.h"
+#include "core/features/machines/membership/members.h"
 #include "core/server/still_loading.h"
 
 namespace agent {

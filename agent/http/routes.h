@@ -284,7 +284,7 @@ void agent_reload(const Call& call);
 void agent_monitor(const Call& call);
 // agent/http/operator/monitor_export.cpp
 void export_log(const Call& call);
-// agent/http/operator/removals.cpp
+// agent/features/machines/http/removals.cpp
 core::Status plan_removal(const Call& call);
 core::Status start_removal(const Call& call);
 void removal_status(const Call& call);
@@ -292,7 +292,7 @@ void removal_status(const Call& call);
 void read_network(const Call& call);
 core::Status switch_network(const Call& call);
 
-// agent/http/operator/cluster.cpp
+// agent/features/machines/http/cluster.cpp
 void cluster_info(const Call& call);
 core::Status join_cluster(const Call& call);
 core::Status hint_at_server(const Call& call);

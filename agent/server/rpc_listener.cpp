@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/server/cluster/enrollment.h"
+#include "core/features/machines/membership/enrollment.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 

@@ -6,7 +6,7 @@
 #include "cli/call.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
-#include "core/server/cluster/enrollment.h"
+#include "core/features/machines/membership/enrollment.h"
 #include "net/tls/certificates.h"
 
 namespace cli::enroll {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cli/call.h"
-#include "core/model/settings/ca_rotation.h"
-#include "core/server/cluster/enrollment.h"
+#include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/model/ca_rotation.h"
 
 namespace cli::enroll {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/api.h"
-#include "core/server/cluster/enrollment.h"
+#include "core/features/machines/membership/enrollment.h"
 
 namespace cli::enroll {
 

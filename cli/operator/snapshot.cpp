@@ -16,7 +16,7 @@
 #include "cli/commands.h"
 #include "cli/common/restore_text.h"
 #include "core/base/limits.h"
-#include "core/model/settings/ca_rotation.h"
+#include "core/features/machines/model/ca_rotation.h"
 #include "core/model/stored_record.h"
 
 namespace cli {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "core/features/machines/model/removal.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/node/removal.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/volume_move.h"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Data on a node of which the servers know only through the node and its allocations. Garbage collection
-// keeps those, so that the removal of the machine can name the data (core/server/removal/stranded.h).
+// keeps those, so that the removal of the machine can name the data
+// (core/features/machines/removal/stranded.h).
 #pragma once
 
 #include "core/model/view.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "core/features/ingress/records.h"
-#include "core/model/node/removal.h"
-#include "core/model/settings/ca_rotation.h"
+#include "core/features/machines/model/ca_rotation.h"
+#include "core/features/machines/model/removal.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/standby.h"
 

@@ -4,6 +4,7 @@
 #include "core/features/alerts/alerts.h"
 #include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
+#include "core/features/machines/membership/enrollment.h"
 #include "core/features/network/model/peer.h"
 #include "core/health/problem.h"
 #include "core/model/access/acl.h"
@@ -26,7 +27,6 @@
 #include "core/model/volume/volume_history.h"
 #include "core/model/volume/volume_move.h"
 #include "core/server/autopilot_settings.h"
-#include "core/server/cluster/enrollment.h"
 #include "core/server/commands/csi_work.h"
 
 namespace core::server {

@@ -5,16 +5,16 @@
 #include <iterator>
 #include <map>
 
+#include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/model/ca_rotation.h"
+#include "core/features/machines/model/removal.h"
 #include "core/model/cluster/cluster.h"
-#include "core/model/node/removal.h"
-#include "core/model/settings/ca_rotation.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
-#include "core/server/cluster/enrollment.h"
 #include "core/server/cluster/takeover.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/procedures and /v1/procedure/:procedure. Those about volumes need the rights for volumes in their
 // namespace.
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/routes.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/procedures/adapters.h"
 #include "core/server/procedures/kinds.h"
 

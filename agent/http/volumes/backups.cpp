@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "agent/http/streams.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/base/json_members.h"
 #include "core/server/volume_backups/orders.h"
 #include "core/server/volume_backups/step.h"

@@ -2,9 +2,9 @@
 // The trash of host volumes, and the adoption of a copy. The answers do not wait for the node.
 #include "core/server/volume_copies/trash.h"
 
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "agent/server/enrollment/authority.h"
 
 namespace agent::http {
 

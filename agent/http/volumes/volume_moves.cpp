@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Moves of host volumes: their start, cancellation and progress.
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/base/json_members.h"
 #include "net/secure/keys.h"
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "agent/features/machines/server/authority.h"
 #include "agent/server/archives.h"
-#include "agent/server/enrollment/authority.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/node_tunnels.h"
 #include "core/metrics/registry.h"

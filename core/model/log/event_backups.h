@@ -54,7 +54,7 @@ struct BackupStatus {
 
 struct RecoveryRecord {  // both in base64
   std::string public_key;
-  std::string sealed;  // a RecoveryKit (core/server/cluster/enrollment.h)
+  std::string sealed;  // a RecoveryKit (core/features/machines/membership/enrollment.h)
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("PublicKey", &RecoveryRecord::public_key);

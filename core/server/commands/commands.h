@@ -54,8 +54,8 @@ Result<Prepared> prepare(const UpdateNodeStatus& command, Setting& s);
 Result<Prepared> prepare(const DrainNode& command, Setting& s);
 Result<Prepared> prepare(const SetEligibility& command, Setting& s);
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s);
-Result<Prepared> prepare(const PurgeNode& command, Setting& s);      // core/server/removal
-Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/server/removal
+Result<Prepared> prepare(const PurgeNode& command, Setting& s);      // core/features/machines/removal
+Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/features/machines/removal
 Result<Prepared> prepare(PushImage&& command, Setting& s);  // core/features/images/server, like the next two
 Result<Prepared> prepare(const DeleteImage& command, Setting& s);
 Result<Prepared> prepare(const ReportImage& command, Setting& s);

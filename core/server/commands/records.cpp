@@ -8,6 +8,8 @@
 #include <algorithm>
 
 #include "core/features/alerts/alerts.h"
+#include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/membership/members.h"
 #include "core/model/access/acl_enforcement.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
@@ -16,8 +18,6 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
-#include "core/server/cluster/enrollment.h"
-#include "core/server/commands/members.h"
 #include "core/server/commands/replication.h"
 
 namespace core::server {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <map>
 
+#include "core/features/machines/membership/members.h"
 #include "core/features/network/server/directory.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
@@ -9,7 +10,6 @@
 #include "core/model/validation/repeated_text.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
-#include "core/server/commands/members.h"
 #include "core/server/nodes/drain_event.h"
 #include "core/server/proposals.h"
 

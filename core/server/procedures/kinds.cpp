@@ -2,8 +2,8 @@
 #include "core/server/procedures/kinds.h"
 
 #include "core/features/ingress/server/order_steps.h"
-#include "core/server/cluster/ca_rotation.h"
-#include "core/server/removal/removals.h"
+#include "core/features/machines/membership/ca_rotation.h"
+#include "core/features/machines/removal/removals.h"
 #include "core/server/volume_backups/step.h"
 #include "core/server/volume_moves/advancing.h"
 #include "core/server/volume_standby/failover.h"

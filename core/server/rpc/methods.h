@@ -29,10 +29,11 @@ inline constexpr std::uint16_t kOpenTunnel = 31;
 inline constexpr std::uint16_t kResolveProof = 32;
 // The leader asks a server for its core::watch::ServerFacts.
 inline constexpr std::uint16_t kAskMachine = 48;
-// An agent asks for a new certificate for the key of its connection (core/server/cluster/enrollment.h).
+// An agent asks for a new certificate for the key of its connection
+// (core/features/machines/membership/enrollment.h).
 inline constexpr std::uint16_t kRenewCertificate = 96;
-// Replacing the CA (core/server/cluster/ca_rotation.h). A client sends an AskStanding. A server sends the
-// certificate of a CA to another, and gets its key.
+// Replacing the CA (core/features/machines/membership/ca_rotation.h). A client sends an AskStanding. A server
+// sends the certificate of a CA to another, and gets its key.
 inline constexpr std::uint16_t kAskStanding = 130, kFetchAuthorityKey = 131;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/internals/protocols/raft.md).

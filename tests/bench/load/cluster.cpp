@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "core/base/digests/digest.h"
-#include "core/server/cluster/enrollment.h"
+#include "core/features/machines/membership/enrollment.h"
 #include "net/secure/keys.h"
 #include "tests/integration/harness/other_process.h"
 #include "tests/integration/harness/secluded.h"

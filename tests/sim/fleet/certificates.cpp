@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/server/cluster/ca_rotation.h"
-#include "core/server/commands/members.h"
+#include "core/features/machines/membership/ca_rotation.h"
+#include "core/features/machines/membership/members.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/server/cluster/renewal.h"
+#include "core/features/machines/membership/renewal.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/server/node.h"
 
@@ -39,8 +39,8 @@ struct Certificate {
   }
 };
 
-// One life of an agent's CertificateRenewal. Does what agent/renewal and agent/server/enrollment do around
-// it.
+// One life of an agent's CertificateRenewal. Does what agent/features/machines/certificate/renewal and
+// agent/server/enrollment do around it.
 class Renewer {
  public:
   using Answer = core::server::Answer;

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "core/features/machines/membership/ca_rotation.h"
+#include "core/features/machines/membership/enrollment.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/server/cluster/ca_rotation.h"
-#include "core/server/cluster/enrollment.h"
 
 namespace sim::fleet {
 namespace {

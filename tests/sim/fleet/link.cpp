@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/features/machines/membership/members.h"
 #include "core/model/node/instance.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/server/commands/members.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace sim::fleet {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/text/base64.h"
-#include "core/server/cluster/ca_rotation.h"
+#include "core/features/machines/membership/ca_rotation.h"
 #include "store/snapshot/format.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/host_volume_scene.h"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/model/removal.h"
 #include "core/model/node/instance.h"
 #include "core/model/node/last_drain.h"
-#include "core/model/node/removal.h"
 #include "core/model/settings/restore_roll.h"
-#include "core/server/cluster/enrollment.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/sim/fleet/operator.h"

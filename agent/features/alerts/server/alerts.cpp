@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/alerts/server/alerts.h"
 
+#include "core/features/machines/membership/members.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/commands/members.h"
 
 namespace agent::server {
 

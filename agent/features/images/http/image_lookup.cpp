@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/images/lookup, which a server passes on to /v1/client/images/lookup of a node.
 #include "agent/features/images/http/images.h"
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/placing.h"
 

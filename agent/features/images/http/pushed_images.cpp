@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/images and /v1/image: the names, contents and copies of pushed images.
 #include "agent/features/images/http/images.h"
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
 #include "core/features/images/server/placing.h"

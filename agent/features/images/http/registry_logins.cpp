@@ -2,8 +2,8 @@
 // /v1/registry/logins and /login: the logins of a namespace. They are variables, so they are encrypted; no
 // answer has a password.
 #include "agent/features/images/http/images.h"
+#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/node_api.h"
 #include "core/features/images/model/user_api.h"

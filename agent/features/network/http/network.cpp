@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/cluster/network: the state of the cluster network, and its switch.
+#include "agent/features/machines/server/authority.h"
 #include "agent/features/network/client/mesh/host_links.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "agent/server/enrollment/authority.h"
 #include "core/features/network/server/network_status.h"
 
 namespace agent::http {

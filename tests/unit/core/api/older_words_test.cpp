@@ -3,10 +3,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/removal/stranded.h"
 #include "core/health/problem.h"
 #include "core/history/history_entry.h"
 #include "core/model/node/condition.h"
-#include "core/server/removal/stranded.h"
 
 using namespace core;
 

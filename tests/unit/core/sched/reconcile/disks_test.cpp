@@ -3,11 +3,11 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/task_events.h"
+#include "core/features/machines/removal/stranded.h"
 #include "core/health/verdict.h"
 #include "core/leader/gc.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/removal/stranded.h"
 #include "core/server/rpc/assignment_stream.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"

@@ -3,10 +3,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/model/removal.h"
 #include "core/model/node/advertised.h"
-#include "core/model/node/removal.h"
 #include "core/model/settings/epochs.h"
-#include "core/server/cluster/enrollment.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"

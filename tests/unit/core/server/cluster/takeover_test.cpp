@@ -3,11 +3,11 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/membership/enrollment.h"
 #include "core/features/network/model/peer.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
-#include "core/server/cluster/enrollment.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"

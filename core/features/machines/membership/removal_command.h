@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MPL-2.0
+// The command that starts the removal of a machine. core/features/machines/removal decides it and carries it
+// out.
+#pragma once
+
+#include <optional>
+
+#include "core/base/feature_level.h"
+#include "core/features/machines/model/removal.h"
+
+namespace core::server {
+
+// Answered once the removal is stored; model::find_removal() shows its progress. For a removal that is under
+// way it changes only what is given. Errc::conflict: data would be lost, and `force` is not set.
+struct RemoveMachine {
+  static constexpr const char* kName = "Cluster.RemoveMachine";
+  static constexpr std::uint16_t kMethod = 110;
+  static constexpr FeatureLevel kSince = kLevel4;
+  model::MachineIds machine;
+  std::optional<Duration> deadline = {};  // as DrainStrategy::deadline; unset: kRemovalDeadline
+  bool force = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Machine", &RemoveMachine::machine);
+    visit("Deadline", &RemoveMachine::deadline);
+    visit("Force", &RemoveMachine::force);
+  }
+};
+inline constexpr Duration kRemovalDeadline = std::chrono::hours(1);
+
+}  // namespace core::server
