@@ -10,7 +10,7 @@
 
 #include "agent/config/file.h"
 #include "agent/driver_faults.h"
-#include "agent/volume_transfer.h"
+#include "agent/features/volumes/volume_transfer.h"
 #include "core/base/ordinal.h"
 #include "core/model/view.h"
 #include "core/server/cluster/diagnosis.h"

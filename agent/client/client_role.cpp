@@ -9,7 +9,6 @@
 
 #include "agent/client/artifacts/fetch_step.h"
 #include "agent/client/attachments/seeds.h"
-#include "agent/client/backups/backup_role.h"
 #include "agent/client/drivers/barred.h"
 #include "agent/client/drivers/container_drivers.h"
 #include "agent/client/drivers/exec.h"
@@ -31,6 +30,7 @@
 #include "agent/features/ingress/client/proxy_care_driver.h"
 #include "agent/features/ingress/client/traffic_reporter.h"
 #include "agent/features/network/client/names/names_role.h"
+#include "agent/features/volumes/client/backups/backup_role.h"
 #include "core/base/text/integer.h"
 #include "core/client/disks/disk_offer.h"
 #include "core/client/lease/reboot.h"

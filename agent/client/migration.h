@@ -10,7 +10,7 @@
 #include <string>
 
 #include "agent/client/alloc_dir/alloc_data.h"
-#include "agent/client/host_volumes/copy/tree_copy.h"
+#include "agent/client/copy/tree_copy.h"
 #include "agent/client/link/server_link.h"
 #include "core/client/disks/disk_copy.h"
 #include "core/server/rpc/data_source.h"

@@ -18,9 +18,9 @@
 
 #include "agent/client/alloc_dir/alloc_dir.h"
 #include "agent/client/alloc_dir/alloc_volumes.h"
+#include "agent/client/copy/copy_source.h"
 #include "agent/client/core_shares.h"
 #include "agent/client/driver.h"
-#include "agent/client/host_volumes/copy/copy_source.h"
 #include "agent/client/launch_gate.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"

@@ -5,12 +5,12 @@
 
 #include "agent/discovery/rendezvous_messages.h"
 #include "agent/features/images/http/images.h"
+#include "agent/features/volumes/http/backups.h"
+#include "agent/features/volumes/http/transfers.h"
 #include "agent/http/history.h"
 #include "agent/http/node/port_forward.h"
 #include "agent/http/node/volume_size.h"
 #include "agent/http/usage/usage.h"
-#include "agent/http/volumes/backups.h"
-#include "agent/http/volumes/transfers.h"
 
 namespace agent::http {
 namespace {

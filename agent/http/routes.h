@@ -217,13 +217,13 @@ void read_plugin(const Call& call);
 void list_procedures(const Call& call);
 void read_procedure(const Call& call);
 void cancel_procedure(const Call& call);
-// agent/http/volumes/trash.cpp
+// agent/features/volumes/http/trash.cpp
 void list_trash(const Call& call);
 void erase_trash_entry(const Call& call);
 core::Status undelete_volume(const Call& call);
 core::Status adopt_volume_copy(const Call& call);
 void fail_over_host_volume(const Call& call);
-// agent/http/volumes/volume_moves.cpp
+// agent/features/volumes/http/volume_moves.cpp
 core::Status move_host_volume(const Call& call);
 void cancel_volume_move(const Call& call);
 void read_volume_move(const Call& call);

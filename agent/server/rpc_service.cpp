@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/features/images/server/image_service.h"
-#include "agent/server/keys/backup_orders.h"
+#include "agent/features/volumes/server/backup_orders.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/features/machines/membership/enrollment.h"

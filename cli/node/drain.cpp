@@ -6,7 +6,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "cli/volume/move.h"
+#include "cli/features/volumes/move.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/node/node.h"

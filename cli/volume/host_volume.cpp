@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "cli/command.h"
-#include "cli/volume/move.h"
+#include "cli/features/volumes/move.h"
 #include "core/model/volume/instance_volumes.h"
 
 namespace cli {

@@ -9,8 +9,8 @@
 
 #include "cli/call.h"
 #include "cli/common/alloc_stub.h"
+#include "core/features/volumes/model/standby.h"
 #include "core/model/volume/made_volume.h"
-#include "core/model/volume/standby.h"
 
 namespace cli {
 

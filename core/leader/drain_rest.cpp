@@ -5,9 +5,9 @@
 #include <set>
 
 #include "core/features/machines/model/removal.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/volume_move.h"
 
 namespace core::leader {
 namespace {

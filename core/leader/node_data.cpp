@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/features/volumes/model/copies.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/copies.h"
 
 namespace core::leader {
 namespace {

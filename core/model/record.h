@@ -38,9 +38,9 @@ enum class RecordKind : std::uint8_t {
                       // core/model/settings/cluster_level.h
   job_health,         // named "NAMESPACE/JOB", from kLevel3 on: core/model/alloc/job_health.h
   job_attachments,    // named "NAMESPACE/JOB", from kLevel4 on: core/model/job/derived/stored_attachments.h
-  volume_backups,     // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/backups.h
+  volume_backups,     // named "NAMESPACE/ID", from kLevel4 on: core/features/volumes/model/backups.h
   name_address,       // from kLevel4 on: core/features/network/model/member.h
-  volume_move,        // named "NAMESPACE/ID", from kLevel4 on: core/model/volume/volume_move.h
+  volume_move,        // named "NAMESPACE/ID", from kLevel4 on: core/features/volumes/model/volume_move.h
   volume_history,     // from kLevel4 on: core/model/volume/volume_history.h
   problem             // from kLevel4 on: core/health/problem.h
 };

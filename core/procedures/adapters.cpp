@@ -6,8 +6,8 @@
 #include "core/features/ingress/records.h"
 #include "core/features/machines/model/ca_rotation.h"
 #include "core/features/machines/model/removal.h"
+#include "core/features/volumes/model/standby.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/standby.h"
 
 namespace core::procedures {
 

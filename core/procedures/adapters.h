@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "core/model/volume/backups.h"
-#include "core/model/volume/volume_move.h"
+#include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/procedures/procedure.h"
 
 namespace core::procedures {

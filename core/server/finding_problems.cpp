@@ -5,13 +5,13 @@
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/report.h"
 #include "core/features/ingress/traffic/problems.h"
+#include "core/features/volumes/backups/problems.h"
+#include "core/features/volumes/copies/problems.h"
+#include "core/features/volumes/standby/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/procedures/stuck.h"
 #include "core/server/state.h"
-#include "core/server/volume_backups/problems.h"
-#include "core/server/volume_copies/problems.h"
-#include "core/server/volume_standby/problems.h"
 
 namespace core::server {
 namespace {

@@ -5,12 +5,12 @@
 
 #include "core/features/images/model/pushed_image.h"
 #include "core/features/ingress/records.h"
+#include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/copies.h"
+#include "core/features/volumes/model/standby.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/backups.h"
-#include "core/model/volume/copies.h"
-#include "core/model/volume/standby.h"
-#include "core/model/volume/volume_move.h"
 
 namespace core::server {
 

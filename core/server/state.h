@@ -17,6 +17,10 @@
 #include "core/features/machines/removal/removals.h"
 #include "core/features/network/server/name_addresses.h"
 #include "core/features/network/server/subnets.h"
+#include "core/features/volumes/backups/schedule.h"
+#include "core/features/volumes/copies/adopter.h"
+#include "core/features/volumes/copies/failover.h"
+#include "core/features/volumes/standby/planner.h"
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
 #include "core/leader/deployments.h"
@@ -41,10 +45,6 @@
 #include "core/server/reads.h"
 #include "core/server/server.h"
 #include "core/server/server_levels.h"
-#include "core/server/volume_backups/schedule.h"
-#include "core/server/volume_copies/adopter.h"
-#include "core/server/volume_copies/failover.h"
-#include "core/server/volume_standby/planner.h"
 
 namespace core::server {
 

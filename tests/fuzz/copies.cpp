@@ -2,11 +2,11 @@
 // The protocol that copies volumes and disks, with a hostile node at the other end.
 #include <unistd.h>
 
-#include "agent/client/host_volumes/copy/tree_receiver.h"
-#include "agent/client/host_volumes/copy/tree_sender.h"
-#include "agent/client/host_volumes/transfer/messages.h"
+#include "agent/client/copy/tree_receiver.h"
+#include "agent/client/copy/tree_sender.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "agent/features/volumes/client/transfer/messages.h"
 #include "core/base/assert.h"
 #include "tests/fuzz/target.h"
 

@@ -14,11 +14,11 @@ forbid '(steady|system|high_resolution)_clock|gettimeofday|clock_gettime|[^_a-z]
 forbid '\bthrow\b|\bcatch *\(' 'errors are values (store/sqlite.cpp turns SQLiteCpp exceptions into them)' \
   core net agent cli store/log store/snapshot store/state store/client_state
 forbid 'sleep_for|\busleep\(|\bsleep\(' 'no sleeping as synchronisation' core store net agent cli tests/unit tests/sim tests/support
-except=agent/client/host_volumes/volume_trash.cpp
-forbid 'remove_tree|remove_all|\.ask_to_delete\(' "only the trash deletes a volume's data (core/client/volumes/trash.h)" \
-  agent/client/host_volumes/*.*
+except=agent/features/volumes/client/volume_trash.cpp
+forbid 'remove_tree|remove_all|\.ask_to_delete\(' "only the trash deletes a volume's data (core/features/volumes/client/trash.h)" \
+  agent/features/volumes/client/*.*
 except=
-forbid 'remove_tree\((volume|place|[a-z_.>-]*host_path)' 'a restore removes only what it has fetched' agent/client/backups
+forbid 'remove_tree\((volume|place|[a-z_.>-]*host_path)' 'a restore removes only what it has fetched' agent/features/volumes/client/backups
 forbid 'posix_spawn|\bpopen\(|std::system\(' 'start programs with net/uv/processes/child.h or process.h' core store net agent cli
 forbid 'using namespace std;' 'name it' core store net agent cli tests
 exit $bad

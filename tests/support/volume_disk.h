@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "core/client/volumes/disk.h"
+#include "core/features/volumes/client/disk.h"
 
 namespace test {
 

@@ -2,7 +2,7 @@
 // A node's Btrfs pool in memory, beside its MemoryVolumeDisk.
 #pragma once
 
-#include "core/client/standby/pool.h"
+#include "core/features/volumes/client/standby/pool.h"
 #include "tests/support/volume_disk.h"
 
 namespace test {

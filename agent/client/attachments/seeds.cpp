@@ -9,7 +9,7 @@
 #include "agent/client/attachments/seeded_volume.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
-#include "core/client/volumes/transfers.h"
+#include "core/features/volumes/client/transfers.h"
 #include "net/secure/keys.h"
 #include "net/uv/lazy_worker.h"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/client/task_start.h"
-#include "core/model/volume/copies.h"
+#include "core/features/volumes/model/copies.h"
 #include "core/model/volume/seeding.h"
 
 namespace agent::client {

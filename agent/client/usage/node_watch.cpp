@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/client/host_volumes/pool/links.h"
 #include "agent/client/networks/firewall.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/usage/host_use.h"
+#include "agent/features/volumes/client/pool/links.h"
 #include "agent/metrics/disk_space.h"
 #include "core/features/ingress/jobs.h"
 #include "core/model/job/containers.h"

@@ -2,7 +2,7 @@
 #include "agent/http/node/client_snapshot.h"
 
 #include "agent/client/alloc_dir/alloc_data.h"
-#include "agent/client/host_volumes/copy/copy_source.h"
+#include "agent/client/copy/copy_source.h"
 #include "agent/http/routes.h"
 #include "core/base/text/integer.h"
 #include "core/client/disks/local_data.h"

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include "agent/features/volumes/http/backups.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "agent/http/volumes/backups.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"

@@ -10,7 +10,7 @@
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "cli/features/machines/remove_by_routes.h"
-#include "cli/volume/move.h"
+#include "cli/features/volumes/move.h"
 #include "core/features/machines/membership/removal_command.h"
 #include "net/http/target.h"
 

@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include "core/client/backups/restic.h"
 #include "core/features/network/client/names/cluster_rules.h"
 #include "core/features/network/model/cluster_network.h"
 #include "core/features/network/model/routes.h"
+#include "core/features/volumes/client/backups/restic.h"
 
 namespace core::client {
 namespace {

@@ -5,12 +5,12 @@
 #include <set>
 #include <vector>
 
+#include "core/features/volumes/model/copies.h"
 #include "core/model/cluster/stopping.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
-#include "core/model/volume/copies.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 

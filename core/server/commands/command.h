@@ -16,6 +16,9 @@
 #include "core/features/machines/membership/member_commands.h"
 #include "core/features/machines/membership/removal_command.h"
 #include "core/features/network/server/network_command.h"
+#include "core/features/volumes/backups/volume_backup_api.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/model/caller.h"
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
@@ -26,9 +29,6 @@
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
-#include "core/server/commands/volume_backup_api.h"
-#include "core/server/commands/volume_copy_api.h"
-#include "core/server/commands/volume_move_api.h"
 
 namespace core::server {
 

@@ -99,14 +99,14 @@ Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s);
 Result<Prepared> prepare(ReportCsiWork&& command, Setting& s);
 Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s);
 Result<Prepared> prepare(ReportHostVolume&& command, Setting& s);
-Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s);  // core/server/volume_backups
-Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s);    // core/server/volume_backups
-// These four are in core/server/volume_moves.
+Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s);  // core/features/volumes/backups
+Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s);    // core/features/volumes/backups
+// These four are in core/features/volumes/moves.
 Result<Prepared> prepare(const MoveVolume& command, Setting& s);
 Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);
 Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s);
 Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
-// These four are in core/server/volume_copies.
+// These four are in core/features/volumes/copies.
 Result<Prepared> prepare(ReportCopies&& command, Setting& s);
 Result<Prepared> prepare(const AdoptCopy& command, Setting& s);
 Result<Prepared> prepare(const UndeleteVolume& command, Setting& s);

@@ -13,8 +13,8 @@
 
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
+#include "core/features/volumes/model/orders.h"
 #include "core/model/caller.h"
-#include "core/model/volume/orders.h"
 
 namespace core::server {
 
@@ -61,9 +61,9 @@ struct FetchOrders {
     visit("SecretID", &FetchOrders::secret_id);
   }
 };
-// Without the backups (core/server/volume_backups/orders.h), the cluster's id and the time.
+// Without the backups (core/features/volumes/backups/orders.h), the cluster's id and the time.
 model::NodeOrders orders_for(const model::StateView& view, const NodeId& node);
-// Its parts in core/server/volume_moves, volume_copies and volume_standby.
+// Its parts in core/features/volumes/moves, volume_copies and volume_standby.
 void add_move_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 void add_standby_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);

@@ -5,10 +5,10 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
+#include "core/features/volumes/model/standby_blocks.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
-#include "core/model/volume/standby_blocks.h"
 #include "core/procedures/locks.h"
 #include "core/sched/feasible/volume_homes.h"
 #include "core/sched/rules/constraint.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The leader's duties that follow the state. A duty is one member of Duties, and one entry of kDuties.
+#include "core/features/volumes/model/standby.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/model/volume/standby.h"
 #include "core/procedures/adapters.h"
 #include "core/server/state.h"
 

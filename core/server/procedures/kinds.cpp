@@ -4,9 +4,9 @@
 #include "core/features/ingress/server/order_steps.h"
 #include "core/features/machines/membership/ca_rotation.h"
 #include "core/features/machines/removal/removals.h"
-#include "core/server/volume_backups/step.h"
-#include "core/server/volume_moves/advancing.h"
-#include "core/server/volume_standby/failover.h"
+#include "core/features/volumes/backups/step.h"
+#include "core/features/volumes/moves/advancing.h"
+#include "core/features/volumes/standby/failover.h"
 
 namespace core::server {
 

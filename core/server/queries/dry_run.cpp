@@ -6,7 +6,7 @@
 
 #include "core/api/diff.h"
 #include "core/base/limits.h"
-#include "core/health/split_volumes.h"
+#include "core/features/volumes/model/split_volumes.h"
 #include "core/model/cluster/overlay.h"
 #include "core/model/job/derived/children.h"
 #include "core/sched/remedy.h"

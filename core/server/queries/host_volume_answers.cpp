@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "core/base/json_members.h"
+#include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/standby.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/filter/filter.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/backups.h"
 #include "core/model/volume/made_volume.h"
-#include "core/model/volume/standby.h"
-#include "core/model/volume/volume_move.h"
 
 namespace core::server {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/records.h"
+#include "core/features/volumes/model/standby.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/standby.h"
 
 namespace core::server {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/health/lost_volumes.h"
+#include "core/features/volumes/model/lost_volumes.h"
 
 namespace core::server {
 

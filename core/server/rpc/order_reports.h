@@ -3,10 +3,10 @@
 // understand them. The sender fills in the node and its secret.
 #pragma once
 
+#include "core/features/volumes/backups/volume_backup_api.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/server/commands/host_volume_api.h"
-#include "core/server/commands/volume_backup_api.h"
-#include "core/server/commands/volume_copy_api.h"
-#include "core/server/commands/volume_move_api.h"
 
 namespace core::server {
 

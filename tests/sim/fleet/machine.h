@@ -8,12 +8,12 @@
 #include <set>
 #include <string>
 
-#include "core/client/backups/io.h"
 #include "core/client/csi/mount_steps.h"
 #include "core/client/lease/keeper.h"
-#include "core/client/standby/primary.h"
-#include "core/client/volumes/reconcile.h"
 #include "core/features/network/client/names/names.h"
+#include "core/features/volumes/client/backups/io.h"
+#include "core/features/volumes/client/reconcile.h"
+#include "core/features/volumes/client/standby/primary.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/processes.h"
 #include "tests/sim/fleet/certificates.h"

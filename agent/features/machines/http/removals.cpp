@@ -5,9 +5,9 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/features/machines/removal/machines.h"
+#include "core/features/volumes/moves/planning.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/queries/simulation.h"
-#include "core/server/volume_moves/planning.h"
 
 namespace agent::http {
 namespace {

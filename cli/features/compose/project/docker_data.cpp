@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "cli/features/compose/project/requests.h"
-#include "cli/volume/docker.h"
+#include "cli/features/volumes/docker.h"
 
 namespace cli::project {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "core/base/feature_level.h"
 #include "core/features/machines/model/removal.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/model/alloc/eval.h"
-#include "core/model/volume/volume_move.h"
 
 namespace core::model {
 

@@ -6,11 +6,11 @@
 #include "core/features/images/server/answers.h"
 #include "core/features/machines/membership/enrollment.h"
 #include "core/features/machines/removal/stranded.h"
+#include "core/features/volumes/moves/planning.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/procedure.h"
 #include "core/server/nodes/drain_event.h"
-#include "core/server/volume_moves/planning.h"
 
 namespace core::server {
 namespace {

@@ -6,7 +6,11 @@
 
 #include "core/features/ingress/jobs.h"
 #include "core/features/machines/model/members.h"
-#include "core/health/lost_volumes.h"
+#include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/model/lost_volumes.h"
+#include "core/features/volumes/model/orders.h"
+#include "core/features/volumes/model/standby.h"
+#include "core/features/volumes/moves/planning.h"
 #include "core/leader/node_data.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/stop_time.h"
@@ -14,10 +18,6 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
-#include "core/model/volume/orders.h"
-#include "core/model/volume/standby.h"
-#include "core/server/volume_copies/survey.h"
-#include "core/server/volume_moves/planning.h"
 
 namespace core::server {
 namespace {

@@ -34,7 +34,7 @@ struct Stranded {
   bool needs_force() const { return kind < StrandedKind::job; }
 };
 
-struct NodeMoves;  // core/server/volume_moves/planning.h
+struct NodeMoves;  // core/features/volumes/moves/planning.h
 using JobGroups = std::set<std::pair<model::JobKey, std::string>>;
 
 // The machine's node, also if that was collected or purged: the machine's disk still has its volumes.

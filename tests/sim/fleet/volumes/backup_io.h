@@ -2,7 +2,7 @@
 // Carries out the calls of an agent's BackupRunner.
 #pragma once
 
-#include "core/client/backups/runner.h"
+#include "core/features/volumes/client/backups/runner.h"
 #include "tests/sim/fleet/volumes/tools.h"
 
 namespace sim::fleet {

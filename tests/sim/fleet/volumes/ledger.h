@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "core/model/volume/copies.h"
+#include "core/features/volumes/model/copies.h"
 #include "tests/sim/fleet/services.h"
 #include "tests/sim/fleet/writes.h"
 

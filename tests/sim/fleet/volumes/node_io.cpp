@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/volumes/node_io.h"
 
-#include "core/client/volumes/users.h"
+#include "core/features/volumes/backups/orders.h"
+#include "core/features/volumes/client/users.h"
 #include "core/model/volume/instance_volumes.h"
-#include "core/server/volume_backups/orders.h"
 #include "tests/sim/fleet/agent.h"
 
 namespace sim::fleet {

@@ -2,9 +2,9 @@
 // Carries out the calls of an agent's Keeper, VolumeMover and WriteWatch. It decides nothing.
 #pragma once
 
-#include "core/client/volumes/keeper.h"
-#include "core/client/volumes/volume_mover.h"
-#include "core/client/volumes/write_watch.h"
+#include "core/features/volumes/client/keeper.h"
+#include "core/features/volumes/client/volume_mover.h"
+#include "core/features/volumes/client/write_watch.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
 #include "tests/sim/fleet/volumes/standby_io.h"
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/volumes/owner.h"
 
+#include "core/features/volumes/copies/trash.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/procedures/adapters.h"
-#include "core/server/volume_copies/trash.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
 #include "tests/support/host_volume_scene.h"
 

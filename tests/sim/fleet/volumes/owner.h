@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
+#include "core/features/volumes/copies/survey.h"
 #include "core/procedures/procedure.h"
-#include "core/server/volume_copies/survey.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/volumes/pairs.h"

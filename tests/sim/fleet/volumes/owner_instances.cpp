@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The volumes of instances: a machine fails for so long that the leader's VolumeFailover gives them up.
 #include "core/base/limits/instance_volumes.h"
+#include "core/features/volumes/copies/failover.h"
 #include "core/model/settings/epochs.h"
-#include "core/server/volume_copies/failover.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/volumes/owner.h"
 

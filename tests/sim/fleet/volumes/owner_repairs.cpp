@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // What the owner does about the problems of volumes, and what must hold when all faults have ended.
+#include "core/features/volumes/copies/problems.h"
+#include "core/features/volumes/copies/trash.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/procedures/adapters.h"
-#include "core/server/volume_copies/problems.h"
-#include "core/server/volume_copies/trash.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
 #include "tests/sim/fleet/volumes/owner.h"
 

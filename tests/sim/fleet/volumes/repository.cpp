@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "core/client/backups/runner.h"
+#include "core/features/volumes/client/backups/runner.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/client/backups/io.h"
+#include "core/features/volumes/client/backups/io.h"
 #include "tests/sim/fleet/writes.h"
 
 namespace sim::fleet {

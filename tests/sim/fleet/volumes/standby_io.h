@@ -2,8 +2,8 @@
 // Carries out the calls of an agent's Primary, Storage and Replica. It decides nothing.
 #pragma once
 
-#include "core/client/standby/replica.h"
-#include "core/client/standby/storage.h"
+#include "core/features/volumes/client/standby/replica.h"
+#include "core/features/volumes/client/standby/storage.h"
 #include "tests/sim/fleet/volumes/tools.h"
 
 namespace sim::fleet {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// What agent/client/host_volumes/volume_tools.h is to an agent.
+// What agent/features/volumes/client/volume_tools.h is to an agent.
 #pragma once
 
-#include "core/client/volumes/copies.h"
+#include "core/features/volumes/client/copies.h"
 #include "core/server/rpc/order_reports.h"
 #include "tests/sim/fleet/link.h"
 

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/limits.h"
-#include "core/model/volume/copies.h"
+#include "core/features/volumes/model/copies.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 #include "tests/support/host_volume_scene.h"

@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/features/machines/removal/stranded.h"
+#include "core/features/volumes/model/backups.h"
 #include "core/health/verdict.h"
-#include "core/model/volume/backups.h"
 #include "core/model/volume/volume_history.h"
 #include "core/server/stored_records.h"
 #include "tests/unit/core/sched/small_cluster.h"

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/features/volumes/client/move_role.h"
+
+namespace agent::client {
+
+MoveRole::MoveRole(VolumeTools& tools, NodeDriver& node, ReplicaRole& replicas, const core::Logger& logger)
+    : tools_(tools),
+      node_(node),
+      replicas_(replicas),
+      mover_(
+          tools.loop, [this](Mover::Output& out) { carry_out(out); }, node.node().id, logger) {}
+
+void MoveRole::follow(const std::vector<core::model::MoveOrder>& orders) {
+  mover_.tell(Mover::Listed{orders});
+  auto ended = std::exchange(copies_, {});
+  for (const auto& order : orders)
+    for (const auto& volume : order.move.volumes)
+      if (order.move.before_switch())
+        ended.erase(*copies_.insert(copy::copy_id(order.move.id, volume.id)).first);
+  for (const auto& id : ended) {
+    receivers_.erase(id);
+    node_.copy_source()->forget(id);
+  }
+}
+
+void MoveRole::carry_out(Mover::Output& out) {
+  for (const auto& call : out.calls.started)
+    std::visit([&](const auto& request) { carry_out(call.id, request); }, call.request);
+  for (const auto call : out.calls.cancelled) passes_.erase(call);
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::Prepare& prepare) {
+  tools_.with_copies([prepare](auto copies) { return copies.prepare(prepare.move, prepare.volume); },
+                     mover_.reply_to<Mover::Replied>(call));
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
+  const net::uv::Done<Mover::Sent> done = mover_.reply_to<Mover::Replied>(call);
+  const auto& order = pass.order;
+  const auto pulled = [done](const core::Status& status) {
+    status.ok() ? done(Mover::Sent{}) : done(status.error());
+  };
+  if (replicas_.pass(call, order.move, pulled)) return;
+  auto peer = peer_at(order.move.source, order.address, order.token, node_.other_agents());
+  if (!peer.ok()) return done(peer.error());
+  const auto id = copy::copy_id(order.move.id, pass.volume.id);
+  auto& receiver = receivers_[id];
+  if (!receiver)
+    receiver = std::make_shared<copy::TreeReceiver>(copy::Tree{{pass.volume.host_path, ""}}, order.token);
+  passes_[call] = std::make_shared<copy::TreeCopy>(
+      tools_.loop, tools_.link, tools_.worker.started(),
+      copy::TreeCopy::Pass{id, std::move(*peer), pass.through_servers, pass.last, receiver},
+      [this, call, done](const core::Result<std::uint64_t>& bytes) {
+        end_pass(call);
+        bytes.ok() ? done(Mover::Sent{*bytes}) : done(bytes.error());
+      });
+}
+
+// The pass is still executing its callback.
+void MoveRole::end_pass(core::CallId call) {
+  if (auto pass = passes_.extract(call)) tools_.loop.defer([over = std::move(pass.mapped())] {});
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::Seal& seal) {
+  tools_.with_copies([seal](auto copies) { return copies.seal(seal.move, seal.volume); },
+                     mover_.reply_to<Mover::Replied>(call));
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::Discard& discard) {
+  tools_.with_copies([discard](auto copies) { return copies.discard(discard.move, discard.volume); },
+                     mover_.reply_to<Mover::Replied>(call));
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::Tell& tell) {
+  tools_.report(tell.result, mover_.reply_to<Mover::Replied>(call));
+}
+
+}  // namespace agent::client

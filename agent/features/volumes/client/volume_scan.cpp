@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MPL-2.0
+// The part of VolumeDisk that tells whether a volume is unwritten.
+#include <dirent.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <memory>
+
+#include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
+#include "agent/features/volumes/client/volume_disk.h"
+#include "core/base/limits/instance_volumes.h"
+
+namespace agent::client {
+
+namespace {
+
+// A file system that keeps whole seconds has rounded down.
+core::WallTime latest_meant_by(const timespec& time) {
+  constexpr std::int64_t kNsPerSecond = 1'000'000'000;
+  return {(time.tv_sec * kNsPerSecond) + (time.tv_nsec == 0 ? kNsPerSecond : time.tv_nsec)};
+}
+
+// A task can set a file's time of modification, but not that of its last change.
+struct TreeScan {
+  std::vector<std::string> entries;
+  core::WallTime changed;
+
+  core::Status add(int opened, const std::string& path) {
+    const std::unique_ptr<DIR, int (*)(DIR*)> directory(::opendir(paths::through(opened).c_str()),
+                                                        ::closedir);
+    if (!directory) return posix::failure("list " + path);
+    for (;;) {
+      errno = 0;
+      const auto* entry = ::readdir(directory.get());  // NOLINT(concurrency-mt-unsafe): its own stream
+      if (entry == nullptr) return errno == 0 ? core::ok_status() : posix::failure("list " + path);
+      const std::string child = entry->d_name;
+      if (child == "." || child == "..") continue;
+      if (entries.size() == core::limits::kUnwrittenEntriesMax)
+        return core::Error{core::Errc::too_large, "the volume has too many files"};
+      const auto below = path + "/" + child;
+      struct stat info {};
+      if (::fstatat(opened, child.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0)
+        return posix::failure("stat " + below);
+      changed = std::max(changed, latest_meant_by(info.st_ctim));
+      entries.push_back(fmt::format("{}.{} {} {} {}", info.st_ctim.tv_sec, info.st_ctim.tv_nsec, info.st_mode,
+                                    info.st_size, below));
+      if (!S_ISDIR(info.st_mode)) continue;
+      TRY(const auto inner, paths::find_directory(opened, child));
+      TRY(add(inner.number(), below));
+    }
+  }
+};
+
+}  // namespace
+
+// The owner of the top directory does not count: engines set it at each start on an empty volume.
+core::Result<core::client::volumes::ScannedTree> VolumeDisk::scan(const MadeVolume& volume) {
+  TRY(const auto place, look(volume));
+  TRY(const auto root, posix::open_directory(place.path));
+  TreeScan tree;
+  TRY(tree.add(root.number(), "."));
+  if (tree.entries.empty()) return core::client::volumes::ScannedTree{};
+  struct stat info {};
+  if (::fstat(root.number(), &info) != 0) return posix::failure("stat " + place.path);
+  std::ranges::sort(tree.entries);
+  std::string all;
+  for (const auto& entry : tree.entries) all += entry + '\0';
+  return core::client::volumes::ScannedTree{core::to_hex(core::digest({all})),
+                                            std::max(tree.changed, latest_meant_by(info.st_mtim))};
+}
+
+}  // namespace agent::client

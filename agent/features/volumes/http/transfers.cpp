@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/features/volumes/http/transfers.h"
+
+#include "agent/http/own_node.h"
+#include "agent/http/routes.h"
+#include "core/features/volumes/client/transfers.h"
+
+namespace agent::http {
+namespace {
+
+// The asker reads or writes the volume's files, so it must be allowed to mount the volume that way.
+core::Status transfer_on_node(const Call& asked, core::client::volumes::TransferWish wish) {
+  wish.ns = asked.ns();
+  wish.name = asked.request().query.get("name").value_or("");
+  if (wish.name.empty() || wish.ns == "*")
+    return core::invalid("the request must name a volume of one namespace");
+  if (!asked.asker().free() && !asked.asker().identity->rights.volume(wish.name, !wish.imports))
+    return permission_denied(asked.asker(), "a rule for the host volume");
+  with_node(asked, [wish](const Call& call, OwnNode& own) {
+    if (!own.node.transfer_volume)
+      return call.fail({core::Errc::unsupported, "this node has no host volumes"});
+    own.node.transfer_volume(wish, call.request().body, [call](core::Result<core::Bytes> answer) {
+      if (!answer.ok()) return call.fail(answer.error());
+      auto response = Response::empty(200);
+      response.headers.set("Content-Type", "application/octet-stream");
+      response.body = std::move(*answer);
+      call.send(std::move(response));
+    });
+  });
+  return core::ok_status();
+}
+
+}  // namespace
+
+// The undeletion that ends an import needs the right to delete, and should not be the first to say so. A
+// set-user-id program would give rights on the node.
+core::Status import_host_volume(const Call& call) {
+  core::client::volumes::TransferWish wish{.imports = true};
+  TRY(wish.replace, bool_parameter(call.request(), "replace", false));
+  TRY(wish.setuid, bool_parameter(call.request(), "setuid", false));
+  wish.job = core::JobId{std::string(call.request().query.get("job").value_or(""))};
+  for (const auto right :
+       {Right::host_volume_delete, wish.setuid ? Right::node_write : Right::host_volume_create})
+    if (!may(call.asker(), right, call.ns()))
+      return permission_denied(call.asker(), describe(right, call.ns()));
+  return transfer_on_node(call, std::move(wish));
+}
+
+core::Status export_host_volume(const Call& call) {
+  TRY(const bool live, bool_parameter(call.request(), "live", false));
+  return transfer_on_node(call, {.live = live});
+}
+
+}  // namespace agent::http

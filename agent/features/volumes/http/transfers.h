@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/client/volume/import and /export (agent/features/volumes/client/transfer/messages.h).
+#pragma once
+
+#include "agent/http/api.h"
+
+namespace agent::http {
+
+core::Status import_host_volume(const Call& call);
+core::Status export_host_volume(const Call& call);
+
+}  // namespace agent::http

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/volumes/backups/problems.h"
+
+#include <algorithm>
+
+#include "core/features/volumes/model/backups.h"
+#include "core/model/settings/trial.h"
+#include "core/model/stored_record.h"
+
+namespace core::server {
+namespace {
+
+constexpr Duration kVolumeProblemsLook = 10min;
+
+// A backup may take a while, and wait for others on its node.
+WallTime missing_from(const model::VolumeBackups& backups) {
+  const auto every = backups.policy.every;
+  return std::max(backups.saved.at, backups.since.at) + every + std::clamp<Duration>(every, 1min, 6h);
+}
+
+std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups& backups, WallTime now) {
+  using enum health::CauseKind;
+  const auto found = [&](health::CauseKind cause, const char* what, std::string detail, const char* command,
+                         health::Severity severity = health::Severity::critical) {
+    const bool usual = backups.ns == "default";
+    return health::Problem{
+        .id = "backup/" + backups.ns + "/" + backups.name + "/" + backups.volume.substr(0, 8),
+        .kind = health::ObjectKind::backup,
+        .ns = backups.ns,
+        .name = backups.name,
+        .object_id = backups.volume,
+        .severity = severity,
+        .cause = cause,
+        .summary = "volume " + backups.name + (usual ? "" : " in " + backups.ns) + ": " + what,
+        .detail = std::move(detail),
+        .remedy = std::string(command) + (usual ? " " : " -namespace " + backups.ns + " ") +
+                  backups.volume.substr(0, 8)};
+  };
+  const bool restoring = backups.run && backups.run->restores();
+  if (restoring && !backups.run->trouble.empty())
+    return found(backup_failed, "its restore is stuck", backups.run->trouble,
+                 "Remove the cause; the node keeps trying. Or name another node to: nomad volume restore");
+  if (!restoring && (backups.incomplete || backups.torn))
+    return found(backup_failed, "its restore did not finish",
+                 backups.torn ? "no job gets the volume, since its files may be incomplete"
+                              : "its data may be incomplete, so no backups are made",
+                 "Accept its data by a backup, or restore it again: nomad volume restore");
+  if (backups.ended)
+    return found(backup_overdue, "backups have ended", "the present version of its job has no backup block",
+                 "Put the block back, or confirm their end: nomad volume backups -end",
+                 health::Severity::warning);
+  if (backups.foreign)
+    return found(backup_failed, "backups fail",
+                 "another cluster writes to the repository, so this one only reads it",
+                 "Choose another place. Only if that cluster is lost: nomad volume backup -take-over");
+  if (backups.locked)
+    return found(backup_failed, "backups fail", backups.error,
+                 "Give the recovery key of the cluster that made them: nomad volume backups -unlock");
+  if (!backups.error.empty())
+    return found(backup_failed, "backups fail", "the last backup failed: " + backups.error,
+                 "Remove the cause, and try again: nomad volume backup");
+  if (now >= missing_from(backups))
+    return found(backup_overdue, "backups are missing",
+                 backups.saved.at.set() ? "the newest backup is from " + format_rfc3339(backups.saved.at)
+                                        : std::string("there is no backup yet"),
+                 "See what holds them up: nomad volume backups");
+  if (backups.tidy_error.empty()) return std::nullopt;
+  return found(backup_failed, "old backups are not removed", backups.tidy_error,
+               "Remove the cause, and try again: nomad volume backup", health::Severity::warning);
+}
+
+}  // namespace
+
+BackupProblems volume_backup_problems(const model::StateView& view, WallTime now) {
+  BackupProblems out{{}, kVolumeProblemsLook};
+  view.each_record(model::RecordKind::volume_backups, [&](const model::RecordPtr& record) {
+    const auto* backups = model::contents_of<model::VolumeBackups>(*record);
+    if (backups == nullptr || (model::is_trial(view) && !backups->incomplete && !backups->torn)) return;
+    if (auto problem = volume_backup_problem(*backups, now)) out.found.push_back({std::move(*problem)});
+    if (const auto from = missing_from(*backups); from > now) out.next = std::min(out.next, from - now);
+  });
+  return out;
+}
+
+}  // namespace core::server

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: MPL-2.0
+// What may be done to this node's copy of a volume. Each function reads the copy's mark first, and is safe to
+// repeat. Errc::conflict: the mark forbids it.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "core/features/volumes/client/trash.h"
+
+namespace core::client::volumes {
+
+struct Switched {
+  std::string host_path, replaced;
+};
+
+// What the node knows when it offers a volume.
+struct Circumstances {
+  const model::NodeOrders* orders = nullptr;  // null: no server has been heard yet
+  const Made* offered = nullptr;              // it is offered already, so its plugin is not asked
+  bool was_marked = false;                    // KnownVolume::marked
+  bool in_use = false;
+};
+
+class Copies {
+ public:
+  Copies(Disk& disk, WallTime now) : disk_(disk), trash_(disk, now) {}
+
+  // Makes the volume ready for tasks, if the copy is of its generation. A directory without a mark is
+  // adopted. Errc::in_use: its data is to be replaced, and a task still has it.
+  Result<Made> offer(const model::MadeVolume& volume, const Circumstances& at);
+  // The mark, or one for a copy that has none. A directory that is missing counts as gone.
+  Result<model::VolumeMark> found(const model::MadeVolume& volume);
+  // Whether the copy is the volume, so that a backup may be made of it.
+  Status confirm(const model::MadeVolume& volume);
+  // REQUIRES for these: the volume is neither offered nor in use.
+  Status remove(const model::MadeVolume& volume);
+  // For a copy that no procedure works on any more, and that no task has had.
+  Status abandon(const model::VolumeMark& copy);
+
+  // ---- moves; `volume` is as the source has it ----
+
+  // On the source, before the last pass. Returns the copy's path.
+  Result<std::string> leave(const model::VolumeMove& move, const model::MadeVolume& volume);
+  // On the target: before the first pass, and after the last.
+  Result<model::MovedVolume> prepare(const model::VolumeMove& move, const model::MadeVolume& volume);
+  Status seal(const model::VolumeMove& move, const model::MadeVolume& volume);
+  // Does nothing unless the copy still belongs to the move.
+  Status discard(const model::VolumeMove& move, const model::MadeVolume& volume);
+
+  // ---- restores ----
+
+  // Moves the present directory to the trash. `fill` renames the restored one to the path; for a dump an
+  // empty one is made.
+  Result<Switched> replace(const model::BackupOrder& order,
+                           const std::function<Status(const std::string&)>& fill);
+  // For a directory that cannot be renamed. Errc::rejected from `exchange`: it has changed nothing.
+  Result<Switched> rewrite(const model::BackupOrder& order,
+                           const std::function<Result<Switched>()>& exchange);
+
+ private:
+  Result<std::optional<model::VolumeMark>> mark_of(const model::MadeVolume& volume);
+  Status adopt(const model::MadeVolume& volume, const Circumstances& at);
+  Status undelete(const model::VolumeMark& wanted, const std::string& entry, bool in_use);
+
+  Disk& disk_;
+  Trash trash_;
+};
+
+}  // namespace core::client::volumes

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function that holds the leases of this node's volumes that have a standby.
+//
+// The standby extends a lease by returning a Stamp. While it is silent, the servers are asked instead. Each
+// lease counts from a moment before it was granted, so a late message extends nothing.
+//
+// It also announces the orderly stop of the agent, so that no automatic failover gives up writes for it.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/base/calls.h"
+#include "core/client/io.h"
+#include "core/features/volumes/client/reconcile.h"
+#include "core/features/volumes/client/standby/pool.h"
+
+namespace core::client::standby {
+
+// A moment on the clock of leases of one run of an agent.
+struct Stamp {
+  std::string agent = {};
+  Duration since_boot = {};
+  bool stopping = false;  // the agent is about to stop, and the standby's copy may lack writes
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Agent", &Stamp::agent);
+    visit("SinceBoot", &Stamp::since_boot);
+    visit("Stopping", &Stamp::stopping);
+  }
+};
+
+// Stored, so that an agent that starts without the servers knows it.
+struct LeasedVolume {
+  std::string ns = {};
+  model::StandbyMember member = {};
+  std::string pairing = {};  // empty: the volume has left, and nothing extends its lease
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &LeasedVolume::ns);
+    visit("Volume", &LeasedVolume::member);
+    visit("PairingID", &LeasedVolume::pairing);
+  }
+  friend bool operator==(const LeasedVolume&, const LeasedVolume&) = default;
+};
+using LeasedVolumes = std::vector<LeasedVolume>;
+
+// What an agent starts with: `stored` without the volumes whose data has left, or if that cannot be read,
+// all volumes that may have a standby.
+LeasedVolumes leased_at_start(Result<LeasedVolumes> stored, volumes::Disk& disk);
+
+class Primary {
+ public:
+  // Save and a report are answered by Unit once they are durable; AskServers by NodeOrders that are no older
+  // than the request.
+  struct Save {
+    LeasedVolumes volumes;
+  };
+  struct AskServers {};
+  using Request = std::variant<Save, AskServers, model::StandbyReport>;
+  using Replied = Reply<std::variant<Unit, model::NodeOrders>>;
+
+  struct Extended {
+    std::string pairing;
+    Stamp stamp;
+  };
+  // The standby has a snapshot that was taken after `stamp` was made.
+  struct Copied {
+    std::string pairing;
+    Stamp stamp;
+  };
+  // The result of volumes::names_in_use(). Needed after orders and changes of allocations, if has_volumes().
+  struct InUse {
+    volumes::Names names;
+  };
+  // The agent wants to stop, and waits for Output::may_stop.
+  struct Stopping {};
+  using Input = std::variant<volumes::Orders, Extended, Copied, InUse, Stopping, Replied, Woke>;
+  using Wake = Woke;
+
+  struct Output {
+    std::optional<VolumeLeases> leases;  // for the Client, before source_of() is called again
+    Calls<Request> calls;
+    bool may_stop = false;
+  };
+
+  // `agent` differs for each run. Step it once before the Client starts a task.
+  Primary(NodeId self, std::string agent, LeasedVolumes saved);
+  Primary(const Primary&) = delete;
+  Primary& operator=(const Primary&) = delete;
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+
+  bool has_volumes() const { return !volumes_.empty(); }
+  // Errc::busy for both: this node does not have that pairing.
+  Result<Stamp> stamp_for(const std::string& pairing, Instant since_boot) const;
+  // The volumes of a snapshot. No standby has a copy before their tasks are bound by its lease.
+  Result<Members> source_of(const std::string& pairing) const;
+
+ private:
+  enum class Work { save, ask, report, stop };
+  struct Stop {
+    Instant deadline;                      // of the wait for the servers
+    std::set<std::string> complete = {};   // pairings whose standby has every write; their tasks cannot start
+    std::set<std::string> announced = {};  // pairings for which the servers have stored the stop
+  };
+
+  void on(const volumes::Orders& orders);
+  void on(const Extended& in);
+  void on(const Copied& in);
+  void on(const InUse& in);
+  void on(const Stopping&);
+  void on(const Replied& in);
+  void on(const Woke&);
+  void extend(const std::string& pairing, Instant until);
+  void ask_if_due();
+  bool has_every_write(const std::string& pairing) const;
+  std::optional<model::StandbyReport> next_report() const;
+
+  NodeId self_;
+  std::string agent_;
+  Now now_;
+  LeasedVolumes volumes_, saving_, saved_;
+  std::map<std::string, Instant> ends_;          // by the volume's id
+  std::set<std::string> fenced_;                 // pairings that fail over, and so have had their first copy
+  std::map<std::string, Instant> idle_since_;    // by id: the volumes that no allocation has
+  std::map<std::string, Instant> copied_after_;  // by pairing
+  std::optional<Stop> stop_;
+  std::optional<model::StandbyReport> resumed_;  // clears the stop of an earlier agent
+  model::StandbyReport reporting_;
+  Instant asked_;
+  VolumeLeases told_;
+  Outbox<Request> outbox_;
+  Waits<Work, Request> waits_{outbox_};
+};
+
+}  // namespace core::client::standby

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/volumes/client/trash.h"
+
+#include <algorithm>
+
+namespace core::client::volumes {
+
+std::string Trash::entry_id(const model::MadeVolume& volume, std::string_view cause) {
+  return to_hex(digest({volume.id, "\n", cause}));
+}
+
+Status Trash::leave_tombstone(model::VolumeMark copy) {
+  copy.state = copy.was_live() ? model::MarkState::gone : model::MarkState::abandoned;
+  copy.procedure.clear();
+  copy.removed = {now_};
+  return disk_.put_mark(copy);
+}
+
+Status Trash::put(const model::VolumeMark& copy, model::TrashReason reason, std::string_view cause) {
+  const auto& volume = copy.volume;
+  const bool lasts = reason == model::TrashReason::replaced;
+  if (!volume.is_mkdir()) {
+    if (!lasts) TRY(disk_.erase_volume(volume));
+    return leave_tombstone(copy);
+  }
+  TRY(const auto directory, disk_.look(volume));
+  if (directory.exists)
+    TRY(disk_.move_to_trash(
+        {.id = entry_id(volume, cause.empty() ? std::to_string(now_.ns) : std::string(cause)),
+         .volume = volume,
+         .reason = reason,
+         .time = {now_},
+         .expires = {lasts && !directory.empty ? WallTime{} : now_ + limits::kTrashKept}}));
+  return leave_tombstone(copy);
+}
+
+Status Trash::erase(const model::VolumeMark& copy) {
+  ASSERT(copy.volume.purge || copy.state == model::MarkState::partial);
+  // Through the trash, so that no part of it stays as the volume. A full disk has no room for the entry.
+  if (copy.has_writes() && copy.volume.is_mkdir()) {
+    const auto id = entry_id(copy.volume, std::to_string(now_.ns));
+    const auto moved =
+        disk_.move_to_trash({.id = id, .volume = copy.volume, .time = {now_}, .expires = {now_}});
+    if (!moved.ok() && moved.error().code != Errc::no_space) return moved;
+    if (const auto erased = moved.ok() ? disk_.erase_entry(id) : ok_status(); !erased.ok())
+      return within("its data is erased in part, and the rest is in the trash", erased.error());
+  }
+  TRY(disk_.erase_volume(copy.volume));
+  return leave_tombstone(copy);
+}
+
+// One clock that is ahead empties no trash.
+Status Trash::tidy(const model::NodeOrders& orders) {
+  const auto now = orders.time.at.set() ? std::min(now_, orders.time.at) : now_;
+  TRY(auto entries, disk_.trash());
+  std::ranges::sort(entries, {}, [](const model::TrashEntry& one) { return one.time.at; });
+  auto status = ok_status();
+  for (const auto& entry : entries) {
+    const bool expired = entry.expires.at.set() && entry.expires.at <= now;
+    const bool evicted = entry.reason == model::TrashReason::moved &&
+                         orders.volume(entry.volume.id) == nullptr &&
+                         disk_.free_percent() < limits::kTrashFreePercentMin;
+    const bool wanted = std::ranges::any_of(orders.volumes, [&](const model::NodeVolume& one) {
+      return one.volume.origin && one.volume.origin->trash == entry.id;
+    });
+    if (wanted || !entry.error.empty() ||
+        !(expired || evicted || std::ranges::count(orders.erasing, entry.id) > 0))
+      continue;
+    // Restored servers still look for the volume here, so this may be its last copy.
+    if (orders.volume(entry.volume.id) != nullptr && entry.reason == model::TrashReason::moved &&
+        std::ranges::count(orders.erasing, entry.id) == 0)
+      if (const auto mark = disk_.mark(entry.volume.id); !mark.ok() || (*mark && (*mark)->is_tombstone()))
+        continue;
+    if (auto erased = disk_.erase_entry(entry.id); !erased.ok()) status = std::move(erased);
+  }
+  return status;
+}
+
+}  // namespace core::client::volumes

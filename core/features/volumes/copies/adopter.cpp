@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/volumes/copies/adopter.h"
+
+#include "core/features/volumes/copies/adoption.h"
+#include "core/model/stored_record.h"
+
+namespace core::server {
+
+namespace {
+
+// The subject that stands for all reports.
+const model::RecordKey kAllReports = model::NodeCopies::kPlace.key("");
+constexpr Duration kReportsGathered = 100ms, kLockAwaited = 1s;
+// A node of release 0.4 reports nothing, and only stops offering the volume.
+constexpr Duration kForkLooksApart = 5s;
+
+bool needs_decision(const Survey& survey) {
+  if (survey.heir || survey.volume == nullptr) return survey.heir.has_value();
+  return (survey.volume->hold == model::VolumeHold::fork) == survey.rivals.empty();
+}
+
+// Unset: a procedure has to end first.
+std::optional<model::VolumeBackupsChanged> decision_about(const Survey& survey, Setting& s) {
+  using enum model::VolumeHold;
+  if (survey.heir) {
+    auto data = survey.heir->mark->volume;
+    data.backup.reset();
+    // No operator has given up what other copies have got since this one has replaced them.
+    auto event = adoption({survey.volume}, survey.heir->report->node, data,
+                          {data.generation.id, survey.heir_entry}, s);
+    if (!event.ok()) return std::nullopt;
+    event->volume->filled = data.filled;
+    auto& generation = event->volume->generation;
+    generation = data.generation.successor(generation.id, survey.heir->report->epoch);
+    return std::move(*event);
+  }
+  auto volume = *survey.volume;
+  if (volume.hold != fork && (volume.is_held() || !volume.move.empty())) return std::nullopt;
+  volume.hold = survey.rivals.empty() ? none : fork;
+  return changing_volume(std::move(volume), s.view);
+}
+
+}  // namespace
+
+void Adopter::rebuild(const model::StateView&, Instant now) {
+  agenda = {};
+  agenda.look_by(kAllReports, now);
+}
+
+void Adopter::on_change(const model::Change& change, Instant now) {
+  const auto* record = model::record_in(change);
+  if (record != nullptr ? concerns_copies(*record) : change.fact.get_if<model::NodeRemoved>() != nullptr)
+    agenda.look_by(kAllReports, now + kReportsGathered);
+}
+
+std::vector<model::Event> Adopter::advance(Setting& s, Instant now) {
+  std::vector<model::Event> out;
+  const auto due = agenda.take_due(now);
+  if (due.empty()) return out;
+  const auto propose = [&](const model::RecordKey& subject, model::Event event) {
+    agenda.await_outcome(subject);
+    out.push_back(std::move(event));
+  };
+  for (const auto& [key, survey] : survey_copies(s.view)) {
+    if (!survey.rivals.empty()) agenda.look_by(kAllReports, now + kForkLooksApart);
+    if (!needs_decision(survey) || agenda.in_flight(key)) continue;
+    if (auto event = decision_about(survey, s))
+      propose(key, std::move(*event));
+    else
+      agenda.look_by(kAllReports, now + kLockAwaited);
+  }
+  s.view.each<model::NodeCopies>([&](const model::NodeCopies& report) {
+    const auto key = model::NodeCopies::kPlace.key(report.node.text);
+    if (!s.view.node(report.node) && !agenda.in_flight(key))
+      propose(key, model::RecordsChanged{.only_if = {}, .records = {}, .removed = {key}});
+  });
+  return out;
+}
+
+}  // namespace core::server

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: MPL-2.0
+// The backups of a host volume as the servers store them, and the one run that works on them. The leader
+// moves a run from stage to stage (core/features/volumes/backups). A node does the work of a stage, and
+// reports (core/features/volumes/client/backups). Any stage but `feeding` can be done twice.
+//
+//   list     listing
+//   backup   saving ─> keeping ─> tidying
+//   restore  fetching ─┬─> stopping ─> switching ─┬────────────────────────> end
+//                      │                          └─> placing ─┬───────────> end
+//                      └───────────────────────────────────────┴─> feeding ─> end
+//
+// `placing` is for a restore on another node, `feeding` for a dump. A restore of the newest backup begins
+// with `listing`.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/model/volume/made_volume.h"
+
+namespace core::model {
+
+enum class BackupKind { files, dump };
+constexpr std::array<std::string_view, 2> words(BackupKind) { return {"files", "dump"}; }
+
+// A snapshot in the volume's repository.
+struct VolumeBackup {
+  std::string id = {};
+  Timestamp time = {};  // at which its run began, by the leader's clock
+  BackupKind kind = BackupKind::files;
+  std::uint64_t bytes = 0;
+  std::string volume = {}, run = {};  // ids
+  bool complete = false;              // others are first passes, and what failed runs have left
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &VolumeBackup::id);
+    visit("Time", &VolumeBackup::time);
+    visit("Kind", &VolumeBackup::kind);
+    visit("Bytes", &VolumeBackup::bytes);
+    visit("VolumeID", &VolumeBackup::volume);
+    visit("RunID", &VolumeBackup::run);
+    visit("Complete", &VolumeBackup::complete);
+  }
+};
+
+enum class BackupStage {
+  listing,    // the node reads which backups there are
+  saving,     // it makes a snapshot, and checks the repository
+  keeping,    // it marks the snapshot as complete: the servers have confirmed that the volume was still there
+  tidying,    // it removes old snapshots: the servers no longer offer them
+  fetching,   // it gets the whole backup, beside the volume
+  stopping,   // the volume is held, and its allocations end
+  switching,  // the node sets the present data aside, and puts the fetched data in its place
+  placing,    // the new node begins to offer the volume
+  feeding     // restore_command reads the dump
+};
+constexpr std::array<std::string_view, 9> words(BackupStage) {
+  return {"listing",  "saving",    "keeping", "tidying", "fetching",
+          "stopping", "switching", "placing", "feeding"};
+}
+
+struct BackupRun {
+  std::string id = {};
+  BackupStage stage = BackupStage::listing;
+  bool scheduled = false;       // no user waits for it
+  NodeId node = {}, from = {};  // that works; that had the volume when the run began
+  Timestamp started = {};
+  Index epoch = {};           // a run that a restored snapshot of the cluster has is not resumed
+  std::string recovery = {};  // the public half of the recovery key, in base64; empty: there is none
+  VolumeBackup backup = {};   // that was saved, or is restored
+  std::vector<std::string> expired = {};      // ids, for `tidying`
+  bool was_torn = false;                      // VolumeBackups::torn when it began
+  std::string replaced = {};                  // see BackupOutcome
+  std::string trouble = {};                   // why `switching` is tried again
+  Timestamp changed = {};                     // when it reached its stage
+  std::optional<Generation> generation = {};  // that a restore begins
+  bool chooses = false;                       // a restore that takes the newest backup from its listing
+  bool anew = false;        // the node has lost its copy, so a dump is restored as on another node
+  bool takes_over = false;  // an operator accepts the repository as it is
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &BackupRun::id);
+    visit("Stage", &BackupRun::stage);
+    visit("Scheduled", &BackupRun::scheduled);
+    visit("NodeID", &BackupRun::node);
+    visit("FromNodeID", &BackupRun::from);
+    visit("Started", &BackupRun::started);
+    visit("Epoch", &BackupRun::epoch);
+    visit("RecoveryPublicKey", &BackupRun::recovery);
+    visit("Backup", &BackupRun::backup);
+    visit("Expired", &BackupRun::expired);
+    visit("WasTorn", &BackupRun::was_torn);
+    visit("Replaced", &BackupRun::replaced);
+    visit("Trouble", &BackupRun::trouble);
+    visit("Changed", &BackupRun::changed, kLevel5);
+    visit("Generation", &BackupRun::generation, kLevel5);
+    visit("Chooses", &BackupRun::chooses, kLevel5);
+    visit("Anew", &BackupRun::anew, kLevel5);
+    visit("TakesOver", &BackupRun::takes_over, kLevel5);
+  }
+  bool restores() const { return chooses || stage >= BackupStage::fetching; }
+  bool elsewhere() const { return node != from || anew; }
+  bool is_nodes_turn() const { return stage != BackupStage::stopping && stage != BackupStage::placing; }
+};
+
+// How a run ended that a user asked for.
+struct BackupOutcome {
+  std::string run = {}, error = {}, backup = {};
+  // Where the data is that a restore has replaced: "NODE:PATH". If the new node had an earlier copy, " and
+  // NODE:PATH" follows.
+  std::string replaced = {};
+  bool restored = false;  // the run was a restore
+  Timestamp time = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("RunID", &BackupOutcome::run);
+    visit("Error", &BackupOutcome::error);
+    visit("BackupID", &BackupOutcome::backup);
+    visit("Replaced", &BackupOutcome::replaced);
+    visit("Restored", &BackupOutcome::restored, kLevel5);
+    visit("Time", &BackupOutcome::time, kLevel5);
+  }
+};
+
+struct VolumeBackups {
+  static constexpr RecordPlace kPlace{RecordKind::volume_backups};
+  std::string ns = {}, volume = {}, name = {};
+  BackupPolicy policy = {};
+  // Newest first: the complete ones of this volume, and of earlier volumes of its name.
+  std::vector<VolumeBackup> backups = {};
+  bool listed = false;  // the repository was asked under this policy, and in this epoch
+  Index epoch = {};
+  Timestamp since = {};  // the schedule has begun
+  Timestamp saved = {};  // the newest good backup of this volume
+  Timestamp attempted = {};
+  std::string error = {};      // of that attempt
+  std::uint32_t failures = 0;  // backups in a row
+  std::string tidy_error = {};
+  // The repository has the password of another cluster. `sealed_password` is its key file, if it has one.
+  bool locked = false;
+  std::string sealed_password = {};
+  std::string recovery = {};  // BackupRun::recovery of the newest good backup
+  // A restore has begun to change the volume, and has not succeeded. No backup is scheduled, since it would
+  // push out good ones. While it is `torn`, the files may be a mix, and the volume stays held.
+  bool incomplete = false, torn = false;
+  std::optional<BackupRun> run = {};
+  std::vector<NodeId> nodes = {};            // whose orders the last change concerns
+  std::vector<BackupOutcome> outcomes = {};  // the last few, oldest first
+  std::string repository = {};               // RepositoryOwner::id
+  NodeId seen_on = {};           // the node that has made the list; others may not reach the same directory
+  bool foreign = false;          // another cluster writes to the repository
+  bool interrupted = false;      // a lost machine may have left a lock
+  bool unfilled = false;         // the volume was made empty for a dump, which is not loaded
+  std::uint32_t parts_read = 0;  // of the stored data, in the present round of reading it back
+  Timestamp read_back = {};      // the end of the last round
+  bool ended = false;            // the volume's job has lost the `backup` block
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &VolumeBackups::ns);
+    visit("VolumeID", &VolumeBackups::volume);
+    visit("Name", &VolumeBackups::name);
+    visit("Policy", &VolumeBackups::policy);
+    visit("Backups", &VolumeBackups::backups);
+    visit("Listed", &VolumeBackups::listed);
+    visit("Epoch", &VolumeBackups::epoch);
+    visit("Since", &VolumeBackups::since);
+    visit("Saved", &VolumeBackups::saved);
+    visit("Attempted", &VolumeBackups::attempted);
+    visit("Error", &VolumeBackups::error);
+    visit("Failures", &VolumeBackups::failures);
+    visit("TidyError", &VolumeBackups::tidy_error);
+    visit("Locked", &VolumeBackups::locked);
+    visit("SealedPassword", &VolumeBackups::sealed_password);
+    visit("RecoveryPublicKey", &VolumeBackups::recovery);
+    visit("Incomplete", &VolumeBackups::incomplete);
+    visit("Torn", &VolumeBackups::torn);
+    visit("Run", &VolumeBackups::run);
+    visit("Nodes", &VolumeBackups::nodes);
+    visit("Outcomes", &VolumeBackups::outcomes);
+    visit("RepositoryID", &VolumeBackups::repository, kLevel5);
+    visit("SeenOnNodeID", &VolumeBackups::seen_on, kLevel5);
+    visit("Foreign", &VolumeBackups::foreign, kLevel5);
+    visit("Interrupted", &VolumeBackups::interrupted, kLevel5);
+    visit("Unfilled", &VolumeBackups::unfilled, kLevel5);
+    visit("PartsRead", &VolumeBackups::parts_read, kLevel5);
+    visit("ReadBack", &VolumeBackups::read_back, kLevel5);
+    visit("Ended", &VolumeBackups::ended, kLevel5);
+  }
+};
+
+// The contents of kOwnerFile: the repository's identity, and the one cluster that writes to it.
+struct RepositoryOwner {
+  std::string id = {};
+  std::string cluster =
+      {};            // follows from the cluster's secret for backups, so a restored cluster has the same
+  Index epoch = {};  // of two such clusters, the one that was restored later owns the repository
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &RepositoryOwner::id);
+    visit("Cluster", &RepositoryOwner::cluster);
+    visit("Epoch", &RepositoryOwner::epoch);
+  }
+};
+
+// What the working node is told of a run. It has secrets, and is never stored.
+struct BackupOrder {
+  BackupRun run = {};
+  MadeVolume volume = {};  // with the run's policy
+  // The first is the cluster's, for a new repository. An operator may have given one of a lost cluster.
+  std::vector<std::string> passwords = {};
+  Items credentials = {};
+  std::string refusal = {};    // why the secrets are missing
+  RepositoryOwner owner = {};  // as the servers expect it; `cluster` is empty before kLevel5
+  bool has_backups = false;    // the servers know of some in the repository that this node reaches
+  bool interrupted = false;    // these two: see VolumeBackups
+  std::uint32_t parts_read = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Run", &BackupOrder::run);
+    visit("Volume", &BackupOrder::volume);
+    visit("Passwords", &BackupOrder::passwords);
+    visit("Credentials", &BackupOrder::credentials);
+    visit("Refusal", &BackupOrder::refusal);
+    visit("Owner", &BackupOrder::owner);
+    visit("HasBackups", &BackupOrder::has_backups);
+    visit("Interrupted", &BackupOrder::interrupted);
+    visit("PartsRead", &BackupOrder::parts_read);
+  }
+  const BackupPolicy& policy() const { return *volume.backup; }
+};
+
+// A node has done the work of a stage, or has failed.
+struct BackupReport {
+  std::string ns = {}, volume = {}, run = {};
+  BackupStage stage = BackupStage::listing;
+  std::string error = {};
+  bool locked = false;
+  std::string sealed_password = {};
+  std::vector<VolumeBackup> snapshots = {};   // `listing`, `keeping`: all; `saving`: the new one
+  std::string host_path = {}, replaced = {};  // `switching`
+  bool touched = false;                       // `switching` or `feeding` failed after it changed the volume
+  std::string repository = {};                // these two: see VolumeBackups
+  bool foreign = false;
+  std::uint32_t parts = 0;  // `saving` has read back one of so many parts of the stored data
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &BackupReport::ns);
+    visit("VolumeID", &BackupReport::volume);
+    visit("RunID", &BackupReport::run);
+    visit("Stage", &BackupReport::stage);
+    visit("Error", &BackupReport::error);
+    visit("Locked", &BackupReport::locked);
+    visit("SealedPassword", &BackupReport::sealed_password);
+    visit("Snapshots", &BackupReport::snapshots);
+    visit("HostPath", &BackupReport::host_path);
+    visit("Replaced", &BackupReport::replaced);
+    visit("Touched", &BackupReport::touched);
+    visit("RepositoryID", &BackupReport::repository);
+    visit("Foreign", &BackupReport::foreign);
+    visit("Parts", &BackupReport::parts);
+  }
+};
+
+// The file in a repository that has its password, sealed for the recovery key, in base64.
+inline constexpr const char* kRecoveryKeyFile = "nomad-recovery";
+inline constexpr const char* kOwnerFile = "nomad-owner";
+// In NodeOrders::stamp, the beginning of the words that are about runs.
+inline constexpr std::string_view kBackupStamp = "backup:";
+
+// "NAMESPACE/NAME" below the policy's place. Characters that a path or a URL would misread are "~XX".
+std::string repository_name(std::string_view ns, std::string_view volume_name);
+// The volume with the node and the generation that the run gives it.
+MadeVolume restored_volume(MadeVolume volume, const BackupRun& run);
+// Visits the records with a run in which the node works.
+void each_backup_run(const StateView& view, const NodeId& node,
+                     const std::function<void(const VolumeBackups&)>& visit);
+// Changes whenever the orders of the node do. It is part of NodeOrders::stamp.
+std::string backup_stamp(const StateView& view, const NodeId& node);
+
+// Whether the request has a `create` block for a volume of this name.
+bool creates_volume(const Volume& request, const std::string& name);
+// The job's `create` block for it, if possible one with a `backup` block; null if there is none.
+const VolumeCreation* creation_of(const Job& job, const std::string& name);
+// Whether a volume leaves the job that has created it for `job`, if that has a `create` block for it: a
+// one-off task may have been the first to use it.
+bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view);
+// Warnings for a job whose `backup` blocks have no effect, or that ends the backups of a volume.
+std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& view);
+
+RecordKey volume_backups_key(std::string_view ns, std::string_view volume_id);
+Record to_record(const VolumeBackups& backups);
+// The restore of the volume that is under way, if there is one.
+std::optional<BackupRun> running_restore(const StateView& view, const MadeVolume& volume);
+
+}  // namespace core::model
+
+namespace core {
+FIELDS_ELSEWHERE(model::VolumeBackups)
+FIELDS_ELSEWHERE(model::BackupOrder)
+FIELDS_ELSEWHERE(model::BackupReport)
+}  // namespace core

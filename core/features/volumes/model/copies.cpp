@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/volumes/model/copies.h"
+
+namespace core {
+FIELDS_HERE(model::VolumeMark)
+FIELDS_HERE(model::TrashEntry)
+FIELDS_HERE(model::NodeCopies)
+}  // namespace core
+
+namespace core::model {
+
+// The mark of another node is in a directory that both share, or on a disk that has changed its machine.
+// Only a restore of the servers makes them forget a generation on another node.
+bool VolumeMark::rivals(const MadeVolume* current, const NodeId& on, Index now) const {
+  if (!has_writes() || volume.node != on) return false;
+  if (current == nullptr) return epoch < now && !dropped;
+  if (generation().id == current->generation.id || is_superseded_by(current->generation)) return false;
+  return epoch < now || current->node == on ||
+         (epoch == now && current->generation.supersedes(generation().id, {}));
+}
+
+Record to_record(const NodeCopies& copies) {
+  auto key = NodeCopies::kPlace.key(copies.node.text);
+  return {key.kind, std::move(key.name), {to_compact_json(copies)}, {}, {}};
+}
+
+}  // namespace core::model

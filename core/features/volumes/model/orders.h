@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MPL-2.0
+// All that the servers want of a node's host volumes. Servers never call a node: its assignments have the
+// stamp of its orders, and it fetches them when that changes. So outstanding work is part of the replicated
+// state, and goes on after a change of leader or a restart of the agent.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/copies.h"
+#include "core/features/volumes/model/standby.h"
+#include "core/features/volumes/model/volume_move.h"
+
+namespace core::model {
+
+struct NodeVolume {
+  MadeVolume volume;
+  Index change;  // the record's modify index, which a report names
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Volume", &NodeVolume::volume);
+    visit("Change", &NodeVolume::change);
+  }
+};
+
+struct NodeOrders {
+  std::string stamp = {};                // empty: there are none
+  std::vector<NodeVolume> volumes = {};  // all of the node
+  std::vector<MoveOrder> moves = {};     // that have not ended, from or to the node
+  std::vector<BackupOrder> backups = {};
+  // False: `backups` may lack some. Servers of release 0.4 have another method for them.
+  bool has_all_backups = false;
+
+  // The rest is from kLevel5 on.
+  bool has_generations = false;
+  std::string cluster = {};
+  Index epoch = {};
+  Timestamp time = {};
+  std::string reported = {};  // NodeCopies::digest of the node's last report
+  std::map<std::string, Generation> elsewhere =
+      {};                                  // by id: the volumes of that report that other nodes have
+  std::vector<std::string> erasing = {};   // NodeCopies::erasing
+  std::vector<std::string> unfilled = {};  // ids; see VolumeBackups::unfilled
+  std::vector<StandbyOrder> standbys = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Stamp", &NodeOrders::stamp);
+    visit("Volumes", &NodeOrders::volumes);
+    visit("Moves", &NodeOrders::moves);
+    visit("Backups", &NodeOrders::backups);
+    visit("HasAllBackups", &NodeOrders::has_all_backups);
+    visit("HasGenerations", &NodeOrders::has_generations);
+    visit("ClusterID", &NodeOrders::cluster);
+    visit("Epoch", &NodeOrders::epoch);
+    visit("Time", &NodeOrders::time);
+    visit("Reported", &NodeOrders::reported);
+    visit("Elsewhere", &NodeOrders::elsewhere);
+    visit("Erasing", &NodeOrders::erasing);
+    visit("Unfilled", &NodeOrders::unfilled);
+    visit("Standbys", &NodeOrders::standbys);
+  }
+
+  // Null if it is not listed.
+  const MadeVolume* volume(std::string_view id) const {
+    const auto found =
+        std::ranges::find_if(volumes, [&](const NodeVolume& one) { return one.volume.id == id; });
+    return found == volumes.end() ? nullptr : &found->volume;
+  }
+};
+
+// A node has made or deleted a volume, or has failed.
+struct VolumeResult {
+  std::string ns = {}, id = {};
+  Index change = {};
+  std::string error = {}, host_path = {};
+  std::int64_t capacity = 0;
+};
+
+using OrderReport = std::variant<VolumeResult, MoveResult, BackupReport, NodeCopies, StandbyReport>;
+
+}  // namespace core::model

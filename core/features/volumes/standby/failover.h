@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MPL-2.0
+// The failover of volumes to their standby, and the changes of a standby's record.
+#pragma once
+
+#include <string>
+
+#include "core/features/volumes/model/standby.h"
+#include "core/server/duties/turn.h"
+
+namespace core::server {
+
+// Errc::rejected says why none can begin.
+Status check_failover(const model::VolumeStandby& standby, const model::StateView& view);
+// Why the servers begin none by themselves although the primary is down; empty if they do.
+std::string why_not_automatic(const model::VolumeStandby& standby, const model::StateView& view,
+                              WallTime now);
+bool is_failover_due(const model::VolumeStandby& standby, const Setting& s);
+
+void begin_failover(model::VolumeStandby& standby, std::string id, bool automatic, const Setting& s);
+void advance_failover(model::VolumeStandby& standby, model::FailoverStage to, WallTime now,
+                      std::string error = {});
+// Takes the standby's result of the stage `promoting`.
+void finish_promotion(model::VolumeStandby& standby, model::TrashIds entries, const Setting& s);
+NextStep next_in_failover(Turn& turn);
+
+// Ends the pairing, and begins one with `node` unless that is empty.
+void pair_with(model::VolumeStandby& standby, const NodeId& node, Rng& rng);
+
+// The event is refused if the record has changed since `view`.
+void add_condition(model::RecordsChanged& event, const model::RecordKey& key, const model::StateView& view);
+// Stores the record on that condition; in a failover also on that of its volumes.
+void add_standby(model::RecordsChanged& event, const model::VolumeStandby& standby,
+                 const model::StateView& view);
+model::RecordsChanged storing_standby(const model::VolumeStandby& standby, const model::StateView& view);
+
+}  // namespace core::server

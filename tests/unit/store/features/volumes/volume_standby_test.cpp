@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: MPL-2.0
+// The servers' part of standbys and failovers, on the real state machine.
+#include <catch2/catch.hpp>
+
+#include "core/features/volumes/model/standby_blocks.h"
+#include "core/features/volumes/standby/planner.h"
+#include "core/features/volumes/standby/problems.h"
+#include "tests/unit/store/state/apply/moving_shop.h"
+
+using namespace core;
+using namespace core::model;
+
+namespace {
+
+// Only the volume "a" has the block.
+struct StandbyShop : moving_shop::MovingShop {
+  explicit StandbyShop(const std::optional<StandbyPolicy>& policy = StandbyPolicy{.failover = true},
+                       FeatureLevel level = kLevel6) {
+    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(level)}, .removed = {}});
+    for (std::uint64_t n = 1; n <= 3; ++n) set_support(node(n), "true");
+    set_block(policy);
+    run();
+    plan();
+  }
+  void set_support(const NodeId& id, const char* support) {
+    auto changed = *fed.view().node(id);
+    changed.attributes = test::NodeBuilder(1)
+                             .attribute("plugins.host_volume.mkdir.version", "1")
+                             .attribute(kLevelAttribute, to_string(kLevel5))
+                             .attribute(kStandbyAttribute, support)
+                             .build()
+                             .attributes;
+    fed.done(NodeRegistered{.node = changed, .evals = {}});
+  }
+  void set_block(const std::optional<StandbyPolicy>& policy) {
+    for (const auto* name : {"db", "tool"}) group(name).volumes.at("a").create->standby = policy;
+  }
+  VolumeStandby standby() const {
+    const auto* found = standby_of(fed.view(), volume("a"));
+    REQUIRE(found != nullptr);
+    return *found;
+  }
+  // These two: as a new leader, at once and again after `time`.
+  void plan(Duration time = {}) {
+    server::StandbyPlanner planner;
+    planner.rebuild(fed.view(), {});
+    for (const auto now : {Instant(), Instant(time)}) {
+      auto s = setting();
+      test::apply_proposals(planner.advance(s, now), planner.agenda, now,
+                            [&](const auto& one) { fed.done(one); });
+    }
+  }
+  void lead_for(Duration time) {
+    server::ProcedureRunner runner;
+    runner.rebuild(fed.view(), {});
+    for (const auto now : {Instant(), Instant(time)}) {
+      auto s = setting();
+      test::apply_proposals(runner.advance({}, s, now).proposals, runner.agenda, now,
+                            [&](const auto& one) { fed.done(one); });
+    }
+  }
+  std::string report_copy(Duration age, const NodeId& by = {}, const char* stopped_agent = "") {
+    const auto now = standby();
+    StandbyReport news{now.id, now.pairing, {.copied = now.members, .current = age < 30s}, age};
+    news.stopped_agent = stopped_agent;
+    if (now.is_in(FailoverStage::promoting)) {
+      news.failover = now.failover->id;
+      for (const auto& member : now.members) news.entries[member.id] = "entry-of-" + member.name;
+    }
+    const auto sender = fed.view().node(by.empty() ? now.node : by);
+    return ask(server::ReportStandby{sender->id, sender->secret_id, news});
+  }
+  void report_agent(const char* agent, bool resumed = false, const NodeId& by = {}) {
+    const auto sender = fed.view().node(by.empty() ? standby().primary : by);
+    const StandbyReport news{.pairing = standby().pairing, .stopped_agent = agent, .resumed = resumed};
+    REQUIRE(ask(server::ReportStandby{sender->id, sender->secret_id, news}) == "");
+  }
+  void lose_primary(Duration age_of_copy = 1s) {
+    REQUIRE(report_copy(age_of_copy) == "");
+    set_status(standby().primary, NodeStatus::down);
+    plan();
+  }
+  std::string fail_over() { return ask(server::FailOverVolume{"default", volume("a").id, move_id}); }
+  std::string problems() const {
+    std::string out;
+    for (const auto& one : server::standby_problems(fed.view(), fed.feed.time()))
+      out += std::string(to_word(one.problem.cause)) + ": " + one.problem.detail + "\n";
+    return out;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("volumes that are used together fail over together, after the servers' lease",
+          "[volumes][standby]") {
+  StandbyShop s;
+  const auto before = s.standby();
+  CHECK(before.label() == R"(volumes "a", "b")");
+  CHECK_THAT(s.problems(), Catch::StartsWith("standby_missing"));
+  CHECK_THAT(s.fail_over(), Catch::Contains("has no copy yet"));
+  CHECK(s.report_copy(1s, before.primary) == "this node is not the standby");
+  s.lose_primary();
+  for (int leaders = 0; leaders < 2; ++leaders) s.lead_for(17s);
+  CHECK(s.standby().is_in(FailoverStage::fencing));
+  s.lead_for(18s);
+  CHECK(s.volume("a").node == before.primary);
+  REQUIRE(s.report_copy(40s) == "");
+  for (int steps = 0; steps < 3; ++steps) s.lead();
+  REQUIRE(s.standby().is_in(FailoverStage::done));
+  for (const auto* name : {"a", "b"}) {
+    CHECK(s.volume(name).node == before.node);
+    CHECK(s.volume(name).generation.id == s.standby().failover->id);
+  }
+  CHECK_THAT(s.problems(), Catch::Contains("failed_over"));
+  s.plan();
+  CHECK(std::set{NodeId(), before.primary, before.node}.count(s.standby().node) == 0);
+}
+
+TEST_CASE("only an operator fails over without the block's consent, or to an old copy",
+          "[volumes][standby]") {
+  const bool consent = GENERATE(false, true);
+  StandbyShop s(StandbyPolicy{.failover = consent});
+  s.lose_primary(consent ? 301s : 1s);
+  CHECK_FALSE(s.standby().is_fenced());
+  CHECK_THAT(s.problems(), Catch::Contains(consent ? "older than max_age" : "lacks failover = true"));
+  CHECK(s.fail_over() == "");
+  CHECK(s.standby().is_fenced());
+}
+
+TEST_CASE("only an operator fails over after the orderly stop of an agent", "[volumes][standby]") {
+  StandbyShop s;
+  SECTION("that the agent has reported") { s.report_agent("first"); }
+  SECTION("that the standby has reported") { s.report_copy(1s, {}, "first"); }
+  SECTION("also if an earlier stop is cleared late") {
+    s.report_agent("second");
+    s.report_agent("first", true);
+  }
+  s.lose_primary();
+  CHECK_FALSE(s.standby().is_fenced());
+  CHECK_THAT(s.problems(), Catch::Contains("was stopped, and the writes since"));
+  CHECK(s.fail_over() == "");
+  s.lead_for(18s);
+  s.report_copy(40s, {}, "first");
+  CHECK(s.standby().is_in(FailoverStage::switching));
+}
+
+TEST_CASE("a standby that was stopped takes over by itself only after it has been current again",
+          "[volumes][standby]") {
+  StandbyShop s;
+  s.report_copy(40s, {}, kAgentOfStandby);
+  const bool current = GENERATE(false, true);
+  s.lose_primary(current ? 1s : 41s);
+  CHECK(s.standby().is_fenced() == current);
+}
+
+TEST_CASE("a crash fails over unless a stop of the primary's agent is stored", "[volumes][standby]") {
+  const auto level = GENERATE(kLevel5, kLevel6);
+  StandbyShop s(StandbyPolicy{.failover = true}, level);
+  s.report_agent("first");
+  if (level == kLevel6) s.report_agent("first", true);
+  s.report_agent("of another node", false, s.standby().node);
+  s.lose_primary();
+  CHECK(s.standby().is_fenced());
+}
+
+TEST_CASE("the servers do not fail over to a standby that does not fit", "[volumes][standby]") {
+  StandbyShop s;
+  s.report_copy(1s);
+  s.set_support(s.standby().node, "it has no loop devices");
+  s.plan();
+  s.lose_primary();
+  CHECK_THAT(s.problems(), Catch::Contains("could not run on the standby"));
+  s.set_support(s.standby().node, "true");
+  s.plan();
+  CHECK(s.standby().is_fenced());
+}
+
+TEST_CASE("an automatic failover is called off until it has switched", "[volumes][standby]") {
+  StandbyShop s;
+  const auto primary = s.standby().primary;
+  s.lose_primary();
+  s.lead_for(18s);
+  REQUIRE(s.standby().is_in(FailoverStage::promoting));
+  SECTION("when the node is back") {
+    s.set_status(primary, NodeStatus::ready);
+    s.report_copy(40s);
+  }
+  SECTION("when the copy turns out to be too old") { s.report_copy(1h); }
+  SECTION("when the standby has seen the agent stop") { s.report_copy(40s, {}, "agent"); }
+  SECTION("by an operator") {
+    CHECK(s.ask(server::FailOverVolume{"default", s.volume("a").id, s.standby().failover->id, true}) == "");
+  }
+  s.plan();
+  CHECK(s.standby().is_in(FailoverStage::failed));
+  CHECK(s.volume("a").node == primary);
+}
+
+TEST_CASE("a standby that is down is replaced, unless it may have the last copy", "[volumes][standby]") {
+  StandbyShop s;
+  s.report_copy(1s);
+  CHECK(s.problems() == "");
+  const auto before = s.standby();
+  s.set_status(before.node, NodeStatus::down);
+  s.plan(119s);
+  CHECK(s.standby().pairing == before.pairing);
+  CHECK_THAT(s.problems(), Catch::Contains("which is down"));
+  const bool both_down = GENERATE(false, true);
+  if (both_down) s.set_status(before.primary, NodeStatus::down);
+  s.plan(120s);
+  CHECK((s.standby().node == before.node) == both_down);
+}
+
+TEST_CASE("a standby block that would have no effect is refused", "[volumes][standby]") {
+  StandbyShop s(std::nullopt);
+  s.set_block(StandbyPolicy{});
+  const auto refusal = [&] {
+    const auto status = check_standby_blocks(s.job, s.fed.view());
+    return status.ok() ? "" : status.error().detail;
+  };
+  CHECK(refusal() == "");
+  s.set_support(s.volume("a").node, "its kernel has no Btrfs");
+  CHECK_THAT(refusal(), Catch::Contains("its kernel has no Btrfs"));
+  s.job.id = JobId{"other"};
+  CHECK_THAT(refusal(), Catch::Contains(R"(put the block into job "shop")"));
+  s.group("db").volumes.at("a").create->standby->failover = true;
+  CHECK_THAT(refusal(), Catch::Contains("different standby blocks"));
+  auto volume = s.volume("a");
+  volume.standby = {.every = 5min, .failover = true};
+  CHECK_THAT(validate_standby(volume).error().detail, Catch::Contains("no copy is new enough"));
+}
