@@ -10,11 +10,17 @@
 #               changes, so that a file that went away is compiled out
 #
 # Only the names of groups contain a dash.
-function folder_of(file,    levels, count, i, folder) {
+# A feature has groups of its own, so that an edit of it compiles little else.
+function capped(count, limit, least) {
+  if (limit < least) limit = least
+  return count < limit ? count : limit
+}
+function folder_of(file,    levels, count, least, i, folder) {
   count = split(file, levels, "/") - 1
-  if (levels[1] == "cli" && depth < 3) return "cli"
-  if (levels[1] != "tests" && count > depth) count = depth
-  if (test_depth && file ~ "^tests/unit/" && count > test_depth) count = test_depth
+  least = levels[2] == "features" ? 3 : levels[4] == "features" ? 5 : 0
+  if (levels[1] == "cli" && depth < 3 && !least) return "cli"
+  if (levels[1] != "tests") count = capped(count, depth, least)
+  if (test_depth && file ~ "^tests/unit/") count = capped(count, test_depth, least)
   folder = levels[1]
   for (i = 2; i <= count; ++i) folder = folder "/" levels[i]
   return folder
