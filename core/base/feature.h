@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MPL-2.0
+// How the kernel reaches the features without naming them (docs/internals/architecture.md).
+//
+// Each part of the kernel declares a FeatureTable in its feature_table.h: the rows and hooks that a feature
+// may add to that part. A feature fills those that it needs, in core/features/NAME/table.cpp.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace core {
+
+namespace model {
+struct FeatureTable;
+}
+namespace sched {
+struct FeatureTable;
+}
+namespace health {
+struct FeatureTable;
+}
+namespace server {
+struct FeatureTable;
+}
+namespace client {
+struct FeatureTable;
+}
+
+// A null table: the feature adds nothing to that part.
+struct Feature {
+  std::string_view name;
+  const model::FeatureTable* model = nullptr;
+  const sched::FeatureTable* sched = nullptr;
+  const health::FeatureTable* health = nullptr;
+  const server::FeatureTable* server = nullptr;
+  const client::FeatureTable* client = nullptr;
+};
+
+// Defined in core/features/list.cpp. Hooks run in this order.
+std::span<const Feature* const> features();
+
+// Calls `fn` with the table of each feature that has one for that part.
+template <class Table, class Fn>
+void each_table(const Table* Feature::*part, Fn&& fn) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part) fn(*table);
+}
+
+// Calls a hook that returns nothing, in each feature that has it.
+template <class Table, class Hook, class... Args>
+void call_hooks(const Table* Feature::*part, Hook Table::*hook, Args&&... args) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part; table != nullptr && table->*hook != nullptr)
+      (table->*hook)(args...);
+}
+
+}  // namespace core

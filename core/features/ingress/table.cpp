@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the feature `ingress` adds to core.
+#include "core/base/feature.h"
+
+namespace core {
+
+extern const Feature kIngressFeature{
+    .name = "ingress",
+};
+
+}  // namespace core
