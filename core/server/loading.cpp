@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "core/features/machines/model/members.h"
+#include "core/model/access/members.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 #include "core/server/rpc/methods.h"

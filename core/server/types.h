@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "core/features/alerts/alert_io.h"
+#include "core/features/machines/backup/backup_io.h"
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
 #include "core/server/applied.h"
-#include "core/server/backup/backup_io.h"
 #include "core/server/cluster/failover.h"
 #include "core/server/commands/command.h"
 #include "core/server/compaction.h"

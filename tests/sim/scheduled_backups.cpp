@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/scheduled_backups.h"
 
+#include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"
-#include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/backups.h"
 
 namespace sim {

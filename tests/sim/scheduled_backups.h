@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The I/O of the servers' backups (core/server/backup/backup_duty.h): a place for files that all servers
-// share and that fails now and then, and an operator who asks for backups and replaces the recovery key.
+// The I/O of the servers' backups (core/features/machines/backup/backup_duty.h): a place for files that all
+// servers share and that fails now and then, and an operator who asks for backups and replaces the recovery
+// key.
 //
 // I25: a backup that is reported as good is in the place, and has a kit with the keys of its state.
 #pragma once

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "core/features/machines/model/members.h"
 #include "core/features/network/server/peer_feed.h"
 #include "core/features/network/server/subnets.h"
+#include "core/model/access/members.h"
 #include "core/model/cluster/cluster.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"

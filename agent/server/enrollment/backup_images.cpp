@@ -8,8 +8,8 @@
 #include "core/base/limits/images.h"
 #include "core/base/text/base64.h"
 #include "core/features/images/model/node_api.h"
+#include "core/features/machines/backup/saved_images.h"
 #include "core/model/node/advertised.h"
-#include "core/server/backup/saved_images.h"
 #include "net/http/target.h"
 #include "net/secure/sealed_box.h"
 

@@ -12,8 +12,8 @@
 #include "agent/config/backups.h"
 #include "agent/server/enrollment/backup_place.h"
 #include "core/base/text/base64.h"
+#include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"
-#include "core/server/backup/backup_duty.h"
 #include "net/secure/sealed_box.h"
 
 namespace agent::server {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The I/O of backups: does what core/server/backup/backup_duty.h asks for.
+// The I/O of backups: does what core/features/machines/backup/backup_duty.h asks for.
 #pragma once
 
 #include <map>

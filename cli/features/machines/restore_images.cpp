@@ -7,7 +7,7 @@
 #include "cli/common/progress.h"
 #include "cli/features/machines/launcher.h"
 #include "core/features/images/model/user_api.h"
-#include "core/server/backup/saved_images.h"
+#include "core/features/machines/backup/saved_images.h"
 #include "net/secure/sealed_box.h"
 
 namespace cli::enroll {

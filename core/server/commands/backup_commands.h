@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The writes of a backup (core/server/backup/backup_duty.h). Only servers send them, from kLevel4 on.
+// The writes of a backup (core/features/machines/backup/backup_duty.h). Only servers send them, from kLevel4
+// on.
 #pragma once
 
 #include "core/base/feature_level.h"

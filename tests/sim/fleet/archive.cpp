@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"
-#include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/backups.h"
 
 namespace sim::fleet {

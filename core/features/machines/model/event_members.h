@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/feature_level.h"
-#include "core/features/machines/model/members.h"
+#include "core/model/access/members.h"
 
 namespace core::model {
 

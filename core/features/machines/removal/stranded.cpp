@@ -5,13 +5,13 @@
 #include <map>
 
 #include "core/features/ingress/jobs.h"
-#include "core/features/machines/model/members.h"
 #include "core/features/volumes/copies/survey.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/orders.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/features/volumes/moves/planning.h"
 #include "core/leader/node_data.h"
+#include "core/model/access/members.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/settings/restore_roll.h"

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/features/machines/model/members.h"
+#include "core/model/access/members.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/features/machines/model/members.h"
+#include "core/model/access/members.h"
 #include "core/model/cluster/cluster.h"
 #include "core/server/forwarding.h"
 #include "core/server/rpc/methods.h"

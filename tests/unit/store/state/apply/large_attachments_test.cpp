@@ -4,10 +4,10 @@
 
 #include "core/base/limits/attachments.h"
 #include "core/base/text/base64.h"
+#include "core/features/machines/backup/saved_images.h"
 #include "core/model/job/derived/stored_attachments.h"
 #include "core/model/job/large_attachment.h"
 #include "core/model/log/needed_level.h"
-#include "core/server/backup/saved_images.h"
 #include "core/server/commands/commands.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"

@@ -5,8 +5,8 @@
 
 #include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/moves/volume_move_api.h"
-#include "core/server/commands/host_volume_api.h"
 
 namespace core::server {
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/backup/backup_duty.h"
+#include "core/features/machines/backup/backup_duty.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "core/features/images/server/placing.h"
+#include "core/features/machines/backup/saved_images.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
-#include "core/server/backup/saved_images.h"
 #include "core/server/cluster/backups.h"
 
 namespace core::server {

@@ -16,8 +16,8 @@
 #include <optional>
 #include <set>
 
+#include "core/features/machines/backup/backup_io.h"
 #include "core/model/view.h"
-#include "core/server/backup/backup_io.h"
 
 namespace core::server {
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/backup/backup_duty.h"
+#include "core/features/machines/backup/backup_duty.h"
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/backup/saved_images.h"
 #include "core/model/cluster/cluster.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
-#include "core/server/backup/saved_images.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/backup/saved_images.h"
+#include "core/features/machines/backup/saved_images.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/features/machines/model/members.h"
+#include "core/model/access/members.h"
 
 #include <algorithm>
 
