@@ -14,6 +14,7 @@
 #include "core/base/fields.h"
 #include "core/base/version.h"
 #include "core/features/machines/membership/members.h"
+#include "core/server/nodes/identity.h"
 #include "core/server/still_loading.h"
 
 namespace agent {

@@ -15,6 +15,7 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
+#include "core/server/nodes/identity.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/attachment_grant.h"
 #include "core/server/rpc/cluster_identity.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Join tickets, and the machines that they have admitted. Both are records of the kind `cluster`.
+// The machines that have a certificate of the cluster. Each is a record of the kind `cluster`.
 #pragma once
 
 #include <array>
@@ -18,27 +18,7 @@ namespace core::model {
 enum class MemberRole { client, server };
 constexpr std::array<std::string_view, 2> words(MemberRole) { return {"client", "server"}; }
 
-inline constexpr std::string_view kTicketRecords = "ticket/", kMemberRecords = "member/";
-
-struct JoinTicket {
-  static constexpr RecordPlace kPlace{.prefix = kTicketRecords};
-  std::string id;      // the beginning of the digest
-  std::string digest;  // of its secret
-  MemberRole role = MemberRole::client;
-  Timestamp expires;
-  std::uint64_t uses = 0, uses_max = 0;  // 0: no limit
-  std::string node_pool = {};            // of the machines that it admits; empty: each chooses its own
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &JoinTicket::id);
-    visit("Digest", &JoinTicket::digest);
-    visit("Role", &JoinTicket::role);
-    visit("Expires", &JoinTicket::expires);
-    visit("Uses", &JoinTicket::uses);
-    visit("MaxUses", &JoinTicket::uses_max);
-    visit("NodePool", &JoinTicket::node_pool);
-  }
-};
+inline constexpr std::string_view kMemberRecords = "member/";
 
 struct ClusterMember {
   static constexpr RecordPlace kPlace{.prefix = kMemberRecords};
@@ -75,12 +55,9 @@ struct CertifiedMember {
   }
 };
 
-RecordKey ticket_key(std::string_view id);
 RecordKey member_key(std::string_view id);
-std::string ticket_id(std::string_view digest);
 
 Status check_member_name(std::string_view name);
-Status validate(const JoinTicket& ticket);
 Status validate(const ClusterMember& member);
 
 }  // namespace core::model

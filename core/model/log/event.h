@@ -35,6 +35,7 @@
 #include "core/model/log/event_backups.h"
 #include "core/model/log/event_host_volumes.h"
 #include "core/model/log/event_jobs.h"
+#include "core/model/log/event_node_identity.h"
 #include "core/model/log/event_variables.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"

@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/health/problem.h"
 #include "core/server/cluster/backups.h"
+#include "core/server/nodes/identity.h"
 
 namespace core::server {
 

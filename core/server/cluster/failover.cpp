@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "core/features/machines/membership/enrollment.h"
 #include "core/features/machines/model/removal.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
+#include "core/server/cluster/member_names.h"
 #include "core/server/cluster/takeover.h"
 
 namespace core::server {

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "core/features/machines/membership/enrollment.h"
 #include "core/features/machines/model/removal.h"
 #include "core/health/machines.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
+#include "core/server/cluster/member_names.h"
 
 namespace core::server {
 namespace {

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <set>
 
-#include "core/features/machines/membership/enrollment.h"
 #include "core/features/machines/model/ca_rotation.h"
 #include "core/features/network/model/peer.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
+#include "core/server/cluster/member_names.h"
 
 namespace core::server {
 namespace {

@@ -26,6 +26,7 @@
 #include "core/model/request.h"
 #include "core/server/commands/backup_commands.h"
 #include "core/server/commands/csi_api.h"
+#include "core/server/commands/identity_commands.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"

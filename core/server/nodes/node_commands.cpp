@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <map>
 
-#include "core/features/machines/membership/members.h"
 #include "core/features/network/server/directory.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
@@ -11,6 +10,7 @@
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
 #include "core/server/nodes/drain_event.h"
+#include "core/server/nodes/identity.h"
 #include "core/server/proposals.h"
 
 namespace core::server {

@@ -6,15 +6,6 @@
 namespace store::state {
 namespace {
 
-model::MemberState member_state_of(const Draft& draft) {
-  return {.record = [&draft](const model::RecordKey& key) { return draft.record(key); },
-          .indexed = draft.base(),
-          .each_changed =
-              [&draft](const auto& visit) { draft.each_changed_record(model::RecordKind::cluster, visit); },
-          .node = [&draft](const core::NodeId& id) { return draft.node(id); },
-          .now = draft.time()};
-}
-
 template <class Event>
 Status apply_changes_of(const Event& event, Draft& draft, Applied& applied) {
   TRY(auto change, model::changes_of(event, member_state_of(draft)));
@@ -41,18 +32,6 @@ Status apply(const model::MemberRenewed& event, Draft& draft, Applied& applied) 
 
 Status apply(const model::MemberRevoked& event, Draft& draft, Applied& applied) {
   return apply_changes_of(event, draft, applied);
-}
-
-Status apply(const model::MemberBound& event, Draft& draft, Applied& applied) {
-  const auto node = draft.node(event.node);
-  if (!node) return core::Error{core::Errc::not_found, "node not found"};
-  return bind_member(event.member, *node, draft, applied);
-}
-
-Status bind_member(const model::CertifiedMember& member, const model::Node& node, Draft& draft,
-                   Applied& applied) {
-  TRY(auto change, model::binding(member, node, member_state_of(draft)));
-  return apply(std::move(change), draft, applied);
 }
 
 }  // namespace store::state

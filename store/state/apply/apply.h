@@ -7,6 +7,7 @@
 #include <set>
 
 #include "core/model/log/event.h"
+#include "core/model/log/member_binding.h"
 #include "store/state/apply/draft.h"
 #include "store/state/state_machine.h"
 
@@ -69,7 +70,9 @@ Status apply(const model::TicketRevoked& event, Draft& draft, Applied& applied);
 Status apply(const model::MemberAdmitted& event, Draft& draft, Applied& applied);
 Status apply(const model::MemberRenewed& event, Draft& draft, Applied& applied);
 Status apply(const model::MemberRevoked& event, Draft& draft, Applied& applied);
+// member_binding.cpp
 Status apply(const model::MemberBound& event, Draft& draft, Applied& applied);
+model::MemberState member_state_of(const Draft& draft);
 Status bind_member(const model::CertifiedMember& member, const model::Node& node, Draft& draft,
                    Applied& applied);
 // variable.cpp

@@ -8,6 +8,7 @@
 #include "core/model/node/instance.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
+#include "core/server/nodes/identity.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace sim::fleet {

@@ -20,13 +20,6 @@ Bytes ticket_sum(MemberRole role, ByteView body) {
   return sha256(ticket_prefix(role) + std::string(body)).substr(0, kTicketSumBytes);
 }
 
-template <class T>
-std::vector<T> all_records(const model::StateView& view) {
-  std::vector<T> out;
-  view.each<T>([&](const T& contents) { out.push_back(contents); });
-  return out;
-}
-
 }  // namespace
 
 std::string format_ticket(const TicketText& ticket) {
@@ -58,10 +51,10 @@ Result<TicketText> parse_ticket(std::string_view text) {
   return out;
 }
 
-std::vector<JoinTicket> tickets_of(const model::StateView& view) { return all_records<JoinTicket>(view); }
-
-std::vector<ClusterMember> members_of(const model::StateView& view) {
-  return all_records<ClusterMember>(view);
+std::vector<JoinTicket> tickets_of(const model::StateView& view) {
+  std::vector<JoinTicket> out;
+  view.each<JoinTicket>([&](const JoinTicket& ticket) { out.push_back(ticket); });
+  return out;
 }
 
 std::vector<std::string> ticket_servers(const model::StateView& view, const std::string& own) {
@@ -70,40 +63,6 @@ std::vector<std::string> ticket_servers(const model::StateView& view, const std:
     if (member.role == MemberRole::server && !member.removed && member.address != own &&
         out.size() < limits::kTicketServersMax)
       out.push_back(member.address);
-  return out;
-}
-
-std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node) {
-  std::optional<ClusterMember> out;
-  view.each<ClusterMember>([&](const ClusterMember& member) {
-    if (!node.empty() && member.node == node) out = member;
-  });
-  return out;
-}
-
-std::string member_name(std::string_view id, std::string_view region) {
-  return std::string(id) + ".member." + std::string(region) + ".nomad";
-}
-
-std::string member_in(const std::vector<std::string>& names, std::string_view region) {
-  const auto ending = member_name("", region);
-  for (const auto& name : names)
-    if (name.ends_with(ending)) return name.substr(0, name.size() - ending.size());
-  return "";
-}
-
-model::CertifiedMember certified_by(const std::vector<std::string>& names, std::string_view region) {
-  const bool server = std::ranges::find(names, "server." + std::string(region) + ".nomad") != names.end();
-  return {member_in(names, region), server ? MemberRole::server : MemberRole::client};
-}
-
-std::set<std::string> revoked_names(const model::StateView& view, std::string_view region) {
-  std::set<std::string> out;
-  view.each_record_in(ClusterMember::kPlace, [&](const model::RecordPtr& record) {
-    const auto* member = model::contents_of<ClusterMember>(*record);
-    if (member == nullptr || member->removed)
-      out.insert(member_name(record->name.substr(kMemberRecords.size()), region));
-  });
   return out;
 }
 

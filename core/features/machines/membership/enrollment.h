@@ -15,19 +15,17 @@
 #include "core/base/fields.h"
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "core/features/machines/model/event_members.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
 #include "core/server/cluster/backups.h"
+#include "core/server/cluster/member_names.h"
 
 namespace core::server {
 
 using model::check_member_name;
-using model::ClusterMember;
 using model::JoinTicket;
-using model::kMemberRecords;
 using model::kTicketRecords;
-using model::member_key;
-using model::MemberRole;
 using model::ticket_key;
 
 // The contents of a ticket, which an operator hands to a machine as one word.
@@ -118,19 +116,8 @@ struct RecoveryKit {
 };
 
 std::vector<JoinTicket> tickets_of(const model::StateView& view);
-std::vector<ClusterMember> members_of(const model::StateView& view);  // removed ones too
 // The HTTP addresses that a ticket names, `own` first.
 std::vector<std::string> ticket_servers(const model::StateView& view, const std::string& own);
-// The member, perhaps a removed one, whose certificate has registered the node. Goes through all members.
-std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node);
-
-// The name by which a certificate says whose it is, and the id in the first such name; empty if none is one.
-std::string member_name(std::string_view id, std::string_view region);
-std::string member_in(const std::vector<std::string>& names, std::string_view region);
-// Who has shown a certificate with these names.
-model::CertifiedMember certified_by(const std::vector<std::string>& names, std::string_view region);
-// The names of the certificates that no server may accept. The name of a damaged record is included.
-std::set<std::string> revoked_names(const model::StateView& view, std::string_view region);
 
 std::string ticket_digest(std::string_view secret);
 JoinTicket new_ticket(std::string_view secret, MemberRole role, WallTime expires, std::uint64_t uses_max);

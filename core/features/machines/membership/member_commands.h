@@ -66,18 +66,6 @@ struct RevokeMember {
     visit("MemberID", &RevokeMember::member);
   }
 };
-struct ReportDuplicate {  // a registration was refused with Errc::in_use
-  static constexpr const char* kName = "Node.ReportDuplicate";
-  static constexpr std::uint16_t kMethod = 105;
-  static constexpr FeatureLevel kSince = kLevel4;
-  NodeId node;
-  std::string address;  // the IP address that it came from
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("NodeID", &ReportDuplicate::node);
-    visit("Address", &ReportDuplicate::address);
-  }
-};
 
 struct AddSilence {
   static constexpr const char* kName = "Alert.AddSilence";
@@ -111,22 +99,6 @@ struct StoreLedger {
     visit("Rule", &StoreLedger::rule);
     visit("Ledger", &StoreLedger::ledger);
     visit("OnlyIf", &StoreLedger::only_if);
-  }
-};
-
-// What the instance that holds a node (core/model/node/instance.h) did when a server called it.
-enum class Holder : std::uint8_t { unasked, silent, answers };
-constexpr std::array<std::string_view, 3> words(Holder) { return {"unasked", "silent", "answers"}; }
-
-// Part of a registration or a heartbeat. The server that has the client's connection sets it, and discards
-// what the client has sent.
-struct Witnessed {
-  model::CertifiedMember member = {};
-  Holder holder = Holder::unasked;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Member", &Witnessed::member);
-    visit("Holder", &Witnessed::holder);
   }
 };
 

@@ -7,6 +7,7 @@
 #include "core/features/machines/membership/enrollment.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/nodes/identity.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"
 
