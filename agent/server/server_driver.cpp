@@ -326,9 +326,8 @@ void ServerDriver::carry_out(core::server::Output& out) {
   }
   for (auto& batch : out.schedule) schedulers_.run(std::move(batch));  // after the answers
   if (out.take_snapshot) take_snapshot();
-  if (on_backups_ && (!out.backups.work.empty() || !out.backups.ended.empty())) on_backups_(out.backups);
-  for (auto& post : out.alerts)
-    if (on_alerts_) on_alerts_(std::move(post));
+  for (auto& request : out.features)
+    for (const auto& carry_out : on_feature_requests_) carry_out(request);
   tell_leadership(out.leadership);
   if (out.load && hooks_.send_load) hooks_.send_load(*out.load);
   if (std::exchange(was_loading_, loading()) && !was_loading_ && hooks_.on_loaded) hooks_.on_loaded();

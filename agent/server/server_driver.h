@@ -127,15 +127,15 @@ class ServerDriver {
   void on_peer_changes(std::function<void(const core::server::Applied&)> tell) {
     on_peer_changes_ = std::move(tell);
   }
-  // `carry_out` does the I/O of backups, and answers with tell_backups().
-  void on_backups(std::function<void(core::server::backup::Output&)> carry_out) {
-    on_backups_ = std::move(carry_out);
+  // `carry_out` does the I/O for the requests of this type that a feature's step function makes, and answers
+  // with tell_feature().
+  template <class Request>
+  void on_feature_request(std::function<void(Request&)> carry_out) {
+    on_feature_requests_.emplace_back([carry_out = std::move(carry_out)](std::any& request) {
+      if (auto* own = std::any_cast<Request>(&request)) carry_out(*own);
+    });
   }
-  void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
-  // `post` makes the request of a webhook, and answers with tell_alerts().
-  void on_alerts(std::function<void(core::server::alert::Post)> post) { on_alerts_ = std::move(post); }
-  void tell_alerts(core::server::alert::Input input) { feed(std::move(input)); }
-  core::model::BackupStatus backup_status() const { return server_.backup_status(); }
+  void tell_feature(std::any input) { feed(core::server::FeatureInput{std::move(input)}); }
   // Ends this server. The next start rebuilds the damaged state.
   void state_damaged(const core::Error& error);
 
@@ -162,7 +162,7 @@ class ServerDriver {
   const std::shared_ptr<const core::model::StateView>& view() const { return server_.view(); }
   const core::model::SchedulerConfig& scheduler_config() const { return server_.scheduler_config(); }
   const core::server::ServerLevels& levels() const { return server_.levels(); }
-  const core::server::NameDirectory& names() const { return server_.names(); }
+  const core::ByType& features() const { return server_.features(); }
   core::raft::StatusReport status() const { return server_.status(); }
   const std::optional<core::ServerId>& leader() const { return leader_; }
   // There is a leader that can serve requests: this server, after taking over, or another one.
@@ -236,8 +236,7 @@ class ServerDriver {
   bool led_ = false, had_leader_ = false;  // before the current step
   std::function<void()> on_leader_, on_write_, on_events_;
   std::function<void(const core::server::Applied&)> on_applied_, on_peer_changes_;
-  std::function<void(core::server::backup::Output&)> on_backups_;
-  std::function<void(core::server::alert::Post)> on_alerts_;
+  std::vector<std::function<void(std::any&)>> on_feature_requests_;
   core::server::EventRing events_;
   RaftTimes raft_times_;
   std::optional<core::Error> log_full_, state_full_;

@@ -8,6 +8,8 @@
 #include <span>
 #include <string_view>
 
+#include "core/base/result.h"
+
 namespace core {
 
 namespace model {
@@ -17,6 +19,12 @@ namespace sched {
 struct FeatureTable;
 }
 namespace health {
+struct FeatureTable;
+}
+namespace procedures {
+struct FeatureTable;
+}
+namespace history {
 struct FeatureTable;
 }
 namespace server {
@@ -33,6 +41,8 @@ struct Feature {
   const sched::FeatureTable* sched = nullptr;
   const health::FeatureTable* health = nullptr;
   const server::FeatureTable* server = nullptr;
+  const procedures::FeatureTable* procedures = nullptr;
+  const history::FeatureTable* history = nullptr;
   const client::FeatureTable* client = nullptr;
 };
 
@@ -52,6 +62,32 @@ void call_hooks(const Table* Feature::*part, Hook Table::*hook, Args&&... args) 
   for (const auto* feature : features())
     if (const auto* table = feature->*part; table != nullptr && table->*hook != nullptr)
       (table->*hook)(args...);
+}
+
+// The same for a hook that returns a Status. The first error ends the calls.
+template <class Table, class Hook, class... Args>
+Status check_hooks(const Table* Feature::*part, Hook Table::*hook, Args&&... args) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part; table != nullptr && table->*hook != nullptr)
+      TRY((table->*hook)(args...));
+  return ok_status();
+}
+
+// The first row of the features' tables for which `wanted` holds; null if there is none.
+template <class Table, class Row, class Wanted>
+const Row* find_row(const Table* Feature::*part, std::span<const Row> Table::*rows, Wanted wanted) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part)
+      for (const auto& row : table->*rows)
+        if (wanted(row)) return &row;
+  return nullptr;
+}
+
+template <class Table, class Row, class Fn>
+void each_row(const Table* Feature::*part, std::span<const Row> Table::*rows, Fn&& fn) {
+  each_table(part, [&](const Table& table) {
+    for (const auto& row : table.*rows) fn(row);
+  });
 }
 
 }  // namespace core

@@ -13,8 +13,8 @@ extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
 
 std::span<const Feature* const> features() {
-  static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature, &kImagesFeature,
-                                            &kNetworkFeature,  &kIngressFeature, &kAlertsFeature};
+  static constexpr const Feature* kAll[] = {&kVolumesFeature, &kMachinesFeature, &kImagesFeature,
+                                            &kNetworkFeature, &kIngressFeature,  &kAlertsFeature};
   return kAll;
 }
 

@@ -2,6 +2,7 @@
 #include "core/history/procedures.h"
 
 #include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
 #include "core/procedures/adapters.h"
 
 namespace core::history {

@@ -12,14 +12,6 @@
 namespace core::history {
 namespace {
 
-std::string_view event_name(std::uint16_t type) {
-  std::string_view name;
-  model::EventKinds::each([&]<class T>(std::type_identity<T>) {
-    if (T::kType == type) name = T::kName;
-  });
-  return name;
-}
-
 // An allocation does not keep which evaluation stopped it; the plan in the entry does.
 void name_stoppers(const server::AppliedEntry& entry, std::span<HistoryEntry> history_entries) {
   std::map<std::string_view, HistoryEntry*> stopped;
@@ -37,7 +29,7 @@ void name_stoppers(const server::AppliedEntry& entry, std::span<HistoryEntry> hi
 
 void stamp(const server::AppliedEntry& entry, std::span<HistoryEntry> history_entries) {
   if (history_entries.empty()) return;
-  const auto event = event_name(entry.type);
+  const auto event = model::event_name(entry.type);
   const auto by = model::origin_in(*entry.payload);
   for (auto& one : history_entries) {
     one.index = entry.id.index;

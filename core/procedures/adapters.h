@@ -6,15 +6,11 @@
 #include <optional>
 #include <vector>
 
-#include "core/features/volumes/model/backups.h"
-#include "core/features/volumes/model/volume_move.h"
+#include "core/model/view.h"
 #include "core/procedures/procedure.h"
 
 namespace core::procedures {
 
-Procedure procedure_of(const model::VolumeMove& move);
-// Those that have ended and are still known, and last the one that is under way, if any.
-std::vector<Procedure> procedures_in(const model::VolumeBackups& backups);
 std::vector<Procedure> procedures_in(const model::Record& record);
 std::optional<Procedure> active_in(const model::Record& record);
 // How `was` has ended, now that its record is `now`, which may be null, and no longer has it under way.

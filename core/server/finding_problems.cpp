@@ -2,14 +2,9 @@
 // Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
 #include <algorithm>
 
-#include "core/features/ingress/jobs.h"
-#include "core/features/ingress/report.h"
-#include "core/features/ingress/traffic/problems.h"
-#include "core/features/volumes/backups/problems.h"
-#include "core/features/volumes/copies/problems.h"
-#include "core/features/volumes/standby/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
+#include "core/server/feature_table.h"
 #include "core/server/procedures/stuck.h"
 #include "core/server/state.h"
 
@@ -18,7 +13,7 @@ namespace {
 
 using ProblemPart = leader::ProblemTracker::Part;
 
-constexpr Duration kServerLooksApart = 1s, kRouteLooksApart = 3s, kQuietLooksApart = 1min;
+constexpr Duration kServerLooksApart = 1s, kQuietLooksApart = 1min;
 // A dismissed server may stay in the configuration for a moment, if another change is under way.
 constexpr Duration kDismissalLasts = 30s;
 
@@ -26,10 +21,8 @@ ServerFacts facts_of_servers(State& s) {
   auto& duties = *s.duties;
   const auto& region = s.config.region;
   const auto raft = s.raft.status();
-  ServerFacts out{{{.id = s.config.raft.self, .name = s.config.name + "." + region}},
-                  region,
-                  {},
-                  s.backups.status(*s.view)};
+  ServerFacts out{{{.id = s.config.raft.self, .name = s.config.name + "." + region}}, region, {}, {}};
+  call_hooks(&Feature::server, &FeatureTable::add_server_facts, s, out);
   for (const auto& other : raft.peers) {
     const auto failed = std::ranges::find(s.failed_servers, other.peer.id, &FailedServer::id);
     const bool has_failed = failed != s.failed_servers.end();
@@ -59,6 +52,14 @@ void look_at_servers(State& s) {
                   watchful ? kServerLooksApart : kQuietLooksApart, s.now, s.wall);
 }
 
+// Reports the kernel's findings together with those of the features.
+void report_with_features(State& s, ProblemPart part, ProblemSource::Findings all) {
+  each_row(&Feature::server, &FeatureTable::problems, [&](const ProblemSource& source) {
+    if (source.part == part) source.find(s, all);
+  });
+  s.duties->problems.report(part, std::move(all.found), all.next, s.now, s.wall);
+}
+
 void look_at_certificates(State& s) {
   AgentFacts own;
   own.name = s.certificate.holder;
@@ -68,28 +69,13 @@ void look_at_certificates(State& s) {
   const auto life = own.certificate_expires.at - own.certificate_issued.at;
   const auto next =
       life > Duration::zero() ? std::clamp(life / 50, kServerLooksApart, kQuietLooksApart) : kQuietLooksApart;
-  auto found = certificate_problems(*s.view, own, s.wall);
-  for (auto& one : ingress::problems_of(*s.view, s.wall)) found.push_back(std::move(one));
-  s.duties->problems.report(ProblemPart::certificates, std::move(found), next, s.now, s.wall);
+  report_with_features(s, ProblemPart::certificates, {certificate_problems(*s.view, own, s.wall), next});
 }
 
 void look_at_volumes(State& s) {
-  auto [found, next] = volume_backup_problems(*s.view, s.wall);
-  if (model::cluster_level(*s.view) >= kLevel5) {
-    for (auto& one : copy_problems(*s.view)) found.push_back(std::move(one));
-    for (auto& one : standby_problems(*s.view, s.wall)) found.push_back(std::move(one));
-    for (auto& one : stuck_procedures(*s.view, s.wall)) found.push_back(std::move(one));
-  }
-  s.duties->problems.report(ProblemPart::volumes, std::move(found), std::min(next, kQuietLooksApart), s.now,
-                            s.wall);
-}
-
-void look_at_routes(State& s) {
-  const bool watchful = model::cluster_level(*s.view) >= kLevel5 && ingress::settings_of(*s.view).enabled;
-  s.duties->problems.report(ProblemPart::routes,
-                            watchful ? ingress::route_problems(*s.view, s.duties->traffic, s.now, s.wall)
-                                     : std::vector<health::Suspicion>(),
-                            watchful ? kRouteLooksApart : kQuietLooksApart, s.now, s.wall);
+  ProblemSource::Findings own{{}, kQuietLooksApart};
+  if (model::cluster_level(*s.view) >= kLevel5) own.found = stuck_procedures(*s.view, s.wall);
+  report_with_features(s, ProblemPart::volumes, std::move(own));
 }
 
 }  // namespace
@@ -99,17 +85,9 @@ model::RecordsChanged find_problems(State& s) {
   if (duties.problems.is_due(ProblemPart::servers, s.now)) look_at_servers(s);
   if (duties.problems.is_due(ProblemPart::certificates, s.now)) look_at_certificates(s);
   if (duties.problems.is_due(ProblemPart::volumes, s.now)) look_at_volumes(s);
-  if (duties.problems.is_due(ProblemPart::routes, s.now)) look_at_routes(s);
+  if (duties.problems.is_due(ProblemPart::routes, s.now))
+    report_with_features(s, ProblemPart::routes, {{}, kQuietLooksApart});
   return duties.problems.advance(*s.view, s.now, s.wall);
-}
-
-Status on_traffic(State& s, const ReportTraffic& report) {
-  TRY(authenticated(report.node, report.secret_id, setting(s)));
-  const auto allocs = s.view->pick_on(report.node, model::is_live);
-  if (std::ranges::count(allocs, ingress::job_key(ingress::kProxyJob), &model::Allocation::job_key) == 0)
-    return Error{Errc::denied, "this node runs no proxy"};
-  for (const auto& sample : report.routes) s.duties->traffic.note(sample, s.now);
-  return ok_status();
 }
 
 void on_dismissed(State& s, const ServerDismissed& input) {

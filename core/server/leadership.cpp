@@ -4,6 +4,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/feature_table.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -175,7 +176,6 @@ void begin_duties(State& s) {
   update_suspects(s);
   duties.began = s.now;
   for (const auto& duty : all_duties()) duty.rebuild(s);
-  s.alerts.rebuild();
 }
 
 }  // namespace

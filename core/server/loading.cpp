@@ -22,13 +22,12 @@ constexpr bool is_type_among(std::uint16_t type) {
 // not decoded. An event that is named neither here nor in TouchedNodes::add() touches all nodes.
 constexpr bool spares_nodes(std::uint16_t type) {
   using namespace model;
-  return is_type_among<
-      JobRegistered, JobDeregistered, PeriodicLaunched, JobDispatched, JobStabilitySet, JobVersionTagged,
-      JobScalingNoted, EvalsUpdated, Reaped, PlansApplied, AllocsUpdatedByClient, AllocTransitionsSet,
-      DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, ServicesChanged, VariableSet, VariableDeleted,
-      VariableLocked, VariableUnlocked, RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, VolumeBackupsChanged,
-      ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept, IngressChanged, TicketIssued,
-      TicketRevoked, BackupNoted, RecoveryKitSealed, SnapshotPieceSent>(type);
+  return is_type_among<JobRegistered, JobDeregistered, PeriodicLaunched, JobDispatched, JobStabilitySet,
+                       JobVersionTagged, JobScalingNoted, EvalsUpdated, Reaped, PlansApplied,
+                       AllocsUpdatedByClient, AllocTransitionsSet, DeploymentStatusSet, DeploymentPromoted,
+                       AllocHealthSet, ServicesChanged, VariableSet, VariableDeleted, VariableLocked,
+                       VariableUnlocked, RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, BackupNoted,
+                       RecoveryKitSealed, SnapshotPieceSent>(type);
 }
 
 bool is_read_by_heartbeats(const model::RecordKey& record) {
@@ -84,6 +83,7 @@ Status check_while_loading(std::uint16_t method) {
 
 void TouchedNodes::add(const raft::Entry& entry) {
   if (all_ || entry.kind != raft::EntryKind::command || spares_nodes(entry.type)) return;
+  if (const auto* row = model::EventRow::find(entry.type); row != nullptr && row->spares_nodes) return;
   const auto event = model::decode_event(entry.type, *entry.payload);
   all_ = !event.ok() || !event->visit(NameTouched{nodes_});
 }

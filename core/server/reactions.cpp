@@ -4,12 +4,12 @@
 #include <set>
 #include <variant>
 
-#include "core/features/ingress/jobs.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/dispatch_queue.h"
+#include "core/server/feature_table.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -51,23 +51,22 @@ void claim_freed_volume(State& s, const model::Record& record) {
   });
 }
 
-bool decides_on_volumes(const model::Record& record) {
-  return concerns_copies(record) ||
-         (record.kind == model::kRestoreRollRecord.kind && record.name == model::kRestoreRollRecord.name);
+bool is_restore_roll(const model::Record& record) {
+  return record.kind == model::kRestoreRollRecord.kind && record.name == model::kRestoreRollRecord.name;
 }
 
 struct React {
   State& s;
   Index index;
 
-  void operator()(const model::JobChanged& c) const { unblock_proxy_ports(key(*c.job)); }
+  void operator()(const model::JobChanged&) const {}
   // Its blocked evaluation is kept until the next one cancels or replaces it: forgotten, it would never end.
-  void operator()(const model::JobRemoved& c) const { unblock_proxy_ports(c.job); }
+  void operator()(const model::JobRemoved&) const {}
 
   void operator()(const model::NodeChanged& c) const {
     if (c.node->status == model::NodeStatus::down) s.duties->heartbeats.forget(c.node->id);
     if (c.node->takes_work()) unblock(c.node->computed_class);
-    if (c.node->away() && model::is_awaited_after_restore(*s.view, c.node->id)) unblock_escaped();
+    if (c.node->away() && model::is_awaited_after_restore(*s.view, c.node->id)) unblock_escaped(s, index);
   }
   void operator()(const model::NodeRemoved& c) const { s.duties->heartbeats.forget(c.node); }
 
@@ -104,12 +103,12 @@ struct React {
   void operator()(const model::ServiceRemoved&) const {}
   // A host volume may be ready, or may be had in other ways; a claim on one may be gone.
   void operator()(const model::RecordChanged& c) const {
-    if (decides_on_volumes(*c.record)) unblock_escaped();
+    if (is_restore_roll(*c.record)) unblock_escaped(s, index);
     if (changes_suspects(*c.record)) update_suspects(s);
   }
   void operator()(const model::RecordRemoved& c) const {
-    if (c.record->kind == model::RecordKind::host_volume_claim || decides_on_volumes(*c.record))
-      unblock_escaped();
+    if (c.record->kind == model::RecordKind::host_volume_claim || is_restore_roll(*c.record))
+      unblock_escaped(s, index);
   }
   void operator()(const model::VariableChanged&) const {}
   void operator()(const model::RootKeyChanged&) const {}
@@ -117,14 +116,6 @@ struct React {
   void operator()(const model::RequestForgotten&) const {}
 
  private:
-  // A proxy's job withholds its ports also on nodes where no allocation of it ends.
-  void unblock_proxy_ports(const model::JobKey& job) const {
-    if (job.ns != model::kIngressNamespace || job.id.text.starts_with(ingress::kOrderJobs)) return;
-    s.view->each_node([&](const model::NodePtr& node) { unblock(node->computed_class); });
-  }
-  void unblock_escaped() const {
-    for (auto& eval : s.duties->blocked.unblock_escaped(index)) enqueue(s, std::move(eval));
-  }
   void unblock(const std::string& computed_class) const {
     for (auto& eval : s.duties->blocked.unblock(computed_class, index)) enqueue(s, std::move(eval));
   }
@@ -189,13 +180,6 @@ void wake_waiting(State& s, const std::vector<model::Change>& changes) {
   for (const auto& parent : queues) wake_queue(s, parent);
 }
 
-void follow_names(State& s, const Applied& input, Output& out) {
-  if (input.replaced) return s.names.rebuild(*s.view);
-  if (s.names.follow(input.changes, *s.view))
-    for (const auto ticket : s.reads.take_watching({Topic::names, {}})) out.woken.push_back(ticket);
-  if (s.duties) s.duties->name_addresses.follow(s.names, *s.view, s.now);
-}
-
 void answer_barriers(State& s, Output& out) {
   for (const auto ticket : s.reads.take_applied(s.applied)) {
     Answer answer;
@@ -223,10 +207,20 @@ void resume_evals(State& s) {
   for (const auto& parent : queues) wake_queue(s, parent);
 }
 
+void unblock_escaped(State& s, Index index) {
+  for (auto& eval : s.duties->blocked.unblock_escaped(index)) enqueue(s, std::move(eval));
+}
+
+void unblock_all_classes(State& s, Index index) {
+  s.view->each_node([&](const model::NodePtr& node) {
+    for (auto& eval : s.duties->blocked.unblock(node->computed_class, index)) enqueue(s, std::move(eval));
+  });
+}
+
 void on_csi_change(State& s, const model::Change& change) {
   if (!s.duties->csi_claims.on_change(change, s.now)) return;
   if (const auto* freed = change.fact.get_if<model::RecordChanged>()) claim_freed_volume(s, *freed->record);
-  for (auto& eval : s.duties->blocked.unblock_escaped(change.index)) enqueue(s, std::move(eval));
+  unblock_escaped(s, change.index);
 }
 
 void on_applied(State& s, Applied input, Output& out) {
@@ -256,7 +250,7 @@ void on_applied(State& s, Applied input, Output& out) {
   answer_barriers(s, out);
   const auto woken = input.replaced ? s.reads.take_all() : s.reads.take_woken(input.changes);
   out.woken.insert(out.woken.end(), woken.begin(), woken.end());
-  follow_names(s, input, out);
+  call_hooks(&Feature::server, &FeatureTable::on_applied, s, input, out);
   // The duties may refer to objects that the restore removed, so they are rebuilt.
   if (s.duties && input.replaced) {
     renew_duties(s);
@@ -264,10 +258,10 @@ void on_applied(State& s, Applied input, Output& out) {
     std::set<NodeId> spoke;
     for (const auto& change : input.changes) {
       change.fact.visit(React{s, change.index});
+      call_hooks(&Feature::server, &FeatureTable::react, s, change);
       if (const auto* changed = change.fact.get_if<model::AllocChanged>())
         spoke.insert(changed->alloc->node_id);
       for (const auto& duty : all_duties()) duty.on_change(s, change);
-      s.alerts.on_change(change);
     }
     wake_waiting(s, input.changes);
     welcome_back(s, spoke);

@@ -3,14 +3,9 @@
 
 #include <algorithm>
 
-#include "core/features/images/model/pushed_image.h"
-#include "core/features/ingress/records.h"
-#include "core/features/volumes/model/backups.h"
-#include "core/features/volumes/model/copies.h"
-#include "core/features/volumes/model/standby.h"
-#include "core/features/volumes/model/volume_move.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/stored_record.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 
@@ -24,10 +19,7 @@ struct Touch {
   const Topics& topics;
   std::vector<WatchKey>& out;
 
-  void operator()(const model::JobChanged& c) const {
-    job(key(*c.job));
-    routed(c.job);
-  }
+  void operator()(const model::JobChanged& c) const { job(key(*c.job)); }
   void operator()(const model::JobRemoved& c) const { job(c.job); }
   void operator()(const model::NodeChanged& c) const { node(c.node->id); }
   void operator()(const model::NodeRemoved& c) const { node(c.node); }
@@ -37,7 +29,6 @@ struct Touch {
     alloc(c.alloc->id, c.alloc->node_id, c.alloc->job_key());
     if (c.server_side) add(Topic::assignment, c.alloc->node_id.text);
     add(Topic::eval_allocs, c.alloc->eval_id.text);
-    routed(c.alloc->job);
     if (!c.alloc->deployment_id->empty()) add(Topic::deployment_allocs, c.alloc->deployment_id->text);
   }
   void operator()(const model::AllocRemoved& c) const {
@@ -60,7 +51,7 @@ struct Touch {
   void operator()(const model::RequestForgotten&) const {}
 
  private:
-  bool wanted(Topic topic) const { return topics[static_cast<std::size_t>(topic)]; }
+  bool wanted(Topic topic) const { return is_watched(topics, topic); }
   void add(Topic topic, std::string_view id = {}) const {
     if (wanted(topic)) out.push_back({topic, std::string(id)});
   }
@@ -68,49 +59,27 @@ struct Touch {
     if (wanted(topic)) out.push_back({topic, watch_id(job)});
   }
 
-  void routed(const model::JobPtr& job) const {
-    if (wanted(Topic::ingress) && job &&
-        (job->ns == model::kIngressNamespace || ingress::asks_for_ingress(*job)))
-      add(Topic::ingress);
-  }
   void deployment(const model::Deployment& d) const {
     add(Topic::deployments);
     add(Topic::deployment, d.id.text);
     add(Topic::job_deployments, d.job_key());
   }
-  // A node is told of its host volumes with its allocations. How a job was scaled is told with its counts.
+  // How a job was scaled is told with its counts.
   void record(const model::Record& r) const {
     add(Topic::records);
-    if (ingress::is_ingress_record(r)) add(Topic::ingress);
     if (r.kind == model::RecordKind::problem) add(Topic::health);
     if (const auto* health = model::contents_of<model::JobHealth>(r)) {
       add(Topic::health);
       add(Topic::job_allocs, model::JobKey{health->ns, health->job_id});
     }
-    if (r.kind == model::RecordKind::cluster && r.name.starts_with(model::kNodeImagesRecords))
-      add(Topic::assignment, r.name.substr(model::kNodeImagesRecords.size()));
     if (r.kind == model::RecordKind::scaling_events) {
       auto id = r.name;  // model::scaling_record: "NAMESPACE/JOB"
       if (const auto slash = id.find('/'); slash != id.npos) id[slash] = '\n';
       add(Topic::job_allocs, id);
     }
-    if (const auto* backups = model::contents_of<model::VolumeBackups>(r))
-      for (const auto& node : backups->nodes) add(Topic::assignment, node.text);
-    if (const auto* copies = model::contents_of<model::NodeCopies>(r))
-      add(Topic::assignment, copies->node.text);
-    if (r.kind == model::RecordKind::host_volume)
-      add(Topic::assignment, model::volume_or_failed<model::MadeVolume>(r).node.text);
-    if (const auto* standby = model::contents_of<model::VolumeStandby>(r)) {
-      for (const auto* node : {&standby->primary, &standby->node}) add(Topic::assignment, node->text);
-      for (const auto& node : standby->former) add(Topic::assignment, node.text);
-    }
-    if (const auto* move = model::contents_of<model::VolumeMove>(r))
-      for (const auto* node : {&move->source, &move->target}) add(Topic::assignment, node->text);
   }
   void service(const model::ServiceRegistration& s) const {
     add(Topic::services);
-    if (wanted(Topic::ingress) && (s.meta.contains(model::kIngressMeta) || model::enables_traefik(s.tags)))
-      add(Topic::ingress);
     add(Topic::service, model::JobKey{s.ns, JobId{s.service_name}});
     add(Topic::service, model::JobKey{"*", JobId{s.service_name}});
   }
@@ -139,11 +108,16 @@ struct Touch {
   }
 };
 
+void add_watch_keys(const model::Change& change, const Topics& topics, std::vector<WatchKey>& keys) {
+  change.fact.visit(Touch{topics, keys});
+  call_hooks(&Feature::server, &FeatureTable::add_watch_keys, change, topics, keys);
+}
+
 }  // namespace
 
 std::vector<WatchKey> touched(const model::Change& change, const Topics& topics) {
   std::vector<WatchKey> keys;
-  change.fact.visit(Touch{topics, keys});
+  add_watch_keys(change, topics, keys);
   return keys;
 }
 
@@ -194,7 +168,7 @@ std::vector<Ticket> Reads::take_woken(const std::vector<model::Change>& changes)
   std::vector<WatchKey> keys, last;  // a plan or a report touches the same keys many times in a row
   for (const auto& change : changes) {
     keys.clear();
-    change.fact.visit(Touch{topics, keys});
+    add_watch_keys(change, topics, keys);
     for (const auto& key : keys) {
       if (std::find(last.begin(), last.end(), key) != last.end()) continue;
       if (const auto it = watches_.find(key); it != watches_.end())

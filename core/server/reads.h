@@ -17,6 +17,7 @@
 namespace core::server {
 
 using Topics = std::bitset<256>;  // by the number of a Topic, which is one byte
+inline bool is_watched(const Topics& topics, Topic topic) { return topics[static_cast<std::size_t>(topic)]; }
 
 class Reads {
  public:

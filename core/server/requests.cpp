@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "core/base/limits/load.h"
+#include "core/server/commands/record_commands.h"
 #include "core/server/event_parts.h"
+#include "core/server/feature_table.h"
 #include "core/server/load/backlog.h"
 #include "core/server/state.h"
 #include "core/server/still_loading.h"
@@ -44,19 +46,9 @@ bool names_unknown_alloc(const ClaimCsiVolume& command, const model::StateView& 
   return !view.alloc(command.alloc);
 }
 
-// The same for a node's orders. A report about an order that is over is acknowledged, and never sent again.
-bool names_unknown_order(const ReportHostVolume& command, const model::StateView& view) {
-  const auto record = view.record(model::made_volume_key(command.ns, command.id));
-  return !record || record->modify_index < command.change;
-}
-bool names_unknown_order(const ReportVolumeMove& command, const model::StateView& view) {
-  const auto move = model::find_volume_move(view, command.result.ns, command.result.id);
-  return !move || move->stage < command.result.stage;
-}
-bool names_unknown_order(const ReportVolumeBackup& command, const model::StateView& view) {
-  const auto& report = command.report;
-  const auto* all = view.get<model::VolumeBackups>(report.ns + "/" + report.volume);
-  return all == nullptr || !all->run || all->run->id != report.run || all->run->stage != report.stage;
+bool names_unknown_order(const FeatureCommand& command, const model::StateView& view) {
+  return command.row().names_unknown_order != nullptr &&
+         command.row().names_unknown_order(command.value(), view);
 }
 
 // Stops, drains and the like are never refused: they may be what ends the overload.
@@ -162,8 +154,9 @@ struct Take {
     on_barrier(s, {request.ticket}, out);
   }
 
-  void operator()(ReportTraffic& command) const {
-    const auto taken = on_traffic(s, command);
+  void operator()(FeatureCommand& command) const {
+    if (command.row().take_report == nullptr) return carry_out(command);
+    const auto taken = command.row().take_report(s, command.value());
     out.replies.push_back({request.ticket, taken.ok() ? Result<Answer>(Answer{}) : taken.error()});
   }
 
@@ -185,6 +178,11 @@ struct Take {
 
   template <class Command>
   void operator()(Command& command) const {
+    carry_out(command);
+  }
+
+  template <class Command>
+  void carry_out(Command& command) const {
     if constexpr (requires { names_unknown_alloc(command, *s.view); })
       if (s.applied < s.raft.commit() && names_unknown_alloc(command, *s.view))
         return out.replies.push_back(
@@ -414,7 +412,7 @@ struct OnOutcome {
       drop_duties(s, out);
     }
     if (s.loading) s.loading->on_leadership(o, s.now);
-    s.alerts.on_leader(o.leader, to_string(s.raft.status().last.index), s.now);
+    call_hooks(&Feature::server, &FeatureTable::on_leadership, s, o);
     out.leadership = o;
   }
   void operator()(const raft::TransferDone& o) const {

@@ -2,6 +2,7 @@
 #include "core/server/server.h"
 
 #include "core/model/settings/cluster_level.h"
+#include "core/server/feature_table.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -9,21 +10,6 @@ namespace {
 
 // Works on a copy of the generator, so that the caller's sequence does not advance.
 std::uint32_t begin_of_ids(Rng rng) { return static_cast<std::uint32_t>(rng.next()); }
-
-BackupDuty::Moment backup_moment(const State& s) {
-  return {*s.view, s.duties && !s.restoring, s.now, s.wall};
-}
-
-AlertDuty::Moment alert_moment(State& s) {
-  return {*s.view, s.duties ? &s.duties->problems : nullptr, s.disk_full.has_value(), s.rng, s.log, s.now,
-          s.wall};
-}
-
-void advance_alerts(State& s, Output& out) {
-  auto actions = s.alerts.advance(alert_moment(s));
-  out.alerts = std::move(actions.posts);
-  if (!actions.store.records.empty() || !actions.store.removed.empty()) propose(s, std::move(actions.store));
-}
 
 void advance_loading(State& s, Output& out) {
   s.loading->advance(s.now, out.replies);
@@ -73,8 +59,7 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
                          .restoring = false,
                          .now = {},
                          .wall = {}});
-  state_->backups = BackupDuty(state_->config.backups);
-  state_->names.rebuild(*state_->view);
+  call_hooks(&Feature::server, &FeatureTable::start, *state_);
   read_settings(*state_);
   auto& s = *state_;
   if (!s.config.outline) return;
@@ -84,7 +69,7 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
 
 Server::~Server() = default;
 
-const NameDirectory& Server::names() const { return state_->names; }
+const ByType& Server::features() const { return state_->features; }
 
 Output Server::step(Input input, Instant now, WallTime wall) {
   auto& s = *state_;
@@ -110,7 +95,9 @@ Output Server::step(Input input, Instant now, WallTime wall) {
         taken->trailing = s.compaction.trailing(taken->trailing);
       if (const auto* asked = std::get_if<raft::PeerChangeAsked>(&in.input))
         if (const auto* add = std::get_if<raft::AddPeer>(&asked->change))
-          if (auto allowed = check_not_removed(*s.view, add->peer.id); !allowed.ok())
+          if (auto allowed =
+                  check_hooks(&Feature::server, &FeatureTable::check_new_server, *s.view, add->peer.id);
+              !allowed.ok())
             return out.operations.push_back(raft::PeerChangeDone{asked->ticket, std::move(allowed)});
       step_raft(s, in.input, out);
     }
@@ -130,8 +117,9 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(ServersFailed& in) const {
       if (std::exchange(s.failed_servers, in.servers) != in.servers) update_suspects(s);
     }
-    void operator()(backup::Input& in) const { s.backups.step(in, backup_moment(s), out.backups); }
-    void operator()(alert::Input& in) const { s.alerts.step(in, alert_moment(s)); }
+    void operator()(FeatureInput& in) const {
+      call_hooks(&Feature::server, &FeatureTable::on_input, s, in.value);
+    }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
       out.take_snapshot = !has_only_outline(s) && take_due_snapshot(s, false);
@@ -145,22 +133,24 @@ Output Server::step(Input input, Instant now, WallTime wall) {
   report_load(s, out);
   if (!s.restoring) {
     advance_duties(s, out);
-    advance_alerts(s, out);
+    call_hooks(&Feature::server, &FeatureTable::propose, s, out);
     submit_plans(s);
   }
   flush_proposals(s, out);
   if (s.restoring && s.proposals.in_flight() == 0) s.restoring = false;
   if (!s.restoring) hand_out_evals(s, out);
-  s.backups.advance(backup_moment(s), out.backups);
+  call_hooks(&Feature::server, &FeatureTable::end_step, s, out);
   return out;
 }
 
 std::optional<Instant> Server::next_deadline() const {
   auto waiting = earlier(earlier(state_->reads.next_deadline(), state_->proposals_due), next_pulse(*state_));
   if (state_->loading) waiting = earlier(waiting, state_->loading->next_deadline());
-  const auto next = earlier(earlier(state_->raft.next_deadline(), state_->backups.next_deadline()), waiting);
-  return state_->restoring ? next
-                           : earlier(next, earlier(next_duty(*state_), state_->alerts.next_deadline()));
+  each_table(&Feature::server, [&](const FeatureTable& table) {
+    if (table.next_deadline != nullptr) waiting = earlier(waiting, table.next_deadline(*state_));
+  });
+  const auto next = earlier(state_->raft.next_deadline(), waiting);
+  return state_->restoring ? next : earlier(next, next_duty(*state_));
 }
 
 raft::StatusReport Server::status() const { return state_->raft.status(); }
@@ -173,7 +163,6 @@ bool Server::applying() const { return state_->applied < state_->raft.commit(); 
 Index Server::applied() const { return state_->applied; }
 const std::shared_ptr<const model::StateView>& Server::view() const { return state_->view; }
 const model::SchedulerConfig& Server::scheduler_config() const { return state_->scheduler; }
-model::BackupStatus Server::backup_status() const { return state_->backups.status(*state_->view); }
 
 Server::DutyCounts Server::counts() const {
   DutyCounts counts{.proposals = state_->proposals.in_flight(), .watches = state_->reads.watching()};

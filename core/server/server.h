@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/containers/by_type.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"
 #include "core/base/rng.h"
@@ -19,6 +20,13 @@
 #include "core/server/types.h"
 
 namespace core::server {
+
+// The block `snapshot_schedule`.
+struct SnapshotSchedule {
+  Duration every{};  // 0: this server makes no backups
+  std::int64_t keep = 1;
+  std::string server;  // its name
+};
 
 struct Config {
   raft::Config raft;
@@ -55,7 +63,7 @@ struct Config {
   std::uint64_t snapshot_every = 65536;
   // Whether the recovered state holds the cluster's first event (ClusterCreated).
   bool cluster_created = false;
-  backup::Schedule backups = {};
+  SnapshotSchedule backups = {};
   std::string name = {};  // of its agent
   // The first view is only an outline of the state. The first Applied brings the whole (loading.h).
   bool outline = false;
@@ -64,7 +72,6 @@ struct Config {
   Duration pulse{};
 };
 
-class NameDirectory;
 class ServerLevels;
 struct State;
 
@@ -92,9 +99,9 @@ class Server {
   const std::shared_ptr<const model::StateView>& view() const;
   // The settings in force.
   const model::SchedulerConfig& scheduler_config() const;
-  model::BackupStatus backup_status() const;
   const ServerLevels& levels() const;
-  const NameDirectory& names() const;
+  // The objects of the features that run on every server.
+  const ByType& features() const;
 
   struct DutyCounts {  // for telemetry; zero unless we lead
     std::size_t evals_ready = 0, evals_unacked = 0, evals_blocked = 0, evals_waiting = 0, evals_held_back = 0,

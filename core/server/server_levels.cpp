@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/calls.h"
 #include "core/model/job/usual_update.h"
 #include "core/model/log/level_walk.h"
 #include "core/server/forwarding.h"
@@ -21,11 +22,15 @@ bool begins_deployment(const model::Event& event) {
 // Reports of nodes are never refused: a leader drops what it cannot store of them, and nodes repeat them.
 model::NeededLevel level_of_command(const Command& command) {
   model::LevelWalk walk;
-  if (!is_report(command))
-    command.visit([&]<class T>(const T& one) {
-      walk.need(T::kSince, T::kName);
-      walk.members(one);
-    });
+  const auto of_feature = [&](const FeatureCommand& one) {
+    walk.need(one.row().since, one.row().name);
+    one.row().codec.walk_members(one.value(), walk);
+  };
+  const auto of_kernel = [&]<class T>(const T& one) {
+    walk.need(T::kSince, T::kName);
+    walk.members(one);
+  };
+  if (!is_report(command)) command.visit(Overloaded{of_feature, of_kernel});
   return walk.take();
 }
 

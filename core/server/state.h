@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Private to core/server: everything that a server holds between two steps. Free functions work on it, by
-// topic: requests.cpp takes commands in, reactions.cpp reacts to applied changes, scheduling.cpp hands out
-// evaluations and takes plans back, leadership.cpp builds and drops the duties.
+// Private to core/server and the features' tables: everything that a server holds between two steps. Free
+// functions work on it, by topic: requests.cpp takes commands in, reactions.cpp reacts to applied changes,
+// scheduling.cpp hands out evaluations and takes plans back, leadership.cpp builds and drops the duties.
 #pragma once
 
 #include <map>
@@ -9,19 +9,7 @@
 #include <set>
 #include <span>
 
-#include "core/features/alerts/alert_duty.h"
-#include "core/features/images/server/upkeep.h"
-#include "core/features/ingress/server/duty.h"
-#include "core/features/ingress/traffic/judge.h"
-#include "core/features/machines/backup/backup_duty.h"
-#include "core/features/machines/membership/ca_rotation.h"
-#include "core/features/machines/removal/removals.h"
-#include "core/features/network/server/name_addresses.h"
-#include "core/features/network/server/subnets.h"
-#include "core/features/volumes/backups/schedule.h"
-#include "core/features/volumes/copies/adopter.h"
-#include "core/features/volumes/copies/failover.h"
-#include "core/features/volumes/standby/planner.h"
+#include "core/base/containers/by_type.h"
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
 #include "core/leader/deployments.h"
@@ -76,18 +64,9 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   ProcedureRunner procedures = {};
-  BackupSchedule volume_backups = {};
-  IngressDuty ingress = {};
-  ingress::TrafficJudge traffic = {};
-  Subnets subnets = {};
-  Adopter adopter = {};
-  VolumeFailover volume_failover = {};
-  StandbyPlanner standbys = {};
   std::optional<Instant> rebalance_at = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
-  NameAddresses name_addresses = {};
-  ImageUpkeep images = {};
   leader::ProblemTracker problems = {};
   Instant began{};
   std::map<ServerId, Instant> dismissed = {};                 // see ServerDismissed
@@ -96,6 +75,7 @@ struct Duties {
   // the last one.
   std::optional<Instant> unconfirmed_since = {};
   Instant stall_ended{};
+  ByType features = {};
 };
 
 struct State {
@@ -129,9 +109,7 @@ struct State {
   bool restoring = false;
   Instant now;
   WallTime wall;
-  NameDirectory names = {};
-  BackupDuty backups = {};  // not among the duties: any server makes a backup on request
-  AlertDuty alerts = {};    // likewise: any server announces that there is no leader
+  ByType features = {};  // what they keep on every server
   std::optional<Loading> loading = {};
   Pressure pressure = {};
   bool woke = false;     // this step is that of the timer, of which a turn of the loop has only one
@@ -168,6 +146,9 @@ void step_raft(State& s, const raft::Input& input, Output& out);
 void keep_blocked(State& s, const model::EvalPtr& eval);
 // Gives new duties the evaluations that are pending or blocked in the state.
 void resume_evals(State& s);
+// Each schedules blocked evaluations again: those that any change may help, or those for any class of nodes.
+void unblock_escaped(State& s, Index index);
+void unblock_all_classes(State& s, Index index);
 void on_csi_change(State& s, const model::Change& change);
 void on_applied(State& s, Applied input, Output& out);
 bool take_due_snapshot(State& s, bool forced);
@@ -194,7 +175,6 @@ void report_load(State& s, Output& out);
 // finding_problems.cpp
 // Judges the nodes and servers that are due, and returns what has changed.
 model::RecordsChanged find_problems(State& s);
-Status on_traffic(State& s, const ReportTraffic& report);
 void on_dismissed(State& s, const ServerDismissed& input);
 void on_certificate(State& s, CertificateRead input);
 
@@ -211,14 +191,5 @@ void update_suspects(State& s);
 // Does what is due by time. That may end this server's leadership.
 void advance_duties(State& s, Output& out);
 std::optional<Instant> next_duty(const State& s);
-
-// duties/list.cpp: a duty that follows the state.
-struct Duty {
-  void (*rebuild)(State&);
-  void (*on_change)(State&, const model::Change&);
-  void (*advance)(State&, Output&);
-  std::optional<Instant> (*next_deadline)(const State&);
-};
-std::span<const Duty> all_duties();
 
 }  // namespace core::server

@@ -1,19 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/stored_records.h"
 
-#include "core/features/alerts/alerts.h"
-#include "core/features/images/model/pushed_image.h"
-#include "core/features/ingress/records.h"
-#include "core/features/machines/membership/enrollment.h"
-#include "core/features/network/model/peer.h"
-#include "core/features/volumes/model/backups.h"
-#include "core/features/volumes/model/copies.h"
-#include "core/features/volumes/model/standby.h"
-#include "core/features/volumes/model/volume_move.h"
 #include "core/health/problem.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
+#include "core/model/access/members.h"
 #include "core/model/alloc/job_health.h"
+#include "core/model/feature_table.h"
 #include "core/model/job/job_records.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -27,23 +20,18 @@
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/volume_history.h"
 #include "core/server/autopilot_settings.h"
+#include "core/server/cluster/backups.h"
 #include "core/server/commands/csi_work.h"
 
 namespace core::server {
 namespace {
 
-// Empty if the record does not decode: decode_record() then finds the error again.
-template <class T>
-std::any contents_as(const model::Record& record) {
-  auto decoded = model::decode_record<T>(record);
-  return decoded.ok() ? std::any(std::move(*decoded)) : std::any();
-}
+using model::contents_as;
 
-template <class... Types>
-std::any contents_by_place(const model::Record& record) {
-  std::any out;
-  ((record.name.starts_with(Types::kPlace.prefix) ? void(out = contents_as<Types>(record)) : void()), ...);
-  return out;
+std::any contents_by_feature(const model::Record& record) {
+  const auto* row = find_row(&Feature::model, &model::FeatureTable::records,
+                             [&](const auto& one) { return one.has(record); });
+  return row != nullptr ? row->decode(record) : std::any();
 }
 
 std::any contents_by_kind(const model::Record& record) {
@@ -80,9 +68,8 @@ std::any contents_by_kind(const model::Record& record) {
     case job_attachments:
       return {};
     case volume_backups:
-      return contents_as<model::VolumeBackups>(record);
     case volume_move:
-      return contents_as<model::VolumeMove>(record);
+      return contents_by_feature(record);
     case volume_history:
       return contents_as<model::VolumeHistory>(record);
     case job_health:
@@ -93,19 +80,14 @@ std::any contents_by_kind(const model::Record& record) {
       return record.name.starts_with(model::kOneTimePrefix) ? contents_as<model::AclOneTime>(record)
                                                             : contents_as<model::AclSecret>(record);
     case cluster:
-      if (ingress::is_ingress_record(record)) return ingress::contents_of_record(record);
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
-      if (key(record) == model::kCaRotationRecord) return contents_as<model::CaRotation>(record);
       if (key(record) == model::kRestoreRollRecord) return contents_as<model::RestoreRoll>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
       if (key(record) == model::kServerConditionsRecord) return contents_as<model::ServerConditions>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
-      if (key(record) == model::kNetworkRecord) return contents_as<model::ClusterNetwork>(record);
-      return contents_by_place<model::CaProgress, model::NetworkPeer, model::Removal, model::PushedImage,
-                               model::ImageTag, model::NodeImages, model::NodeCopies, model::GivenUpVolume,
-                               model::VolumeStandby, JoinTicket, ClusterMember, health::Ledger,
-                               health::Silence>(record);
+      if (record.name.starts_with(model::kMemberRecords)) return contents_as<model::ClusterMember>(record);
+      return contents_by_feature(record);
     case name_address:   // only core/features/network/server reads it, once
     case acl_bootstrap:  // only its existence and index count
       return {};

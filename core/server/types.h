@@ -5,6 +5,7 @@
 // entry has been applied.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -12,8 +13,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/features/alerts/alert_io.h"
-#include "core/features/machines/backup/backup_io.h"
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
 #include "core/server/applied.h"
@@ -109,10 +108,14 @@ struct LoadReported {
     visit("StuckUnder", &LoadReported::stuck_under);
   }
 };
+// For a step function of a feature, which knows the type.
+struct FeatureInput {
+  std::any value;
+};
 using Input =
     std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled, Woke,
                  DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured, ServersFailed,
-                 ServerDismissed, CertificateRead, backup::Input, alert::Input, LoadAwaited, LoadReported>;
+                 ServerDismissed, CertificateRead, FeatureInput, LoadAwaited, LoadReported>;
 
 // ---- out ----
 
@@ -131,9 +134,8 @@ struct Output {
   std::optional<raft::LeadershipChanged> leadership;
   std::vector<raft::Outcome> operations;  // TransferDone, PeerChangeDone: asked for through RaftInput
   std::optional<raft::Configuration> configuration;  // in force from now on
-  backup::Output backups;
-  std::vector<alert::Post> alerts;
-  std::optional<LoadReported> load;  // for the leader; it may get lost
+  std::vector<std::any> features;                    // requests for their I/O
+  std::optional<LoadReported> load;                  // for the leader; it may get lost
 };
 
 }  // namespace core::server

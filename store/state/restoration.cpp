@@ -5,9 +5,6 @@
 #include <iterator>
 #include <map>
 
-#include "core/features/machines/membership/enrollment.h"
-#include "core/features/machines/model/ca_rotation.h"
-#include "core/features/machines/model/removal.h"
 #include "core/model/cluster/cluster.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -15,7 +12,9 @@
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
+#include "core/server/cluster/member_names.h"
 #include "core/server/cluster/takeover.h"
+#include "core/server/feature_table.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -167,24 +166,16 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
   return core::ok_status();
 }
 
-bool is_ticket(const model::Record& record) { return record.name.starts_with(core::server::kTicketRecords); }
-
-// What a restore must not undo: a revocation, a change of the CA, the use of a ticket. Returns the records
+// What a restore must not undo, such as a revocation. Returns the records
 // that the image gets from the replaced state; a null one is deleted.
 std::map<model::RecordKey, model::RecordPtr> lasting_records(const model::StateView& replaced,
                                                              const model::StateView& restored) {
   std::map<model::RecordKey, model::RecordPtr> out;
-  restored.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (is_ticket(*record)) out[key(*record)] = nullptr;
-  });
-  replaced.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    const auto* member = model::contents_of<core::server::ClusterMember>(*record);
-    const auto* removal = model::contents_of<model::Removal>(*record);
-    const bool of_ca =
-        key(*record) == model::kCaRotationRecord || record->name.starts_with(model::kCaProgressRecords);
-    if (of_ca || is_ticket(*record) || (member != nullptr && member->removed) ||
-        (removal != nullptr && removal->stage == model::RemovalStage::done))
-      out[key(*record)] = record;
+  core::call_hooks(&core::Feature::server, &core::server::FeatureTable::outlast_restore, replaced, restored,
+                   out);
+  replaced.each_record_in(model::ClusterMember::kPlace, [&](const model::RecordPtr& record) {
+    const auto* member = model::contents_of<model::ClusterMember>(*record);
+    if (member != nullptr && member->removed) out[key(*record)] = record;
   });
   // All data of a volume that is being undeleted may be in the trash, so no node would report it.
   model::each_made_volume(replaced, [&](const model::MadeVolume& volume, const model::RecordPtr& record) {

@@ -62,7 +62,8 @@ void AlertReceiver::on_post(Node& node, const core::server::alert::Post& post) {
     world_.after(answer.timed_out ? 3s : rng_.jitter(300ms), [&node, life, answer] {
       if (!node.alive() || node.life() != life) return;
       node.when_awake([&node, life, answer] {
-        if (node.alive() && node.life() == life) node.inform(core::server::alert::Input{answer});
+        if (node.alive() && node.life() == life)
+          node.inform(core::server::FeatureInput{core::server::alert::Input{answer}});
       });
     });
   });

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/features/network/server/network_command.h"
 #include "core/features/network/server/peer_feed.h"
 #include "core/features/network/server/subnets.h"
 #include "core/model/access/members.h"

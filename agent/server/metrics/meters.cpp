@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "core/base/assert.h"
+#include "core/server/feature_table.h"
 
 namespace agent::server {
 namespace {
@@ -63,6 +64,9 @@ Meters::Meters(core::metrics::Registry& registry)
   });
   cs::QueryKinds::each([&]<class T>(std::type_identity<T>) {
     queries[cs::QueryKinds::kIndexOf<T>] = registry.sample("nomad.nomad." + std::string(T::kInfo.metric));
+  });
+  core::each_row(&core::Feature::server, &cs::FeatureTable::queries, [&](const cs::QueryRow& row) {
+    feature_queries[&row] = registry.sample("nomad.nomad." + std::string(row.info->metric));
   });
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <string_view>
 #include <variant>
 
@@ -23,6 +24,9 @@ struct Meters {
     return commands[command.index()];
   }
   const core::metrics::Sample& of(const core::server::QueryRequest& query) const {
+    if (const auto* other = query.get_if<core::server::FeatureQuery>())
+      if (const auto found = feature_queries.find(&other->row()); found != feature_queries.end())
+        return found->second;
     return queries[query.index()];
   }
   // The time that the scheduler of this job type took for an evaluation.
@@ -34,8 +38,10 @@ struct Meters {
   core::metrics::Sample raft_commit, raft_dispatch, raft_contact;
   core::metrics::Counter members_joined, members_failed, members_left, members_updated;
 
-  std::array<core::metrics::Sample, core::server::CommandKinds::kCount> commands;
-  std::array<core::metrics::Sample, core::server::QueryKinds::kCount> queries;
+  std::array<core::metrics::Sample, core::server::CommandKinds::kCount + 1>
+      commands;  // the last: of features
+  std::array<core::metrics::Sample, core::server::QueryKinds::kCount + 1> queries;
+  std::map<const core::server::QueryRow*, core::metrics::Sample> feature_queries;
   core::metrics::Sample service, batch, system;
   core::metrics::Sample plan_submit;
   core::metrics::Sample loop_turn, loop_wait;

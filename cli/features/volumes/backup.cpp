@@ -14,6 +14,7 @@
 #include "core/base/text/base64.h"
 #include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/client/backups/restic.h"
+#include "core/features/volumes/procedures.h"
 #include "core/procedures/adapters.h"
 #include "net/http/client/s3_object.h"
 #include "net/secure/sealed_box.h"

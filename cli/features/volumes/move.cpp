@@ -6,6 +6,7 @@
 #include "cli/common/follower.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
+#include "core/features/volumes/procedures.h"
 #include "core/procedures/adapters.h"
 
 namespace cli {

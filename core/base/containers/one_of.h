@@ -11,6 +11,10 @@
 // Large kinds are held on the heap: a job is moved some twenty times between the request and the state. So
 // are kinds with a member `kRare`, which then take no room in all other values. A OneOf that was moved from
 // may only be destroyed, moved or assigned to.
+//
+// A list may be open, with a member `using Other = Opaque<Row>` (opaque.h). That is one more kind, which
+// holds the types of the features. The constructor, is(), as() and get_if() take those types as they take any
+// kind.
 #pragma once
 
 #include <algorithm>
@@ -50,6 +54,9 @@ struct Kinds {
     return index;
   }();
 
+  template <class Last>
+  using With = Kinds<T..., Last>;
+
   // Calls `fn` with a std::type_identity of each kind, in order.
   template <class Fn>
   static constexpr void each(Fn&& fn) {
@@ -57,8 +64,22 @@ struct Kinds {
   }
 };
 
+namespace detail {
+template <class List>
+struct AllKinds {
+  using Type = List;
+};
+template <class List>
+requires requires { typename List::Other; }
+struct AllKinds<List> {
+  using Type = typename List::template With<typename List::Other>;
+};
+}  // namespace detail
+
 template <class T, class List>
-concept KindOf = (List::template kIndexOf<T> < List::kCount);
+concept KindOf = (detail::AllKinds<List>::Type::template kIndexOf<T> < detail::AllKinds<List>::Type::kCount);
+template <class T, class List>
+concept OtherKindOf = !KindOf<T, List> && List::Other::template kHolds<T>;
 
 namespace detail {
 template <class First, class... Rest>
@@ -85,6 +106,10 @@ class OneOf {
   requires KindOf<std::remove_cvref_t<T>, List> OneOf(T&& value) {
     make<std::remove_cvref_t<T>>(std::forward<T>(value));
   }
+  template <class T>
+  requires OtherKindOf<std::remove_cvref_t<T>, List> OneOf(T&& value) {
+    make<typename List::Other>(std::forward<T>(value));
+  }
   template <KindOf<List> T>
   explicit OneOf(std::in_place_type_t<T>) {
     make<T>();
@@ -109,7 +134,7 @@ class OneOf {
   std::size_t index() const { return index_; }
   template <KindOf<List> T>
   bool is() const {
-    return index_ == List::template kIndexOf<T>;
+    return index_ == All::template kIndexOf<T>;
   }
   // REQUIRES: is<T>().
   template <KindOf<List> T>
@@ -139,6 +164,24 @@ class OneOf {
   const T* get_if() const {
     return is<T>() ? &as<T>() : nullptr;
   }
+  template <OtherKindOf<List> T>
+  T* get_if() {
+    auto* const other = get_if<typename List::Other>();
+    return other != nullptr ? other->template get_if<T>() : nullptr;
+  }
+  template <OtherKindOf<List> T>
+  const T* get_if() const {
+    return const_cast<OneOf&>(*this).get_if<T>();
+  }
+  template <OtherKindOf<List> T>
+  bool is() const {
+    return get_if<T>() != nullptr;
+  }
+  template <OtherKindOf<List> T>
+  const T& as() const {
+    ASSERT(is<T>());
+    return *get_if<T>();
+  }
   // Calls `fn` with the value as its own kind. `fn` must accept every kind.
   template <class Fn>
   decltype(auto) visit(Fn&& fn) & {
@@ -154,15 +197,16 @@ class OneOf {
   }
 
  private:
-  static constexpr const List* kList = nullptr;  // only its type counts
-  static_assert(List::kCount <= UINT8_MAX);
+  using All = typename detail::AllKinds<List>::Type;
+  static constexpr const All* kList = nullptr;  // only its type counts
+  static_assert(All::kCount <= UINT8_MAX);
   template <class T>
   detail::Stored<T>& stored() {
     return *std::launder(reinterpret_cast<detail::Stored<T>*>(bytes_));
   }
   template <class T, class... From>
   void make(From&&... from) {
-    index_ = List::template kIndexOf<T>;
+    index_ = All::template kIndexOf<T>;
     if constexpr (detail::kBoxed<T>)
       new (bytes_) std::unique_ptr<T>(new T(std::forward<From>(from)...));
     else
@@ -178,7 +222,7 @@ class OneOf {
   void take(OneOf&& other);
   void clear();
 
-  alignas(List::kAlignment) std::byte bytes_[List::kBytes];
+  alignas(All::kAlignment) std::byte bytes_[All::kBytes];
   std::uint8_t index_ = 0;
 };
 

@@ -4,8 +4,17 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kImagesTable;
+}
+namespace server {
+extern const FeatureTable kImagesTable;
+}
+
 extern const Feature kImagesFeature{
     .name = "images",
+    .model = &model::kImagesTable,
+    .server = &server::kImagesTable,
 };
 
 }  // namespace core

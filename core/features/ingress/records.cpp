@@ -9,8 +9,6 @@
 namespace core::ingress {
 namespace {
 
-constexpr std::string_view kClaimRecords = "ingress/job/", kOwnRecords = "ingress/own/";
-
 template <class T>
 model::Record as_record(const model::RecordKey& key, const T& value) {
   return {
@@ -22,12 +20,6 @@ std::optional<T> readable(const model::Record* record) {
   if (record == nullptr) return std::nullopt;
   auto decoded = model::decode_record<T>(*record);
   return decoded.ok() ? std::optional<T>(std::move(*decoded)) : std::nullopt;
-}
-
-template <class T>
-std::any as_contents(const model::Record& record) {
-  auto value = readable<T>(&record);
-  return value ? std::any(std::move(*value)) : std::any();
 }
 
 bool is_certificate_record(const model::Record& record) {
@@ -69,13 +61,6 @@ model::Record next_revision(const model::StateView& view) {
 
 bool is_ingress_record(const model::Record& record) {
   return record.kind == model::RecordKind::cluster && record.name.starts_with(kRecords);
-}
-
-std::any contents_of_record(const model::Record& record) {
-  if (record.name == kSettingsRecord.name) return as_contents<Settings>(record);
-  if (record.name == SettingsTrial::kPlace.prefix) return as_contents<SettingsTrial>(record);
-  if (record.name.starts_with(kClaimRecords)) return as_contents<Claim>(record);
-  return is_certificate_record(record) ? as_contents<Certificate>(record) : std::any();
 }
 
 // A path has no dots, and is shorter than a host may be.

@@ -16,7 +16,9 @@
 namespace core::ingress {
 
 inline constexpr std::string_view kRecords = "ingress/", kOrderedRecords = "ingress/certificate/";
-inline const model::RecordKey kSettingsRecord{model::RecordKind::cluster, "ingress/settings"};
+inline constexpr std::string_view kClaimRecords = "ingress/job/", kOwnRecords = "ingress/own/";
+inline constexpr std::string_view kSettingsName = "ingress/settings";
+inline const model::RecordKey kSettingsRecord{model::RecordKind::cluster, std::string(kSettingsName)};
 // Each write of the leader's duty changes this record, on condition that no other has since it looked. So
 // does each removal of a record, which leaves no other index behind.
 inline const model::RecordKey kRevisionRecord{model::RecordKind::cluster, "ingress/revision"};
@@ -191,8 +193,6 @@ model::Record record_of(const SettingsTrial& trial);
 model::Record record_of(const Certificate& certificate);
 model::Record next_revision(const model::StateView& view);
 bool is_ingress_record(const model::Record& record);
-// For model::Record::contents. REQUIRES: is_ingress_record().
-std::any contents_of_record(const model::Record& record);
 
 // The items of a certificate's variable are kChainItem and kKeyItem. The account's has only a key. The
 // items of the third are lego's environment.

@@ -4,8 +4,21 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kIngressTable;
+}
+namespace server {
+extern const FeatureTable kIngressTable;
+}
+namespace procedures {
+extern const FeatureTable kIngressTable;
+}
+
 extern const Feature kIngressFeature{
     .name = "ingress",
+    .model = &model::kIngressTable,
+    .server = &server::kIngressTable,
+    .procedures = &procedures::kIngressTable,
 };
 
 }  // namespace core

@@ -4,8 +4,21 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kMachinesTable;
+}
+namespace server {
+extern const FeatureTable kMachinesTable;
+}
+namespace procedures {
+extern const FeatureTable kMachinesTable;
+}
+
 extern const Feature kMachinesFeature{
     .name = "machines",
+    .model = &model::kMachinesTable,
+    .server = &server::kMachinesTable,
+    .procedures = &procedures::kMachinesTable,
 };
 
 }  // namespace core

@@ -4,8 +4,17 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kNetworkTable;
+}
+namespace server {
+extern const FeatureTable kNetworkTable;
+}
+
 extern const Feature kNetworkFeature{
     .name = "network",
+    .model = &model::kNetworkTable,
+    .server = &server::kNetworkTable,
 };
 
 }  // namespace core

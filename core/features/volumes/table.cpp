@@ -4,8 +4,21 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kVolumesTable;
+}
+namespace server {
+extern const FeatureTable kVolumesTable;
+}
+namespace procedures {
+extern const FeatureTable kVolumesTable;
+}
+
 extern const Feature kVolumesFeature{
     .name = "volumes",
+    .model = &model::kVolumesTable,
+    .server = &server::kVolumesTable,
+    .procedures = &procedures::kVolumesTable,
 };
 
 }  // namespace core

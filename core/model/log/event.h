@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// All events, that is, all writes to the state. An event records a decision, and contains every id, time and
+// The events of the kernel; those of a feature are in its table (core/model/feature_table.h). Events are all
+// writes to the state. An event records a decision, and contains every id, time and
 // random choice that it needs, so that all servers apply it with the same result. The state changes only by
 // events from the Raft log, which the state machine turns into Changes. Payloads are compact JSON of the
 // field lists, so that the log can be printed for people.
@@ -17,12 +18,6 @@
 #include "core/base/containers/one_of.h"
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
-#include "core/features/images/model/event_images.h"
-#include "core/features/machines/model/event_ca_rotation.h"
-#include "core/features/machines/model/event_members.h"
-#include "core/features/machines/model/event_removals.h"
-#include "core/features/volumes/model/event_volume_backups.h"
-#include "core/features/volumes/model/event_volume_moves.h"
 #include "core/model/access/variable.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/deployment.h"
@@ -37,6 +32,7 @@
 #include "core/model/log/event_jobs.h"
 #include "core/model/log/event_node_identity.h"
 #include "core/model/log/event_variables.h"
+#include "core/model/log/feature_event.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"
 #include "core/model/settings/scheduler_config.h"
@@ -95,7 +91,7 @@ struct NodeDrainChanged {
   std::string event;
   std::vector<Evaluation> evals;
   std::map<std::string, std::string> meta = {};  // what the operator says about it
-  std::vector<VolumeMove> moves = {};            // begin with the drain
+  json::Raw moves = {};  // of volumes, which begin with the drain; only their feature reads them
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &NodeDrainChanged::node);
@@ -439,23 +435,6 @@ struct CsiVolumesChanged {
   }
 };
 
-// Changes records and variables of the ingress together, so that no certificate is stored without its key.
-// The conditions of `records` decide whether anything happens.
-struct IngressChanged {
-  static constexpr std::uint16_t kType = 170;
-  static constexpr FeatureLevel kSince = kLevel4;
-  static constexpr const char* kName = "IngressChanged";
-  RecordsChanged records;
-  std::vector<VariableSet> variables;
-  std::vector<VariableKey> removed_variables;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Change", &IngressChanged::records);
-    visit("Variables", &IngressChanged::variables);
-    visit("RemovedVariables", &IngressChanged::removed_variables);
-  }
-};
-
 struct EventKinds
     : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
             NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
@@ -463,15 +442,16 @@ struct EventKinds
             PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
             DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
             RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
-            VariableLocked, VariableUnlocked, HostVolumesChanged, VolumeMoveStarted, VolumeMoveAdvanced,
-            CaRotationChanged, CaStepCompleted, TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed,
-            MemberRevoked, MemberBound, DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed,
-            RemovalStarted, RemovalAdvanced, ImagePushed, ImageNameDeleted, ImageCopiesChanged, ImagesSwept,
-            IngressChanged, VolumeBackupsChanged> {};
+            VariableLocked, VariableUnlocked, HostVolumesChanged, MemberBound, DuplicateRefused,
+            RestoreRollCalled, BackupNoted, RecoveryKitSealed> {
+  using Other = FeatureEvent;
+};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);
 const char* name_of(const Event& event);
+// Empty for an unknown type.
+std::string_view event_name(std::uint16_t type);
 bool is_event_name(std::string_view name);
 Bytes encode_payload(const Event& event);
 // Errc::corrupt for an unknown type or a payload that does not decode.

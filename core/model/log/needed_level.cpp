@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/log/needed_level.h"
 
+#include "core/base/calls.h"
+#include "core/model/feature_table.h"
 #include "core/model/job/large_attachment.h"
-#include "core/model/log/level_walk.h"
 #include "core/model/volume/seeding.h"
 
 namespace core::model {
@@ -19,10 +20,16 @@ void need_large_attachments(const TaskGroup& group, LevelWalk& walk) {
 
 NeededLevel needed_level(const Event& event) {
   LevelWalk walk;
-  event.visit([&](const auto& one) {
+  const auto of_feature = [&](const FeatureEvent& one) {
+    walk.need(one.row().since, one.row().name);
+    one.row().codec.walk_members(one.value(), walk);
+  };
+  const auto of_kernel = [&](const auto& one) {
     walk.need(one.kSince, one.kName);
     walk.members(one);
-  });
+  };
+  event.visit(Overloaded{of_feature, of_kernel});
+  call_hooks(&Feature::model, &FeatureTable::walk_event, event, walk);
   if (const auto* registered = event.get_if<JobRegistered>())
     for (const auto& group : registered->job.groups) need_large_attachments(group, walk);
   return walk.take();

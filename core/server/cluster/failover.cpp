@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
-#include "core/features/machines/model/removal.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/member_names.h"
 #include "core/server/cluster/takeover.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -45,16 +45,12 @@ Suspects find_suspects(const model::StateView& view, const std::vector<FailedSer
   Suspects out{.nodes = probably_dead(view, failed), .unhurried = {}};
   for (const auto& node : out.nodes)
     if (std::ranges::any_of(view.pick_on(node, model::holds_room), holds_lease)) out.unhurried.insert(node);
-  for (const auto& removal : model::removals_of(view))
-    if (const auto& node = removal.machine.node;
-        removal.active() && !node.empty() && out.nodes.insert(node).second)
-      out.unhurried.insert(node);
+  call_hooks(&Feature::server, &FeatureTable::add_suspects, view, out);
   return out;
 }
 
 bool changes_suspects(const model::Record& record) {
   if (record.kind != model::RecordKind::cluster) return false;
-  if (record.name.starts_with(model::kRemovalRecords)) return true;
   if (!record.name.starts_with(kMemberRecords)) return false;
   const auto member = model::decode_record<ClusterMember>(record);
   return member.ok() && member->removed && !member->node.empty();

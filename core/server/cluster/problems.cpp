@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/features/machines/model/removal.h"
 #include "core/health/machines.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
@@ -27,22 +26,20 @@ bool is_silent(const ServerContact& server) {
   return server.silent >= (server.failed ? kFailedServerSilence : kServerSilence);
 }
 
-bool was_removed(const model::StateView& view, const Problem& down) {
-  return std::ranges::any_of(model::removals_of(view), [&](const model::Removal& removal) {
-    const auto& machine = removal.machine;
-    return removal.stage == model::RemovalStage::done &&
-           (machine.server.text == down.object_id ||
-            (machine.name == without_region(down.name) && removal.changed.at > down.since.at));
+bool was_removed(const ServerFacts& facts, const Problem& down) {
+  return std::ranges::any_of(facts.removed, [&](const RemovedServer& removed) {
+    return removed.id.text == down.object_id ||
+           (removed.name == without_region(down.name) && removed.at > down.since.at);
   });
 }
 
 // The names of the servers that are down, by id.
-std::map<std::string, std::string> servers_down(const model::StateView& view, const ServerFacts& facts,
+std::map<std::string, std::string> servers_down(const ServerFacts& facts,
                                                 const std::map<std::string, Problem>& listed) {
   std::map<std::string, std::string> down;
   for (auto one = listed.lower_bound("server/"); one != listed.end() && one->first.starts_with("server/");
        ++one)
-    if (one->second.cause == CauseKind::server_down && !was_removed(view, one->second))
+    if (one->second.cause == CauseKind::server_down && !was_removed(facts, one->second))
       down[one->second.object_id] = one->second.name;
   for (const auto& server : facts.servers)
     if (server.voter && is_silent(server))
@@ -142,7 +139,7 @@ std::vector<AgentFacts> certificates_of_nodes(const model::StateView& view) {
 std::vector<health::Suspicion> server_problems(const model::StateView& view, const ServerFacts& facts,
                                                const std::map<std::string, Problem>& listed, WallTime now) {
   std::vector<health::Suspicion> out;
-  const auto down = servers_down(view, facts, listed);
+  const auto down = servers_down(facts, listed);
   const auto voters = std::ranges::count_if(facts.servers, &ServerContact::voter);
   const auto answering = std::ranges::count_if(facts.servers, [&](const ServerContact& server) {
     return server.voter && !down.contains(server.id.text);

@@ -24,11 +24,19 @@ struct ServerContact {
   const Load* overload = nullptr;
 };
 
+// A machine that an operator has removed from the cluster.
+struct RemovedServer {
+  ServerId id;  // empty if it was no server by then
+  std::string name;
+  WallTime at;
+};
+
 struct ServerFacts {
   std::vector<ServerContact> servers;  // the leader first
   std::string region;
   std::set<ServerId> dismissed;  // an operator has just removed them, or they have left
   BackupStatus backup;
+  std::vector<RemovedServer> removed = {};
 };
 
 // A server that has died stays a problem after autopilot has taken its vote, until it or another of its name

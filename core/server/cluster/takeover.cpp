@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <set>
 
-#include "core/features/machines/model/ca_rotation.h"
-#include "core/features/network/model/peer.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
+#include "core/server/cluster/backups.h"
 #include "core/server/cluster/member_names.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -19,24 +19,14 @@ model::NodePtr written_off_node(model::Node node, bool trial) {
     node.status = model::NodeStatus::disconnected;
     node.status_updated_at = {};
   }
-  if (trial) {
-    auto attributes = node.attributes.to_map();
-    std::erase_if(attributes, [](const auto& one) { return one.first.starts_with(model::kPeerAttributes); });
-    node.attributes = attributes;
-    node.http_addr.clear();
-  }
+  if (trial) node.http_addr.clear();
   return std::make_shared<const model::Node>(std::move(node));
 }
 
 void isolate_trial(const model::StateView& restored, Takeover& out) {
   const auto forget = [&](const model::RecordPtr& record) { out.records[key(*record)] = nullptr; };
-  for (const auto& node : out.written_off)
-    if (const auto peer = restored.record(model::peer_key(node->id))) forget(peer);
-  restored.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
-    if (key(*record) == kBackupRecord || key(*record) == model::kCaRotationRecord ||
-        record->name.starts_with(model::kCaProgressRecords))
-      forget(record);
-  });
+  call_hooks(&Feature::server, &FeatureTable::isolate_trial, restored, out);
+  if (const auto backup = restored.record(kBackupRecord)) forget(backup);
   // A controller plugin would detach them from the nodes that count as down.
   restored.each_record(model::RecordKind::csi_volume, forget);
   restored.each_record(model::RecordKind::csi_listing, forget);

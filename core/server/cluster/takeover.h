@@ -17,10 +17,12 @@
 
 namespace core::server {
 
+using RecordChanges = std::map<model::RecordKey, model::RecordPtr>;  // a null one is deleted
+
 struct Takeover {
   bool trial = false;
-  std::vector<model::NodePtr> written_off = {};               // as they are to be stored, without services
-  std::map<model::RecordKey, model::RecordPtr> records = {};  // a null one is deleted
+  std::vector<model::NodePtr> written_off = {};  // as they are to be stored, without services
+  RecordChanges records = {};
 };
 // Empty for an ordinary restore. Machines that `replaced` has as its own are left alone.
 Takeover plan_takeover(const model::StateView& replaced, const model::StateView& restored,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The commands that ask a server for a change, and their answer. HTTP handlers and clients need nothing else
-// of a server in order to write.
+// of a server in order to write. The commands of a feature are in its table (core/server/feature_table.h).
 #pragma once
 
 #include <cstdint>
@@ -10,22 +10,13 @@
 
 #include "core/base/containers/one_of.h"
 #include "core/base/feature_level.h"
-#include "core/features/images/server/image_commands.h"
-#include "core/features/ingress/server/ingress_commands.h"
-#include "core/features/machines/membership/ca_commands.h"
-#include "core/features/machines/membership/member_commands.h"
-#include "core/features/machines/membership/removal_command.h"
-#include "core/features/network/server/network_command.h"
-#include "core/features/volumes/backups/volume_backup_api.h"
-#include "core/features/volumes/copies/volume_copy_api.h"
-#include "core/features/volumes/host_volumes/host_volume_api.h"
-#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/model/caller.h"
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
 #include "core/model/request.h"
 #include "core/server/commands/backup_commands.h"
 #include "core/server/commands/csi_api.h"
+#include "core/server/commands/feature_command.h"
 #include "core/server/commands/identity_commands.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/turn_command.h"
@@ -316,14 +307,10 @@ struct CommandKinds
             SendSnapshotPiece, RestoreSnapshot, ForcePeriodic, DispatchJob, SetJobStability, UpdateServices,
             DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
             AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
-            TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
-            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
-            RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine, PushImage, DeleteImage, ReportImage,
-            SwitchNetwork, ConfigureIngress, ChangeCertificate, ReportOrder, RunVolumeBackup,
-            ReportVolumeBackup, CancelVolumeMove, DrainWithVolumes, ReportVolumeMove, MoveVolume,
-            ReportCopies, AdoptCopy, UndeleteVolume, EraseTrash, ReportTraffic, FailOverVolume,
-            ReportStandby> {};
+            TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, MoveAllocs, TakeTurn,
+            ReportDuplicate, NoteBackup, SealRecoveryKit> {
+  using Other = FeatureCommand;
+};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -38,8 +38,9 @@ struct Write {
 // Either something to write, or an answer that needs no write.
 using Prepared = std::variant<Write, Answer>;
 
-// Errors are mistakes of the caller, with Nomad's texts. CollectGarbage, RenewLock, TakeTurn and
-// ReportTraffic have no function here, since they write nothing themselves.
+// Errors are mistakes of the caller, with Nomad's texts. CollectGarbage, RenewLock and TakeTurn
+// have no function here, since they write nothing themselves.
+Result<Prepared> prepare(FeatureCommand&& command, Setting& s);
 Result<Prepared> prepare(RegisterJob&& command, Setting& s);
 Result<Prepared> prepare(const DeregisterJob& command, Setting& s);
 Result<Prepared> prepare(const EvaluateJob& command, Setting& s);
@@ -54,12 +55,7 @@ Result<Prepared> prepare(const UpdateNodeStatus& command, Setting& s);
 Result<Prepared> prepare(const DrainNode& command, Setting& s);
 Result<Prepared> prepare(const SetEligibility& command, Setting& s);
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s);
-Result<Prepared> prepare(const PurgeNode& command, Setting& s);      // core/features/machines/removal
-Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/features/machines/removal
-Result<Prepared> prepare(PushImage&& command, Setting& s);  // core/features/images/server, like the next two
-Result<Prepared> prepare(const DeleteImage& command, Setting& s);
-Result<Prepared> prepare(const ReportImage& command, Setting& s);
-Result<Prepared> prepare(const SwitchNetwork& command, Setting& s);  // core/features/network/server
+Result<Prepared> prepare(const PurgeNode& command, Setting& s);
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s);
 Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);
@@ -72,47 +68,16 @@ Result<Prepared> prepare(SetAllocHealth&& command, Setting& s);
 Result<Prepared> prepare(const UpdateServices& command, Setting& s);
 Result<Prepared> prepare(const DeleteService& command, Setting& s);
 Result<Prepared> prepare(ChangeRecords&& command, Setting& s);
-Result<Prepared> prepare(const IssueTicket& command, Setting& s);
-Result<Prepared> prepare(const RevokeTicket& command, Setting& s);
-Result<Prepared> prepare(const AdmitMember& command, Setting& s);
-Result<Prepared> prepare(const RenewMember& command, Setting& s);
-Result<Prepared> prepare(const RevokeMember& command, Setting& s);
 Result<Prepared> prepare(const ReportDuplicate& command, Setting& s);
-Result<Prepared> prepare(const AddSilence& command, Setting& s);
-Result<Prepared> prepare(const RemoveSilence& command, Setting& s);
-Result<Prepared> prepare(const StoreLedger& command, Setting& s);
 Result<Prepared> prepare(SetVariable&& command, Setting& s);
 Result<Prepared> prepare(const DeleteVariable& command, Setting& s);
 Result<Prepared> prepare(const ReleaseLock& command, Setting& s);
 Result<Prepared> prepare(AddRootKey&& command, Setting& s);
 Result<Prepared> prepare(const RemoveRootKey& command, Setting& s);
-Result<Prepared> prepare(const RotateCa& command, Setting& s);
-Result<Prepared> prepare(const CancelCaRotation& command, Setting& s);
-Result<Prepared> prepare(const CompleteCaStep& command, Setting& s);
-Result<Prepared> prepare(ConfigureIngress&& command,
-                         Setting& s);  // these three: core/features/ingress/server
-Result<Prepared> prepare(ChangeCertificate&& command, Setting& s);
-Result<Prepared> prepare(ReportOrder&& command, Setting& s);
 Result<Prepared> prepare(ChangeCsiVolume&& command, Setting& s);
 Result<Prepared> prepare(const ClaimCsiVolume& command, Setting& s);
 Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s);
 Result<Prepared> prepare(ReportCsiWork&& command, Setting& s);
-Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s);
-Result<Prepared> prepare(ReportHostVolume&& command, Setting& s);
-Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s);  // core/features/volumes/backups
-Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s);    // core/features/volumes/backups
-// These four are in core/features/volumes/moves.
-Result<Prepared> prepare(const MoveVolume& command, Setting& s);
-Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);
-Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s);
-Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
-// These four are in core/features/volumes/copies.
-Result<Prepared> prepare(ReportCopies&& command, Setting& s);
-Result<Prepared> prepare(const AdoptCopy& command, Setting& s);
-Result<Prepared> prepare(const UndeleteVolume& command, Setting& s);
-Result<Prepared> prepare(const EraseTrash& command, Setting& s);
-Result<Prepared> prepare(const FailOverVolume& command, Setting& s);
-Result<Prepared> prepare(ReportStandby&& command, Setting& s);
 
 // Whether the variable is locked under this id. Errc::not_found, conflict.
 Status check_holder(const model::StateView& view, const model::VariableKey& variable,

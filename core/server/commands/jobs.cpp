@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
-#include "core/features/images/model/pinning.h"
-#include "core/features/images/model/pushed_image.h"
-#include "core/features/ingress/owners.h"
-#include "core/features/volumes/model/standby_blocks.h"
 #include "core/model/alloc/job_eval.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
-#include "core/model/job/large_attachment.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"
@@ -17,6 +12,7 @@
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
+#include "core/server/feature_table.h"
 #include "core/server/proposals.h"
 
 namespace core::server {
@@ -73,16 +69,6 @@ Status check_size(const model::JobRegistered& event, const Setting& s) {
   return model::check_repeated_text(merged, present.get());
 }
 
-// A plan brings no contents, so it works before the push.
-Status check_large_attachments(const model::JobRegistered& event, const model::StateView& view) {
-  for (const auto& [revision, sealed] : event.attachments)
-    if (const auto digest = model::image_of_revision(revision);
-        !digest.empty() && !view.record(model::image_key({event.job.ns, digest})))
-      return Error{Errc::rejected, "namespace " + quoted(event.job.ns) +
-                                       " lacks the files of a large attachment; run the command again"};
-  return Unit{};
-}
-
 std::vector<std::string> unused_limits(const model::Job& job) {
   std::vector<std::string> out;
   for (const auto& group : job.groups)
@@ -134,12 +120,11 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   if (!command.reverts && !event.scaling) model::resolve_plain_volume_names(job, s.view);
   if (!command.reverts) TRY(check_size(event, s));
   TRY(check_job(job));
-  TRY(check_large_attachments(event, s.view));
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));
   if (stored) job.parent_id = stored->parent_id;  // a child that is registered again stays one
   TRY(settle_place(job, s.view));
-  TRY(model::check_standby_blocks(job, s.view));
+  TRY(check_hooks(&Feature::server, &FeatureTable::check_job, event, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();
   job.vault_token.clear();
@@ -153,17 +138,10 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   Answer answer;
   if (!model::scheduling_of(s.view, job.node_pool).memory_oversubscription.value_or(s.memory_max))
     answer.warnings = unused_limits(job);
-  if (!command.reverts && !event.scaling)
-    for (auto& warning : model::pin_images(job, s.view)) answer.warnings.push_back(std::move(warning));
-  if (!job.stop) {
-    TRY(const auto of_ingress, ingress::check_job(job, s.view));
-    answer.warnings.insert(answer.warnings.end(), of_ingress.begin(), of_ingress.end());
-  }
+  TRY(check_hooks(&Feature::server, &FeatureTable::complete_job, job, !command.reverts && !event.scaling,
+                  s.view, answer));
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
-  for (auto& warning : model::unused_backup_blocks(job, s.view))
-    answer.warnings.push_back(std::move(warning));
-  for (auto& warning : model::ended_standbys(job, s.view)) answer.warnings.push_back(std::move(warning));
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
   if (!job.starts_others() && !job.stop) {
     event.evals.push_back(

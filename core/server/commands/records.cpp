@@ -7,9 +7,6 @@
 
 #include <algorithm>
 
-#include "core/features/alerts/alerts.h"
-#include "core/features/machines/membership/enrollment.h"
-#include "core/features/machines/membership/members.h"
 #include "core/model/access/acl_enforcement.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
@@ -18,7 +15,10 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
+#include "core/server/cluster/backups.h"
+#include "core/server/commands/record_commands.h"
 #include "core/server/commands/replication.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -35,15 +35,16 @@ Status check_stores_facts(const Setting& s) {
                "until all servers are upgraded, each server's acl.enabled decides whether it enforces ACLs"};
 }
 
+const WrittenRecords* written_by_feature(const model::RecordKey& record) {
+  return find_row(&Feature::server, &FeatureTable::written_records,
+                  [&](const auto& row) { return record.name.starts_with(row.prefix); });
+}
+
 // Servers send these records as they are to be stored while the cluster is below kLevel4.
 Status check_enrollment_record(const model::RecordKey& record, const Setting& s) {
-  if (record != kBackupRecord && record != kRecoveryRecord && !record.name.starts_with(kTicketRecords) &&
-      !record.name.starts_with(kMemberRecords) && !record.name.starts_with(health::kLedgerRecords) &&
-      !record.name.starts_with(health::kSilenceRecords))
+  if (record != kBackupRecord && record != kRecoveryRecord && written_by_feature(record) == nullptr)
     return kWrittenByServers;
-  if (model::cluster_level(s.view) >= kLevel3) return Unit{};
-  return Error{Errc::rejected, "tickets, members, backups and alerts need release " + release_of(kLevel3) +
-                                   " on all servers"};
+  return check_stores_records(s.view);
 }
 
 // The record as it is to be stored: checked, and with its digest.
@@ -110,7 +111,9 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
       }
       if (key(given) != model::kAclEnforcedRecord) {
         TRY(check_enrollment_record(key(given), s));
-        if (key(given) != kBackupRecord && key(given) != kRecoveryRecord) TRY(check_member_record(given));
+        const auto* row = written_by_feature(key(given));
+        if (const auto checked = row != nullptr ? row->check(given) : ok_status(); !checked.ok())
+          return within("cannot store the record " + quoted(given.name), checked.error());
         return given;
       }
       TRY(check_stores_facts(s));

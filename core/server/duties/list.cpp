@@ -1,41 +1,17 @@
 // SPDX-License-Identifier: MPL-2.0
-// The leader's duties that follow the state. A duty is one member of Duties, and one entry of kDuties.
-#include "core/features/volumes/model/standby.h"
+// The leader's duties that follow the state. A duty of the kernel is one member of Duties, and one row here.
+#include <algorithm>
+
 #include "core/model/node/last_drain.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/procedures/adapters.h"
-#include "core/server/state.h"
+#include "core/server/duties/usual.h"
 
 namespace core::server {
 
 namespace {
 
-// Related changes are judged together.
-constexpr Duration kChangesGathered = 500ms;
 constexpr Duration kJudgingPause = 250ms;
-
-using Events = std::vector<model::Event>;
-
-template <class Event>
-Events as_events(std::vector<Event> events) {
-  return {std::make_move_iterator(events.begin()), std::make_move_iterator(events.end())};
-}
-template <class Event>
-Events as_events(std::optional<Event> event) {
-  Events out;
-  if (event) out.emplace_back(std::move(*event));
-  return out;
-}
-Events as_events(model::RecordsChanged event) {
-  return event.records.empty() && event.removed.empty() ? Events()
-                                                        : as_events(std::optional(std::move(event)));
-}
-
-template <class SomeDuty, class Proposed>
-void propose_for(State& s, SomeDuty& duty, Proposed proposed) {
-  if (auto events = as_events(std::move(proposed)); !events.empty())
-    propose_batch(s, std::move(events), duty.agenda.close_batch());
-}
 
 // The details of a drain's event replace those of the events before, so the operator's are repeated.
 model::Event end_drain(State& s, const NodeId& node, const std::string& left_behind) {
@@ -129,20 +105,6 @@ void release_csi_claims(State& s, Output&) {
   if (!event.released.empty()) propose_for(s, s.duties->csi_claims, std::optional(std::move(event)));
 }
 
-void address_names(State& s, Output&) {
-  auto& addresses = s.duties->name_addresses;
-  const bool starved = addresses.starved() > 0;
-  auto event = addresses.advance(s.names, s.now);
-  if (!starved && addresses.starved() > 0)
-    LOG(s.log, error, "the cluster network has no free address for the names of new groups and services");
-  propose_for(s, addresses, std::move(event));
-}
-
-void advance_ingress(State& s, Output&) {
-  auto context = setting(s);
-  propose_for(s, s.duties->ingress, s.duties->ingress.advance(context, s.log, s.now));
-}
-
 // No driver waits for the ticket 0.
 void advance_procedures(State& s, Output& out) {
   auto& runner = s.duties->procedures;
@@ -180,67 +142,23 @@ void advance_health(State& s, Output&) {
 
 void advance_problems(State& s, Output&) { propose_for(s, s.duties->problems, find_problems(s)); }
 
-void on_ingress_change(State& s, const model::Change& change) {
-  if (s.duties->ingress.on_change(change, s.now))
-    for (const auto part : {leader::ProblemTracker::Part::certificates, leader::ProblemTracker::Part::routes})
-      s.duties->problems.look_at(part, s.now + kChangesGathered);
-}
-
 void rebuild_problems(State& s) {
   s.duties->problems.rebuild(*s.view, s.now, s.wall);
-  if (s.view->record(ingress::kSettingsRecord))
-    s.duties->problems.look_at(leader::ProblemTracker::Part::routes, s.now);
-}
-
-// Whether volumes wait for this node because an agent was stopped, which is a problem at once.
-bool is_down_after_stop(const model::StateView& view, const model::Node& node) {
-  bool found = false;
-  if (node.away())
-    view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
-      found |= standby.primary == node.id && !standby.stopped_agent.empty();
-    });
-  return found;
+  each_row(&Feature::server, &FeatureTable::problems, [&](const ProblemSource& source) {
+    if (source.is_in_use != nullptr && source.is_in_use(*s.view))
+      s.duties->problems.look_at(source.part, s.now);
+  });
 }
 
 void on_problem_change(State& s, const model::Change& change) {
   s.duties->problems.on_change(change, s.now, s.wall);
-  const auto* record = model::record_in(change);
-  const auto* changed = change.fact.get_if<model::NodeChanged>();
-  if ((record != nullptr && (procedures::may_have_procedures(*record) || concerns_copies(*record))) ||
-      (changed != nullptr && is_down_after_stop(*s.view, *changed->node)))
+  if (const auto* record = model::record_in(change);
+      record != nullptr && procedures::may_have_procedures(*record))
     s.duties->problems.look_at(leader::ProblemTracker::Part::volumes, s.now + kChangesGathered);
 }
 
-// The functions of a duty that has the usual signatures.
-template <auto kMember>
-struct Usual {
-  static void rebuild(State& s) { (*s.duties.*kMember).rebuild(*s.view, s.now); }
-  static void on_change(State& s, const model::Change& change) {
-    (*s.duties.*kMember).on_change(change, s.now);
-  }
-  static std::optional<Instant> next(const State& s) { return (*s.duties.*kMember).next_deadline(); }
-  static void advance(State& s, Output&) {
-    auto& duty = *s.duties.*kMember;
-    if constexpr (requires(Setting & context) { duty.advance(context, s.now); }) {
-      auto context = setting(s);
-      propose_for(s, duty, duty.advance(context, s.now));
-    } else {
-      propose_for(s, duty, duty.advance(*s.view, s.now));
-    }
-  }
-  static constexpr Duty with(decltype(Duty::advance) own) { return {rebuild, on_change, own, next}; }
-  static constexpr Duty duty() { return with(advance); }
-};
-
-void ignore_change(State&, const model::Change&) {}
-
-constexpr Duty kDuties[] = {
-    Usual<&Duties::procedures>::with(advance_procedures),
-    Usual<&Duties::adopter>::duty(),
-    Usual<&Duties::volume_failover>::duty(),
-    Usual<&Duties::standbys>::duty(),
-    Usual<&Duties::volume_backups>::duty(),
-    Usual<&Duties::images>::duty(),
+constexpr Duty kProcedureDuty = Usual<&Duties::procedures>::with(advance_procedures);
+constexpr Duty kJobDuties[] = {
     Usual<&Duties::variable_locks>::with(end_variable_locks),
     {[](State& s) { s.duties->drainer.rebuild(*s.view); },
      [](State& s, const model::Change& change) { s.duties->drainer.on_change(change); }, advance_drains,
@@ -250,21 +168,36 @@ constexpr Duty kDuties[] = {
      advance_deployments, Usual<&Duties::deployments>::next},
     {[](State& s) { s.duties->launches.rebuild(*s.view, s.wall); },
      [](State& s, const model::Change& change) { s.duties->launches.on_change(change, s.wall); },
-     launch_periodic, [](const State& s) { return s.duties->launches.next_deadline(s.now, s.wall); }},
-    {Usual<&Duties::ingress>::rebuild, on_ingress_change, advance_ingress, Usual<&Duties::ingress>::next},
+     launch_periodic, [](const State& s) { return s.duties->launches.next_deadline(s.now, s.wall); }}};
+constexpr Duty kHealthDuties[] = {
     {Usual<&Duties::health>::rebuild, Usual<&Duties::health>::on_change, advance_health, next_health},
     {rebuild_problems, on_problem_change, advance_problems, Usual<&Duties::problems>::next},
     {Usual<&Duties::csi_claims>::rebuild, on_csi_change, release_csi_claims,
-     Usual<&Duties::csi_claims>::next},
-    {[](State& s) { s.duties->name_addresses.rebuild(s.names, *s.view, s.now); }, ignore_change,
-     address_names, Usual<&Duties::name_addresses>::next},
-    {[](State& s) { s.duties->subnets.rebuild(*s.view, s.config.network_range, s.now); },
-     Usual<&Duties::subnets>::on_change, Usual<&Duties::subnets>::advance, Usual<&Duties::subnets>::next},
-    {Usual<&Duties::roll_call>::rebuild, ignore_change, Usual<&Duties::roll_call>::advance,
-     Usual<&Duties::roll_call>::next}};
+     Usual<&Duties::csi_claims>::next}};
+constexpr Duty kRollCallDuty{Usual<&Duties::roll_call>::rebuild, ignore_change,
+                             Usual<&Duties::roll_call>::advance, Usual<&Duties::roll_call>::next};
+
+std::vector<Duty> list_duties() {
+  std::vector<Duty> out{kProcedureDuty};
+  const auto add_of_features = [&](Duty::Order order) {
+    each_row(&Feature::server, &FeatureTable::duties, [&](const Duty& duty) {
+      if (duty.order == order) out.push_back(duty);
+    });
+  };
+  add_of_features(Duty::Order::first);
+  std::ranges::copy(kJobDuties, std::back_inserter(out));
+  add_of_features(Duty::Order::before_health);
+  std::ranges::copy(kHealthDuties, std::back_inserter(out));
+  add_of_features(Duty::Order::last);
+  out.push_back(kRollCallDuty);
+  return out;
+}
 
 }  // namespace
 
-std::span<const Duty> all_duties() { return kDuties; }
+std::span<const Duty> all_duties() {
+  static const auto all = list_duties();
+  return all;
+}
 
 }  // namespace core::server

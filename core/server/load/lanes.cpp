@@ -13,8 +13,6 @@ std::optional<Lane> lane_of_method(std::uint16_t method, bool forwarded) {
       return std::nullopt;
     case RenewLock::kMethod:
     case TakeTurn::kMethod:
-    case FetchOrders::kMethod:
-    case ReportStandby::kMethod:
       return Lane::prompt;
     case RegisterNode::kMethod:
       return forwarded ? Lane::forwarded : Lane::registrations;
@@ -24,8 +22,11 @@ std::optional<Lane> lane_of_method(std::uint16_t method, bool forwarded) {
     case WatchAssignment::kMethod:
       return Lane::fetches;
     default:
-      return caller_of(method) == Caller::none ? Lane::writes : forwarded ? Lane::forwarded : Lane::fetches;
+      break;
   }
+  const auto* request = rpc_request(method);
+  if (request == nullptr || request->caller == Caller::none) return Lane::writes;
+  return request->prompt ? Lane::prompt : forwarded ? Lane::forwarded : Lane::fetches;
 }
 
 Activity activity_of(Lane lane) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The event that begins, changes or ends a drain. core/features/volumes/moves adds the moves of volumes.
+// The event that begins, changes or ends a drain. It has no moves of volumes yet.
 #pragma once
 
 #include "core/server/commands/commands.h"

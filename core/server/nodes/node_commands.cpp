@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <map>
 
-#include "core/features/network/server/directory.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/validation/repeated_text.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
+#include "core/server/feature_table.h"
 #include "core/server/nodes/drain_event.h"
 #include "core/server/nodes/identity.h"
 #include "core/server/proposals.h"
@@ -211,6 +212,32 @@ Result<model::NodeDrainChanged> drain_event(const DrainNode& command, Setting& s
   return event;
 }
 
+Result<Prepared> prepare(const DrainNode& command, Setting& s) {
+  TRY(auto event, drain_event(command, s));
+  Answer answer;
+  answer.eval_ids = ids(event.evals);
+  call_hooks(&Feature::server, &FeatureTable::complete_drain, event, s, answer);
+  return Prepared(Write{std::move(event), std::move(answer)});
+}
+
+// A purge is the operator's word that the machine is off, so it only warns.
+Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
+  const auto node = s.view.node(command.node);
+  if (!node && model::is_awaited_after_restore(s.view, command.node)) {
+    const auto epoch = s.view.record(model::kRestoreRollRecord)->create_index;
+    return Prepared(Write{model::RestoreRollCalled{.epoch = epoch, .released = {command.node}}, {}});
+  }
+  if (!node) return Error{Errc::rejected, "node not found"};
+  model::NodesDeregistered event{
+      .nodes = {node->id},
+      .evals = make_node_evals(node->id, node->modify_index, model::trigger::kNodeUpdate, s),
+      .collected_by = ""};
+  Answer answer;
+  for (const auto& eval : event.evals) answer.eval_ids.push_back(eval.id);
+  call_hooks(&Feature::server, &FeatureTable::warn_of_purge, node->id, s.view, answer);
+  return Prepared(Write{std::move(event), std::move(answer)});
+}
+
 Result<Prepared> prepare(const SetEligibility& command, Setting& s) {
   const auto node = s.view.node(command.node);
   if (!node) return Error{Errc::rejected, "node not found"};
@@ -302,7 +329,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
     model::trim_report(reported, *alloc);
-    check_presence(reported.task_states, *alloc, s.view);
+    call_hooks(&Feature::server, &FeatureTable::check_report, reported.task_states, *alloc, s.view);
     date_task_conditions(reported, *alloc, s);
     if (has_level_4)
       model::measure_lag(reported.task_states, alloc->task_states, s.now);

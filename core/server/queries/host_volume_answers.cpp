@@ -7,13 +7,10 @@
 #include <vector>
 
 #include "core/base/json_members.h"
-#include "core/features/volumes/model/backups.h"
-#include "core/features/volumes/model/standby.h"
-#include "core/features/volumes/model/volume_move.h"
 #include "core/filter/filter.h"
-#include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -30,28 +27,6 @@ std::string_view shown_state(const MadeVolume& volume, const model::StateView& v
   return there && volume.state == MadeVolumeState::ready ? "ready" : "unavailable";
 }
 
-// After a restore of the servers, a node that has not answered yet may still have its volumes. The forced
-// removal of a silent node tries to move them, which is undone once the node is gone.
-void add_loss(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
-  const auto node = view.node(volume.node);
-  bool moving = false;
-  if (!node)
-    model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
-      const auto target = view.node(move.target);
-      moving |=
-          move.has_volume(volume.id) &&
-          (move.before_switch() || (move.stage == model::MoveStage::undoing && target && !target->away()));
-    });
-  if (moving)
-    out.add("Awaits", "the move of volume " + quoted(volume.name) + " is undone");
-  else if (!node || node->away())
-    out.add("Lost", true);
-  else if (model::is_awaited_after_restore(view, node->id))
-    out.add("Awaits", "node " + node->name +
-                          " answers, for 5 minutes at most. If it is lost: nomad cluster remove -force " +
-                          node->name);
-}
-
 std::vector<model::AllocPtr> mounting_allocs(const MadeVolume& volume, const model::StateView& view) {
   auto all = view.pick_on(volume.node, model::holds_room);
   std::erase_if(all, [&](const model::AllocPtr& alloc) {
@@ -60,30 +35,10 @@ std::vector<model::AllocPtr> mounting_allocs(const MadeVolume& volume, const mod
   return all;
 }
 
-// So that a list says whose data is safe, without a request for each volume.
-void add_use_and_backup(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
+void add_users(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
   std::set<std::string> jobs;
   for (const auto& alloc : mounting_allocs(volume, view)) jobs.insert(alloc->job_id.text);
   if (!jobs.empty()) out.add("UsedByJobs", std::vector(jobs.begin(), jobs.end()));
-  const auto* backups = view.get<model::VolumeBackups>(volume.ns + "/" + volume.id);
-  if (backups != nullptr && backups->saved.at.set()) out.add("NewestBackup", backups->saved);
-}
-
-// A volume without a block has a standby too if a group uses it together with one that has.
-void add_standby_status(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
-  const auto* standby = model::standby_of(view, volume);
-  if (standby == nullptr) return;
-  const bool usable = model::is_usable(view, *standby);
-  JsonMembers status(out.under("StandbyStatus"));
-  status.add("NodeID", standby->node)
-      .add("State", std::string(!usable                   ? "missing"
-                                : standby->status.current ? "current"
-                                                          : "lagging"))
-      .add("Description", model::standby_text(view, *standby))
-      .add("Policy", standby->policy)
-      .add("Volumes", standby->members);
-  if (usable && !standby->status.current) status.add("CopyTime", standby->status.time);
-  if (standby->failover) status.add("LastFailover", *standby->failover);
 }
 
 void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& record,
@@ -102,9 +57,8 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
       .add("ModifyTime", volume.modify_time);
   if (!volume.created_by.empty()) out.add("CreatedByJob", volume.created_by);
   if (volume.backup) out.add("HasBackups", true);
-  add_use_and_backup(out, volume, view);
-  add_loss(out, volume, view);
-  add_standby_status(out, volume, view);
+  add_users(out, volume, view);
+  call_hooks(&Feature::server, &FeatureTable::describe_volume, out, volume, view);
   if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 

@@ -3,6 +3,8 @@
 
 template class core::OneOf<core::server::QueryKinds>;
 
+#include "core/base/calls.h"
+
 namespace core::server {
 
 QueryRequest get_request(ObjectKind kind, std::string id) {
@@ -34,13 +36,16 @@ QueryRequest list_request(ObjectKind kind) {
 }
 
 const QueryInfo& Query::info() const {
-  return *request.visit([]<class Kind>(const Kind&) { return &Kind::kInfo; });
+  return *request.visit(Overloaded{[](const FeatureQuery& kind) { return kind.row().info; },
+                                   []<class Kind>(const Kind&) { return &Kind::kInfo; }});
 }
 
 std::string_view Query::id() const {
   return request.visit([]<class Kind>(const Kind& kind) -> std::string_view {
     if constexpr (std::is_same_v<Kind, PlanJob>)
       return kind.job.id.text;
+    else if constexpr (std::is_same_v<Kind, FeatureQuery>)
+      return kind.row().id(kind.value());
     else if constexpr (requires { kind.id; })
       return kind.id;
     else

@@ -2,18 +2,25 @@
 // The kinds of query, each with its own arguments. The options that all share are in Query (query.h).
 //
 // To add one: a struct here, an entry in QueryKinds, and a function that answers it, in view_answers.h or
-// store/state/read/reader.h. query_wire.cpp says how arguments travel.
+// store/state/read/reader.h. query_wire.cpp says how arguments travel. A feature has its queries in its
+// table instead (core/server/feature_table.h).
 #pragma once
 
+#include <any>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/containers/one_of.h"
+#include "core/base/containers/opaque.h"
 #include "core/model/job/job.h"
 #include "core/model/record.h"
 #include "core/server/watch_key.h"
+
+namespace core::model {
+class StateView;
+}
 
 namespace core::server {
 
@@ -249,23 +256,6 @@ struct ListJobServices {
   std::string id = {};
 };
 
-// The state of the ingress (core/features/ingress/report.h), or of one job in it.
-struct GetIngress {
-  static constexpr QueryInfo kInfo{"ingress", "ingress.status", ReadFrom::view, Topic::ingress};
-  std::string job = {};
-  WallTime now = {};
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("JobID", &GetIngress::job);
-    visit("Now", &GetIngress::now);
-  }
-};
-// A text for the templates of the ingress's own jobs (core/features/ingress/jobs.h), as a JSON string.
-struct GetIngressPart {
-  static constexpr QueryInfo kInfo{"ingress-part", "ingress.part", ReadFrom::view, Topic::ingress};
-  std::string id = {};
-};
-
 // ---- records, variables and keys -----------------------------------------------------------------
 
 struct ListRecords {
@@ -427,6 +417,34 @@ struct PlanRebalance {
   }
 };
 
+// A query of a feature, as the kernel sees it. It is answered from the view. core/server/feature_rows.h makes
+// the rows.
+struct Query;
+struct QueryAnswer;
+struct QueryRow {
+  const QueryInfo* info;
+  // With ACLs, a node may ask for one of its tasks in this namespace. Empty: nodes may not ask.
+  std::string_view task_namespace;
+  std::string_view (*id)(const std::any&);
+  std::string (*arguments)(const std::any&);  // as in WireQuery
+  Result<std::any> (*decode)(const std::string& id, const std::string& arguments);
+  Result<QueryAnswer> (*answer)(const model::StateView&, const std::any&, const Query&);
+
+  template <class T>
+  static constexpr bool kDescribes = requires {
+    T::kInfo;
+  };
+  template <class T>
+  static const QueryRow& of() {
+    const auto* row = find(T::kInfo.name);
+    ASSERT(row != nullptr);
+    return *row;
+  }
+  // Null if no feature has a query of this name.
+  static const QueryRow* find(std::string_view name);
+};
+using FeatureQuery = Opaque<QueryRow>;
+
 struct QueryKinds
     : Kinds<ListJobs, GetJob, ListJobVersions, GetJobSummary, ListJobAllocs, ListJobEvals, ListNodes, GetNode,
             ListNodeAllocs, ListEvals, GetEval, ListEvalAllocs, ListAllocs, GetAlloc, ListDeployments,
@@ -436,7 +454,9 @@ struct QueryKinds
             ListRootKeys, ListPublicKeys, ListCsiVolumes, GetCsiVolume, ListCsiPlugins, GetCsiPlugin,
             GetCsiListing, GetJobSubmission, GetJobScale, ListHostVolumes, GetHostVolume, ListVolumeClaims,
             Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage, GetJobHealth, ListJobHealth,
-            ListJobNodes, ListProblems, GetIngress, GetIngressPart> {};
+            ListJobNodes, ListProblems> {
+  using Other = FeatureQuery;
+};
 using QueryRequest = OneOf<QueryKinds>;
 
 // The objects whose ids may be abbreviated in the API's paths.

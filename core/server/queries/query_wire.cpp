@@ -55,6 +55,8 @@ Status read_arguments(const std::string& text, Kind& kind) {
   return Unit{};
 }
 
+std::string write_arguments(const FeatureQuery& kind) { return kind.row().arguments(kind.value()); }
+
 std::string write_arguments(const ListNodes& kind) { return kind.os ? "os" : ""; }
 Status read_arguments(const std::string& text, ListNodes& kind) {
   kind.os = text == "os";
@@ -109,6 +111,10 @@ WireQuery to_wire(const Query& query) {
 Result<Query> from_wire(WireQuery wire) {
   auto request = QueryRequest::first_where(
       [&]<class Kind>(std::type_identity<Kind>) { return Kind::kInfo.name == wire.name; });
+  if (const auto* row = request ? nullptr : QueryRow::find(wire.name)) {
+    TRY(auto value, row->decode(wire.id, wire.arguments));
+    request = FeatureQuery(*row, std::move(value));
+  }
   if (!request) return within("Ask", core::detail::unknown_word(wire.name));
   const auto take = [](auto& to, auto& from) { to = std::move(from); };
   Query query{std::move(*request)};

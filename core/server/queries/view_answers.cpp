@@ -4,6 +4,8 @@
 namespace core::server {
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const Query& query) {
+  if (const auto* other = query.request.get_if<FeatureQuery>())
+    return other->row().answer(view, other->value(), query);
   return query.request.visit([&](const auto& request) -> Result<QueryAnswer> {
     if constexpr (requires { view_answer(view, request, query); })
       return view_answer(view, request, query);

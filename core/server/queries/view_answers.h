@@ -31,8 +31,6 @@ Result<QueryAnswer> view_answer(const model::StateView&, const GetCsiListing&, c
 Result<QueryAnswer> view_answer(const model::StateView&, const ListHostVolumes&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const GetHostVolume&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListVolumeClaims&, const Query&);
-Result<QueryAnswer> view_answer(const model::StateView&, const GetIngress&, const Query&);
-Result<QueryAnswer> view_answer(const model::StateView&, const GetIngressPart&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const FuzzySearch&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const Simulate&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const PlanRebalance&, const Query&);

@@ -5,9 +5,6 @@
 
 #include <cstdint>
 
-#include "core/features/images/model/node_api.h"
-#include "core/features/network/model/peer_news.h"
-#include "core/features/network/model/update.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/queries/query.h"

@@ -5,6 +5,7 @@
 
 #include "core/model/alloc/kept_container.h"
 #include "core/server/commands/replication.h"
+#include "core/server/feature_table.h"
 #include "core/server/rpc/methods.h"
 
 namespace core::server {
@@ -14,18 +15,21 @@ namespace {
 using OtherRequests =
     Kinds<Query, WatchAssignment, FetchAllocs, AskStatus, FetchReplicated, Greeting, JoinCluster, Forwarded,
           RemoveServer, HandOver, AskAutopilot, FetchEntries, FetchSnapshot, ShareWrapping, SignIdentities,
-          DeriveVaultToken, FetchCsiWork, FetchOrders, model::ListNodeImages, model::LocateImage,
-          model::FetchRegistryLogin, model::FindObsoleteContainers, model::WatchPeers, model::FetchNames,
-          FetchAttachments, FetchBackupOrders>;
+          DeriveVaultToken, FetchCsiWork, model::FindObsoleteContainers, FetchAttachments>;
+
+template <class Visit>
+constexpr void each_kernel_method(Visit visit) {
+  for (const auto method : {kServersNotice, kHttpRequest, kOpenTunnel, kResolveProof, kAskMachine,
+                            kRenewCertificate, kAskStanding, kFetchAuthorityKey, kRaftMessage, kLoadNotice})
+    visit(method);
+  const auto of_kind = [&]<class Request>(std::type_identity<Request>) { visit(Request::kMethod); };
+  CommandKinds::each(of_kind);
+  OtherRequests::each(of_kind);
+}
 
 constexpr bool has_distinct_methods() {
   std::array<int, 256> uses{};
-  for (const auto method : {kServersNotice, kHttpRequest, kOpenTunnel, kResolveProof, kAskMachine,
-                            kRenewCertificate, kAskStanding, kFetchAuthorityKey, kRaftMessage, kLoadNotice})
-    ++uses.at(method);
-  const auto count = [&]<class Request>(std::type_identity<Request>) { ++uses.at(Request::kMethod); };
-  CommandKinds::each(count);
-  OtherRequests::each(count);
+  each_kernel_method([&](std::uint16_t method) { ++uses.at(method); });
   return std::ranges::max(uses) == 1;
 }
 static_assert(has_distinct_methods());
@@ -42,6 +46,12 @@ std::vector<RpcRequest> list_rpc_requests() {
   };
   CommandKinds::each(add);
   OtherRequests::each(add);
+  each_row(&Feature::server, &FeatureTable::commands, [&](const CommandRow& row) {
+    if (row.caller) out.push_back({row.method, row.name, *row.caller, row.prompt});
+  });
+  each_row(&Feature::server, &FeatureTable::requests, [&](const RpcRequest& row) {
+    if (row.caller != Caller::none) out.push_back(row);
+  });
   return out;
 }
 
@@ -77,12 +87,13 @@ bool completes_id(const Query& query, const std::string& member) {
 // Services are for templates and DNS, variables for templates. A node reads nodes and allocations to pass on
 // requests to /v1/client, and to follow its own drain.
 using NodeQueries = Kinds<ResolveToken, GetService, ListServices, ListPublicKeys, GetNode, GetAlloc,
-                          ListNodes, ListAllocs, GetVariable, ListVariables, GetJob, GetIngressPart>;
+                          ListNodes, ListAllocs, GetVariable, ListVariables, GetJob>;
 
 bool is_needed_by_node(const Query& query) {
   if (query.is<ListNodes>()) return completes_id(query, "Name");
   if (query.is<ListAllocs>()) return completes_id(query, "Namespace");
-  if (query.is<GetIngressPart>()) return query.sender.task.ns == model::kIngressNamespace;
+  if (const auto* other = query.request.get_if<FeatureQuery>())
+    return !other->row().task_namespace.empty() && query.sender.task.ns == other->row().task_namespace;
   if (asks_for_variables(query))
     return !query.sender.task.task.empty() && query.filter.empty() && query.per_page == 0;
   return is_node_query(query.info().name);
@@ -136,10 +147,24 @@ std::span<const RpcRequest> rpc_requests() {
   return all;
 }
 
-Caller caller_of(std::uint16_t method) {
+std::vector<std::uint16_t> all_methods() {
+  std::vector<std::uint16_t> out;
+  each_kernel_method([&](std::uint16_t method) { out.push_back(method); });
+  const auto add = [&](const auto& row) { out.push_back(row.method); };
+  each_row(&Feature::server, &FeatureTable::commands, add);
+  each_row(&Feature::server, &FeatureTable::requests, add);
+  return out;
+}
+
+const RpcRequest* rpc_request(std::uint16_t method) {
   for (const auto& request : rpc_requests())
-    if (request.method == method) return request.caller;
-  return Caller::none;
+    if (request.method == method) return &request;
+  return nullptr;
+}
+
+Caller caller_of(std::uint16_t method) {
+  const auto* request = rpc_request(method);
+  return request != nullptr ? request->caller : Caller::none;
 }
 
 Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret) {
@@ -149,7 +174,8 @@ Status check_node(const model::StateView& view, const NodeId& node, std::string_
 }
 
 bool is_node_query(std::string_view name) {
-  bool found = false;
+  const auto* row = QueryRow::find(name);
+  bool found = row != nullptr && !row->task_namespace.empty();
   NodeQueries::each([&]<class Kind>(std::type_identity<Kind>) { found = found || Kind::kInfo.name == name; });
   return found;
 }
@@ -166,7 +192,7 @@ Status check_query(const model::StateView& view, const Query& query) {
       !is_asked_to_prefetch(view, query.sender.node, {query.ns, JobId{std::string(query.id())}}))
     return refused;
   // Not a refusal: this server may be behind the one that has told the node of the task.
-  if ((asks_for_variables(query) || query.is<GetIngressPart>()) &&
+  if ((asks_for_variables(query) || query.is<FeatureQuery>()) &&
       !runs_on(view, query.sender.task, query.sender.node))
     return Error{Errc::not_found, "no such task is known to run on the node"};
   return Unit{};

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "core/model/caller.h"
 #include "core/model/view.h"
@@ -19,9 +20,14 @@ struct RpcRequest {
   std::uint16_t method;
   std::string_view name;
   Caller caller;
+  bool prompt = false;  // a request of a feature that takes Lane::prompt
 };
+// The numbers of all methods, also of those that only servers use. None may be there twice.
+std::vector<std::uint16_t> all_methods();
 // All but the subscription to a node's allocations, which needs the node's secret too.
 std::span<const RpcRequest> rpc_requests();
+// Null for a method that is not listed.
+const RpcRequest* rpc_request(std::uint16_t method);
 // Caller::none for a method that is not listed.
 Caller caller_of(std::uint16_t method);
 

@@ -2,7 +2,7 @@
 // Pushed images: their names, their copies, and the jobs that use them.
 #include <algorithm>
 
-#include "store/state/apply/apply.h"
+#include "store/features/images/apply.h"
 
 namespace store::state {
 namespace {

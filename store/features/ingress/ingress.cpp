@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The records and the keys of the ingress.
-#include "store/state/apply/apply.h"
+#include "store/features/ingress/apply.h"
 
 namespace store::state {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The replacement of the cluster's CA.
 #include "core/model/stored_record.h"
-#include "store/state/apply/apply.h"
+#include "store/features/machines/apply.h"
 
 namespace store::state {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Join tickets and members. core/features/machines/model/member_changes.h decides what each event changes.
 #include "core/features/machines/model/member_changes.h"
-#include "store/state/apply/apply.h"
+#include "store/features/machines/apply.h"
 
 namespace store::state {
 namespace {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Removals of machines. A removal only moves forward, so an event that was proposed twice is refused.
+#include "core/features/volumes/model/event_volume_moves.h"
 #include "core/model/stored_record.h"
-#include "store/state/apply/apply.h"
+#include "store/features/machines/apply.h"
 
 namespace store::state {
 namespace {
@@ -40,7 +41,7 @@ Status apply(model::RemovalStarted event, Draft& draft, Applied& applied) {
                                       .event = "Node drain strategy set for its removal",
                                       .evals = std::move(event.evals),
                                       .meta = {},
-                                      .moves = std::move(event.moves)},
+                                      .moves = model::pack_moves(event.moves)},
               draft, applied));
   for (const auto& id : event.forgotten)
     if (const auto old = draft.record(model::removal_key(id)); old && !active_removal(id, draft))

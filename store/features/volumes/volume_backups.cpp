@@ -3,7 +3,7 @@
 // is checked here.
 #include "core/features/volumes/model/copies.h"
 #include "core/model/stored_record.h"
-#include "store/state/apply/apply.h"
+#include "store/features/volumes/apply.h"
 
 namespace store::state {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "core/base/limits/volume_moves.h"
 #include "core/model/stored_record.h"
-#include "store/state/apply/apply.h"
+#include "store/features/volumes/apply.h"
 
 namespace store::state {
 namespace {
@@ -110,8 +110,6 @@ void forget_ended_moves(Draft& draft) {
   for (const auto& one : old) draft.remove(draft.record(one));
 }
 
-}  // namespace
-
 Status check_volume_moves(const std::vector<VolumeMove>& moves, const Draft& draft) {
   for (const auto& move : moves) {
     if (draft.record(model::volume_move_key(move.ns, move.id)))
@@ -127,6 +125,7 @@ Status check_volume_moves(const std::vector<VolumeMove>& moves, const Draft& dra
   return core::ok_status();
 }
 
+// REQUIRES: check_volume_moves() has passed.
 void start_volume_moves(std::vector<VolumeMove> moves, Draft& draft) {
   if (!moves.empty()) forget_ended_moves(draft);
   for (auto& move : moves) {
@@ -140,6 +139,15 @@ void start_volume_moves(std::vector<VolumeMove> moves, Draft& draft) {
     }
     draft.put(model::to_record(move));
   }
+}
+
+}  // namespace
+
+Status start_moves_of_drain(const model::NodeDrainChanged& drain, Draft& draft) {
+  TRY(auto moves, model::moves_of(drain));
+  TRY(check_volume_moves(moves, draft));
+  start_volume_moves(std::move(moves), draft);
+  return core::ok_status();
 }
 
 Status apply(model::VolumeMoveStarted event, Draft& draft, Applied&) {

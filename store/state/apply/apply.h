@@ -15,6 +15,8 @@ namespace store::state {
 
 using core::Status;
 
+// feature_event.cpp
+Status apply(model::FeatureEvent event, Draft& draft, Applied& applied);
 // job.cpp
 Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied);
 Status apply(model::JobDeregistered event, Draft& draft, Applied& applied);
@@ -36,9 +38,6 @@ Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodeEligibilityChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodesDeregistered event, Draft& draft, Applied& applied);
 Status apply(const model::DuplicateRefused& event, Draft& draft, Applied& applied);
-// removal.cpp
-Status apply(model::RemovalStarted event, Draft& draft, Applied& applied);
-Status apply(model::RemovalAdvanced event, Draft& draft, Applied& applied);
 // eval.cpp
 Status apply(model::EvalsUpdated event, Draft& draft, Applied& applied);
 // Sets the index of the job version that the evaluations are about.
@@ -64,12 +63,6 @@ Status apply(model::RecordsChanged event, Draft& draft, Applied& applied);
 // which it may not have been deleted yet.
 void ensure_namespace(const std::string& name, Draft& draft);
 void ensure_pool(const std::string& name, Draft& draft);
-// members.cpp
-Status apply(const model::TicketIssued& event, Draft& draft, Applied& applied);
-Status apply(const model::TicketRevoked& event, Draft& draft, Applied& applied);
-Status apply(const model::MemberAdmitted& event, Draft& draft, Applied& applied);
-Status apply(const model::MemberRenewed& event, Draft& draft, Applied& applied);
-Status apply(const model::MemberRevoked& event, Draft& draft, Applied& applied);
 // member_binding.cpp
 Status apply(const model::MemberBound& event, Draft& draft, Applied& applied);
 model::MemberState member_state_of(const Draft& draft);
@@ -82,25 +75,14 @@ Status apply(model::VariableLocked event, Draft& draft, Applied& applied);
 Status apply(model::VariableUnlocked event, Draft& draft, Applied& applied);
 Status apply(model::RootKeyAdded event, Draft& draft, Applied& applied);
 Status apply(model::RootKeyRemoved event, Draft& draft, Applied& applied);
-// ingress.cpp
-Status apply(model::IngressChanged event, Draft& draft, Applied& applied);
 // csi.cpp
 Status apply(model::CsiVolumesChanged event, Draft& draft, Applied& applied);
 // host_volumes.cpp
-Status apply(const model::CaRotationChanged& event, Draft& draft, Applied& applied);
-Status apply(const model::CaStepCompleted& event, Draft& draft, Applied& applied);
 Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied);
 // Remembers which volumes the new allocation got with sticky requests.
 void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft);
 // The jobs were purged: their next allocations may have any volumes. Goes through all claims.
 void remove_volume_claims(const std::set<model::JobKey>& jobs, Draft& draft);
-// images.cpp
-Status apply(model::ImagePushed event, Draft& draft, Applied& applied);
-Status apply(const model::ImageNameDeleted& event, Draft& draft, Applied& applied);
-Status apply(const model::ImageCopiesChanged& event, Draft& draft, Applied& applied);
-Status apply(const model::ImagesSwept& event, Draft& draft, Applied& applied);
-// Adds the job to the records of the pushed images that it uses.
-void note_image_user(const model::Job& job, Draft& draft);
 // Stores the volume, and has its node offer it if it is ready.
 void put_host_volume(model::MadeVolume volume, Draft& draft);
 void withdraw_host_volume(const model::MadeVolume& volume, Draft& draft);
@@ -111,14 +93,6 @@ void use_host_volumes(const model::Allocation& alloc, Draft& draft);
 void clear_volume_history(const model::VolumeClaim& claim, Draft& draft);
 // Removes histories of purged jobs that are no longer needed. Goes through all of them.
 void prune_volume_histories(Draft& draft);
-// volume_moves.cpp
-Status apply(model::VolumeMoveStarted event, Draft& draft, Applied& applied);
-Status apply(model::VolumeMoveAdvanced event, Draft& draft, Applied& applied);
-Status check_volume_moves(const std::vector<model::VolumeMove>& moves, const Draft& draft);
-// REQUIRES: check_volume_moves() has passed.
-void start_volume_moves(std::vector<model::VolumeMove> moves, Draft& draft);
-// volume_backups.cpp
-Status apply(model::VolumeBackupsChanged event, Draft& draft, Applied& applied);
 // gc.cpp
 Status apply(model::Reaped event, Draft& draft, Applied& applied);
 Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);

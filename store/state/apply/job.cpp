@@ -3,6 +3,7 @@
 // proposer's checks are repeated here, because other entries may have come first.
 #include "core/base/limits.h"
 #include "core/model/job/derived/preserved.h"
+#include "store/feature.h"
 #include "store/state/apply/apply.h"
 #include "store/state/apply/attachments.h"
 
@@ -63,7 +64,8 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   if (changed)
     draft.put_version(std::move(job), event.evals.size(), event.submission,
                       event.versions_kept == 0 ? core::limits::kJobVersionsKept : event.versions_kept);
-  if (changed) note_image_user(*draft.job(key), draft);
+  for (const auto* feature : features())
+    if (changed && feature->on_job_version != nullptr) feature->on_job_version(*draft.job(key), draft);
   if (changed && event.stable) draft.set_stable(key, draft.job(key)->version, true);
   if (event.scaling) note_scaling(key, std::move(*event.scaling), draft);
   stamp(event.evals, applied.job_modify_index);

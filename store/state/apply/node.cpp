@@ -4,6 +4,7 @@
 #include "core/base/limits.h"
 #include "core/model/node/instance.h"
 #include "core/model/node/last_drain.h"
+#include "store/feature.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -88,8 +89,8 @@ Status apply(model::NodeStatusChanged event, Draft& draft, Applied& applied) {
 Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied) {
   const auto stored = draft.node(event.node);
   if (!stored) return kNodeNotFound;
-  TRY(check_volume_moves(event.moves, draft));
-  start_volume_moves(std::move(event.moves), draft);
+  for (const auto* feature : features())
+    if (feature->on_drain != nullptr) TRY(feature->on_drain(event, draft));
   auto node = *stored;
   if (event.drain) {
     // Changing a drain does not restart it: it keeps its start time.

@@ -112,9 +112,10 @@ struct ReadByKind {
 
   template <class Kind>
   Result<Answer> operator()(const Kind&) const {
-    static_assert(Kind::kInfo.source != cs::ReadFrom::row && Kind::kInfo.source != cs::ReadFrom::rows);
+    if constexpr (!std::is_same_v<Kind, cs::FeatureQuery>)
+      static_assert(Kind::kInfo.source != cs::ReadFrom::row && Kind::kInfo.source != cs::ReadFrom::rows);
     return core::Error{core::Errc::unsupported,
-                       "query " + core::quoted(Kind::kInfo.name) + " is not answered from the database"};
+                       "query " + core::quoted(query.info().name) + " is not answered from the database"};
   }
 };
 

@@ -7,6 +7,8 @@
 #include "agent/client/link/server_rounds.h"
 #include "core/base/backoff.h"
 #include "core/base/limits.h"
+#include "core/features/network/model/peer_news.h"
+#include "core/features/network/model/update.h"
 #include "core/server/rpc/methods.h"
 #include "net/rpc/tls.h"
 #include "tests/bench/load/played_tasks.h"

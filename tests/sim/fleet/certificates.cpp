@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
 #include "core/features/machines/membership/members.h"
+#include "core/server/commands/record_commands.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

@@ -146,7 +146,7 @@ void Groups::fetch(const core::model::NamesPlace& place) {
                                                                                const Done<Answer>& reply) {
         if (const auto known = core::server::check_node(*server.server().view(), id, secret); !known.ok())
           return reply(known.error());
-        *update = server.server().names().since(place);
+        *update = server.server().features().get<core::server::NameDirectory>().since(place);
         reply(Answer{});
       },
       [this, update, place](const core::Result<const Node*>& server) {

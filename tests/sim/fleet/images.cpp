@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/features/images/server/answers.h"
+#include "core/features/images/server/image_commands.h"
 #include "core/features/images/server/placing.h"
 #include "tests/support/builders.h"
 

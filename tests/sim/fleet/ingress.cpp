@@ -6,6 +6,7 @@
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/owners.h"
 #include "core/features/ingress/report.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "core/model/settings/name_space.h"
 #include "tests/support/builders.h"
 

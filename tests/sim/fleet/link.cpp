@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/features/machines/membership/members.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/node/instance.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/mesh.h"
 
+#include "core/features/network/server/network_command.h"
 #include "core/model/stored_record.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "tests/sim/fleet/agent.h"

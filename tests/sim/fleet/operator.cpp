@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "core/base/text/base64.h"
+#include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "store/snapshot/format.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/host_volume_scene.h"

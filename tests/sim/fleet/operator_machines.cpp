@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/membership/member_commands.h"
+#include "core/features/machines/membership/removal_command.h"
 #include "core/features/machines/model/removal.h"
 #include "core/model/node/instance.h"
 #include "core/model/node/last_drain.h"

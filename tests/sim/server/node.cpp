@@ -101,7 +101,9 @@ core::Status Node::start() {
   storing_ = std::make_unique<core::server::Storing>(machine_->view()->index(), !machine_->loaded());
   forwarding_ = std::make_unique<core::server::Forwarding>(rng_.fork());
   reading_ = std::make_unique<core::server::Reading>(rng_.fork());
-  if (!alert_rules.empty()) feed(core::server::alert::Input{core::server::alert::Configured{alert_rules}});
+  if (!alert_rules.empty())
+    feed(
+        core::server::FeatureInput{core::server::alert::Input{core::server::alert::Configured{alert_rules}}});
   store();
   wake();
   return core::ok_status();
@@ -260,8 +262,12 @@ void Node::carry_out(core::server::Output& out) {
     if (const auto* change = std::get_if<core::raft::PeerChangeDone>(&operation))
       if (auto asked = changes_.extract(change->ticket)) asked.mapped()(change->status);
   if (out.take_snapshot) later(options_.timings.apply, [this] { take_snapshot(); });
-  if (on_backups) on_backups(*this, out.backups);
-  for (const auto& post : out.alerts) on_alert(*this, post);
+  for (auto& request : out.features)
+    if (auto* backups = std::any_cast<core::server::backup::Output>(&request);
+        backups != nullptr && on_backups)
+      on_backups(*this, *backups);
+  for (const auto& request : out.features)
+    if (const auto* post = std::any_cast<core::server::alert::Post>(&request)) on_alert(*this, *post);
   wake_queries(out.woken);
   look_at_leadership(out.leadership);
 }

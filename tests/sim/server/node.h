@@ -13,6 +13,8 @@
 
 #include "agent/server/repair/recovery.h"
 #include "agent/server/repair/repair.h"
+#include "core/features/alerts/alert_io.h"
+#include "core/features/machines/backup/backup_io.h"
 #include "core/server/forwarding.h"
 #include "core/server/queries/reading.h"
 #include "core/server/saving.h"
@@ -121,7 +123,7 @@ class Node {
   // Each start takes the schedule. `on_backups` is given the work, and must not call into this server.
   core::server::backup::Schedule backup_schedule;
   std::function<void(Node&, core::server::backup::Output&)> on_backups;
-  void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
+  void tell_backups(core::server::backup::Input input) { feed(core::server::FeatureInput{std::move(input)}); }
   // Each start takes the rules. `on_alert` must not call into this server.
   std::vector<core::server::alert::Rule> alert_rules;
   std::function<void(Node&, const core::server::alert::Post&)> on_alert;

@@ -4,6 +4,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/limits.h"
+#include "core/features/alerts/commands.h"
 
 namespace agent::http {
 namespace {

@@ -3,6 +3,7 @@
 
 #include "core/features/machines/membership/members.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/commands/record_commands.h"
 
 namespace agent::server {
 

@@ -4,6 +4,7 @@
 #include "agent/client/link/peer_port.h"
 #include "agent/features/images/client/layer_ids.h"
 #include "core/base/limits/images.h"
+#include "core/features/images/server/image_commands.h"
 #include "net/http/target.h"
 #include "net/http/zip.h"
 #include "net/rpc/answer.h"

@@ -5,6 +5,7 @@
 #include "agent/http/request_body.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
+#include "core/features/images/server/image_commands.h"
 #include "core/features/images/server/placing.h"
 
 namespace agent::http {

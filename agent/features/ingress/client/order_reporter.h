@@ -7,6 +7,7 @@
 #include "agent/client/node_driver.h"
 #include "agent/gateway.h"
 #include "core/features/ingress/client/order_reports.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "net/http/client/client.h"
 #include "net/uv/addresses/resolver.h"
 

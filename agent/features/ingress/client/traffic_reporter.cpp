@@ -9,6 +9,7 @@
 #include "core/base/limits/ingress.h"
 #include "core/base/text/integer.h"
 #include "core/features/ingress/jobs.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "core/features/ingress/traefik_files.h"
 #include "core/model/cluster/stopping.h"
 

@@ -6,6 +6,8 @@
 #include "core/base/text/ascii.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/report.h"
+#include "core/features/ingress/server/ingress_commands.h"
+#include "core/features/ingress/server/queries.h"
 #include "net/tls/certificates.h"
 
 namespace agent::http {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/text/ascii.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "net/tls/certificates.h"
 
 namespace agent::server {

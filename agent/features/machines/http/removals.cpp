@@ -4,6 +4,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
+#include "core/features/machines/membership/removal_command.h"
 #include "core/features/machines/removal/machines.h"
 #include "core/features/volumes/moves/planning.h"
 #include "core/model/settings/cluster_level.h"

@@ -10,6 +10,7 @@
 #include "core/features/machines/membership/members.h"
 #include "core/features/network/model/cluster_network.h"
 #include "core/model/stored_record.h"
+#include "core/server/commands/record_commands.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 

@@ -14,6 +14,7 @@
 #include "agent/server/enrollment/backups.h"
 #include "agent/server/keys/own_keyring.h"
 #include "agent/server/keys/wrapping_keys.h"
+#include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
 #include "core/features/machines/membership/renewal.h"
 

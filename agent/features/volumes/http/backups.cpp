@@ -9,6 +9,7 @@
 #include "core/base/json_members.h"
 #include "core/features/volumes/backups/orders.h"
 #include "core/features/volumes/backups/step.h"
+#include "core/features/volumes/backups/volume_backup_api.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

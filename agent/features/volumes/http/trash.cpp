@@ -5,6 +5,7 @@
 #include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
 
 namespace agent::http {
 

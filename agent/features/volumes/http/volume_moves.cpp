@@ -4,6 +4,8 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/json_members.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

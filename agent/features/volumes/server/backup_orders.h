@@ -5,6 +5,7 @@
 
 #include "agent/server/secrets.h"
 #include "core/features/volumes/backups/volume_backup_api.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 
 namespace agent::server {
 

@@ -12,6 +12,7 @@ struct ImagePushed {
   static constexpr std::uint16_t kType = 200;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "ImagePushed";
+  static constexpr bool kSparesNodes = true;
   ImageKey image;
   std::string name;
   ImageContent content;
@@ -29,6 +30,7 @@ struct ImageNameDeleted {
   static constexpr std::uint16_t kType = 201;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "ImageNameDeleted";
+  static constexpr bool kSparesNodes = true;
   std::string ns, name;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -42,6 +44,7 @@ struct ImageCopiesChanged {
   static constexpr std::uint16_t kType = 202;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "ImageCopiesChanged";
+  static constexpr bool kSparesNodes = true;
   ImageKey image;
   std::vector<NodeId> added = {}, removed = {};
   std::optional<ImageCopy> reported = {};  // ignored if the node need not keep a copy
@@ -60,6 +63,7 @@ struct ImagesSwept {
   static constexpr std::uint16_t kType = 203;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "ImagesSwept";
+  static constexpr bool kSparesNodes = true;
   std::vector<ImageKey> images;
   template <class Visit>
   static void fields(Visit&& visit) {

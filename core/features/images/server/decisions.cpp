@@ -6,6 +6,7 @@
 #include "core/base/limits/images.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
+#include "core/features/images/server/image_commands.h"
 #include "core/features/images/server/placing.h"
 #include "core/model/node/advertised.h"
 

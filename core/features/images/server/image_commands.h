@@ -5,6 +5,7 @@
 #include "core/base/feature_level.h"
 #include "core/features/images/model/user_api.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -56,5 +57,9 @@ struct ReportImage {
     visit("SecretID", &ReportImage::secret_id);
   }
 };
+
+Result<Prepared> prepare(PushImage&& command, Setting& s);
+Result<Prepared> prepare(const DeleteImage& command, Setting& s);
+Result<Prepared> prepare(const ReportImage& command, Setting& s);
 
 }  // namespace core::server

@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 
+#include "core/features/images/model/pushed_image.h"
 #include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/log/event.h"

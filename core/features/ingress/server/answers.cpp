@@ -6,7 +6,7 @@
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/proxy_config.h"
 #include "core/features/ingress/report.h"
-#include "core/server/queries/view_answers.h"
+#include "core/features/ingress/server/queries.h"
 
 namespace core::server {
 namespace {

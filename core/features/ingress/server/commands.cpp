@@ -6,8 +6,10 @@
 
 #include "core/base/limits/ingress.h"
 #include "core/features/ingress/backends.h"
+#include "core/features/ingress/event.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/orders.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "core/features/ingress/server/settings_trial.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"

@@ -5,6 +5,7 @@
 
 #include "core/base/limits/ingress.h"
 #include "core/base/text/integer.h"
+#include "core/features/ingress/event.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/orders.h"
 #include "core/features/ingress/owners.h"

@@ -10,6 +10,7 @@
 #include "core/base/feature_level.h"
 #include "core/features/ingress/records.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 #include "core/usage/traffic.h"
 
 namespace core::server {
@@ -109,5 +110,11 @@ struct ReportTraffic {
     visit("Routes", &ReportTraffic::routes);
   }
 };
+
+Result<Prepared> prepare(ConfigureIngress&& command, Setting& s);
+Result<Prepared> prepare(ChangeCertificate&& command, Setting& s);
+Result<Prepared> prepare(ReportOrder&& command, Setting& s);
+
+Status take_report(State& s, const ReportTraffic& report);
 
 }  // namespace core::server

@@ -5,6 +5,7 @@
 
 #include "core/base/limits/ingress.h"
 #include "core/features/ingress/backends.h"
+#include "core/features/ingress/event.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/orders.h"
 #include "core/model/settings/node_pool.h"

@@ -2,6 +2,7 @@
 #include "core/features/ingress/server/settings_trial.h"
 
 #include "core/features/ingress/backends.h"
+#include "core/features/ingress/event.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/server/order_steps.h"
 #include "core/health/verdict.h"

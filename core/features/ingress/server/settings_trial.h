@@ -2,6 +2,7 @@
 // A change of the proxies is tried on one node. If it fails there, the settings and the job go back.
 #pragma once
 
+#include "core/features/ingress/records.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {

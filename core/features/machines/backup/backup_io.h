@@ -7,16 +7,14 @@
 #include <variant>
 #include <vector>
 
+#include "core/features/images/model/pushed_image.h"
 #include "core/server/commands/command.h"
+#include "core/server/server.h"
 #include "core/server/watch_key.h"
 
 namespace core::server::backup {
 
-struct Schedule {
-  Duration every{};  // 0: this server makes no backups
-  std::int64_t keep = 1;
-  std::string server;  // its name
-};
+using Schedule = SnapshotSchedule;
 
 // ---- out: each is answered by one Done, and none is asked before the last is answered ----
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
 #include "core/server/commands/commands.h"
 

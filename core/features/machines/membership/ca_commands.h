@@ -7,6 +7,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -48,5 +49,9 @@ struct CompleteCaStep {
     visit("Step", &CompleteCaStep::step);
   }
 };
+
+Result<Prepared> prepare(const RotateCa& command, Setting& s);
+Result<Prepared> prepare(const CancelCaRotation& command, Setting& s);
+Result<Prepared> prepare(const CompleteCaStep& command, Setting& s);
 
 }  // namespace core::server

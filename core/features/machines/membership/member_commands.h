@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
-// Commands about join tickets, members and alerts. Only servers send them. A leader before kLevel4 does not
-// know them, so the sender passes each through for_cluster_level() of members.h.
+// Commands about join tickets and members. Only servers send them, each through for_cluster_level()
+// (core/server/commands/record_commands.h).
 #pragma once
 
 #include <array>
 #include <string>
 
 #include "core/base/feature_level.h"
-#include "core/features/alerts/alerts.h"
 #include "core/features/machines/model/event_members.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -67,39 +67,10 @@ struct RevokeMember {
   }
 };
 
-struct AddSilence {
-  static constexpr const char* kName = "Alert.AddSilence";
-  static constexpr std::uint16_t kMethod = 106;
-  static constexpr FeatureLevel kSince = kLevel4;
-  health::Silence silence;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Silence", &AddSilence::silence);
-  }
-};
-struct RemoveSilence {
-  static constexpr const char* kName = "Alert.RemoveSilence";
-  static constexpr std::uint16_t kMethod = 107;
-  static constexpr FeatureLevel kSince = kLevel4;
-  std::string silence;  // its id
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("SilenceID", &RemoveSilence::silence);
-  }
-};
-struct StoreLedger {
-  static constexpr const char* kName = "Alert.StoreLedger";
-  static constexpr std::uint16_t kMethod = 108;
-  static constexpr FeatureLevel kSince = kLevel4;
-  std::string rule;  // the name of the `alert` block
-  health::Ledger ledger;
-  Index only_if;  // the modify index of the ledger that it replaces; 0: there is none
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Rule", &StoreLedger::rule);
-    visit("Ledger", &StoreLedger::ledger);
-    visit("OnlyIf", &StoreLedger::only_if);
-  }
-};
+Result<model::Event> decide(const IssueTicket& command, const model::StateView& view, WallTime now);
+Result<model::Event> decide(const RevokeTicket& command, const model::StateView& view, WallTime now);
+Result<model::Event> decide(const AdmitMember& command, const model::StateView& view, WallTime now);
+Result<model::Event> decide(const RenewMember& command, const model::StateView& view, WallTime now);
+Result<model::Event> decide(const RevokeMember& command, const model::StateView& view, WallTime now);
 
 }  // namespace core::server

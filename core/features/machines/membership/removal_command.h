@@ -7,6 +7,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/features/machines/model/removal.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -27,5 +28,7 @@ struct RemoveMachine {
   }
 };
 inline constexpr Duration kRemovalDeadline = std::chrono::hours(1);
+
+Result<Prepared> prepare(const RemoveMachine& command, Setting& s);
 
 }  // namespace core::server

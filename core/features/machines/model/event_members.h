@@ -15,6 +15,7 @@ struct TicketIssued {
   static constexpr std::uint16_t kType = 100;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "TicketIssued";
+  static constexpr bool kSparesNodes = true;
   JoinTicket ticket;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -26,6 +27,7 @@ struct TicketRevoked {
   static constexpr std::uint16_t kType = 101;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "TicketRevoked";
+  static constexpr bool kSparesNodes = true;
   std::string ticket;  // its id
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -5,6 +5,8 @@
 
 #include "core/features/images/server/answers.h"
 #include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/membership/removal_command.h"
+#include "core/features/machines/model/event_removals.h"
 #include "core/features/machines/removal/stranded.h"
 #include "core/features/volumes/moves/planning.h"
 #include "core/model/settings/restore_roll.h"
@@ -171,25 +173,6 @@ Result<Prepared> prepare(const RemoveMachine& command, Setting& s) {
     if (!old.active() && old.machine.id() != id && s.now - old.changed.at > kEndedRemovalKept)
       event.forgotten.push_back(old.machine.id());
   return Prepared(Write{std::move(event), Answer{}});
-}
-
-// A purge is the operator's word that the machine is off, so it only warns.
-Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
-  const auto node = s.view.node(command.node);
-  if (!node && model::is_awaited_after_restore(s.view, command.node)) {
-    const auto epoch = s.view.record(model::kRestoreRollRecord)->create_index;
-    return Prepared(Write{model::RestoreRollCalled{.epoch = epoch, .released = {command.node}}, {}});
-  }
-  if (!node) return Error{Errc::rejected, "node not found"};
-  model::NodesDeregistered event{
-      .nodes = {node->id},
-      .evals = make_node_evals(node->id, node->modify_index, model::trigger::kNodeUpdate, s),
-      .collected_by = ""};
-  Answer answer;
-  for (const auto& eval : event.evals) answer.eval_ids.push_back(eval.id);
-  for (auto& stranded : stranded_by(s.view, node->id, {}, true))
-    answer.warnings.push_back(std::move(stranded.text));
-  return Prepared(Write{std::move(event), std::move(answer)});
 }
 
 NextStep next_in_removal(Turn& turn) {

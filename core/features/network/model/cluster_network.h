@@ -18,7 +18,8 @@ namespace core::model {
 class StateView;
 struct Node;
 
-inline const RecordKey kNetworkRecord{RecordKind::cluster, "network"};
+inline constexpr std::string_view kNetworkRecordName = "network";
+inline const RecordKey kNetworkRecord{RecordKind::cluster, std::string(kNetworkRecordName)};
 
 struct ClusterNetwork {
   bool enabled = false;

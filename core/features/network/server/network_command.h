@@ -6,6 +6,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/features/network/model/routes.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -25,5 +26,7 @@ struct SwitchNetwork {
     visit("Routes", &SwitchNetwork::routes);
   }
 };
+
+Result<Prepared> prepare(const SwitchNetwork& command, Setting& s);
 
 }  // namespace core::server

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/features/network/model/reach.h"
+#include "core/features/network/server/network_command.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 

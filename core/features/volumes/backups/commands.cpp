@@ -193,4 +193,10 @@ Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {
   return Prepared(Write{std::move(*step).take(), Answer{}});
 }
 
+bool names_unknown_order(const ReportVolumeBackup& command, const model::StateView& view) {
+  const auto& report = command.report;
+  const auto* all = view.get<model::VolumeBackups>(report.ns + "/" + report.volume);
+  return all == nullptr || !all->run || all->run->id != report.run || all->run->stage != report.stage;
+}
+
 }  // namespace core::server

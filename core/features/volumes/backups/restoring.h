@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/features/volumes/backups/step.h"
+#include "core/features/volumes/backups/volume_backup_api.h"
 
 namespace core::server {
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/features/volumes/model/event_volume_backups.h"
 #include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/server/commands/commands.h"

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/features/volumes/model/event_volume_backups.h"
 #include "core/server/duties/turn.h"
 
 namespace core::server {

@@ -10,6 +10,7 @@
 #include "core/base/feature_level.h"
 #include "core/features/volumes/model/backups.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -79,5 +80,10 @@ struct ReportVolumeBackup {
     visit("Report", &ReportVolumeBackup::report);
   }
 };
+
+Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s);
+Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s);
+
+bool names_unknown_order(const ReportVolumeBackup& command, const model::StateView& view);
 
 }  // namespace core::server

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/model/event_volume_backups.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {

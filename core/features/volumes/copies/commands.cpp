@@ -4,6 +4,8 @@
 
 #include "core/features/volumes/copies/adoption.h"
 #include "core/features/volumes/copies/trash.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/volume/instance_volumes.h"

@@ -6,6 +6,7 @@
 
 #include <vector>
 
+#include "core/features/volumes/model/copies.h"
 #include "core/leader/agenda.h"
 #include "core/model/log/change.h"
 #include "core/model/volume/instance_volumes.h"

@@ -8,6 +8,7 @@
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -93,6 +94,7 @@ struct ReportStandby {
   static constexpr std::uint16_t kMethod = 231;
   static constexpr FeatureLevel kSince = kLevel5;
   static constexpr auto kCaller = model::Caller::node;
+  static constexpr bool kPrompt = true;
   NodeId node;
   std::string secret_id;
   model::StandbyReport report;
@@ -103,5 +105,12 @@ struct ReportStandby {
     visit("Report", &ReportStandby::report);
   }
 };
+
+Result<Prepared> prepare(ReportCopies&& command, Setting& s);
+Result<Prepared> prepare(const AdoptCopy& command, Setting& s);
+Result<Prepared> prepare(const UndeleteVolume& command, Setting& s);
+Result<Prepared> prepare(const EraseTrash& command, Setting& s);
+Result<Prepared> prepare(const FailOverVolume& command, Setting& s);
+Result<Prepared> prepare(ReportStandby&& command, Setting& s);
 
 }  // namespace core::server

@@ -15,6 +15,7 @@
 #include "core/base/fields.h"
 #include "core/features/volumes/model/orders.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -53,6 +54,7 @@ struct FetchOrders {
   static constexpr const char* kName = "HostVolume.Fetch";
   static constexpr std::uint16_t kMethod = 91;
   static constexpr auto kCaller = model::Caller::node;
+  static constexpr bool kPrompt = true;
   NodeId node;
   std::string secret_id;
   template <class Visit>
@@ -94,5 +96,10 @@ struct ReportHostVolume {
     visit("CapacityBytes", &ReportHostVolume::capacity);
   }
 };
+
+Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s);
+Result<Prepared> prepare(ReportHostVolume&& command, Setting& s);
+
+bool names_unknown_order(const ReportHostVolume& command, const model::StateView& view);
 
 }  // namespace core::server

@@ -5,6 +5,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/model/standby_blocks.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
@@ -316,6 +317,11 @@ Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
     event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
   }
   return Prepared(Write{std::move(event), Answer{}});
+}
+
+bool names_unknown_order(const ReportHostVolume& command, const model::StateView& view) {
+  const auto record = view.record(model::made_volume_key(command.ns, command.id));
+  return !record || record->modify_index < command.change;
 }
 
 }  // namespace core::server

@@ -18,6 +18,7 @@ struct VolumeBackupsChanged {
   static constexpr std::uint16_t kType = 190;
   static constexpr FeatureLevel kSince = kLevel4;
   static constexpr const char* kName = "VolumeBackupsChanged";
+  static constexpr bool kSparesNodes = true;
   std::string ns, id;  // of the volume
   Index backups_index, volume_index;
   std::optional<VolumeBackups> backups = {};  // unset: the record is removed

@@ -9,6 +9,7 @@
 #include "core/base/feature_level.h"
 #include "core/features/volumes/model/volume_move.h"
 #include "core/model/alloc/eval.h"
+#include "core/model/log/event.h"
 
 namespace core::model {
 
@@ -48,5 +49,14 @@ struct VolumeMoveAdvanced {
     visit("Evals", &VolumeMoveAdvanced::evals);
   }
 };
+
+// NodeDrainChanged::moves.
+inline json::Raw pack_moves(const std::vector<VolumeMove>& moves) {
+  return {moves.empty() ? "" : to_compact_json(moves)};
+}
+inline Result<std::vector<VolumeMove>> moves_of(const NodeDrainChanged& drain) {
+  if (!drain.moves.given()) return std::vector<VolumeMove>();
+  return from_json<std::vector<VolumeMove>>(drain.moves.text, {.bytes = drain.moves.text.size()});
+}
 
 }  // namespace core::model

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/features/volumes/model/event_volume_moves.h"
 #include "core/server/duties/turn.h"
 
 namespace core::server {

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/moves/advancing.h"
 #include "core/features/volumes/moves/planning.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/model/node/advertised.h"
 #include "core/server/nodes/drain_event.h"
 #include "core/server/rpc/data_source.h"
@@ -36,13 +38,11 @@ std::vector<std::string> left_behind_by(const model::VolumeMove& move, const Set
   return out;
 }
 
-Prepared draining_with(model::NodeDrainChanged event, std::vector<model::VolumeMove> moves, Answer answer,
-                       const Setting& s) {
+void add_moves(const std::vector<model::VolumeMove>& moves, model::NodeDrainChanged& event, const Setting& s,
+               Answer& answer) {
   for (const auto& move : moves)
     for (auto& warning : left_behind_by(move, s)) answer.warnings.push_back(std::move(warning));
-  for (const auto& eval : event.evals) answer.eval_ids.push_back(eval.id);
-  event.moves = std::move(moves);
-  return Write{std::move(event), std::move(answer)};
+  event.moves = model::pack_moves(moves);
 }
 
 Status check_arrival(const model::VolumeMove& move, const model::MoveResult& result) {
@@ -104,13 +104,11 @@ Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s) {
   return Prepared(Write{advance_move(*move, MoveStage::undoing, s, "it was canceled"), Answer{}});
 }
 
-// A volume of an instance that cannot move does not keep the node from being drained.
-Result<Prepared> prepare(const DrainNode& command, Setting& s) {
-  TRY(auto event, drain_event(command, s));
-  auto plan = command.drain ? plan_instance_moves(s.view, command.node, s.rng) : NodeMoves{};
-  Answer answer;
+void move_instance_volumes(model::NodeDrainChanged& event, Setting& s, Answer& answer) {
+  if (!event.drain) return;
+  const auto plan = plan_instance_moves(s.view, event.node, s.rng);
   for (const auto& text : plan.blocking) answer.warnings.push_back("cannot move " + text);
-  return draining_with(std::move(event), std::move(plan.moves), std::move(answer), s);
+  add_moves(plan.moves, event, s, answer);
 }
 
 Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s) {
@@ -119,7 +117,10 @@ Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s) {
   std::string why;
   for (const auto& text : plan.blocking) why += (why.empty() ? "" : "; ") + text;
   if (!why.empty()) return Error{Errc::rejected, "the node is not drained: cannot move " + why};
-  return draining_with(std::move(event), std::move(plan.moves), {}, s);
+  Answer answer;
+  for (const auto& eval : event.evals) answer.eval_ids.push_back(eval.id);
+  add_moves(plan.moves, event, s, answer);
+  return Prepared(Write{std::move(event), std::move(answer)});
 }
 
 Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s) {
@@ -135,6 +136,11 @@ Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s) {
         Write{advance_move(*move, move->failed() ? MoveStage::undone : MoveStage::done, s), Answer{}});
   if (move->failed() || move->reason == result.error) return Prepared(Answer{});
   return Prepared(Write{advance_move(*move, move->stage, s, std::move(result.error)), Answer{}});
+}
+
+bool names_unknown_order(const ReportVolumeMove& command, const model::StateView& view) {
+  const auto move = model::find_volume_move(view, command.result.ns, command.result.id);
+  return !move || move->stage < command.result.stage;
 }
 
 }  // namespace core::server

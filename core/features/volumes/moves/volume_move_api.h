@@ -9,6 +9,7 @@
 #include "core/base/feature_level.h"
 #include "core/features/volumes/model/volume_move.h"
 #include "core/model/caller.h"
+#include "core/server/commands/commands.h"
 
 namespace core::server {
 
@@ -74,5 +75,15 @@ struct ReportVolumeMove {
     visit("Result", &ReportVolumeMove::result);
   }
 };
+
+Result<Prepared> prepare(const MoveVolume& command, Setting& s);
+Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s);
+Result<Prepared> prepare(const DrainWithVolumes& command, Setting& s);
+Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
+
+bool names_unknown_order(const ReportVolumeMove& command, const model::StateView& view);
+
+// Every drain takes along the volumes that belong to one instance.
+void move_instance_volumes(model::NodeDrainChanged& event, Setting& s, Answer& answer);
 
 }  // namespace core::server

@@ -2,6 +2,8 @@
 // The orders and reports about standbys, and an operator's request for a failover.
 #include <algorithm>
 
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/standby/failover.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"

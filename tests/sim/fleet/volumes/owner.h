@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/copies/survey.h"
 #include "core/procedures/procedure.h"
 #include "tests/sim/fleet/mishaps.h"

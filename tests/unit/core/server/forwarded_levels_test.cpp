@@ -2,6 +2,8 @@
 // What a server refuses to forward to a leader of an earlier release.
 #include <catch2/catch.hpp>
 
+#include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/server/server_levels.h"
 #include "tests/support/builders.h"
 

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/model/event_members.h"
 #include "core/model/access/members.h"
 #include "core/model/cluster/cluster.h"
 #include "core/server/forwarding.h"

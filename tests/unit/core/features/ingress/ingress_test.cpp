@@ -6,6 +6,7 @@
 #include "core/features/ingress/orders.h"
 #include "core/features/ingress/owners.h"
 #include "core/features/ingress/report.h"
+#include "core/features/ingress/server/queries.h"
 #include "core/features/ingress/tags.h"
 #include "core/model/access/workload.h"
 #include "core/model/settings/trial.h"

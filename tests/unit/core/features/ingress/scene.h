@@ -4,9 +4,11 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/ingress/event.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/proxy_config.h"
 #include "core/features/ingress/server/duty.h"
+#include "core/features/ingress/server/ingress_commands.h"
 #include "core/model/settings/name_space.h"
 #include "core/server/procedures/runner.h"
 #include "core/server/stored_records.h"

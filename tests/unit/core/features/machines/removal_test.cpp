@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/membership/removal_command.h"
+#include "core/features/machines/model/event_removals.h"
 #include "core/features/machines/removal/machines.h"
 #include "core/features/machines/removal/removals.h"
 #include "core/server/procedures/runner.h"

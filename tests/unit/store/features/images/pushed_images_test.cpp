@@ -5,6 +5,7 @@
 
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
+#include "core/features/images/server/image_commands.h"
 #include "core/features/images/server/placing.h"
 #include "core/features/images/server/upkeep.h"
 #include "core/model/settings/cluster_level.h"

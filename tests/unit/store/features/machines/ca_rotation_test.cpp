@@ -4,6 +4,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/enrollment.h"
 #include "core/server/commands/commands.h"
 #include "tests/support/procedures.h"

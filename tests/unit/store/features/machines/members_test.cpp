@@ -4,9 +4,11 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/alerts/commands.h"
 #include "core/features/machines/membership/enrollment.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/commands/record_commands.h"
 #include "core/server/nodes/identity.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"

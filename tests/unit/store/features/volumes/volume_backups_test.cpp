@@ -7,8 +7,10 @@
 
 #include "core/features/volumes/backups/problems.h"
 #include "core/features/volumes/backups/schedule.h"
+#include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/client/backups/restic.h"
 #include "core/features/volumes/client/backups/runner.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/log/event_backups.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"

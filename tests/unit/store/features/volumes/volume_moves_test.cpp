@@ -7,6 +7,7 @@
 #include "core/features/volumes/copies/failover.h"
 #include "core/features/volumes/copies/problems.h"
 #include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/settings/cluster_level.h"

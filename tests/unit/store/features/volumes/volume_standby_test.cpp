@@ -2,6 +2,7 @@
 // The servers' part of standbys and failovers, on the real state machine.
 #include <catch2/catch.hpp>
 
+#include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/model/standby_blocks.h"
 #include "core/features/volumes/standby/planner.h"
 #include "core/features/volumes/standby/problems.h"

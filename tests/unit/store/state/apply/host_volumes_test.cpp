@@ -3,6 +3,7 @@
 // the state machine does.
 #include <catch2/catch.hpp>
 
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/stored_record.h"
 #include "core/server/commands/commands.h"
 #include "core/server/queries/view_answers.h"

@@ -4,6 +4,7 @@
 
 #include "core/base/limits/attachments.h"
 #include "core/base/text/base64.h"
+#include "core/features/images/model/event_images.h"
 #include "core/features/machines/backup/saved_images.h"
 #include "core/model/job/derived/stored_attachments.h"
 #include "core/model/job/large_attachment.h"

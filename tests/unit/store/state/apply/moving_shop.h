@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/features/volumes/host_volumes/host_volume_api.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the feature `alerts` adds to a server.
+#include "core/features/alerts/alert_duty.h"
+#include "core/features/alerts/commands.h"
+#include "core/server/duties/usual.h"
+#include "core/server/feature_rows.h"
+
+namespace core::server {
+namespace {
+
+constexpr CommandRow kAlertsCommands[] = {command_row<AddSilence>(), command_row<RemoveSilence>(),
+                                          command_row<StoreLedger>()};
+constexpr WrittenRecords kWrittenAlertRecords[] = {{health::kSilenceRecords, check_silence_record},
+                                                   {health::kLedgerRecords, check_ledger_record}};
+
+// It is not among the leader's duties: any server announces that there is no leader.
+AlertDuty& alerts_of(State& s) { return s.features.get<AlertDuty>(); }
+
+AlertDuty::Moment alert_moment(State& s) {
+  return {*s.view, s.duties ? &s.duties->problems : nullptr, s.disk_full.has_value(), s.rng, s.log, s.now,
+          s.wall};
+}
+
+void on_alert_input(State& s, const std::any& input) {
+  if (const auto* own = std::any_cast<alert::Input>(&input)) alerts_of(s).step(*own, alert_moment(s));
+}
+
+void on_alert_leader(State& s, const raft::LeadershipChanged& changed) {
+  alerts_of(s).on_leader(changed.leader, to_string(s.raft.status().last.index), s.now);
+}
+
+void advance_alerts(State& s, Output& out) {
+  auto actions = alerts_of(s).advance(alert_moment(s));
+  for (auto& post : actions.posts) out.features.emplace_back(std::move(post));
+  if (!actions.store.records.empty() || !actions.store.removed.empty()) propose(s, std::move(actions.store));
+}
+
+std::optional<Instant> next_alert(const State& s) {
+  return s.restoring ? std::nullopt : s.features.get<AlertDuty>().next_deadline();
+}
+
+// The row only tells the alerts of an election and of the changes that the leader applies.
+constexpr Duty kAlertDuties[] = {
+    {[](State& s) { alerts_of(s).rebuild(); },
+     [](State& s, const model::Change& change) { alerts_of(s).on_change(change); }, [](State&, Output&) {},
+     [](const State&) { return std::optional<Instant>(); }, Duty::Order::last}};
+
+}  // namespace
+
+extern const FeatureTable kAlertsTable{.commands = kAlertsCommands,
+                                       .written_records = kWrittenAlertRecords,
+                                       .duties = kAlertDuties,
+                                       .start = [](State& s) { alerts_of(s); },
+                                       .on_input = on_alert_input,
+                                       .on_leadership = on_alert_leader,
+                                       .propose = advance_alerts,
+                                       .next_deadline = next_alert};
+
+}  // namespace core::server
