@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "core/features/network/model/routed_ports.h"
 #include "core/model/alloc/migration.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/service.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::health {
 namespace {

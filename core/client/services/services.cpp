@@ -8,7 +8,7 @@
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
 #include "core/features/network/model/member.h"
-#include "core/features/network/model/routed_ports.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::client::services {
 namespace {

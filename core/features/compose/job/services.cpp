@@ -7,7 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/features/compose/job/draft.h"
 #include "core/features/ingress/wishes.h"
-#include "core/features/network/model/routed_ports.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::compose::drafting {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "core/base/text/integer.h"
 #include "core/features/network/model/member.h"
-#include "core/features/network/model/routed_ports.h"
 #include "core/model/job/ingress.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::client::names {
 namespace {

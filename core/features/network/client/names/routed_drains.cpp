@@ -3,9 +3,9 @@
 
 #include "core/base/limits/cluster_names.h"
 #include "core/features/network/model/member.h"
-#include "core/features/network/model/routed_ports.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::client::names {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/features/network/model/routed_ports.h"
+#include "core/model/network/routed_ports.h"
 
 #include <algorithm>
 
