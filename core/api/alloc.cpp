@@ -2,7 +2,7 @@
 // Allocations as the API shows them: resources in the old form (Resources, TaskResources,
 // SharedResources) and in the new one (AllocatedResources).
 #include "core/api/v0/task_event.h"
-#include "core/features/network/model/member.h"
+#include "core/model/network/modes.h"
 
 namespace core::model {
 namespace {

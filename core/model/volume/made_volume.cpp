@@ -5,8 +5,8 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
-#include "core/features/volumes/model/standby.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/standby_rules.h"
 
 namespace core::model {
 namespace {

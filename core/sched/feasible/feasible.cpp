@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/features/network/model/cluster_network.h"
 #include "core/model/job/containers.h"
+#include "core/model/network/modes.h"
 #include "core/model/node/host_networks.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/rules/text.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/features/volumes/model/standby.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/model/volume/standby_rules.h"
 #include "core/model/volume/volume_history.h"
 #include "core/sched/fleet/ports.h"
 

@@ -75,18 +75,12 @@ bool is_node_subnet(const Ipv4Range& range, const Ipv4Range& subnet) {
          !service_range(range).overlaps(subnet);
 }
 
-bool in_cluster_network(const Node& node) { return node.attributes.find(kClusterNetworkAttribute) == "true"; }
-
 std::string why_outside_network(const Node& node, const ClusterNetwork& network) {
   if (!network.enabled) return "the cluster network is off: `nomad network enable` switches it on";
   if (const auto fault = node.attributes.find(kPeerFaultAttribute)) return std::string(*fault);
   if (!node.attributes.find(kPeerKeyAttribute) && !can_offer(node))
     return "its agent does not run as root, or is of a release without the cluster network";
   return "it has no subnet yet";
-}
-
-bool has_firewall(const Node& node) {
-  return node.attributes.find("network.modes").value_or("").find("bridge") != std::string::npos;
 }
 
 }  // namespace core::model

@@ -11,12 +11,12 @@
 #include <string_view>
 
 #include "core/model/network/ipv4.h"
+#include "core/model/network/modes.h"
 #include "core/model/record.h"
 
 namespace core::model {
 
 class StateView;
-struct Node;
 
 inline const RecordKey kNetworkRecord{RecordKind::cluster, "network"};
 
@@ -46,13 +46,8 @@ Ipv4Range subnet_at(const Ipv4Range& range, std::uint32_t number);
 bool is_node_subnet(const Ipv4Range& range, const Ipv4Range& subnet);
 inline Ipv4 node_address(const Ipv4Range& subnet) { return subnet.first + 1; }
 
-// "true" on a node that can run groups in the cluster network, and missing on all others.
-inline constexpr std::string_view kClusterNetworkAttribute = "network.cluster";
-bool in_cluster_network(const Node& node);
-// Why the node is not, as a clause such as "WireGuard is missing: install the package wireguard-go".
+// Why the node is not in the network, as a clause such as "WireGuard is missing: install the package
+// wireguard-go".
 std::string why_outside_network(const Node& node, const ClusterNetwork& network);
-
-// Whether its agent is root and has nft.
-bool has_firewall(const Node& node);
 
 }  // namespace core::model

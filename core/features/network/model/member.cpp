@@ -113,17 +113,6 @@ class InstanceReadiness {
 
 }  // namespace
 
-const NetworkResource* cluster_network_of(const TaskGroup& group) {
-  return !group.networks.empty() && group.networks.front().in_cluster() ? &group.networks.front() : nullptr;
-}
-
-const NetworkResource* cluster_network_of(const Allocation& alloc) {
-  if (!alloc.job || alloc.shared->networks.empty() || !alloc.shared->networks.front().in_cluster())
-    return nullptr;
-  const auto* group = alloc.job->group(alloc.task_group);
-  return group == nullptr ? nullptr : cluster_network_of(*group);
-}
-
 std::string job_scope(const JobKey& job) {
   return "j/" + percent_encode(job.ns) + "/" + percent_encode(job.id.text) + "/";
 }

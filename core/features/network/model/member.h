@@ -13,13 +13,10 @@
 
 #include "core/model/alloc/alloc.h"
 #include "core/model/network/ipv4.h"
+#include "core/model/network/modes.h"
 #include "core/model/record.h"
 
 namespace core::model {
-
-// Null unless the group has mode "cluster". That of the job, since changes in place reach only the job.
-const NetworkResource* cluster_network_of(const TaskGroup& group);
-const NetworkResource* cluster_network_of(const Allocation& alloc);
 
 // Each ends with '/', and none is the beginning of another.
 std::string job_scope(const JobKey& job);

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <list>
 
-#include "core/features/network/model/cluster_network.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/features/volumes/model/standby.h"
+#include "core/model/network/modes.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/volume/volume_history.h"

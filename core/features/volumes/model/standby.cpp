@@ -62,29 +62,4 @@ std::string standby_text(const StateView& view, const VolumeStandby& standby) {
          (standby.obstacle.empty() ? "" : ", but " + standby.obstacle);
 }
 
-// A node counts as down only after its heartbeats have been missed, and its copy ages meanwhile.
-Status validate_standby(const MadeVolume& volume) {
-  const auto& policy = *volume.standby;
-  if (policy.every < limits::kStandbyEveryMin || policy.every > limits::kStandbyEveryMax)
-    return invalid("standby: every must be from 1s to 24h");
-  if (policy.max_age <= Duration::zero() || policy.max_age > limits::kYear)
-    return invalid("standby: max_age must be above zero, and at most a year");
-  if (policy.failover && policy.max_age < policy.every + 1min)
-    return invalid("standby: max_age (" + format_duration(policy.max_age) +
-                   ") must be at least a minute longer than every, or no copy is new enough for a failover");
-  const auto why = unfit_for_standby(volume);
-  return why.empty() ? ok_status() : invalid("standby: " + why);
-}
-
-std::string unfit_for_standby(const MadeVolume& volume) {
-  if (!volume.is_mkdir()) return "volume " + quoted(volume.name) + " is not of the plugin mkdir";
-  return volume.pinned ? "volume " + quoted(volume.name) + " is pinned to a node whose paths its job uses"
-                       : "";
-}
-
-std::string unfit_for_standby(const Node& node) {
-  const auto said = node.attributes.find(kStandbyAttribute).value_or("its agent is older than release 0.5");
-  return said == "true" ? "" : "no storage for a standby: " + std::string(said);
-}
-
 }  // namespace core::model

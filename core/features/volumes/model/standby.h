@@ -14,14 +14,12 @@
 
 #include "core/base/limits/standby.h"
 #include "core/model/volume/made_volume.h"
+#include "core/model/volume/standby_rules.h"
 
 namespace core::model {
 
 // After the end of a lease: its grace, and time for the kill and for clocks that run at different speeds.
 inline constexpr Duration kLeaseMargin = limits::kVolumeLeaseGrace + 1s;
-
-// An attribute of nodes: "true", or why the node has no Btrfs pool.
-inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
 
 // As VolumeStandby::stopped_agent: the standby's own agent was stopped, and has not heard the primary since.
 // In a shutdown of the whole cluster, the primary may have had nobody left to tell of its stop.
@@ -193,12 +191,6 @@ const VolumeStandby* usable_standby(const StateView& view, const MadeVolume& vol
 bool is_usable(const StateView& view, const VolumeStandby& standby);
 // One line for people: "on node b, with a copy that is at most 30s old".
 std::string standby_text(const StateView& view, const VolumeStandby& standby);
-
-// REQUIRES: the volume has a `standby` block.
-Status validate_standby(const MadeVolume& volume);
-// Each returns why there can be no standby; empty if there can.
-std::string unfit_for_standby(const MadeVolume& volume);
-std::string unfit_for_standby(const Node& node);
 
 }  // namespace core::model
 

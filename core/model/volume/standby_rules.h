@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the `standby` block requires of a volume and of its node.
+#pragma once
+
+#include <string>
+
+#include "core/model/volume/made_volume.h"
+
+namespace core::model {
+
+// An attribute of nodes: "true", or why the node has no Btrfs pool.
+inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
+
+// REQUIRES: the volume has a `standby` block.
+Status validate_standby(const MadeVolume& volume);
+// Each returns why there can be no standby; empty if there can.
+std::string unfit_for_standby(const MadeVolume& volume);
+std::string unfit_for_standby(const Node& node);
+
+}  // namespace core::model
