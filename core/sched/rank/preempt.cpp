@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <limits>
 
-#include "core/sched/rank/ingress.h"
+#include "core/sched/rank/owned_ports.h"
 
 namespace core::sched {
 namespace {

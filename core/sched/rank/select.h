@@ -23,7 +23,7 @@
 #include "core/sched/fleet/occupancy.h"
 #include "core/sched/fleet/peers.h"
 #include "core/sched/rank/candidates.h"
-#include "core/sched/rank/ingress.h"
+#include "core/sched/rank/owned_ports.h"
 #include "core/sched/rank/preempt.h"
 #include "core/sched/rank/scan.h"
 #include "core/sched/rank/spread.h"

@@ -9,7 +9,7 @@
 #include "core/model/alloc/chain.h"
 #include "core/model/job/usual_update.h"
 #include "core/model/settings/epochs.h"
-#include "core/sched/rank/ingress.h"
+#include "core/sched/rank/owned_ports.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "core/sched/reconcile/reschedule.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/sched/rank/ingress.h"
+#include "core/sched/rank/owned_ports.h"
 
 #include <algorithm>
 
