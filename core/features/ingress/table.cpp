@@ -4,8 +4,11 @@
 
 namespace core {
 
+extern const sched::FeatureTable kIngressSched;
+
 extern const Feature kIngressFeature{
     .name = "ingress",
+    .sched = &kIngressSched,
 };
 
 }  // namespace core

@@ -4,8 +4,11 @@
 
 namespace core {
 
+extern const sched::FeatureTable kNetworkSched;
+
 extern const Feature kNetworkFeature{
     .name = "network",
+    .sched = &kNetworkSched,
 };
 
 }  // namespace core

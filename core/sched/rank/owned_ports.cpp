@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "core/model/cluster/stopping.h"
-#include "core/model/job/ingress.h"
 #include "core/sched/feasible/feasible.h"
+#include "core/sched/feature_table.h"
 
 namespace core::sched {
 namespace {
@@ -27,52 +27,43 @@ bool holds_tcp_port(const model::Allocation& alloc, std::int64_t number) {
 
 }  // namespace
 
-bool is_ingress_proxy(const model::Job& job) {
-  return job.ns == model::kIngressNamespace && job.type == model::JobType::system;
-}
-
-bool is_certificate_order(const model::Job& job) {
-  return job.ns == model::kIngressNamespace && job.type == model::JobType::batch &&
-         job.id.text.starts_with("certificate-");
-}
-
-bool holds_port_of(const model::Job& proxy, const model::Allocation& alloc) {
-  for (const auto& group : proxy.groups)
+bool holds_port_of(const model::Job& owner, const model::Allocation& alloc) {
+  for (const auto& group : owner.groups)
     for (const auto& port : static_ports_of(group))
       if (holds_tcp_port(alloc, port.value)) return true;
   return false;
 }
 
 // Drivers do not count: a node that has just started may find its container engine later.
-ProxyPorts::ProxyPorts(const model::StateView& view, const model::Job& job) {
-  if (is_ingress_proxy(job)) return;
+OwnedPorts::OwnedPorts(const model::StateView& view, const model::Job& job) {
+  if (privileges_of(job).owns_static_ports) return;
   view.each_job_everywhere([&](const model::JobPtr& other) {
-    if (!is_ingress_proxy(*other)) return;
+    if (!privileges_of(*other).owns_static_ports) return;
     for (const auto& group : other->groups) {
       if (group.count == 0) continue;
-      Proxy proxy{other, {}, static_ports_of(group)};
+      Owner owner{other, {}, static_ports_of(group)};
       for (const auto* constraints : {&other->constraints, &group.constraints})
         for (const auto& one : *constraints)
-          if (!is_distinct(one)) proxy.constraints.emplace_back(one);
-      proxies_.push_back(std::move(proxy));
+          if (!is_distinct(one)) owner.constraints.emplace_back(one);
+      owners_.push_back(std::move(owner));
     }
   });
-  if (proxies_.empty()) return;
+  if (owners_.empty()) return;
   view.each_brief_of(key(job), [&](const model::AllocBrief& brief) {
     if (!brief.may_reserve || brief.client_terminal()) return;
     const auto& alloc = brief.read();
-    for (const auto& proxy : proxies_)
-      for (const auto& port : proxy.ports)
+    for (const auto& owner : owners_)
+      for (const auto& port : owner.ports)
         if (holds_tcp_port(alloc, port.value)) held_.emplace(alloc.node_id, port.value);
   });
 }
 
-std::vector<model::Port> ProxyPorts::withheld_on(const model::Node& node) const {
+std::vector<model::Port> OwnedPorts::withheld_on(const model::Node& node) const {
   std::vector<model::Port> out;
   const auto holds = [&](const Predicate& constraint) { return constraint.holds(node); };
-  for (const auto& proxy : proxies_)
-    if (in_reach(*proxy.job, node) && std::ranges::all_of(proxy.constraints, holds))
-      for (const auto& port : proxy.ports)
+  for (const auto& owner : owners_)
+    if (in_reach(*owner.job, node) && std::ranges::all_of(owner.constraints, holds))
+      for (const auto& port : owner.ports)
         if (!held_.contains({node.id, port.value})) out.push_back(port);
   return out;
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <limits>
 
+#include "core/sched/feature_table.h"
 #include "core/sched/rank/owned_ports.h"
 
 namespace core::sched {
@@ -57,10 +58,10 @@ void spare(Victims& chosen, const model::Amount& ask, const Preemption::Fits& fi
 
 bool may_preempt(const model::Job& job, const model::Allocation& victim) {
   if (victim.terminal() || !victim.job) return false;
-  if (is_ingress_proxy(*victim.job) || is_certificate_order(*victim.job) || is_certificate_order(job))
-    return false;
-  if (is_ingress_proxy(job) && holds_port_of(job, victim)) return false;
-  return victim.job_key() != model::key(job) && job.priority - victim.job->priority >= kPriorityGap;
+  if (job.priority - victim.job->priority < kPriorityGap || victim.job_key() == model::key(job)) return false;
+  const auto own = privileges_of(job);
+  if (own.reserves_nothing || (own.owns_static_ports && holds_port_of(job, victim))) return false;
+  return !privileges_of(*victim.job).never_preempted;
 }
 
 // Nomad's formula: the highest priority weighs most.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/sched/feature_table.h"
 #include "core/sched/rank/pools.h"
 
 namespace core::sched {
@@ -51,8 +52,9 @@ Candidates& Selector::candidates(GroupIndex group, const std::string& instance) 
     made.reset();
   if (made) return *made;
   made_for = instance;
-  auto asked = plan_group(job_.groups[group], options_.memory_max || job_.ns == model::kIngressNamespace);
-  if (is_certificate_order(job_)) {  // the task keeps its limits, and the allocation's sum is zero
+  const auto privileges = privileges_of(job_);
+  auto asked = plan_group(job_.groups[group], options_.memory_max || privileges.oversubscribes_memory);
+  if (privileges.reserves_nothing) {  // the task keeps its limits, and the allocation's sum is zero
     const auto sum = model::amount(asked);
     asked.shared.cpu -= sum.cpu;
     asked.shared.memory_mb -= sum.memory_mb;
@@ -73,10 +75,10 @@ std::vector<HostIndex> Selector::hosts(const std::vector<NodeId>& nodes) const {
 }
 
 Result<Networks> Selector::offer_ports(const PortIndex& ports, HostIndex host, const Networks& ask) {
-  if (!proxy_ports_) proxy_ports_.emplace(fleet_.view(), job_);
+  if (!owned_ports_) owned_ports_.emplace(fleet_.view(), job_);
   const auto& node = *fleet_.hosts()[host].node;
   return ports.offer(with_host_networks_of(node, ask), model::dynamic_ports(node, options_.dynamic_ports),
-                     rng_, proxy_ports_->withheld_on(node));
+                     rng_, owned_ports_->withheld_on(node));
 }
 
 // Finds the ports, cores and devices on the candidate's host. If the group asks for none, succeeds with none.

@@ -157,7 +157,7 @@ class Selector {
   std::set<AllocId> released_, stopped_;
   std::map<AllocId, model::AllocPtr> evicted_;
   Preemption preemption_;
-  std::optional<ProxyPorts> proxy_ports_;  // made when first needed
+  std::optional<OwnedPorts> owned_ports_;  // made when first needed
 };
 
 }  // namespace core::sched

@@ -5,10 +5,11 @@
 #include <map>
 #include <set>
 
-#include "core/features/network/model/member.h"
+#include "core/base/feature.h"
 #include "core/model/job/after.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/job/depends_on.h"
+#include "core/sched/feature_table.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 
@@ -26,10 +27,11 @@ bool has_ended_well(const model::Allocation& alloc) {
 // A deployment's verdict is final, but the check of a Compose service may pass later.
 bool has_recovered(const model::Allocation& alloc) {
   if (!alloc.is_unhealthy() || !alloc.job || !is_compose_project(*alloc.job)) return false;
-  const auto member = model::member_of(alloc);
-  return member && !member->names.empty() && std::ranges::all_of(member->names, [](const auto& name) {
-           return name.readiness == model::Readiness::ready;
-         });
+  bool passes = false;
+  each_table(&Feature::sched, [&](const FeatureTable& table) {
+    passes = passes || (table.passes_checks != nullptr && table.passes_checks(alloc));
+  });
+  return passes;
 }
 
 bool is_up(const model::Allocation& alloc) {

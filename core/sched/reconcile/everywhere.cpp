@@ -8,6 +8,7 @@
 #include "core/model/alloc/task_end.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/feasible/feasible.h"
+#include "core/sched/feature_table.h"
 #include "core/sched/reconcile/changes.h"
 
 namespace core::sched {
@@ -110,9 +111,8 @@ class EverywherePass {
       return stop(model::desired::kNotNeeded);
     if (is_current(*alloc, job_)) {
       count(alloc);
-    } else if (job_.ns == model::kIngressNamespace &&
-               (!will_do || !setting_.fleet.hosts()[host].takes_work)) {
-      // DNS points at the node, and no new proxy could follow this one.
+    } else if ((!will_do || !setting_.fleet.hosts()[host].takes_work) && privileges_of(job_).keeps_outdated) {
+      // No new allocation could replace this one.
     } else if (!will_do) {
       return stop(model::desired::kNotNeeded);
     } else if (!alloc->job || needs_replacement(*alloc->job, job_, group_.name)) {

@@ -9,7 +9,7 @@
 #include "core/model/alloc/chain.h"
 #include "core/model/job/usual_update.h"
 #include "core/model/settings/epochs.h"
-#include "core/sched/rank/owned_ports.h"
+#include "core/sched/feature_table.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "core/sched/reconcile/reschedule.h"
@@ -46,8 +46,9 @@ std::string check_names(const core::model::Job& job, const core::model::StateVie
 // An allocation has the resources that its own version of the job asks for. A run of lego reserves none.
 std::string check_resources(const core::model::Job& job, const core::model::StateView& state) {
   for (const auto& alloc : state.allocs_of(core::model::key(job)))
-    if (core::model::amount(*alloc).cpu !=
-        (core::sched::is_certificate_order(job) ? 0 : alloc->job->groups[0].tasks[0].resources->cpu))
+    if (core::model::amount(*alloc).cpu != (core::sched::privileges_of(job).reserves_nothing
+                                                ? 0
+                                                : alloc->job->groups[0].tasks[0].resources->cpu))
       return alloc->name + " has the resources of another job";
   return "";
 }
