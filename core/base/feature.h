@@ -6,6 +6,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace core {
@@ -17,6 +18,9 @@ namespace sched {
 struct FeatureTable;
 }
 namespace health {
+struct FeatureTable;
+}
+namespace leader {
 struct FeatureTable;
 }
 namespace server {
@@ -32,6 +36,7 @@ struct Feature {
   const model::FeatureTable* model = nullptr;
   const sched::FeatureTable* sched = nullptr;
   const health::FeatureTable* health = nullptr;
+  const leader::FeatureTable* leader = nullptr;
   const server::FeatureTable* server = nullptr;
   const client::FeatureTable* client = nullptr;
 };
@@ -44,6 +49,25 @@ template <class Table, class Fn>
 void each_table(const Table* Feature::*part, Fn&& fn) {
   for (const auto* feature : features())
     if (const auto* table = feature->*part) fn(*table);
+}
+
+// True if a hook returns true in any feature. The features after that one are not asked.
+template <class Table, class Hook, class... Args>
+bool any_hook(const Table* Feature::*part, Hook Table::*hook, const Args&... args) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part;
+        table != nullptr && table->*hook != nullptr && (table->*hook)(args...))
+      return true;
+  return false;
+}
+
+// The first text that a hook returns and that is not empty.
+template <class Table, class Hook, class... Args>
+std::string first_text(const Table* Feature::*part, Hook Table::*hook, const Args&... args) {
+  for (const auto* feature : features())
+    if (const auto* table = feature->*part; table != nullptr && table->*hook != nullptr)
+      if (auto text = (table->*hook)(args...); !text.empty()) return text;
+  return {};
 }
 
 // Calls a hook that returns nothing, in each feature that has it.

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/feature.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
-#include "core/features/network/model/refused_connections.h"
-#include "core/features/network/model/unreachable.h"
+#include "core/health/feature_table.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/after.h"
@@ -100,7 +100,6 @@ class LeadSearch {
       find_dependencies();
     if (std::ranges::find(verdict_.causes, CauseKind::unplaced, &Cause::kind) != verdict_.causes.end())
       find_closed_nodes();
-    for (auto& pair : unreachable_pairs(view_, job_)) add(LeadKind::dependency, std::move(pair));
     find_change();
     find_last_crash();
     find_next_attempt();
@@ -258,7 +257,8 @@ Verdict explain(const model::StateView& view, const model::Job& job, WallTime no
   if (const auto record = out.problem ? view.record({model::RecordKind::problem, out.problem->id}) : nullptr)
     if (const auto* listed = model::contents_of<Problem>(*record)) out.problem->since = listed->since;
   LeadSearch(view, job, out, now).run();
-  for (auto& lead : refused_connections(view, job, now)) out.leads.push_back(std::move(lead));
+  call_hooks(&Feature::health, &FeatureTable::add_leads, view, job, now, out.leads);
+  std::ranges::stable_sort(out.leads, {}, &Lead::kind);
   return out;
 }
 

@@ -5,7 +5,8 @@
 
 #include <algorithm>
 
-#include "core/features/network/model/unreachable.h"
+#include "core/base/feature.h"
+#include "core/health/feature_table.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/settings/server_conditions.h"
 
@@ -89,7 +90,7 @@ class NodeExamination {
     for (auto& problem :
          condition_problems({.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own))
       out_.all.push_back({std::move(problem)});
-    if (auto pairs = unreachable_problem(view_, node_)) out_.all.push_back(std::move(*pairs));
+    call_hooks(&Feature::health, &FeatureTable::add_node_problems, view_, node_, out_.all);
     out_.look_again = kNodeLooksApart;
   }
 

@@ -6,11 +6,12 @@
 
 #include <algorithm>
 
+#include "core/base/feature.h"
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
+#include "core/health/feature_table.h"
 #include "core/health/leads.h"
 #include "core/health/machines.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
@@ -18,16 +19,6 @@ namespace core::health {
 namespace {
 
 using model::Health;
-
-// An operator may paste a remedy into a shell, and a job's author chooses the name.
-std::string as_shell_word(const std::string& name) {
-  constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@+=,";
-  if (name.find_first_not_of(kPlain) == std::string::npos) return name;
-  std::string out = "'";
-  for (const char c : name) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
-  return out + "'";
-}
 
 // `job`: as commands take it.
 std::string job_remedy(CauseKind cause, const std::string& job) {
@@ -83,61 +74,6 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
   }
 }
 
-// The keys are those of core/features/compose/job/translate.h.
-
-std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
-  return fmt::format("nomad compose {} {}-p {}{}", verb,
-                     job.ns == "default" ? "" : "-namespace " + job.ns + " ", as_shell_word(job.id.text),
-                     service.empty() ? "" : " " + as_shell_word(service));
-}
-
-// Each service is a task of its name.
-std::string compose_remedy(const Cause& cause, const model::Job& job) {
-  using enum CauseKind;
-  const auto argument = job_argument(key(job)), logs = logs_command(job, cause.task);
-  switch (cause.kind) {
-    case out_of_memory:
-    case child_oom_killed:
-      return "Raise the service's mem_limit or deploy.resources.limits.memory, or find the leak: nomad job "
-             "usage " +
-             argument;
-    case throttled:
-      return "Raise or remove the service's cpus or deploy.resources.limits.cpus: nomad job usage " +
-             argument;
-    case process_stopped:
-      return "Continue the process with SIGCONT, or restart it: " +
-             compose_command("restart", job, cause.task);
-    case port_closed:
-      return "Let the service listen on 0.0.0.0, and name its port in x-ingress or in Traefik's label "
-             "loadbalancer.server.port: " +
-             logs;
-    case check_failing:
-      return "Correct the service's healthcheck, or look for the cause in its output: " + logs;
-    case start_failed:
-    case start_stuck:
-      return "Provide what the service needs to start, or correct its image, command or volumes and run "
-             "`nomad compose up`.";
-    case unplaced:
-      return "Add or free a node that fits, or change the service's ports, deploy.resources.reservations or "
-             "deploy.placement. "
-             "With deploy.update_config.order: stop-first, an update needs no room for a second instance.";
-    case update_failed:
-    case update_outage:
-      return "Correct the Compose file, or go back to one that worked, and run `nomad compose up`. Its "
-             "output: " +
-             logs;
-    case scaled_to_zero:
-      return "Set deploy.replicas or scale again. If nothing is meant to run: " +
-             compose_command("down", job, "");
-    case task_failed:
-    case crash_loop:
-    case recurring_crash:
-      return "Look for the cause in its output: " + logs;
-    default:
-      return job_remedy(cause.kind, argument);
-  }
-}
-
 bool is_critical(const model::JobHealth& job) {
   if (!needs_attention(job.health)) return false;
   if (job.health == Health::degraded) return 2 * job.ready < job.wanted;
@@ -146,13 +82,18 @@ bool is_critical(const model::JobHealth& job) {
 
 }  // namespace
 
-std::string job_argument(const model::JobKey& job) {
-  return (job.ns == "default" ? "" : "-namespace " + job.ns + " ") + as_shell_word(job.id.text);
+// An operator may paste a remedy into a shell, and a job's author chooses the name.
+std::string as_shell_word(const std::string& name) {
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@+=,";
+  if (name.find_first_not_of(kPlain) == std::string::npos) return name;
+  std::string out = "'";
+  for (const char c : name) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return out + "'";
 }
 
-std::string logs_command(const model::Job& job, const std::string& service) {
-  return is_compose_project(job) ? compose_command("logs", job, service)
-                                 : "nomad job logs " + job_argument(key(job));
+std::string job_argument(const model::JobKey& job) {
+  return (job.ns == "default" ? "" : "-namespace " + job.ns + " ") + as_shell_word(job.id.text);
 }
 
 Problem job_problem(const model::Job& job, const model::JobHealth& health, const Cause& cause) {
@@ -162,6 +103,8 @@ Problem job_problem(const model::Job& job, const model::JobHealth& health, const
                      : cause.kind == CauseKind::update_paused  ? "its update is paused"
                      : cause.kind == CauseKind::scaled_to_zero ? "scaled to 0"
                                                                : health_text(health);
+  auto remedy = first_text(&Feature::health, &FeatureTable::remedy, job, cause);
+  if (remedy.empty()) remedy = job_remedy(cause.kind, job_argument(key(job)));
   return identified({.kind = ObjectKind::job,
                      .ns = health.ns,
                      .name = name,
@@ -169,8 +112,7 @@ Problem job_problem(const model::Job& job, const model::JobHealth& health, const
                      .cause = cause.kind,
                      .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
                      .detail = health.reason,
-                     .remedy = is_compose_project(job) ? compose_remedy(cause, job)
-                                                       : job_remedy(cause.kind, job_argument(key(job))),
+                     .remedy = std::move(remedy),
                      .since = health.since});
 }
 

@@ -16,10 +16,10 @@ model::Record problem_record(const Problem& problem);
 // of jobs and nodes, found anew.
 std::vector<Problem> listed_problems(const model::StateView& view, WallTime now);
 
+// Quotes the name if a shell would not read it as one word.
+std::string as_shell_word(const std::string& name);
 // The job as commands take it, with its namespace.
 std::string job_argument(const model::JobKey& job);
-// The command that shows its output, or that of one service if it is a Compose project.
-std::string logs_command(const model::Job& job, const std::string& service = {});
 // What the ids of the problems of its routes begin with.
 inline std::string route_problems_of(const model::JobKey& job) {
   return "route/" + job.ns + "/" + job.id.text + "/";

@@ -8,11 +8,11 @@
 #include <map>
 #include <set>
 
+#include "core/base/feature.h"
 #include "core/base/limits.h"
 #include "core/base/limits/lost_machines.h"
 #include "core/base/text/utf8.h"
-#include "core/features/volumes/model/lost_volumes.h"
-#include "core/features/volumes/model/split_volumes.h"
+#include "core/health/feature_table.h"
 #include "core/health/placement.h"
 #include "core/health/problems.h"
 #include "core/health/runs.h"
@@ -104,10 +104,9 @@ class Judge {
     out_.problem = job_problem(job_, out_, first);
     if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
     // Room on other nodes helps in none of these cases.
-    if (auto remedy = lost_volumes_remedy(view_, job_, homeless_); !remedy.empty())
+    if (auto remedy = first_text(&Feature::health, &FeatureTable::placement_remedy, view_, job_, homeless_);
+        !remedy.empty())
       out_.problem->remedy = std::move(remedy);
-    else if (auto split = split_volumes_remedy(view_, job_, homeless_); !split.empty())
-      out_.problem->remedy = "Bring its volumes together; " + split;
     else if (const auto alloc = first.kind == CauseKind::node_lost ? view_.alloc(first.alloc) : nullptr;
              alloc && model::may_return(*alloc) && model::absence(*alloc).awaits_reboot)
       out_.problem->remedy = fmt::format(

@@ -35,7 +35,7 @@ struct Cause {
   }
 };
 
-// One step beyond the causes: core/health/leads.h.
+// One step beyond the causes: core/health/leads.h. Leads are listed in this order.
 enum class LeadKind : std::uint8_t { dependency, change, last_crash, next_attempt, connection };
 constexpr std::array<std::string_view, 5> words(LeadKind) {
   return {"dependency", "change", "last_crash", "next_attempt", "connection"};

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include "core/features/machines/model/removal.h"
-#include "core/features/volumes/model/volume_move.h"
+#include "core/base/feature.h"
+#include "core/leader/feature_table.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/volume/csi_rules.h"
 
@@ -22,13 +22,9 @@ bool is_of_system_job(const model::Allocation& alloc) {
   return alloc.job && !alloc.job->ends() && alloc.job->everywhere(alloc.task_group);
 }
 
-// DNS still points at a node that is only drained.
 bool outlasts_drain(const model::Allocation& alloc, const model::StateView& view) {
-  const auto job = alloc.ns == model::kIngressNamespace ? view.job(alloc.job_key()) : nullptr;
-  return job && job->meta.contains(model::kOutlastsDrainMeta) &&
-         std::ranges::none_of(model::removals_of(view), [&](const model::Removal& one) {
-           return one.active() && one.machine.node == alloc.node_id;
-         });
+  return any_hook(&Feature::leader, &FeatureTable::outlasts_drain, view, alloc) &&
+         !any_hook(&Feature::leader, &FeatureTable::is_leaving, view, alloc.node_id);
 }
 
 std::set<std::string> plugins_in(const model::Allocation& alloc) {
@@ -71,23 +67,6 @@ void add_claims(const NodeId& node, const model::StateView& view, const std::set
   });
 }
 
-void add_moves(const model::Node& node, const model::StateView& view,
-               const std::vector<model::AllocPtr>& leaving, DrainRest& rest) {
-  model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
-    if (move.source != node.id || move.stage == model::MoveStage::done) return;
-    for (const auto& volume : move.volumes) {
-      const auto now = model::find_made_volume(view, move.ns, volume.id);
-      const bool stays = now && now->node == node.id && now->move.empty();
-      if (!move.failed())
-        rest.moving.push_back(volume.id);
-      else if (stays && move.changed.at >= node.drain->started_at.at)
-        rest.not_moved.push_back(volume.id);
-    }
-    for (const auto& alloc : leaving)
-      if (move.before_switch() && move.is_used_by(*alloc)) rest.with_volumes.insert(alloc->id);
-  });
-}
-
 }  // namespace
 
 DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool out_of_time) {
@@ -112,7 +91,7 @@ DrainRest drain_rest(const model::Node& node, const model::StateView& view, bool
       leaving.push_back(std::move(alloc));
     }
   }
-  add_moves(node, view, leaving, rest);
+  call_hooks(&Feature::leader, &FeatureTable::add_to_drain, view, node, leaving, rest);
   if (node.away())
     needs = {};  // it can unmount nothing
   else

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/features/volumes/model/copies.h"
+#include "core/base/feature.h"
+#include "core/leader/feature_table.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/settings/epochs.h"
-#include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core::leader {
 namespace {
@@ -48,12 +48,7 @@ bool has_left_data_on_node(const model::StateView& view, const model::Allocation
 }
 
 bool has_unsettled_data(const model::StateView& view, const NodeId& node) {
-  const auto is_rival = [&](const model::VolumeMark& mark) {
-    return mark.rivals(view.get<model::MadeVolume>(mark.volume.ns + "/" + mark.volume.id), node,
-                       model::Epochs::of(view).current());
-  };
-  const auto* report = view.get<model::NodeCopies>(node.text);
-  return (report != nullptr && std::ranges::any_of(report->copies, is_rival)) ||
+  return any_hook(&Feature::leader, &FeatureTable::has_unsettled_data, view, node) ||
          std::ranges::any_of(view.allocs_on(node), [&](const model::AllocPtr& alloc) {
            return has_left_data_on_node(view, *alloc);
          });

@@ -59,7 +59,7 @@ model::Job job_of(std::string id, model::JobType type, const Settings& settings,
   out.type = type;
   out.node_pool = settings.node_pool;
   if (type == model::JobType::system && settings.proxy_in_force().outlasts_drain)
-    out.meta[model::kOutlastsDrainMeta] = "true";
+    out.meta[kOutlastsDrainMeta] = "true";
   group.ephemeral_disk = model::EphemeralDisk{.size_mb = 30};
   out.groups.push_back(std::move(group));
   return out;

@@ -21,6 +21,8 @@ inline constexpr const char *kProxyTask = "traefik", *kRoutesFile = "secrets/dyn
 inline constexpr std::string_view kTcpJobs = "tcp-", kOrderJobs = "certificate-";
 // Keys of a job's metadata: a digest of the job as the leader has made it, and the host of an order.
 inline constexpr const char *kDigestMeta = "ingress_digest", *kHostMeta = "ingress_host";
+// A key in the metadata of a proxy's job: a drain leaves its allocations running.
+inline constexpr const char* kOutlastsDrainMeta = "ingress_outlasts_drain";
 
 // The variable with the self-signed certificate for hosts that have none. Without it Traefik makes an RSA key
 // at each change of the routes, which is then slower to take effect.

@@ -5,10 +5,14 @@
 namespace core {
 
 extern const sched::FeatureTable kIngressSched;
+extern const health::FeatureTable kIngressHealth;
+extern const leader::FeatureTable kIngressLeader;
 
 extern const Feature kIngressFeature{
     .name = "ingress",
     .sched = &kIngressSched,
+    .health = &kIngressHealth,
+    .leader = &kIngressLeader,
 };
 
 }  // namespace core

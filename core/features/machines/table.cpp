@@ -4,8 +4,11 @@
 
 namespace core {
 
+extern const leader::FeatureTable kMachinesLeader;
+
 extern const Feature kMachinesFeature{
     .name = "machines",
+    .leader = &kMachinesLeader,
 };
 
 }  // namespace core

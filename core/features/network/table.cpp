@@ -5,10 +5,12 @@
 namespace core {
 
 extern const sched::FeatureTable kNetworkSched;
+extern const health::FeatureTable kNetworkHealth;
 
 extern const Feature kNetworkFeature{
     .name = "network",
     .sched = &kNetworkSched,
+    .health = &kNetworkHealth,
 };
 
 }  // namespace core

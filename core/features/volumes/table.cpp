@@ -4,8 +4,13 @@
 
 namespace core {
 
+extern const health::FeatureTable kVolumesHealth;
+extern const leader::FeatureTable kVolumesLeader;
+
 extern const Feature kVolumesFeature{
     .name = "volumes",
+    .health = &kVolumesHealth,
+    .leader = &kVolumesLeader,
 };
 
 }  // namespace core

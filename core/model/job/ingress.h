@@ -52,8 +52,6 @@ inline constexpr const char* kIngressMeta = "nomad_ingress";
 // that shows.
 inline constexpr const char* kGuardedMeta = "nomad_ingress_guarded";
 void mark_guards(Service& service);
-// A key in the metadata of a proxy's job: a drain leaves its allocations running.
-inline constexpr const char* kOutlastsDrainMeta = "ingress_outlasts_drain";
 
 // Whether one of the tags is "traefik.enable=true".
 bool enables_traefik(const std::vector<std::string>& tags);

@@ -27,11 +27,7 @@ bool has_ended_well(const model::Allocation& alloc) {
 // A deployment's verdict is final, but the check of a Compose service may pass later.
 bool has_recovered(const model::Allocation& alloc) {
   if (!alloc.is_unhealthy() || !alloc.job || !is_compose_project(*alloc.job)) return false;
-  bool passes = false;
-  each_table(&Feature::sched, [&](const FeatureTable& table) {
-    passes = passes || (table.passes_checks != nullptr && table.passes_checks(alloc));
-  });
-  return passes;
+  return any_hook(&Feature::sched, &FeatureTable::passes_checks, alloc);
 }
 
 bool is_up(const model::Allocation& alloc) {

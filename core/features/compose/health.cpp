@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MPL-2.0
+// The remedies for a project's problems, in the terms of its Compose file and of `nomad compose`.
+#include <fmt/format.h>
+
+#include "core/health/feature_table.h"
+#include "core/health/problems.h"
+#include "core/model/job/compose_project.h"
+
+namespace core {
+namespace {
+
+std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
+  return fmt::format(
+      "nomad compose {} {}-p {}{}", verb, job.ns == "default" ? "" : "-namespace " + job.ns + " ",
+      health::as_shell_word(job.id.text), service.empty() ? "" : " " + health::as_shell_word(service));
+}
+
+// Each service is a task of its name.
+std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
+  if (!is_compose_project(job)) return {};
+  using enum health::CauseKind;
+  const auto argument = health::job_argument(key(job)), logs = compose_command("logs", job, cause.task);
+  switch (cause.kind) {
+    case out_of_memory:
+    case child_oom_killed:
+      return "Raise the service's mem_limit or deploy.resources.limits.memory, or find the leak: nomad job "
+             "usage " +
+             argument;
+    case throttled:
+      return "Raise or remove the service's cpus or deploy.resources.limits.cpus: nomad job usage " +
+             argument;
+    case process_stopped:
+      return "Continue the process with SIGCONT, or restart it: " +
+             compose_command("restart", job, cause.task);
+    case port_closed:
+      return "Let the service listen on 0.0.0.0, and name its port in x-ingress or in Traefik's label "
+             "loadbalancer.server.port: " +
+             logs;
+    case check_failing:
+      return "Correct the service's healthcheck, or look for the cause in its output: " + logs;
+    case start_failed:
+    case start_stuck:
+      return "Provide what the service needs to start, or correct its image, command or volumes and run "
+             "`nomad compose up`.";
+    case unplaced:
+      return "Add or free a node that fits, or change the service's ports, deploy.resources.reservations or "
+             "deploy.placement. "
+             "With deploy.update_config.order: stop-first, an update needs no room for a second instance.";
+    case update_failed:
+    case update_outage:
+      return "Correct the Compose file, or go back to one that worked, and run `nomad compose up`. Its "
+             "output: " +
+             logs;
+    case scaled_to_zero:
+      return "Set deploy.replicas or scale again. If nothing is meant to run: " +
+             compose_command("down", job, "");
+    case task_failed:
+    case crash_loop:
+    case recurring_crash:
+      return "Look for the cause in its output: " + logs;
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+extern const health::FeatureTable kComposeHealth{.remedy = compose_remedy};
+
+}  // namespace core

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the feature `compose` adds to core.
+#include "core/base/feature.h"
+
+namespace core {
+
+extern const health::FeatureTable kComposeHealth;
+
+extern const Feature kComposeFeature{
+    .name = "compose",
+    .health = &kComposeHealth,
+};
+
+}  // namespace core
