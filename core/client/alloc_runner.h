@@ -16,7 +16,7 @@
 #include "core/client/io.h"
 #include "core/client/lifecycle.h"
 #include "core/client/task_runner.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core::client {
 

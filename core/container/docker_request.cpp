@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "core/base/fields.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/job/signals.h"
 
 namespace core::container {

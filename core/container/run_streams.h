@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core::container {
 

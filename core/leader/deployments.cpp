@@ -6,8 +6,8 @@
 
 #include "core/model/alloc/deployed.h"
 #include "core/model/cluster/stopping.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/depends_on.h"
+#include "core/model/job/properties.h"
 #include "core/sched/reconcile/reschedule.h"
 
 namespace core::leader {

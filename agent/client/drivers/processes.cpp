@@ -8,7 +8,7 @@
 #include "agent/client/drivers/signals.h"
 #include "agent/client/users.h"
 #include "core/base/text/ascii.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {

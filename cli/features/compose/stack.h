@@ -9,7 +9,7 @@
 #include "core/features/compose/job/stopping.h"
 #include "core/features/compose/read/project.h"
 #include "core/model/alloc/alloc.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace cli::compose {
 

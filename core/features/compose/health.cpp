@@ -4,7 +4,7 @@
 
 #include "core/health/feature_table.h"
 #include "core/health/problems.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core {
 namespace {

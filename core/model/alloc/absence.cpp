@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits/lost_machines.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core::model {
 

@@ -6,7 +6,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core::model {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "core/model/job/compose_image.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/log/level_walk.h"
 
 namespace core::model {

@@ -5,7 +5,7 @@
 
 #include "core/base/limits/instance_volumes.h"
 #include "core/base/text/ascii.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/view.h"
 #include "core/model/volume/own_volumes.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/rules/text.h"
 

@@ -7,8 +7,8 @@
 
 #include "core/base/feature.h"
 #include "core/model/job/after.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/depends_on.h"
+#include "core/model/job/properties.h"
 #include "core/sched/feature_table.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"

@@ -9,7 +9,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
 #include "core/sched/reconcile/leases.h"

@@ -5,7 +5,7 @@
 #include "core/base/limits.h"
 #include "core/model/alloc/chain.h"
 #include "core/model/alloc/kept_container.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "store/state/apply/attachments.h"
 #include "store/state/apply/draft.h"
 #include "store/state/apply/marks.h"

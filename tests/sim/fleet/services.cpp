@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/host_volume_scene.h"

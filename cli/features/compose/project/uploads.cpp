@@ -13,8 +13,8 @@
 #include "core/base/limits/attachments.h"
 #include "core/base/text/base64.h"
 #include "core/features/images/model/user_api.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/job.h"
+#include "core/model/job/properties.h"
 #include "net/secure/at_rest.h"
 
 namespace cli::project {

@@ -18,8 +18,8 @@
 #include "core/features/compose/job/images.h"
 #include "core/features/compose/read/project.h"
 #include "core/model/job/attachment.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/job.h"
+#include "core/model/job/properties.h"
 
 namespace core::compose {
 

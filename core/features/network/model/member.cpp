@@ -9,7 +9,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/url.h"
 #include "core/model/job/compose_image.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/names/job_rules.h"
 
 namespace core::model {

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/alloc/task_end.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "tests/unit/core/client/node.h"
 
 using namespace test;

@@ -4,7 +4,7 @@
 
 #include "core/base/limits/lost_machines.h"
 #include "core/health/verdict.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"

@@ -6,7 +6,7 @@
 
 #include "core/base/limits/cluster_names.h"
 #include "core/model/job/compose_image.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "tests/support/builders.h"
 
 using namespace core;

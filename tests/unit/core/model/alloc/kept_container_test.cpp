@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/job/compose_image.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "tests/support/builders.h"
 
 namespace {

@@ -8,7 +8,7 @@
 #include "core/features/volumes/copies/problems.h"
 #include "core/features/volumes/copies/survey.h"
 #include "core/features/volumes/model/split_volumes.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"

@@ -4,7 +4,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/kept_container.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/unit/store/state/reading.h"
 
