@@ -24,10 +24,11 @@ class AllocRunner {
  public:
   struct Options {
     Duration max_kill_timeout = 30s;
-    Duration max_grace_period = model::kGracePeriodMax;  // the cap for Compose services
+    Duration max_grace_period = model::kGracePeriodMax;  // see JobProperties
 
     Duration kill_timeout(const model::Job& job, const model::Task& task) const {
-      return std::min(task.kill_timeout, is_from_compose(job) ? max_grace_period : max_kill_timeout);
+      return std::min(task.kill_timeout,
+                      properties_of(job).has_long_grace_period ? max_grace_period : max_kill_timeout);
     }
   };
 

@@ -38,7 +38,7 @@ RestartRules restart_rules(const model::Job& job, const model::TaskGroup& group,
           .delay = first_set<Duration>(own.delay, shared.delay, 0s),
           .mode_delay = first_set(own.mode, shared.mode, {}) == model::RestartMode::delay,
           .on_success = restarts_on_success(job, task),
-          .at_most_once = is_compose_run(job) && job.parent_id.empty()};
+          .at_most_once = properties_of(job).runs_at_most_once};
 }
 
 RestartTracker::RestartTracker(RestartRules rules, std::int64_t attempts, WallTime window_start)

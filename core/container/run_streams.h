@@ -30,7 +30,7 @@ inline bool needs_default_log(std::string_view driver, bool detach) {
 // which Docker's log would damage. But attaching misses output while the agent restarts, and nobody redirects
 // that of a scheduled run.
 inline bool attaches_to_output(const model::Job& job, bool podman) {
-  return !podman && is_compose_run(job) && job.parent_id.empty();
+  return !podman && properties_of(job).attaches_to_output;
 }
 
 }  // namespace core::container

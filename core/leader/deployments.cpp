@@ -73,7 +73,7 @@ std::optional<Deployments::Failure> failed_prefetch(const model::Allocation& all
 
 // A migration may fail after it has counted as healthy.
 bool is_awaited_complete(const model::Allocation& alloc) {
-  return alloc.job && is_compose_project(*alloc.job) &&
+  return alloc.job && properties_of(*alloc.job).fails_with_awaited_group &&
          std::ranges::any_of(alloc.job->groups, [&](const model::TaskGroup& group) {
            return std::ranges::count(group.depends_on, alloc.task_group + ":complete") > 0;
          });
@@ -130,7 +130,7 @@ std::optional<WallTime> deadline_of(const std::string& name, const DeployedGroup
 bool others_go_on(const model::Deployment& deployment, std::set<std::string> stuck,
                   const model::StateView& view) {
   const auto job = view.job(deployment.job_key());
-  if (!job || !is_compose_project(*job) ||
+  if (!job || !properties_of(*job).deploys_groups_independently ||
       std::ranges::any_of(stuck, [&](const auto& name) { return deployment.groups.at(name).auto_revert; }))
     return false;
   const auto is_unplaced = [&](const std::string& name) {

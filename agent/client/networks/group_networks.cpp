@@ -298,7 +298,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
     TRY(owner, engine_id_maps(remapped_root));
   }
   TRY(auto made, make(std::move(record), options_.bridge, has_containers(alloc), owner, link));
-  if (made.in_cluster() && alloc.job && is_from_compose(*alloc.job))
+  if (made.in_cluster() && alloc.job && properties_of(*alloc.job).has_loopback_resolver)
     TRY(redirect_loopback_resolver(made.who.name_space, core::model::ipv4_text(link.address())));
   return made;
 }

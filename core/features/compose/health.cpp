@@ -2,9 +2,9 @@
 // The remedies for a project's problems, in the terms of its Compose file and of `nomad compose`.
 #include <fmt/format.h>
 
+#include "core/features/compose/job/job_kind.h"
 #include "core/health/feature_table.h"
 #include "core/health/problems.h"
-#include "core/model/job/properties.h"
 
 namespace core {
 namespace {

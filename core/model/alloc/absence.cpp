@@ -24,7 +24,7 @@ Absence absence(const TaskGroup& group) {
 
 bool has_nodes_address(const Allocation& alloc) {
   const auto* group =
-      alloc.job && is_compose_project(*alloc.job) ? alloc.job->group(alloc.task_group) : nullptr;
+      alloc.job && properties_of(*alloc.job).awaits_reboot ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && !group->every_node &&
          std::ranges::any_of(group->networks, [](const NetworkResource& network) {
            return !network.reserved_ports.empty() ||

@@ -19,8 +19,9 @@ std::string group_meta(const TaskGroup& group, const char* key) {
 // An engine fixes a container's environment when it creates it, so a task whose values change between runs
 // cannot keep one. Compact JSON has no unused members, so a later release gets the same digest.
 std::string container_definition(const Job& job, const TaskGroup& group, const Task& task) {
-  if (!is_compose_project(job) || !task.templates.empty() || !task.secrets.empty() || task.vault.given() ||
-      task.consul.given() || !task.identities.empty() || (task.identity && task.identity->env))
+  if (!properties_of(job).keeps_containers || !task.templates.empty() || !task.secrets.empty() ||
+      task.vault.given() || task.consul.given() || !task.identities.empty() ||
+      (task.identity && task.identity->env))
     return "";
   // Nothing of which a change is made in place: the node would still have the earlier digest.
   auto networks = group.networks;

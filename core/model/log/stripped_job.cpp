@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "core/model/job/compose_image.h"
 #include "core/model/job/properties.h"
 #include "core/model/log/level_walk.h"
 
@@ -29,13 +28,13 @@ FeatureLevel removable_level(const Job& stored, const Job& sent, const JobSender
 // Release 0.4 translates a Compose service without its pin, and without the volumes for its image and its
 // folders. All members of the job are old ones, so only the task's meta tells. Null if no service loses them.
 const Task* service_losing_volumes(const Job& stored, const Job& sent) {
-  if (!is_compose_project(stored) || !is_compose_project(sent)) return nullptr;
-  const auto is_pinned = [](const Task& task) { return task.meta.contains(kImageMeta); };
+  if (!properties_of(stored).protects_pinned_images || !properties_of(sent).protects_pinned_images)
+    return nullptr;
   for (const auto& group : sent.groups)
     for (const auto& task : group.tasks)
       for (const auto& old : stored.groups)
         if (const auto found = std::ranges::find(old.tasks, task.name, &Task::name);
-            found != old.tasks.end() && is_pinned(*found) && !is_pinned(task))
+            found != old.tasks.end() && has_pinned_image(*found) && !has_pinned_image(task))
           return &task;
   return nullptr;
 }

@@ -16,7 +16,7 @@ bool stands_for_first_instance(const Job& job, const std::string& plain, const S
   const auto is_of_project = [&](const MadeVolume& volume) {
     const auto creator = view.job({job.ns, volume.created_by});
     return is_indexed_name_of(plain, volume.name, volume.created_by.text) &&
-           (!creator || is_compose_project(*creator));
+           (!creator || properties_of(*creator).has_instance_volumes);
   };
   if (plain.find('_') == std::string::npos ||
       std::ranges::none_of(volumes_named(view, job.ns, plain + "[0]"), is_of_project))
@@ -33,8 +33,9 @@ bool stands_for_first_instance(const Job& job, const std::string& plain, const S
 
 // Services that share a volume by `volumes_from` ask for that of the first instance.
 bool is_instance_request(const Job& job, const TaskGroup& group, const Volume& request) {
-  return is_compose_project(job) && !job.everywhere(group) && asks_for_host(request) && request.create &&
-         !request.sticky.value_or(false) && (request.per_alloc || request.source.ends_with("[0]"));
+  return properties_of(job).has_instance_volumes && !job.everywhere(group) && asks_for_host(request) &&
+         request.create && !request.sticky.value_or(false) &&
+         (request.per_alloc || request.source.ends_with("[0]"));
 }
 
 bool is_indexed_name_of(const std::string& plain, const std::string& name, const std::string& created_by) {

@@ -26,11 +26,6 @@ std::int64_t shared_between_phases(const model::TaskGroup& group, std::int64_t m
   return prestart + main + poststop - std::max({prestart, main, poststop});
 }
 
-// Compose services reserve so little that the fit alone would put a whole project on the largest node.
-bool spreads_project(const model::Job& job, Algorithm algorithm) {
-  return algorithm == Algorithm::spread && model::is_compose_project(job);
-}
-
 // A replica on the host outweighs any fit. Other services avoid the share of their kind that the host has.
 // Those with volumes are a kind of their own, so that the data is spread too.
 double project_anti_affinity(const model::Job& job, Peers::GroupIndex group, const Peers& peers,
@@ -92,6 +87,7 @@ Candidates::Candidates(Around around, const model::Job& job, model::PlanGroup as
       job_(job),
       group_(group),
       algorithm_(algorithm),
+      spreads_groups_(algorithm == Algorithm::spread && properties_of(job).spreads_groups),
       asked_(std::move(asked)),
       amount_(model::amount(asked_)),
       holds_(asks_to_hold(asked_)),
@@ -171,7 +167,7 @@ double Candidates::fit(HostIndex host) const {
 
 Scores Candidates::scores(HostIndex host) const {
   Scores out{.fit = fit(host), .affinity = affinities_.empty() ? 0 : affinity(host)};
-  if (spreads_project(job_, algorithm_) && peers_.on(host) > 0)
+  if (spreads_groups_ && peers_.on(host) > 0)
     out.anti_affinity = project_anti_affinity(job_, group_, peers_, host);
   else if (const auto collisions = peers_.on(host, group_); collisions > 0)
     out.anti_affinity = anti_affinity_score(collisions, job_.groups[group_].count.value_or(1));
@@ -206,7 +202,7 @@ bool Candidates::score_alike(HostIndex a, HostIndex b) const {
   return amount_.cores == 0 && affinities_.empty() && occupancy_.used(a) == occupancy_.used(b) &&
          fleet_.hosts()[a].capacity == fleet_.hosts()[b].capacity &&
          peers_.on(a, group_) == peers_.on(b, group_) &&
-         (!spreads_project(job_, algorithm_) || peers_.on(a) + peers_.on(b) == 0);
+         (!spreads_groups_ || peers_.on(a) + peers_.on(b) == 0);
 }
 
 double Candidates::judge(Candidate& candidate) {

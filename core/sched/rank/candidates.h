@@ -110,6 +110,8 @@ class Candidates {
   const model::Job& job_;
   Peers::GroupIndex group_;
   Algorithm algorithm_;
+  // Compose services reserve so little that the fit alone would put a whole project on the largest node.
+  bool spreads_groups_;
   model::PlanGroup asked_;
   model::Amount amount_;
   bool holds_;

@@ -26,7 +26,7 @@ bool has_ended_well(const model::Allocation& alloc) {
 
 // A deployment's verdict is final, but the check of a Compose service may pass later.
 bool has_recovered(const model::Allocation& alloc) {
-  if (!alloc.is_unhealthy() || !alloc.job || !is_compose_project(*alloc.job)) return false;
+  if (!alloc.is_unhealthy() || !alloc.job || !properties_of(*alloc.job).recovers_from_unhealthy) return false;
   return any_hook(&Feature::sched, &FeatureTable::passes_checks, alloc);
 }
 

@@ -82,7 +82,7 @@ class GroupPass {
     const auto count = static_cast<std::size_t>(std::max<std::int64_t>(0, group_.count.value_or(1)));
     replace(count - std::min(count, kept_.size() + migrating_.size() + waited_for_.size()));
     // The command of `compose run` may be a migration, and even a pending allocation may have begun it.
-    if (work_.known && is_compose_run(job_) && job_.parent_id.empty())
+    if (work_.known && properties_of(job_).runs_at_most_once)
       std::erase_if(work_.place, [](const Place& place) { return !place.reschedule; });
     stop_surged();
     return std::move(work_);

@@ -33,7 +33,7 @@ std::size_t count_listed(const JobBook& book) {
 // The listed versions of a Compose project that only start the containers of their predecessors again.
 std::set<std::uint64_t> restart_versions(const model::JobKey& key, const JobBook& book, Draft& draft) {
   std::set<std::uint64_t> out;
-  if (!is_compose_project(*book.versions.back().body)) return out;
+  if (!properties_of(*book.versions.back().body).keeps_containers) return out;
   model::JobPtr previous;
   for (const auto& version : book.versions) {
     if (!version.listed) continue;

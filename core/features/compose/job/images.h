@@ -6,8 +6,8 @@
 
 #include <set>
 
-#include "core/model/job/compose_image.h"
 #include "core/model/job/job.h"
+#include "core/model/job/properties.h"
 
 namespace core::compose {
 

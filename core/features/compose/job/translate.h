@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "core/features/compose/job/images.h"
+#include "core/features/compose/job/job_kind.h"
 #include "core/features/compose/read/project.h"
 #include "core/model/job/attachment.h"
 #include "core/model/job/job.h"
-#include "core/model/job/properties.h"
 
 namespace core::compose {
 

@@ -8,7 +8,6 @@
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/url.h"
-#include "core/model/job/compose_image.h"
 #include "core/model/job/properties.h"
 #include "core/model/names/job_rules.h"
 
@@ -55,8 +54,8 @@ std::set<std::string> instance_keys(const Allocation& alloc, const TaskGroup& gr
   const auto& job = *alloc.job;
   auto out = group_keys(key(job), group);
   const auto index = name_index(alloc.name);
-  if (!is_compose_project(job) || group.count.value_or(1) < 2 || !index || job.everywhere(group) ||
-      group.tasks.empty() || !group.tasks.front().meta.contains(kImageMeta))
+  if (!properties_of(job).names_replicas || group.count.value_or(1) < 2 || !index || job.everywhere(group) ||
+      group.tasks.empty() || !has_pinned_image(group.tasks.front()))
     return out;
   const auto stem = job.meta.at(kProjectMeta) + "-" + group.name + "-";
   const auto own = stem + std::to_string(*index + 1);

@@ -3,7 +3,6 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/model/job/compose_image.h"
 #include "core/model/job/properties.h"
 #include "tests/support/builders.h"
 
