@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/text/integer.h"
 #include "core/base/text/url.h"
 #include "core/model/job/ingress.h"
@@ -47,6 +48,7 @@ std::vector<std::string> audiences_of(const NetworkMember& member) {
 }
 
 std::vector<Admission> admissions_of(const Allocation& alloc) {
+  ASSERT(cluster_network_of(alloc) != nullptr);
   const auto& network = *cluster_network_of(alloc);
   std::vector<Admission> out;
   bool narrowed = !network.segments.empty();

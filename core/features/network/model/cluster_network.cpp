@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/model/peer.h"
 #include "core/model/node/instance.h"
@@ -66,6 +67,7 @@ std::uint32_t subnet_count(const Ipv4Range& range) {
 }
 
 Ipv4Range subnet_at(const Ipv4Range& range, std::uint32_t number) {
+  ASSERT(number < subnet_count(range));
   const auto prefix = subnet_prefix(range);
   return {range.first + (number << (32 - prefix)), prefix};
 }

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/url.h"
@@ -160,6 +161,7 @@ std::optional<NetworkMember> member_of(const Allocation& alloc) {
 }
 
 NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping) {
+  ASSERT(cluster_network_of(alloc) != nullptr);
   const auto& group = *alloc.job->group(alloc.task_group);
   NetworkMember out{alloc.id, alloc.ns, alloc.job_id.text, alloc.job->parent_id, alloc.task_group};
   out.placed = alloc.create_index;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
@@ -75,6 +76,7 @@ std::string UdpEndpoint::text() const {
 }
 
 std::uint32_t first_subnet_choice(const Ipv4Range& range, const NodeId& node) {
+  ASSERT(subnet_count(range) > 0);
   return static_cast<std::uint32_t>(checksum(node.text) % subnet_count(range));
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/utf8.h"
 #include "core/features/network/model/peer.h"
@@ -111,6 +112,7 @@ void NameDirectory::set_address(const std::string& key, std::optional<model::Ipv
 
 void NameDirectory::count(const std::string& key, int change) {
   const auto uses = uses_[key] += change;
+  ASSERT(uses >= 0);
   if (uses == 0) uses_.erase(key);
   if (uses == 0 || uses == change) publish(key);
 }
@@ -124,12 +126,14 @@ void NameDirectory::publish(const std::string& key) {
 }
 
 void NameDirectory::put(const std::string& name, Entry entry) {
+  ASSERT(entry.changed == index_);
   auto& stored = entries_[name];
   changes_.erase({stored.changed, name});
   removals_.erase({stored.changed, name});
   stored = std::move(entry);
   changes_.emplace(index_, name);
   if (stored.removed()) removals_.emplace(index_, name);
+  ASSERT(changes_.size() == entries_.size());  // since() finds each entry by its last change
   last_change_ = index_;
 }
 

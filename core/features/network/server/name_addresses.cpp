@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/server/name_addresses.h"
 
+#include "core/base/assert.h"
 #include "core/features/network/model/cluster_network.h"
 
 namespace core::server {
@@ -41,12 +42,14 @@ void NameAddresses::look_at(const std::string& key, const NameDirectory& directo
 }
 
 void NameAddresses::release(const std::string& key, Instant now) {
+  ASSERT(held_.contains(key));
   taken_.erase(held_.extract(key).mapped().address);
   for (const auto& waiting : std::exchange(starved_, {})) agenda.set(waiting, now);
 }
 
 // The first and the last address of the range are left out.
 std::optional<model::Ipv4> NameAddresses::choose(const std::string& key) const {
+  ASSERT(range_);
   const auto usable = range_->size() - 2;
   if (taken_.size() >= usable) return std::nullopt;
   for (auto offset = checksum(ByteView(key)) % usable;; offset = (offset + 1) % usable)

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/base/assert.h"
 #include "core/features/machines/model/members.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
@@ -98,6 +99,7 @@ std::optional<std::string> Subnets::member_of(const NodeId& node) const {
 
 // Empty if none is free.
 std::string Subnets::subnet_for(const model::NetworkPeer& offer, const Holders& batch) const {
+  ASSERT(range_);
   const auto fits = [&](const std::string& text) {
     const auto subnet = model::Ipv4Range::parse(text);
     return subnet && model::is_node_subnet(*range_, *subnet) &&
@@ -126,6 +128,7 @@ std::optional<model::NetworkPeer> Subnets::wanted(const model::StateView& view, 
     refused_.insert(id);
     return std::nullopt;
   }
+  ASSERT(!held_by_other(holders_.subnets, peer->subnet, id) && !batch.subnets.contains(peer->subnet));
   batch.subnets[peer->subnet] = batch.keys[peer->key] = id;
   return peer;
 }

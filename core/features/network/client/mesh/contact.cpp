@@ -5,6 +5,8 @@
 #include <array>
 #include <utility>
 
+#include "core/base/assert.h"
+
 namespace core::client::mesh {
 namespace {
 
@@ -81,6 +83,7 @@ void Contact::review(const Facts& facts, Instant now, Adjust& out) {
 }
 
 void Contact::search(const Facts& facts, Instant now, PeerChange& change, Adjust& out) {
+  ASSERT(facts.seen != nullptr && asked_at_);
   const auto& seen = *facts.seen;
   const bool quick = !seen.has_handshake && tries_ < kQuickTries;
   const auto patience = !seen.has_handshake ? Duration{} : echoes_ ? kEchoPatience : kKeepalivePatience;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.h"
+
 namespace core::client::mesh {
 namespace {
 
@@ -67,6 +69,7 @@ std::optional<Instant> Tunnels::next_deadline() const {
 }
 
 void Tunnels::begin(Doing doing, Action action, Output& out) {
+  ASSERT(doing_ == Doing::nothing && !out.action);  // the host performs one action at a time
   doing_ = doing;
   out.action = std::move(action);
 }
@@ -156,6 +159,7 @@ bool Tunnels::needs_tunnels() const {
 
 // A route that appears later does not end tunnels that work.
 std::optional<SetUp> Tunnels::wanted_device(bool present) const {
+  ASSERT(host_);
   const auto range = list_.range();
   const auto subnet = list_.subnet();
   if (!range || !subnet || host_->wireguard == WireGuard::missing) return std::nullopt;
@@ -239,6 +243,7 @@ void Tunnels::on(const Done& done, Instant now, Output&) {
 }
 
 Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
+  ASSERT(looked.device);
   Adjust out;
   const auto& device = *looked.device;
   const auto peers = remote_peers();

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/client/mesh/tunnels.h"
 
@@ -25,6 +26,7 @@ bool Report::put_into(model::Node& node) const {
 
 // An agent on a loopback address that is alone on its host offers no other address, which might change.
 model::NetworkPeer Tunnels::own_offer() const {
+  ASSERT(host_);
   model::NetworkPeer own{.node = self_.node};
   if (is_loopback(self_.advertised) && !has_remote_) return own;
   const auto addresses = own_addresses(*host_, self_.advertised);
@@ -37,6 +39,7 @@ model::NetworkPeer Tunnels::own_offer() const {
 
 // What keeps the node out of the network, or will once it has a peer.
 std::string Tunnels::obstacle() const {
+  ASSERT(host_ && list_.range());
   const auto range = *list_.range();
   if (const auto routes = model::check_routes(range, host_->routes); !routes.ok())
     return routes.error().detail;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/features/network/model/admission.h"
@@ -18,6 +19,7 @@ using model::Readiness;
 
 // In the order of their precedence.
 std::vector<std::string> scopes_of(const model::Allocation& asker) {
+  ASSERT(model::cluster_network_of(asker) != nullptr);
   std::vector<std::string> out{model::job_scope(asker.job_key())};
   for (const bool shared : {false, true})
     for (const auto& segment : model::cluster_network_of(asker)->segments)
@@ -64,6 +66,7 @@ bool is_out_of_all_names(const model::NetworkMember& member) {
 }  // namespace
 
 firewall::ClusterSite site_around(const LocalGroups& local) {
+  ASSERT(!local.empty());
   constexpr int kSmallestSubnet = 24;
   auto subnet = model::Ipv4Range::around(local.begin()->second.as.member.address, kSmallestSubnet);
   for (const auto& [id, one] : local)
@@ -145,6 +148,7 @@ std::optional<Ipv4> resolve(const Catalogue& catalogue, const model::Allocation&
 }
 
 bool resolves_outside(const model::Allocation& asker) {
+  ASSERT(model::cluster_network_of(asker) != nullptr);
   const auto& network = *model::cluster_network_of(asker);
   const auto dns = model::dns_of(network);
   return !model::is_internal(network) && dns.ok() && dns->servers.empty();

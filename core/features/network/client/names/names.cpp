@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 
 namespace core::client::names {
@@ -216,6 +217,7 @@ void Names::look_at(const AllocId& id, Group& group) {
 
 // Programs such as nginx end if a name does not resolve when they start.
 bool Names::knows_names(const Group& group) const {
+  ASSERT(group.seen.alloc);
   const auto& alloc = *group.seen.alloc;
   return catalogue_.members().contains(alloc.id) &&
          std::ranges::all_of(model::name_keys(*alloc.job),
@@ -309,6 +311,7 @@ void Names::on(const UseRead& in) {
     out_.reports.push_back({in.id, "", {}, true});
   const auto found = groups_.find(in.id);
   if (found == groups_.end() || found->second.drain != Drain::reading || !in.use.ok()) return;
+  ASSERT(found->second.seen.alloc);  // only look_at() begins a drain
   auto& group = found->second;
   const bool serves = in.use->listens || declares_ports(*group.seen.alloc);
   const auto earliest = serves ? group.drain_began + limits::kDrainMin : now_.at;
