@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/images.h"
 
 namespace core::client::depot {
@@ -79,6 +80,7 @@ void Depot::on_listed(const Result<model::ListedNodeImages>& answer) {
 }
 
 void Depot::note_result(const Key& key, Listed& listed, const Status& outcome) {
+  ASSERT(listed.content);
   listed.whole = outcome.ok();
   if (outcome.ok()) listed.retry.reset();
   if (!outcome.ok() && listed.retry.failures() == 0) out_.failures.emplace_back(key, outcome.error());
@@ -132,6 +134,7 @@ void Depot::reserve(const std::string& ns, const Blobs& blobs, Duration time) {
 // ---- fetching ------------------------------------------------------------------------------------
 
 Depot::Work& Depot::begin(const Key& key) {
+  ASSERT(!work_.contains(key));  // its call would be forgotten
   stocked_ = true;
   sweeping_ = 0;
   auto& work = work_[key];
@@ -175,6 +178,8 @@ void Depot::on_reply(const Key& key, Work& work, const Replied& in) {
 }
 
 void Depot::on_copied(const Key& key, Work& work, const Result<Copied>& copied) {
+  ASSERT(work.content && work.missing && !work.missing->blobs.empty());
+  ASSERT(work.sources && work.route / 2 < work.sources->size());
   auto& blobs = work.missing->blobs;
   if (copied.ok()) {
     work.reached = true;
@@ -238,7 +243,10 @@ void Depot::go_on(const Key& key, Work& work) {
 
 void Depot::finish(const Key& key, const Status& outcome) {
   const auto ended = work_.extract(key);
+  ASSERT(!ended.empty());
   const auto& work = ended.mapped();
+  // A task gets an image, and a copy is reported complete, only when no blob is missing.
+  ASSERT(!outcome.ok() || (work.content && work.missing && work.missing->blobs.empty()));
   for (const auto ticket : work.waiters) {
     if (outcome.ok()) held_[ticket] = {key, *work.content};
     out_.ready.emplace_back(ticket,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/limits/images.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/pinning.h"
@@ -105,6 +106,7 @@ std::optional<model::ImageCopiesChanged> repair_copies(const model::StateView& v
         node && places.suits(*node) && copy.state == CopyState::complete && ++kept <= model::kImageCopies;
     if (!node || (count.complete >= model::kImageCopies && !needed)) out.removed.push_back(copy.node);
   }
+  ASSERT(kept == count.complete);  // or a copy could be given up while too few others are complete
   if (count.complete + count.pending < model::kImageCopies && count.failed < kFailedCopiesTried &&
       !image_holders(view, image).empty())
     if (const auto next = places.best(image.copies)) out.added.push_back(next->id);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/features/images/server/placing.h"
 
 namespace core::server {
@@ -74,11 +75,13 @@ void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instan
 
 void ImageUpkeep::on_job(const model::JobKey& key, const model::Job* job, Instant now) {
   if (const auto before = current_.extract(key))
-    for (const auto& digest : before.mapped())
-      if (--uses_[{key.ns, digest}] == 0) {
-        uses_.erase({key.ns, digest});
-        look_by({key.ns, digest}, now);
-      }
+    for (const auto& digest : before.mapped()) {
+      const auto uses = uses_.find({key.ns, digest});
+      ASSERT(uses != uses_.end() && uses->second > 0);
+      if (--uses->second > 0) continue;
+      uses_.erase(uses);
+      look_by({key.ns, digest}, now);
+    }
   if (auto digests = job != nullptr ? model::pushed_images_of(*job) : std::vector<std::string>();
       !digests.empty()) {
     for (const auto& digest : digests) ++uses_[{key.ns, digest}];
