@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Who may connect to a group in the cluster network (core/model/job/resources/cluster_mode.h). The group's
-// node decides. An audience is a text that stands for a set of members: a namespace, a job, a group or a
-// segment.
+// The rules for connections to a group in the cluster network (core/model/job/resources/cluster_mode.h). The
+// group's node decides. An audience is a text that stands for a set of members: a namespace, a job, a group
+// or a segment.
 #pragma once
 
 #include <string>
@@ -19,11 +19,11 @@ struct Admission {
   friend bool operator==(const Admission&, const Admission&) = default;
 };
 
-// These need cluster_network_of(alloc).
+// REQUIRES, for these two: cluster_network_of(alloc).
 std::vector<Admission> admissions_of(const Allocation& alloc);
-// Open to the nodes, whose proxies pass requests on. In order.
+// The ports that are open to all nodes, for the proxies of the ingress. Sorted.
 std::vector<std::int64_t> ingress_ports_of(const Allocation& alloc);
-// Whether it reaches nothing outside the cluster network.
+// Whether the group reaches nothing outside the cluster network.
 bool is_internal(const NetworkResource& network);
 
 bool admits(const std::vector<Admission>& admissions, const NetworkMember& from, std::int64_t port);

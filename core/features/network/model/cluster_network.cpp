@@ -15,7 +15,7 @@
 namespace core::model {
 namespace {
 
-// A range above /11 has as many subnets as one of /11, but larger ones.
+// A range larger than /11 has as many subnets as a /11, but each is larger.
 int subnet_prefix(const Ipv4Range& range) { return std::min(24, range.prefix + 13); }
 
 // Only agents that are root have network modes.

@@ -15,7 +15,7 @@
 namespace core::model {
 namespace {
 
-// Without those that have variables, which only a node replaces.
+// The group's service names, except those with variables, which only a node can interpolate.
 std::set<std::string> plain_service_names(const TaskGroup& group, bool only_of_main_tasks) {
   std::set<std::string> out;
   const auto add = [&](const std::vector<Service>& services) {
@@ -33,7 +33,8 @@ bool has_any_service(const TaskGroup& group) {
          std::ranges::any_of(group.tasks, [](const Task& task) { return !task.services.empty(); });
 }
 
-// Its `allow` blocks may admit groups of its job that share no segment with it.
+// A group with `allow` blocks also has a name in its job's scope: they may admit groups of the job that share
+// no segment with it.
 std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
   std::set<std::string> out;
   const auto& network = *cluster_network_of(group);
@@ -49,8 +50,8 @@ std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
 }
 
 // A replica of a Compose service is also PROJECT-SERVICE-N. The job does not list these names: agents of
-// release 0.4 would give each of them to all replicas. It has the first as an alias while there is one
-// instance, and `job scale` leaves that in.
+// release 0.4 would give each of them to all replicas. While there is one instance, the job has the first
+// name as an alias, and `job scale` does not remove it.
 std::set<std::string> instance_keys(const Allocation& alloc, const TaskGroup& group) {
   const auto& job = *alloc.job;
   auto out = group_keys(key(job), group);

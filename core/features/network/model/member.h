@@ -18,11 +18,11 @@
 
 namespace core::model {
 
-// Each ends with '/', and none is the beginning of another.
+// Each scope ends with '/', and no scope is a prefix of another.
 std::string job_scope(const JobKey& job);
 std::string segment_scope(const JobKey& job, const Segment& segment);
 std::string service_scope(std::string_view ns);
-inline constexpr std::string_view kServiceScopes = "s/";  // begins that of each namespace
+inline constexpr std::string_view kServiceScopes = "s/";  // the prefix of every service_scope()
 std::string name_key(const std::string& scope, std::string_view name);
 // The keys that are known before the job runs, in order.
 std::vector<std::string> name_keys(const Job& job);
@@ -54,7 +54,7 @@ struct NetworkMember {
   AllocId alloc;
   std::string ns, job, parent, group;
   Ipv4 address = 0;                        // 0: it has none yet
-  Index placed = {};                       // of two members with one address, the later has it
+  Index placed = {};                       // of two members with one address, the newer one owns it
   std::vector<std::string> segments = {};  // their scopes
   std::vector<Name> names = {};
   template <class Visit>
@@ -72,9 +72,9 @@ struct NetworkMember {
   friend bool operator==(const NetworkMember&, const NetworkMember&) = default;
 };
 
-// By what the servers know. Unset if the allocation is in another network or has ended.
+// The member as the servers see it. Unset if the allocation is in another network or has ended.
 std::optional<NetworkMember> member_of(const Allocation& alloc);
-// By what its node knows. REQUIRES: cluster_network_of(alloc).
+// The member as its own node sees it. REQUIRES: cluster_network_of(alloc).
 NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping);
 
 }  // namespace core::model

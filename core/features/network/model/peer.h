@@ -16,7 +16,7 @@ namespace core::model {
 
 inline constexpr std::string_view kPeerRecords = "peer/";
 
-// The attributes of an offer. All begin with this text, and so does no other.
+// The attributes of an offer. They, and no other attributes, have this prefix.
 inline constexpr std::string_view kPeerAttributes = "unique.network.cluster.";
 inline constexpr std::string_view kPeerKeyAttribute = "unique.network.cluster.key";
 inline constexpr std::string_view kPeerEndpointsAttribute = "unique.network.cluster.endpoints";
@@ -41,7 +41,7 @@ struct NetworkPeer {
   std::string seen = {};                    // "IP:PORT" with the address of its NAT, as a server saw it
   std::string host = {};                    // equal for agents that share a network namespace
   std::int64_t mtu = 0;                     // of its device
-  bool away = false;                        // it is down or has no tunnels, so its silence is no news
+  bool away = false;                        // it is down or has no tunnels, so no answer is expected
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &NetworkPeer::node);
@@ -63,7 +63,8 @@ Record to_record(const NetworkPeer& peer);
 // Unset if the record is not a peer's.
 std::optional<NetworkPeer> peer_in(const Record& record);
 std::optional<NetworkPeer> find_peer(const StateView& view, const NodeId& node);
-// What the node offers, without a member. `subnet` is its wish. Parts that are not well-formed are left out.
+// Reads the node's offer from its attributes. `member` is left empty, and `subnet` is the subnet that the
+// node asks for. Parts that are not well-formed are left out.
 // Unset without a well-formed key.
 std::optional<NetworkPeer> offer_of(const Node& node);
 
@@ -75,7 +76,7 @@ struct UdpEndpoint {
   std::string text() const;
 };
 
-// The subnet that a node gets if it has none and that one is free. It follows from the node's id, so a subnet
+// The number of the first subnet to try for a node that has none. It follows from the node's id, so a subnet
 // is rarely used again soon, and rarely given away while a restored state lacks its holder.
 std::uint32_t first_subnet_choice(const Ipv4Range& range, const NodeId& node);
 

@@ -27,7 +27,9 @@ std::vector<Lead> refused_connections(const model::StateView& view, const model:
   const auto add = [&](std::string text, WallTime time) {
     if (texts.insert(text).second) out.push_back({LeadKind::connection, std::move(text), {time}});
   };
-  std::set<std::string> ended;  // before their node could report a refusal; only the receiver knows of it
+  // Addresses of allocations that ended before their node could report a refusal; only the receiver knows of
+  // it.
+  std::set<std::string> ended;
   for (const auto& alloc : view.allocs_of(key(job))) {
     if (alloc->client_terminal() && now - alloc->modify_time > kEndedRecently) continue;
     const auto presence = presence_of(*alloc);

@@ -12,7 +12,8 @@
 namespace core::health {
 namespace {
 
-// A machine that has died is unreachable before it is marked as down, but does not name the other in turn.
+// A dead machine is unreachable before it is marked as down. So a problem that only one of two nodes reports
+// is listed after this delay.
 constexpr Duration kOneSidedWait = 45s;
 
 }  // namespace

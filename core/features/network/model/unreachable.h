@@ -11,7 +11,7 @@
 
 namespace core::health {
 
-// It may change with the other nodes, without a change of this one.
+// The result also depends on the other nodes, so it may change while this node does not.
 std::optional<Suspicion> unreachable_problem(const model::StateView& view, const model::Node& node);
 // One sentence for each such pair with an allocation of the job in the cluster network. Reads all nodes.
 std::vector<std::string> unreachable_pairs(const model::StateView& view, const model::Job& job);

@@ -42,7 +42,8 @@ void NameDirectory::rebuild(const model::StateView& view) {
   });
 }
 
-// Each change counts by itself: a node may have seen, at another server, a state that a later one undoes.
+// Changes of one batch are not merged: a node may have seen, at another server, a state that a later change
+// undoes.
 bool NameDirectory::follow(const std::vector<model::Change>& changes, const model::StateView& view) {
   if (!active_ && view.record(model::kNetworkRecord) != nullptr) {
     rebuild(view);
@@ -149,7 +150,7 @@ std::set<std::string> NameDirectory::all_keys() const {
   return out;
 }
 
-// Returns its share of a page.
+// Returns how much the entry counts toward the size of a page.
 std::size_t NameDirectory::add(const std::string& name, const Entry& entry, model::NamesUpdate& out) {
   if (entry.member)
     out.members.push_back(*entry.member);

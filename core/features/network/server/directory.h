@@ -29,14 +29,15 @@ class NameDirectory {
   void rebuild(const model::StateView& view);
   // `view` has the changes. Returns whether nodes have something to fetch.
   bool follow(const std::vector<model::Change>& changes, const model::StateView& view);
-  // Unset if there is nothing new, or if the node has heard from a server that is further.
+  // Unset if there is nothing new, or if the node has heard from a server that is ahead of this one.
   std::optional<model::NamesUpdate> since(const model::NamesPlace& place) const;
 
   // For NameAddresses. A name is used while a job or a member has it.
   bool is_used(const std::string& key) const { return uses_.contains(key); }
   std::optional<model::Ipv4> address_of(const std::string& key) const;
   std::set<std::string> all_keys() const;
-  // The keys whose use or address the last follow() has changed. Unset: any may have, and so may the range.
+  // The keys whose use or address the last follow() has changed. Unset: any key may have changed, and so may
+  // the range.
   const std::optional<std::set<std::string>>& touched() const { return touched_; }
 
  private:
@@ -71,7 +72,8 @@ class NameDirectory {
   std::optional<std::set<std::string>> touched_;
 };
 
-// A node may lie about its groups, but only within its own subnet. Removes what is not credible.
+// Sanitizes what a node reports about a group's network. Addresses outside the node's subnet are removed, and
+// lists are truncated.
 void check_presence(model::TaskStates& reported, const model::Allocation& alloc,
                     const model::StateView& view);
 

@@ -12,7 +12,7 @@ constexpr std::size_t kAddressesPerEvent = 512;
 
 }  // namespace
 
-// What this leader has proposed stays reserved, because it may still be applied.
+// Addresses that this leader has proposed stay reserved, because the proposal may still be applied.
 void NameAddresses::rebuild(const NameDirectory& directory, const model::StateView& view, Instant now) {
   const auto range = model::ClusterNetwork::of(view).active_range();
   range_ = range ? std::optional(model::service_range(*range)) : std::nullopt;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The leader's duty that gives each name in the cluster network an address, and stores it. A name keeps its
-// address while it is used, and for an hour after that. No two names have the same.
+// address while it is used, and for an hour after that. No two names have the same address.
 //
 // The first choice follows from the name, so most names get the same address again after a purge or a
 // restore.

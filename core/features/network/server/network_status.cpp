@@ -21,7 +21,7 @@ NetworkNode network_node(const model::StateView& view, const model::Node& node,
   const auto fault = node.attributes.find(model::kPeerFaultAttribute);
   const auto subnet = node.attributes.find(model::kPeerSubnetAttribute);
   const bool inside = model::in_cluster_network(node) && peer && subnet == peer->subnet;
-  // Only agents that are root have network modes, and only those of this release an instance.
+  // Only agents that are root have network modes, and only agents of this release report an instance ID.
   const bool offers = node.attributes.find(model::kPeerKeyAttribute) ||
                       (node.attributes.find("network.modes") && !model::instance_of(node).empty());
   out.state = node.away() ? down : inside ? ready : offers && !fault ? waiting : outside;

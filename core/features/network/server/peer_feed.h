@@ -21,7 +21,7 @@ class PeerFeed {
   // for every batch since the first call.
   std::optional<model::PeerNews> news_of(const Applied& applied, const std::string& cluster);
   // As first_peer_news(), but reads no peer for a node that has missed nothing. After the loss of a server,
-  // thousands of those come at once.
+  // thousands of such nodes reconnect at once.
   model::PeerNews first_news(const model::StateView& view, const std::string& cluster,
                              const model::PeerPosition& known) const;
 

@@ -123,7 +123,7 @@ std::optional<model::NetworkPeer> Subnets::wanted(const model::StateView& view, 
   if (!peer) return std::nullopt;
   peer->member = *member;
   peer->subnet = subnet_for(*peer, batch);
-  // WireGuard knows a peer by its key. With the key of another, a node would cut that one off.
+  // WireGuard knows a peer by its key. A node that offered another node's key would cut that node off.
   if (peer->subnet.empty() || held_by_other(holders_.keys, peer->key, id) || batch.keys.contains(peer->key)) {
     refused_.insert(id);
     return std::nullopt;

@@ -25,7 +25,7 @@ class Subnets {
   // `first_range`: switches the network on with this range if it was never switched; may be empty.
   void rebuild(const model::StateView& view, std::string first_range, Instant now);
   void on_change(const model::Change& change, Instant now);
-  // What is to be written now.
+  // Returns the records to write now, if any.
   std::optional<model::RecordsChanged> advance(const model::StateView& view, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 

@@ -25,8 +25,8 @@ constexpr Duration kQuickTryStep = 300ms;
 // How long an answer may take, from a peer that answers probes and from one that does not.
 constexpr Duration kEchoPatience = 4s, kKeepalivePatience = 11s;
 constexpr Duration kTriesApart = 1500ms;
-// Providers take lasting traffic to private addresses for a scan. So unlikely endpoints are tried only at the
-// beginning of each period, which is some minutes.
+// Hosting providers treat lasting traffic to private addresses as a port scan. So unlikely endpoints are
+// tried only at the beginning of each period, which is some minutes.
 constexpr unsigned kTriesInPeriod = 150, kTriesOfAll = 20;
 // WireGuard refuses the handshakes of a peer whose clock has gone back, until it is added anew.
 constexpr unsigned kTriesToForget = 60;
@@ -38,7 +38,7 @@ void Contact::on_echo(int size) {
   largest_echo_ = std::max(largest_echo_, size);
 }
 
-// Handshakes that the peer keeps beginning show that it does not get the answers.
+// Handshake initiations do not count as contact: a peer that repeats them does not get our answers.
 void Contact::read_counters(const DevicePeer& seen, Instant now) {
   const bool comparable = std::exchange(counted_, true) && seen.received >= received_ && seen.sent >= sent_;
   if (comparable && seen.has_handshake && (seen.received - received_) % kInitiationBytes != 0) {
@@ -107,7 +107,7 @@ void Contact::search(const Facts& facts, Instant now, PeerChange& change, Adjust
   }
 }
 
-// Some networks drop large packets without a notice, and also fragments.
+// Measures the path MTU with probes, because some networks silently drop large packets and fragments.
 void Contact::measure(const Facts& facts, Instant now, Adjust& out) {
   if (rounds_ > 0 && (largest_echo_ >= facts.mtu || (rounds_ >= kMeasureRounds && now >= measure_at_))) {
     if (largest_echo_ > kSmallProbe) path_mtu_ = largest_echo_ >= facts.mtu ? 0 : largest_echo_;

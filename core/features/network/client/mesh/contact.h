@@ -27,28 +27,28 @@ class Contact {
     model::Ipv4 address = 0;           // of the peer, in the network
     int mtu = 0;                       // the smaller one of the two devices
     bool watched = false;              // the tunnel is probed also while no task uses it
-    bool kept_open = false;            // by WireGuard itself, for the sake of a NAT
+    bool kept_open = false;            // WireGuard sends keepalives, so that a NAT keeps the flow
     bool leads = false;                // true for exactly one of the two nodes
     bool excused = false;              // the peer is known to be away
   };
 
-  // `route_mtu`: what an earlier agent has measured, or 0.
+  // `route_mtu`: the path MTU that an earlier agent has measured, or 0.
   explicit Contact(int route_mtu = 0) : path_mtu_(route_mtu) {}
 
   void on_echo(int size);
-  // Takes the counters of a look, and adds what is to be done.
+  // Reads WireGuard's counters for the peer, and adds the necessary changes and probes to `out`.
   void review(const Facts& facts, Instant now, Adjust& out);
   bool unreachable(Instant now) const {
     return asked_at_ && now - std::max(*asked_at_, excused_at_) >= kUnreachableAfter;
   }
-  // Sooner than unreachable(), and also for a peer that is away: a mistake only shifts load to other
-  // instances.
+  // True if the peer does not answer. It becomes true sooner than unreachable(), and also for a peer that is
+  // away, because a mistake only shifts load to other instances.
   bool silent(Instant now) const {
     return asked_at_ && now - *asked_at_ >= (echoes_ ? kSilentAfter : kUnreachableAfter);
   }
-  // 0: not known to be below that of the devices.
+  // Returns 0 unless the path MTU is known to be below the devices' MTU.
   int path_mtu() const { return path_mtu_; }
-  // Whether a handshake or a measurement is under way, which the next look should not keep waiting.
+  // True during a handshake or an MTU measurement. The device is then polled more often.
   bool hurries() const { return hurries_; }
 
  private:
@@ -59,7 +59,7 @@ class Contact {
   bool counted_ = false;
   std::uint64_t received_ = 0, sent_ = 0;
   std::optional<Instant> heard_at_;
-  std::optional<Instant> asked_at_;  // the first packet that is not answered yet
+  std::optional<Instant> asked_at_;  // when the first unanswered packet was sent
   Instant excused_at_ = Instant::min();
   bool echoes_ = false;  // the peer has answered a probe
   unsigned tries_ = 0;   // endpoints tried since the peer was last heard

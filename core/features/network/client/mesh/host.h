@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a node finds on its host, and what follows from it for the tunnels.
+// The interfaces and routes of a node's host, and the endpoints and the MTU that are derived from them.
 #pragma once
 
 #include <cstdint>
@@ -43,7 +43,7 @@ struct Candidate {
 };
 // The endpoints at which to try the peer, best first.
 std::vector<Candidate> candidates(const Host& host, const model::NetworkPeer& peer);
-// Whether the peer can probably only answer `own`, and not call it.
+// True if `own` is probably behind a NAT, so that it must open the tunnel to the peer.
 bool must_call(const model::NetworkPeer& own, const model::NetworkPeer& peer);
 
 }  // namespace core::client::mesh

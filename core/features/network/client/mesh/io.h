@@ -14,12 +14,12 @@
 
 namespace core::client::mesh {
 
-// What a node keeps on disk, so that it can set up its tunnels while no server answers.
+// The state that a node keeps on disk, so that it can set up its tunnels while no server answers.
 struct Saved {
   model::PeerPosition position = {};
   model::ClusterNetwork network = {};
   std::vector<model::NetworkPeer> peers = {};
-  std::string subnet = {};  // its own; kept while the network is off
+  std::string subnet = {};  // the node's own; kept while the network is off
   std::string seen = {};    // PeerNews::seen
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -50,12 +50,12 @@ struct Probe {
   int size = 0;  // of the IP packet
 };
 
-// ---- actions. The host has one at a time.
+// ---- actions. The driver performs one at a time.
 
 // Answered by Looked.
 struct Look {};
-// Creates the device if it is missing, and gives it the node's key and these settings. Any other address and
-// route of the device goes.
+// Creates the device if it is missing, and gives it the node's key and these settings. Removes all other
+// addresses and routes of the device.
 struct SetUp {
   model::Ipv4Range range;
   model::Ipv4 address = 0;
@@ -68,7 +68,7 @@ struct PeerChange {
   std::string endpoint = {};  // empty: keep it
   int keepalive = 0;
 };
-// In the order of the members.
+// The driver applies the members in the order of their declaration.
 struct Adjust {
   std::vector<PeerChange> peers = {};
   std::map<std::string, int> routes = {};  // the MTU by subnet; 0: remove that route
@@ -93,7 +93,7 @@ struct Done {
 };
 // A server that knows the cluster network has answered a registration or a heartbeat.
 struct ServerHeard {
-  bool other = false;  // than the one that has the stream
+  bool other = false;  // it is not the server that sends the stream of peers
 };
 struct StreamEnded {};
 struct Advertised {

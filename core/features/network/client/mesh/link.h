@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the rest of a client needs to know about the cluster network. The mesh owns the WireGuard device, its
+// The state of the cluster network, as the rest of a client sees it. The mesh owns the WireGuard device, its
 // peers, and the route of the whole range. It gives the device the node's address as a /32; a bridge may have
 // that address too.
 //
@@ -18,7 +18,7 @@
 
 namespace core::client::mesh {
 
-// The names of our devices in the range begin so. Their routes do not count as conflicts.
+// The prefix of the names of the agent's network devices. Their routes do not count as conflicts.
 inline constexpr std::string_view kDevicePrefix = "nomad-";
 
 struct Link {

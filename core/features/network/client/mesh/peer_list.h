@@ -23,22 +23,23 @@ class PeerList {
     incomplete  // a removal was missed, so the whole list is needed
   };
   Taken take(const model::PeerNews& news, Instant now);
-  // Stands in for a lost list until a server is heard.
+  // Sets the range and the subnet after the saved list was lost. They apply until a server answers.
   void assume(const model::Ipv4Range& range, const model::Ipv4Range& subnet);
   // Whether a missing range means that the network is off.
   bool known() const { return range_ || left_ || !position_.cluster.empty(); }
   // Forgets everything but the node's own subnet.
   void leave();
-  // Ends the grace of a restore if it is time. Returns whether it did.
+  // Drops the lingering peers once kRestoreGrace has passed. Returns whether it did.
   bool expire(Instant now);
 
   Saved saved() const;
   const model::PeerPosition& position() const { return position_; }
   std::optional<model::Ipv4Range> range() const { return range_; }
-  // The node's own. It keeps one that the servers do not list, unless they have given it to another node.
+  // The node's own subnet. The node keeps a subnet that the servers do not list, unless another node has got
+  // it.
   std::optional<model::Ipv4Range> subnet() const;
   const std::string& seen() const { return seen_; }
-  // The node itself is among them.
+  // All peers, including this node.
   const std::map<NodeId, model::NetworkPeer>& peers() const { return peers_; }
   const std::map<NodeId, model::NetworkPeer>& lingering() const { return lingering_; }
 

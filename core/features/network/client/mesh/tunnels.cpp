@@ -74,7 +74,8 @@ void Tunnels::begin(Doing doing, Action action, Output& out) {
   out.action = std::move(action);
 }
 
-// The one that is due longer goes first, so that a flood of news does not keep the list from being saved.
+// Of a look and a save, the one that has been due longer goes first. So a flood of updates cannot keep the
+// list from being saved.
 void Tunnels::do_what_is_due(Instant now, Output& out) {
   if (stream_ == Stream::closed && now >= subscribe_at_) subscribe(out);
   if (doing_ != Doing::nothing) return;
@@ -109,7 +110,8 @@ void Tunnels::on(const model::PeerNews& news, Instant now, Output& out) {
   if (stream_ != Stream::open) return;
   const bool was_on = list_.range().has_value();
   const auto taken = list_.take(news, now);
-  // A whole list from a server that lags behind is lost, and its later items do not make up for it.
+  // A full list from a lagging server is ignored. Its later changes cannot replace that list, so subscribe
+  // again.
   const bool lost = taken == PeerList::Taken::ignored && news.whole && !news.position.cluster.empty();
   if (taken == PeerList::Taken::incomplete || lost) {
     const bool again = std::exchange(needs_whole_, needs_whole_ || !lost) || news.whole;

@@ -28,16 +28,16 @@ struct Identity {
   std::string device;
   std::uint16_t port = 0;
   std::string advertised = {};
-  // It then has its device before it has a peer, unless it advertises a loopback address.
+  // If true, the device is created before there is a peer, unless the node advertises a loopback address.
   bool expects_peers = true;
   bool new_key = false;     // none was stored, so no peer knows it yet
-  bool was_member = false;  // an earlier agent has left files of the network, be they damaged
+  bool was_member = false;  // an earlier agent has left network files, possibly damaged
 };
 // Unique on a host also across network namespaces, which share the sockets of wireguard-go.
 std::string device_name(const NodeId& node);
 bool is_tunnel_device(std::string_view name);
 
-// What the node tells the servers.
+// The attributes and conditions that the node reports to the servers.
 struct Report {
   std::map<std::string, std::string> attributes = {};
   std::optional<model::Condition> fault = {}, unreachable = {};
@@ -106,7 +106,7 @@ class Tunnels {
   std::vector<model::Ipv4Range> silent_;
   bool has_remote_ = false;
   std::optional<model::Ipv4> device_address_;  // unset: the device does not work
-  std::string failure_;                        // why it does not, once that has lasted
+  std::string failure_;                        // why the device does not work; set after repeated failures
   unsigned failures_ = 0;                      // in a row
   bool current_ = false;                       // the list was confirmed by a server since the start
   Doing doing_ = Doing::nothing;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What Tunnels tells the rest of the client, and the servers.
+// Derives the Link for the rest of the client, and the Report for the servers.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -37,7 +37,7 @@ model::NetworkPeer Tunnels::own_offer() const {
   return own;
 }
 
-// What keeps the node out of the network, or will once it has a peer.
+// Returns why the node cannot join the network, now or once it has a peer. Empty if it can.
 std::string Tunnels::obstacle() const {
   ASSERT(host_ && list_.range());
   const auto range = *list_.range();

@@ -13,7 +13,7 @@ using model::ipv4_text;
 
 // Names with up to this many backends need no new chain, and so no new table.
 constexpr std::size_t kUsualBackends = 8;
-// In the tracking entry of a connection that our own rules refuse.
+// The conntrack mark of a connection that our own rules refuse.
 constexpr std::uint32_t kRefusedMark = 0x1000;
 constexpr const char* kWithPorts = "meta l4proto { tcp, udp }";
 
@@ -156,7 +156,7 @@ class ClusterWriter {
     // The sender repeats a dropped packet, and so waits for the first instance that is ready.
     chain("cluster_waits", "filter hook prerouting priority -90",
           {"ip daddr " + services_ + " ip daddr != @idle_names drop"});
-    // A group that has reached itself would answer without passing the node.
+    // Hairpin NAT: a group that connects to itself by name would otherwise answer without passing the node.
     chain("cluster_sources", "nat hook postrouting priority 98",
           {"ip saddr . ip daddr @loops masquerade",
            fmt::format("ip saddr {} ip daddr != {} masquerade", subnet_, range_),
@@ -193,7 +193,8 @@ class ClusterWriter {
                      "{{ tcp, udp }} ct reply ip saddr {} update @{} "
                      "{{ ct original ip saddr . ct reply ip saddr . ct original proto-dst }}",
                      subnet_, range_, kRefusedSet),
-         // The instance has ended, or its node was given up. A pool would wait for TCP's timeout.
+         // The instance has ended, or its node was given up. Without a reset, a connection pool would wait
+         // for TCP's timeout.
          fmt::format("ct direction original ct status dnat ct original ip daddr {} ip daddr != @members "
                      "meta l4proto tcp reject with tcp reset",
                      services_),
@@ -213,7 +214,8 @@ class ClusterWriter {
                 fmt::format("{} ip saddr != {} drop", from_group_, range_)};
     if (!rules_.site.device.empty()) input.push_back(fmt::format("iifname {} goto to_node", tunnel_));
     chain("cluster_input", "filter hook input priority -5", input);
-    // A firewall that was just reloaded lacks our openings. Without its refusal the sender tries again.
+    // A host firewall that was just reloaded lacks our accept rules. Drop its ICMP refusal, so that the
+    // sender retries.
     const auto foreign_refusal = fmt::format(
         "icmp type destination-unreachable icmp code {{ port-unreachable, host-prohibited, admin-prohibited "
         "}} "

@@ -3,7 +3,8 @@
 // passes them. The node of the sender translates a name's address, and the node of the receiver admits the
 // connection.
 //
-// What changes with other nodes' instances is in sets and maps, whose elements change without the table.
+// Data about other nodes' instances is in nftables sets and maps, which can be updated without replacing the
+// table.
 #pragma once
 
 #include <map>
@@ -27,7 +28,7 @@ inline constexpr const char* kRefusedSet = "refused";
 struct ClusterSite {
   model::Ipv4Range range, services, subnet;
   std::string device;      // of the tunnels; it may be missing
-  std::uint16_t port = 0;  // theirs; 0: the node has none
+  std::uint16_t port = 0;  // UDP port of the tunnels; 0: the node has none
   model::Ipv4 address() const { return subnet.first + 1; }
   friend bool operator==(const ClusterSite&, const ClusterSite&) = default;
 };
@@ -56,7 +57,7 @@ struct ClusterRules {
   std::set<model::Ipv4> members = {};
   // By a name's address. Connections are refused if the list is empty, and wait if there is none.
   std::map<model::Ipv4, std::vector<model::Ipv4>> backends = {};
-  // The node's ports that jobs have, each with its address or with 0 for all.
+  // The host ports that are open to groups, as (address, port). Address 0 stands for all addresses.
   std::set<std::pair<model::Ipv4, std::int64_t>> open_ports = {};
   model::Ipv4 node_resolver = 0;  // where spare_resolver() leads; 0: nowhere
   friend bool operator==(const ClusterRules&, const ClusterRules&) = default;

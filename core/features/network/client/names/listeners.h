@@ -34,10 +34,10 @@ class ListenerWatch {
 
  private:
   struct Watched {
-    std::map<std::int64_t, std::string> ports;  // each with its service
+    std::map<std::int64_t, std::string> ports;  // the service of each port
     std::string task;                           // that has the condition
     std::uint64_t restarts = 0;                 // of all tasks
-    Instant since = {};                         // of the start, or of the last look that found no fault
+    Instant since = {};                         // the start, or the last look that found no fault
     bool for_good = false, checks_pass = false, was_open = false;
     std::optional<std::string> reported = {};  // the detail of the condition
   };

@@ -17,7 +17,7 @@ namespace {
 using model::Ipv4;
 using model::Readiness;
 
-// In the order of their precedence.
+// The scopes in which the allocation's names are looked up, in the order of their precedence.
 std::vector<std::string> scopes_of(const model::Allocation& asker) {
   ASSERT(model::cluster_network_of(asker) != nullptr);
   std::vector<std::string> out{model::job_scope(asker.job_key())};
@@ -57,7 +57,7 @@ struct BestMembers {
   }
 };
 
-// So it is while the servers wait for its node to return.
+// True if all its names are down, as they are while the servers wait for the member's node to return.
 bool is_out_of_all_names(const model::NetworkMember& member) {
   return std::ranges::all_of(member.names,
                              [](const auto& name) { return name.readiness == Readiness::down; });
@@ -102,7 +102,7 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
       if (const auto found = names.find(name.key); found != names.end())
         found->second.add(name.readiness, address, reached);
     if (address == 0) continue;
-    // Connections to others than members are reset.
+    // The firewall resets connections to an address that is not in `members`.
     if (reached || !is_out_of_all_names(one->member)) rules.members.insert(address);
     for (const auto& audience : one->audiences)
       if (const auto found = rules.audiences.find(audience); found != rules.audiences.end())

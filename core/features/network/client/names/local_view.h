@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the cluster network is like for the groups of one node. Pure functions.
+// Pure functions that derive the firewall rules and the DNS answers for the groups of one node.
 #pragma once
 
 #include <map>
@@ -19,8 +19,8 @@ struct LocalGroup {
 };
 using LocalGroups = std::map<AllocId, LocalGroup>;
 
-// For a node that has lost all record of the network while groups run: a network of only these groups, so
-// that their rules still hold. REQUIRES: there is a group.
+// Returns a network of only the local groups. A node that has lost its saved network while groups run uses
+// it, so that their rules still hold. REQUIRES: there is a group.
 firewall::ClusterSite site_around(const LocalGroups& local);
 // Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. A name leads into the `silent`
 // subnets only if it has no equally ready instance elsewhere. REQUIRES: `site` is set.
@@ -31,12 +31,13 @@ std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::All
 
 // `SERVICE.NAMESPACE.internal` is a service of any namespace.
 inline constexpr std::string_view kNamespaceDomain = ".internal";
-// A group of the asker's job comes first, then the names of its segments, then a service of its namespace.
+// Looks up a name for `asker`. A group of its job comes first, then the names of its segments, then a service
+// of its namespace.
 std::optional<model::Ipv4> resolve(const Catalogue& catalogue, const model::Allocation& asker,
                                    std::string_view name);
 // Whether the agent answers other names too. If it refuses, a resolver asks the job's own servers.
 bool resolves_outside(const model::Allocation& asker);
-// The first of the short names that resolve() knows, as lines of /etc/hosts.
+// The short names that resolve() knows, as lines of /etc/hosts; at most limits::kHostsNamesMax.
 std::string hosts_lines(const Catalogue& catalogue, const model::Allocation& asker);
 
 }  // namespace core::client::names

@@ -173,13 +173,13 @@ void Names::on(const Ask& in) {
     out_.remarks.push_back({{in.id, ""}, "Waiting", "Waiting for the cluster network: " + link_.why});
 }
 
-// Without servers nothing could replace the group, so it waits as long as it takes.
+// Without servers the group could not be rescheduled, so it waits for them without a timeout.
 bool Names::awaits_servers(const Group& group) const {
   return group.asks && group.address == 0 && !group.seen.stopping &&
          link_.state == mesh::Link::State::unknown;
 }
 
-// A group that ran before this agent waits for nothing.
+// A group that was running before the agent restarted does not wait for its names.
 void Names::on(const Joined& in) {
   const auto found = groups_.find(in.id);
   if (found == groups_.end()) return out_.answers.push_back({in.ticket, kAllocEnded});
@@ -215,7 +215,7 @@ void Names::look_at(const AllocId& id, Group& group) {
   if (std::exchange(group.reported, report) != report) out_.reports.push_back(std::move(report));
 }
 
-// Programs such as nginx end if a name does not resolve when they start.
+// Programs such as nginx exit if a name does not resolve when they start.
 bool Names::knows_names(const Group& group) const {
   ASSERT(group.seen.alloc);
   const auto& alloc = *group.seen.alloc;

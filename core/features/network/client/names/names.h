@@ -25,7 +25,7 @@
 
 namespace core::client::names {
 
-// What an agent leaves for the next one.
+// The state that is saved for the next run of the agent.
 struct Saved {
   std::string range, subnet, device;
   model::NamesUpdate catalogue;
@@ -136,12 +136,13 @@ class Names {
     Seen seen = {};
     model::Ipv4 address = 0;
     std::optional<Ticket> asks = {}, joins = {};
-    Instant patience = {};  // of either
+    Instant patience = {};  // the timeout of `asks` or `joins`
     std::optional<std::string> hosts = {};
     Drain drain = Drain::not_asked;
     Instant drain_began = {};
     std::vector<std::pair<model::Refusal, Instant>> refusals = {};  // each with its last time
-    Instant replace_at = Instant::min();                            // not before, once they are too many
+    // When a full list of refusals may take a new entry.
+    Instant replace_at = Instant::min();
     std::optional<NetworkReported> reported = {};
     bool given_up = false;
     int looks_unheard = 0;
@@ -184,7 +185,7 @@ class Names {
   Departed departed_;
   NodePorts node_ports_;
   std::shared_ptr<const firewall::ClusterRules> rules_;
-  bool stale_ = false;  // the rules or the hosts files may be
+  bool stale_ = false;  // the rules or the hosts files may be out of date
   bool fetching_ = false, reading_ = false;
   Instant fetch_at_ = Instant::min(), read_at_ = Instant::min();
   Backoff retry_{250ms, 5s};

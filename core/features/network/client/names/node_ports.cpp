@@ -7,7 +7,8 @@
 namespace core::client::names {
 namespace {
 
-// The shorter pause holds for a while after news of an allocation, if one has no socket yet.
+// Sockets are polled at the shorter interval for kPortAwaited after an allocation changes, while any
+// allocation has no socket.
 constexpr Duration kPortLooksApart = 1s, kPortLooksAtStart = 200ms, kPortAwaited = 30s;
 
 bool addresses_meet(model::Ipv4 a, model::Ipv4 b) { return a == 0 || b == 0 || a == b; }
@@ -42,7 +43,7 @@ std::optional<NodePorts::Look> NodePorts::look_if_due(Instant now) {
   return out;
 }
 
-// Sockets that cannot be read open nothing.
+// If the sockets cannot be read, all ports are closed.
 bool NodePorts::take(const Result<std::vector<NodeSocket>>& found, Instant now) {
   looking_ = false;
   std::map<std::string, AllocId> known;
@@ -61,7 +62,7 @@ bool NodePorts::take(const Result<std::vector<NodeSocket>>& found, Instant now) 
   return std::exchange(sockets_, next) != next;
 }
 
-// Where the socket listens and its owner has named the port.
+// The addresses and ports on which the socket listens, and which its allocation has declared.
 std::vector<NodePorts::Place> NodePorts::places_of(const NodeSocket& socket) const {
   std::vector<Place> out;
   if (const auto named = named_.find(socket.owner); named != named_.end())
@@ -71,7 +72,7 @@ std::vector<NodePorts::Place> NodePorts::places_of(const NodeSocket& socket) con
   return out;
 }
 
-// A rule opens both TCP and UDP, so a stranger's socket of either kind keeps the port closed.
+// A rule opens both TCP and UDP, so another program's socket of either kind keeps the port closed.
 std::set<NodePorts::Place> NodePorts::open() const {
   std::set<Place> out;
   std::multimap<std::int64_t, model::Ipv4> strangers;

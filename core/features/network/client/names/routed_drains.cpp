@@ -9,7 +9,8 @@
 
 namespace core::client::names {
 
-// Servers of every release count on the time in which a group that stops without contact has ended.
+// A group that stops itself when its node is disconnected is not drained: servers of every release rely on
+// the time by which it has ended.
 bool drains_for_ingress(const model::Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && group->shutdown_delay != 0s &&

@@ -10,9 +10,9 @@
 
 namespace core::client::names {
 
-// Whether its stop waits for the requests of the ingress, in any network.
+// Whether the allocation's stop waits for the requests of the ingress, in any network.
 bool drains_for_ingress(const model::Allocation& alloc);
-// Its ports among the node's sockets. Unset if its group has a network of its own.
+// The allocation's ports in the host's network. Unset if its group has a network of its own.
 std::optional<std::set<std::int64_t>> ports_on_host(const model::Allocation& alloc);
 
 class RoutedDrains {
