@@ -15,7 +15,7 @@ using model::CopyState;
 constexpr Duration kListEvery = 5min;
 constexpr Duration kVerifyEvery = 24h;
 constexpr std::size_t kChecksAtOnce = 2;
-// At a node's address there may be nothing, so the first part is small and must come soon.
+// A node's address may be unreachable, so the first part is small and has a short timeout.
 constexpr std::uint64_t kFirstPartBytes = 16 << 10;
 constexpr Duration kPortAnswersIn = 2s, kPartComesIn = 2min;
 
@@ -34,7 +34,8 @@ Output Depot::step(const Input& input, Now now) {
   if (channel_.is_fetch_due(now_.at)) channel_.fetch(List{});
   if (stocked_ && !list_at_) list_at_ = now_.at + kListEvery;
   for (auto& key : checks_.take_due(now_.at)) queued_.insert(std::move(key));
-  // Work that has begun may have checked the blobs before the reason for this check came.
+  // A check waits for running work on its image: that work may have read the blobs before the check became
+  // necessary.
   for (auto at = queued_.begin(); at != queued_.end() && work_.size() < kChecksAtOnce;) {
     const bool waits = work_.contains(*at);
     if (!waits) begin(*at);
@@ -254,7 +255,7 @@ void Depot::finish(const Key& key, const Status& outcome) {
   }
   const auto listed = listed_.find(key);
   if (listed == listed_.end()) {
-    // The next attempt goes on from here.
+    // Keep the partial blobs, so that the next attempt can resume.
     if (!outcome.ok() && work.content) reserve(key.ns, work.content->blobs(), limits::kImageKeptAfterUse);
     return;
   }

@@ -26,7 +26,7 @@ class Depot {
   using Output = depot::Output;
   using Wake = Woke;
 
-  // `stocked`: an earlier agent has left blobs.
+  // `stocked`: the disk has blobs from an earlier run of the agent.
   explicit Depot(bool stocked) : stocked_(stocked) {
     if (stocked) channel_.fetch_by(Instant{});
   }
@@ -42,7 +42,7 @@ class Depot {
   struct Listed {
     std::optional<model::CopyState> copy;  // as the servers have it
     std::optional<model::ImageContent> content = {};
-    std::optional<bool> whole = {};  // the result of the last work
+    std::optional<bool> whole = {};  // whether the last check or fetch has succeeded
     Backoff retry{2s, 5min};
   };
   enum class Stage { locating, checking, copying };
@@ -53,8 +53,8 @@ class Depot {
     std::optional<model::ImageContent> content = {};
     std::optional<std::vector<model::ImageSource>> sources = {};
     std::optional<Missing> missing = {};
-    std::size_t route = 0;  // twice the number of the source, and one more for the way through the servers
-    bool reached = false;   // the route has given a part
+    std::size_t route = 0;  // 2 × the source's index, plus 1 if the data goes through the servers
+    bool reached = false;   // a part has arrived over this route
     bool repeated = false;  // the source has had its second attempt at a blob that did not match
     std::string errors = {};
   };
@@ -82,7 +82,7 @@ class Depot {
   OrderChannel<Request> channel_{outbox_, {{1s, 1min}}};
   bool stocked_;  // there may be blobs on the disk
   std::string stamp_;
-  std::optional<Instant> list_at_;  // although the stamp is the same
+  std::optional<Instant> list_at_;  // when to list the images again, even if the stamp is unchanged
   bool must_sweep_ = false;
   CallId sweeping_ = 0;
   std::map<Key, Listed> listed_;

@@ -31,8 +31,8 @@ struct Check {  // removes the blobs that do not match their digests; response: 
   std::string ns;
   Blobs blobs;
 };
-// Fetches a part of a blob and stores it. With the last part the blob is verified: Errc::corrupt, and the
-// parts are gone. Response: Copied.
+// Fetches a part of a blob and stores it. After the last part the blob is verified. If it does not match, its
+// parts are deleted, and the error is Errc::corrupt. Response: Copied.
 struct Copy {
   std::string ns;
   model::ImageBlob blob;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The bodies of /v1/images/lookup, where a node says what the name of an image stands for. A pull takes long,
-// so the request is repeated until the answer is done.
+// The bodies of /v1/images/lookup, with which a node resolves an image name to its digest and volumes. A pull
+// takes long, so the request is repeated until the answer is done.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 namespace core::model {
 
 struct ImageLookup {
-  std::string id;  // chosen by the asker, and the same in each repetition
+  std::string id;  // chosen by the caller, and the same in each repetition
   std::string image, driver;
   bool refresh = false;            // ask the registry even if the node has the image
   std::vector<NodeId> nodes = {};  // that may answer, the best first; empty: all

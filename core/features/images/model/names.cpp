@@ -35,7 +35,8 @@ std::string usual_registry(std::string_view host) {
   return name.empty() || name == "index.docker.io" || name == "registry-1.docker.io" ? "docker.io" : name;
 }
 
-// The letters of a registry that the path of a variable cannot have, and what follows "_" in their place.
+// A variable's path cannot have these characters of a registry's name. Each is escaped as "_" and the
+// matching letter.
 constexpr std::string_view kHostMarks = ".:[]", kPathMarks = "dpoc";
 
 }  // namespace

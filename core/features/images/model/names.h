@@ -11,7 +11,7 @@ namespace core::model {
 
 struct Task;
 
-// The one spelling under which an image is pushed and found: "web", "localhost/web" and
+// The canonical name under which an image is pushed and found: "web", "localhost/web" and
 // "docker.io/library/web:latest" are all "web:latest". A name with a digest is refused.
 Result<std::string> pushed_name(std::string_view text);
 // The option `image` of a container task, as written. Empty for other tasks, and for one that loads an

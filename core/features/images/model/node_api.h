@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// What nodes ask the servers about pushed images and registry logins, and the answers.
+// The requests of nodes about pushed images and registry logins, and their responses.
 //
-// Servers never call a node. It hears with its assignments that the copies which it should keep have changed,
+// Servers never call a node. A node learns from its assignments that its set of copies has changed. It then
 // lists them, fetches what it lacks from other nodes, and reports the result (ReportImage).
 #pragma once
 

@@ -22,7 +22,8 @@ bool has_pushed_repository(const std::string& image, const std::string& ns, cons
   return found;
 }
 
-// A stored job that is sent back, such as the services that `compose up SERVICE` leaves alone.
+// True if the task comes with the pin that is stored for it, as do the services that `compose up SERVICE`
+// leaves alone.
 bool has_stored_pin(const JobPtr& stored, const std::string& group, const Task& task) {
   const auto* before = stored && !task.pushed_image.empty() ? stored->group(group) : nullptr;
   return before != nullptr && std::ranges::any_of(before->tasks, [&](const Task& old) {

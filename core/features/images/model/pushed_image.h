@@ -86,7 +86,7 @@ struct PushedImage {
   static constexpr RecordPlace kPlace{.prefix = kImageRecords};
   ImageKey key;
   ImageContent content;
-  std::string pushed_as;           // its last name, which may have moved on
+  std::string pushed_as;           // its last name, which may refer to another image by now
   std::vector<std::string> names;  // that refer to it now
   // The jobs that may have a version which uses it; not the children of periodic and parameterized jobs.
   std::vector<JobId> jobs;
@@ -144,7 +144,7 @@ std::optional<NodeImages> node_images_in(const RecordPtr& record);
 std::optional<PushedImage> find_image(const StateView& view, const std::string& ns, const std::string& name);
 // `ns` "*": of all namespaces.
 std::vector<PushedImage> images_of(const StateView& view, std::string_view ns);
-// Another text whenever the copies that the node should keep change; empty: there are none.
+// A stamp that changes whenever the copies that the node should keep change. Empty if there are none.
 std::string node_images_stamp(const StateView& view, const NodeId& node);
 
 // The digests of the pushed images that the job's tasks use, or only those of one group.

@@ -32,7 +32,7 @@ struct ImagePushPlan {
   }
 };
 
-// A blob that a node lacks, or has just got more of.
+// The progress of the upload of one blob to a node.
 struct BlobProgress {
   std::string digest;
   std::uint64_t offset = 0;  // the bytes that the node has

@@ -51,8 +51,8 @@ model::ListedNodeImages images_on(const model::StateView& view, const NodeId& no
   return out;
 }
 
-// Each node gets another order, so that many nodes which start one job do not all ask the same. Copies that
-// were not reported complete come last: they may be whole by now.
+// Each node gets another order, so that many nodes which start one job do not all fetch from the same source.
+// Copies that were not reported complete come last: they may be complete by now.
 Result<model::LocatedImage> locate_image(const model::StateView& view, const model::ImageKey& key,
                                          const NodeId& node) {
   const auto image = model::image_in(view.record(model::image_key(key)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What nodes and users are told about pushed images. A node learns only of the images that it has to keep or
-// to run, and of the logins that its tasks need.
+// The responses to nodes and users about pushed images. A node learns only of the images that it has to keep
+// or to run, and of the logins that its tasks need.
 #pragma once
 
 #include "core/features/images/model/node_api.h"
@@ -10,7 +10,7 @@
 namespace core::server {
 
 model::ListedNodeImages images_on(const model::StateView& view, const NodeId& node);
-// Errc::not_found if the image does not exist, or is none of the node's business.
+// Errc::not_found if the image does not exist, or if the node neither keeps nor runs it.
 Result<model::LocatedImage> locate_image(const model::StateView& view, const model::ImageKey& key,
                                          const NodeId& node);
 // The variable with the login; unset if there is none, or the allocation has no image from that registry.

@@ -18,7 +18,7 @@ namespace {
 
 using model::CopyState;
 
-// If this many nodes cannot make a copy, the fault is hardly theirs.
+// After this many failed copies no further node is tried: the source is probably at fault.
 constexpr std::size_t kFailedCopiesTried = 3;
 
 struct CopyCount {

@@ -20,7 +20,7 @@ class ImagePlaces {
 
   // Only nodes on which the namespace may run jobs get to see its images.
   bool allows(const model::Node& node) const;
-  // Whether a copy there counts as one that stays.
+  // Whether a copy on the node counts toward model::kImageCopies.
   bool suits(const model::Node& node) const { return node.takes_work() && allows(node); }
   // The best node that is not in `taken`; null if there is none. All images of a namespace prefer the same
   // nodes, so that they share their layers.

@@ -47,7 +47,7 @@ void ImageUpkeep::look_by(const model::ImageKey& key, Instant at) {
 }
 
 void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instant now) {
-  if (record->kind == model::RecordKind::name_space)  // its pools may be others
+  if (record->kind == model::RecordKind::name_space)  // its node pools may have changed
     for (auto at = images_.lower_bound({record->name, ""});
          at != images_.end() && at->first.ns == record->name; ++at)
       look_by(at->first, now);
