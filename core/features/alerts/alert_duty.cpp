@@ -12,11 +12,13 @@
 namespace core::server {
 namespace {
 
-// A ledger that is not stored after this time is proposed again. After the second, its messages are posted.
+// A ledger that is not stored yet is proposed again after the first time. After the second time, its messages
+// are posted anyway.
 constexpr Duration kLedgerProposedAgain = 5s, kUnstoredPosted = 30s;
 // Silences end by the wall clock, which may jump.
 constexpr Duration kSilencesReadEvery = 1min;
-// A receiver is told of its own failure only after this time: the message would arrive when all is over.
+// A receiver gets an alert about its own failure only if that lasts this long. The alert can only arrive
+// after the failure has ended.
 constexpr Duration kOwnFailureTold = 1min;
 // A dropped message is a problem until the receiver has accepted others for this long.
 constexpr Duration kRefusalShown = 10min;
@@ -200,7 +202,7 @@ void AlertDuty::lead(Channel& channel, const Moment& at, Actions& out) {
   if (!channel.leading) {
     channel.leading = Leading{};
     if (stored != nullptr) channel.leading->outlet.ledger = *stored;
-    // Only a failing message can clear the error.
+    // The error belongs to a message in the outbox, so it is cleared when the outbox is empty.
     if (auto& ledger = channel.leading->outlet.ledger;
         ledger.outbox.empty() && !std::exchange(ledger.error, {}).empty())
       ++ledger.revision;

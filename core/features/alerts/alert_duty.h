@@ -4,7 +4,8 @@
 //
 // The leader is the only writer of a ledger. It works on its own copy, proposes that whenever it has changed,
 // and posts a message once the message is stored. A leader that cannot store, as with a full disk, posts
-// nevertheless. Without a leader, each server that has known one announces the lack from a ledger in memory.
+// nevertheless. While there is no leader, each server that has known one alerts about that, from a ledger in
+// memory.
 #pragma once
 
 #include "core/base/log.h"
@@ -34,7 +35,7 @@ class AlertDuty {
   };
 
   void step(const alert::Input& input, const Moment& at);
-  // `seed` is the same on servers with the same log, so that their messages about a lack have one id.
+  // `seed` is the same on servers with the same log, so that their "no leader" messages have the same id.
   void on_leader(std::optional<ServerId> leader, const std::string& seed, Instant now);
   // For the leader, after an applied change.
   void on_change(const model::Change& change);
@@ -44,18 +45,18 @@ class AlertDuty {
   std::optional<Instant> next_deadline() const { return deadline_; }
 
  private:
-  // One ledger and its way to the receiver.
+  // One ledger, and the state of its delivery to the receiver.
   struct Outlet {
     health::Ledger ledger = {};
     std::optional<alert::Alerter> alerter = {};
     alert::Courier courier = {};
     alert::Repeater repeater = {};
     std::uint64_t ticket = 0;  // of the request under way; 0: none
-    std::string message = {};  // that it carries
+    std::string message = {};  // the id of the message in that request
   };
   struct Leading {
     Outlet outlet = {};
-    std::uint64_t proposed = 0;  // the revision
+    std::uint64_t proposed = 0;  // the last revision of the ledger that was proposed
     std::optional<Instant> proposed_at = {}, unstored_since = {}, failing_since = {};
     std::optional<Instant> accepting_since = {};  // after the last refusal
     bool tells_own_failure = false;

@@ -15,14 +15,14 @@
 namespace core::health {
 namespace {
 
-// How the bytes of a chat message are shared out. The rest is for the alerts.
+// The size limits, in bytes, of the parts of a chat message. The rest is for the alerts.
 constexpr std::size_t kLabelRoom = 80, kLinkRoom = 300, kFrameRoom = 40;
 constexpr std::size_t kHeadlineRoom = 400, kTitleRoom = 200;
 constexpr std::string_view kResolvedLead = "Resolved: ";
 
 // At most `room` bytes of valid UTF-8. Slack has three characters to escape. Mattermost and Discord, which
-// take the same hooks, find mentions and markup anywhere but in a block of code, so the text must not end
-// one.
+// take the same hooks, find mentions and markup anywhere but in a block of code, so the text must not close
+// its code block.
 std::string chat_text(std::string_view raw, AlertFormat format, std::size_t room) {
   const auto text = utf8::repaired(raw);
   const bool slack = format == AlertFormat::slack;
@@ -98,7 +98,7 @@ std::string header_value(std::string text) {
   return text.substr(0, kTitleRoom);
 }
 
-// The labels are the identity of an alert there, so those that release 0.3 has sent keep theirs.
+// Alertmanager identifies an alert by its labels, so an alert that release 0.3 has sent keeps its old labels.
 void write_for_alertmanager(json::Writer& w, const Alert& alert, const Message& message, const Sender& sender,
                             Timestamp ends) {
   using Texts = std::map<std::string, std::string>;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a server's alerts ask of its driver, and what they are told (alert_duty.h).
+// The inputs and the actions of AlertDuty (alert_duty.h).
 #pragma once
 
 #include <variant>
@@ -16,7 +16,7 @@ struct Rule {
   std::vector<std::string> namespaces = {};   // patterns, for jobs; empty: all
   std::vector<health::AlertKind> kinds = {};  // empty: all
   Duration hold{};                            // a problem is announced when it has lasted this long
-  // Nodes that fail together are found out one by one, over this time. They are announced together.
+  // Nodes that fail together are detected one by one, within this time. They are announced together.
   Duration gather{};
   friend bool operator==(const Rule&, const Rule&) = default;
 };
@@ -40,7 +40,7 @@ struct Posted {
   int status = 0;          // of the answer; 0: there was none
   bool timed_out = false;  // without an answer
   std::string error = {};  // in words, unless the status is from 200 to 299
-  Duration retry_after{};  // as the answer asks
+  Duration retry_after{};  // from the response's Retry-After header
 };
 struct Input {
   std::variant<Configured, Posted> what;

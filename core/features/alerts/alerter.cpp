@@ -21,7 +21,8 @@ using health::Severity;
 constexpr Duration kAlerterTick = 1s;
 // A problem that pauses for less than this has not ended, and its hold time goes on.
 constexpr Duration kPauseIgnored = 3s;
-// A critical problem that has been a warning for this long can get worse again. A crash loop is both in turn.
+// A critical problem that has been a warning for this long is announced again when it becomes critical. The
+// delay is for crash loops, which alternate between both.
 constexpr Duration kMilderAfter = 5min;
 
 // `times`: when each of several nodes failed, or came back.
@@ -41,7 +42,8 @@ std::map<std::string, Alert*> by_problem(std::vector<Alert>& open) {
   return out;
 }
 
-// The announced groups stay, so that two which fail in turn are not announced again and again.
+// Keeps the groups that were announced before, so that two groups which fail in turn are not announced again
+// and again.
 void add_earlier_groups(Alert& alert, const Alert& before) {
   std::vector<std::string> fresh;
   std::ranges::set_difference(alert.groups, before.groups, std::back_inserter(fresh));
@@ -50,7 +52,7 @@ void add_earlier_groups(Alert& alert, const Alert& before) {
   std::ranges::merge(before.groups, fresh, std::back_inserter(alert.groups));
 }
 
-// Release 0.3 stores no id of the problem. Its alert gets that of a problem of the same object.
+// Release 0.3 stores no id of the problem. Such an alert gets the id of a current problem of the same object.
 void take_over(std::vector<Alert>& open, const std::map<std::string, health::Problem>& problems) {
   if (std::ranges::none_of(open, [](const Alert& alert) { return alert.problem.empty(); })) return;
   std::multimap<std::tuple<health::AlertKind, std::string, std::string>, const health::Problem*> unclaimed;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides for one rule when an alert begins, gets worse and ends, and writes that into the ledger. It looks
-// only at the problems whose alerts are not as they should be, once a second while there are any.
+// Decides for one rule when an alert begins, gets worse and ends, and writes that into the ledger. Once a
+// second it examines the problems whose alert may have to change, and no others.
 #pragma once
 
 #include <functional>
@@ -21,8 +21,8 @@ class Alerter {
     WallTime wall;
   };
 
-  // `problems`: all that exist. They count from their own beginning, so a new leader does not restart the
-  // hold.
+  // `problems`: all current problems. A hold counts from the problem's own beginning, so a new leader does
+  // not restart the hold.
   Alerter(Rule rule, const std::map<std::string, health::Problem>& problems, health::Ledger& ledger,
           Instant now, WallTime wall);
 
@@ -33,11 +33,11 @@ class Alerter {
   // Returns whether it has changed the ledger.
   bool advance(health::Ledger& ledger, const Moment& at, Rng& rng);
   std::optional<Instant> next_deadline() const { return look_at_; }
-  // Null if it has ended.
+  // Null if the problem has ended.
   const health::Problem* problem(const std::string& id) const;
 
  private:
-  // A time for which something has been so, not counting short pauses.
+  // A period during which a condition has held. Short interruptions do not end it.
   struct Spell {
     std::optional<Instant> first = {}, ended = {};
     void set(bool on, Instant now);
@@ -51,7 +51,7 @@ class Alerter {
   };
   struct Due {
     std::vector<std::string> begun, ended, milder;  // ids of problems; `begun` includes those that got worse
-    std::vector<std::pair<std::string, std::string>> recovered;  // groups, each after its problem
+    std::vector<std::pair<std::string, std::string>> recovered;  // pairs of a problem and a group
   };
   using Open = std::map<std::string, health::Alert*>;  // by problem
 

@@ -61,7 +61,7 @@ struct Alert {
 
 // Without an id, a text and a remedy.
 Alert alert_of(const Problem& problem);
-// Whether `now` is a later announcement of `before`. An alert that was taken over from release 0.3 is none.
+// Whether `now` is a later announcement of `before`. False for an alert that was taken over from release 0.3.
 inline bool is_worse(const Alert& now, const Alert& before) {
   return (now.severity > before.severity || !std::ranges::includes(before.groups, now.groups)) &&
          now.cause != CauseKind::none;

@@ -15,10 +15,11 @@ namespace {
 // Slack takes one message a second. The same pause follows a failure.
 constexpr Duration kPostsApart = 1s;
 constexpr Duration kLongestRetryAfter = 15min;
-// With a status from 400 to 499, or before a message is halved; with any other failure, which takes about
-// five minutes.
+// The failures after which a message is given up. The first number applies to a status from 400 to 499, and
+// before a message is halved. The second applies to all other failures, and takes about five minutes.
 constexpr unsigned kStrikesIfRefused = 2, kStrikesIfFailed = 10;
-// Enough to find two alerts in a full message. A receiver that takes nothing does not get each alert alone.
+// Enough halvings to isolate two bad alerts in a full message. The limit keeps a receiver that rejects
+// everything from getting each alert separately.
 constexpr unsigned kHalvings = 20;
 constexpr int kTooManyRequests = 429;
 
@@ -103,7 +104,7 @@ bool Courier::is_refused_for_good(const health::Message& message, const Posted& 
   auto& attempts = failed_[message.id];
   if (blames_content(answer.status)) return true;
   if (!attempts.overtaken || answer.status == kTooManyRequests || (answer.status == 0 && !answer.timed_out)) {
-    // The receiver may be down for all.
+    // The receiver may be down, so this failure is not counted against any message.
     if (attempts.backoff.failures() == 0 || answer.status == 0)
       for (auto& [id, other] : failed_) other.overtaken = false;
     return false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Empties the outbox of one ledger, one request at a time. Each message has its own retries, and waits only
-// for earlier messages about the same problems. So one that the receiver does not take holds up no other.
+// for earlier messages about the same problems. So a message that the receiver rejects does not block
+// unrelated ones.
 //
 // A message is refused for good if the status says that its content is at fault, or if it keeps failing after
 // the receiver has accepted another. Then it is halved to find the alert at fault, or dropped.
@@ -25,12 +26,12 @@ class Courier {
   // `message` is empty for a repeat, which is in no ledger. Returns whether the ledger has changed.
   bool on_posted(const std::string& message, const Posted& answer, health::AlertFormat format,
                  health::Ledger& ledger, Instant now);
-  // Splits a message of which only some alerts have to wait for one that keeps failing. Returns whether it
-  // has.
+  // Splits a message if only some of its alerts have to wait for an earlier message that keeps failing.
+  // Returns whether it has split one.
   bool untangle(health::Ledger& ledger) const;
-  // The receiver may be another one now: all messages are due.
+  // Makes all messages due at once, because the receiver may have changed.
   void hurry();
-  // The receiver has asked for a pause, or has just failed.
+  // No request is sent before this time: the receiver has asked for a pause, or has just failed.
   Instant quiet_until() const { return quiet_until_; }
 
  private:
