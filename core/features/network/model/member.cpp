@@ -162,8 +162,9 @@ std::optional<NetworkMember> member_of(const Allocation& alloc) {
 }
 
 NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping) {
-  ASSERT(cluster_network_of(alloc) != nullptr);
+  ASSERT(alloc.job && alloc.job->group(alloc.task_group) != nullptr);
   const auto& group = *alloc.job->group(alloc.task_group);
+  ASSERT(cluster_network_of(group) != nullptr);
   NetworkMember out{alloc.id, alloc.ns, alloc.job_id.text, alloc.job->parent_id, alloc.task_group};
   out.placed = alloc.create_index;
   if (const auto* presence = presence_in(tasks)) out.address = ipv4_from_text(presence->address).value_or(0);

@@ -74,7 +74,7 @@ struct NetworkMember {
 
 // The member as the servers see it. Unset if the allocation is in another network or has ended.
 std::optional<NetworkMember> member_of(const Allocation& alloc);
-// The member as its own node sees it. REQUIRES: cluster_network_of(alloc).
+// The member as its own node sees it. REQUIRES: its group has mode "cluster".
 NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping);
 
 }  // namespace core::model

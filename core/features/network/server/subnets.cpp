@@ -128,7 +128,6 @@ std::optional<model::NetworkPeer> Subnets::wanted(const model::StateView& view, 
     refused_.insert(id);
     return std::nullopt;
   }
-  ASSERT(!held_by_other(holders_.subnets, peer->subnet, id) && !batch.subnets.contains(peer->subnet));
   batch.subnets[peer->subnet] = batch.keys[peer->key] = id;
   return peer;
 }
