@@ -47,19 +47,6 @@ struct RollOfLevel4 : RestoreRoll {
   }
 };
 
-// visit(mark, the state's volume or null)
-template <class Visit>
-void each_rival_copy(const StateView& view, Visit visit) {
-  const auto epochs = view.record(kEpochsRecord);
-  if (!epochs) return;
-  view.each<NodeCopies>([&](const NodeCopies& report) {
-    for (const auto& mark : report.copies)
-      if (const auto* volume = view.get<MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
-          mark.rivals(volume, report.node, epochs->create_index) && view.node(report.node))
-        visit(mark, volume);
-  });
-}
-
 void add_later_facts(const StateView& replaced, const StateView& restored, RestoreRoll& roll) {
   std::set<NodeId> down;
   if (const auto* open = roll_in(replaced.record(kRestoreRollRecord))) {
@@ -72,7 +59,7 @@ void add_later_facts(const StateView& replaced, const StateView& restored, Resto
       roll.later_volumes[volume.node].push_back(volume.ns + "/" + volume.name);
   };
   replaced.each<MadeVolume>(note);
-  each_rival_copy(replaced, [&](const VolumeMark& mark, const MadeVolume*) { note(mark.volume); });
+  each_rival_copy(replaced, [&](const MadeVolume& copy, const MadeVolume*) { note(copy); });
   replaced.each_node([&](const NodePtr& node) {
     const auto saved = restored.node(node->id);
     if (node->status != NodeStatus::down) down.erase(node->id);
@@ -151,9 +138,9 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) : view_(view
 }
 
 void RestoreHold::read_reports() {
-  each_rival_copy(view_, [&](const VolumeMark& mark, const MadeVolume* volume) {
+  each_rival_copy(view_, [&](const MadeVolume& copy, const MadeVolume* volume) {
     if (volume == nullptr)
-      forgotten_.emplace(mark.volume.ns + "/" + mark.volume.name, mark.volume.node);
+      forgotten_.emplace(copy.ns + "/" + copy.name, copy.node);
     else if (volume->node == node_)
       forked_.insert(volume->ns + "/" + volume->name);
   });

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/copies.h"
 
+#include "core/model/settings/epochs.h"
+#include "core/model/stored_record.h"
+
 namespace core {
 FIELDS_HERE(model::VolumeMark)
 FIELDS_HERE(model::TrashEntry)
@@ -17,6 +20,18 @@ bool VolumeMark::rivals(const MadeVolume* current, const NodeId& on, Index now) 
   if (generation().id == current->generation.id || is_superseded_by(current->generation)) return false;
   return epoch < now || current->node == on ||
          (epoch == now && current->generation.supersedes(generation().id, {}));
+}
+
+void each_rival_copy(const StateView& view,
+                     const std::function<void(const MadeVolume& copy, const MadeVolume* current)>& visit) {
+  const auto epochs = view.record(kEpochsRecord);
+  if (!epochs) return;
+  view.each<NodeCopies>([&](const NodeCopies& report) {
+    for (const auto& mark : report.copies)
+      if (const auto* volume = view.get<MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
+          mark.rivals(volume, report.node, epochs->create_index) && view.node(report.node))
+        visit(mark.volume, volume);
+  });
 }
 
 Record to_record(const NodeCopies& copies) {

@@ -126,6 +126,11 @@ struct NodeCopies {
 
 Record to_record(const NodeCopies& copies);
 
+// Visits each reported copy that may have writes which the restored servers do not know. `current` is the
+// state's volume, or null if it has none.
+void each_rival_copy(const StateView& view,
+                     const std::function<void(const MadeVolume& copy, const MadeVolume* current)>& visit);
+
 }  // namespace core::model
 
 namespace core {
