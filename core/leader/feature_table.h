@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "core/leader/drain_rest.h"
+#include "core/leader/drain/drain_rest.h"
 #include "core/model/view.h"
 
 namespace core::leader {

@@ -24,7 +24,7 @@
 #include "core/leader/blocked_evals.h"
 #include "core/leader/csi_claims.h"
 #include "core/leader/deployments.h"
-#include "core/leader/drainer.h"
+#include "core/leader/drain/drainer.h"
 #include "core/leader/eval_broker.h"
 #include "core/leader/gc.h"
 #include "core/leader/health_tracker.h"

@@ -2,7 +2,7 @@
 // The remedies for a project's problems, in the terms of its Compose file and of `nomad compose`.
 #include <fmt/format.h>
 
-#include "core/features/compose/job/job_kind.h"
+#include "core/features/compose/job_kind.h"
 #include "core/health/feature_table.h"
 #include "core/health/problems.h"
 

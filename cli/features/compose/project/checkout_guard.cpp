@@ -9,7 +9,7 @@
 
 #include "cli/features/compose/project/requests.h"
 #include "core/base/text/ascii.h"
-#include "core/features/compose/job/job_kind.h"
+#include "core/features/compose/job_kind.h"
 #include "net/uv/processes/child.h"
 
 namespace cli::project {

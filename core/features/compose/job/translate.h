@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/features/compose/job/images.h"
-#include "core/features/compose/job/job_kind.h"
+#include "core/features/compose/job_kind.h"
 #include "core/features/compose/read/project.h"
 #include "core/model/job/attachment.h"
 #include "core/model/job/job.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/leader/drainer.h"
+#include "core/leader/drain/drainer.h"
 
 #include <algorithm>
 

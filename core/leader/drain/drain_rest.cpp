@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/leader/drain_rest.h"
+#include "core/leader/drain/drain_rest.h"
 
 #include <algorithm>
 #include <set>

@@ -20,7 +20,7 @@
 
 #include "core/base/containers/deadlines.h"
 #include "core/leader/agenda.h"
-#include "core/leader/drain_rest.h"
+#include "core/leader/drain/drain_rest.h"
 #include "core/leader/paced_set.h"
 #include "core/model/log/change.h"
 #include "core/model/view.h"
