@@ -15,8 +15,8 @@
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "core/features/network/model/admission.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/containers.h"
+#include "core/model/job/properties.h"
 #include "core/model/node/host_networks.h"
 #include "net/uv/address.h"
 #include "net/uv/addresses/interfaces.h"
@@ -298,7 +298,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
     TRY(owner, engine_id_maps(remapped_root));
   }
   TRY(auto made, make(std::move(record), options_.bridge, has_containers(alloc), owner, link));
-  if (made.in_cluster() && alloc.job && is_from_compose(*alloc.job))
+  if (made.in_cluster() && alloc.job && properties_of(*alloc.job).has_loopback_resolver)
     TRY(redirect_loopback_resolver(made.who.name_space, core::model::ipv4_text(link.address())));
   return made;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the feature `alerts` adds to agent.
+// What the feature `alerts` adds to the agent.
 #include "agent/feature.h"
 
 namespace agent {

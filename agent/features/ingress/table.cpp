@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the feature `ingress` adds to agent.
+// What the feature `ingress` adds to the agent.
 #include "agent/feature.h"
 
 namespace agent {

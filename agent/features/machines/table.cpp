@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the feature `machines` adds to agent.
+// What the feature `machines` adds to the agent.
 #include "agent/feature.h"
 
 namespace agent {

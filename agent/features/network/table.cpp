@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the feature `network` adds to agent.
+// What the feature `network` adds to the agent.
 #include "agent/feature.h"
 
 namespace agent {

@@ -7,6 +7,9 @@ namespace core {
 namespace model {
 extern const FeatureTable kIngressTable;
 }
+extern const sched::FeatureTable kIngressSched;
+extern const health::FeatureTable kIngressHealth;
+extern const leader::FeatureTable kIngressLeader;
 namespace server {
 extern const FeatureTable kIngressTable;
 }
@@ -17,6 +20,9 @@ extern const FeatureTable kIngressTable;
 extern const Feature kIngressFeature{
     .name = "ingress",
     .model = &model::kIngressTable,
+    .sched = &kIngressSched,
+    .health = &kIngressHealth,
+    .leader = &kIngressLeader,
     .server = &server::kIngressTable,
     .procedures = &procedures::kIngressTable,
 };

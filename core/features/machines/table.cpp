@@ -7,6 +7,7 @@ namespace core {
 namespace model {
 extern const FeatureTable kMachinesTable;
 }
+extern const leader::FeatureTable kMachinesLeader;
 namespace server {
 extern const FeatureTable kMachinesTable;
 }
@@ -17,6 +18,7 @@ extern const FeatureTable kMachinesTable;
 extern const Feature kMachinesFeature{
     .name = "machines",
     .model = &model::kMachinesTable,
+    .leader = &kMachinesLeader,
     .server = &server::kMachinesTable,
     .procedures = &procedures::kMachinesTable,
 };

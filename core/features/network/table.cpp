@@ -7,6 +7,8 @@ namespace core {
 namespace model {
 extern const FeatureTable kNetworkTable;
 }
+extern const sched::FeatureTable kNetworkSched;
+extern const health::FeatureTable kNetworkHealth;
 namespace server {
 extern const FeatureTable kNetworkTable;
 }
@@ -14,6 +16,8 @@ extern const FeatureTable kNetworkTable;
 extern const Feature kNetworkFeature{
     .name = "network",
     .model = &model::kNetworkTable,
+    .sched = &kNetworkSched,
+    .health = &kNetworkHealth,
     .server = &server::kNetworkTable,
 };
 

@@ -7,6 +7,8 @@ namespace core {
 namespace model {
 extern const FeatureTable kVolumesTable;
 }
+extern const health::FeatureTable kVolumesHealth;
+extern const leader::FeatureTable kVolumesLeader;
 namespace server {
 extern const FeatureTable kVolumesTable;
 }
@@ -17,6 +19,8 @@ extern const FeatureTable kVolumesTable;
 extern const Feature kVolumesFeature{
     .name = "volumes",
     .model = &model::kVolumesTable,
+    .health = &kVolumesHealth,
+    .leader = &kVolumesLeader,
     .server = &server::kVolumesTable,
     .procedures = &procedures::kVolumesTable,
 };

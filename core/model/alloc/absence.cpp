@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits/lost_machines.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 
 namespace core::model {
 
@@ -24,7 +24,7 @@ Absence absence(const TaskGroup& group) {
 
 bool has_nodes_address(const Allocation& alloc) {
   const auto* group =
-      alloc.job && is_compose_project(*alloc.job) ? alloc.job->group(alloc.task_group) : nullptr;
+      alloc.job && properties_of(*alloc.job).awaits_reboot ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && !group->every_node &&
          std::ranges::any_of(group->networks, [](const NetworkResource& network) {
            return !network.reserved_ports.empty() ||

@@ -23,7 +23,7 @@
 #include "core/sched/fleet/occupancy.h"
 #include "core/sched/fleet/peers.h"
 #include "core/sched/rank/candidates.h"
-#include "core/sched/rank/ingress.h"
+#include "core/sched/rank/owned_ports.h"
 #include "core/sched/rank/preempt.h"
 #include "core/sched/rank/scan.h"
 #include "core/sched/rank/spread.h"
@@ -157,7 +157,7 @@ class Selector {
   std::set<AllocId> released_, stopped_;
   std::map<AllocId, model::AllocPtr> evicted_;
   Preemption preemption_;
-  std::optional<ProxyPorts> proxy_ports_;  // made when first needed
+  std::optional<OwnedPorts> owned_ports_;  // made when first needed
 };
 
 }  // namespace core::sched

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/images.h"
 
 namespace core::client::depot {
@@ -14,7 +15,7 @@ using model::CopyState;
 constexpr Duration kListEvery = 5min;
 constexpr Duration kVerifyEvery = 24h;
 constexpr std::size_t kChecksAtOnce = 2;
-// At a node's address there may be nothing, so the first part is small and must come soon.
+// A node's address may be unreachable, so the first part is small and has a short timeout.
 constexpr std::uint64_t kFirstPartBytes = 16 << 10;
 constexpr Duration kPortAnswersIn = 2s, kPartComesIn = 2min;
 
@@ -33,7 +34,8 @@ Output Depot::step(const Input& input, Now now) {
   if (channel_.is_fetch_due(now_.at)) channel_.fetch(List{});
   if (stocked_ && !list_at_) list_at_ = now_.at + kListEvery;
   for (auto& key : checks_.take_due(now_.at)) queued_.insert(std::move(key));
-  // Work that has begun may have checked the blobs before the reason for this check came.
+  // A check waits for running work on its image: that work may have read the blobs before the check became
+  // necessary.
   for (auto at = queued_.begin(); at != queued_.end() && work_.size() < kChecksAtOnce;) {
     const bool waits = work_.contains(*at);
     if (!waits) begin(*at);
@@ -79,6 +81,7 @@ void Depot::on_listed(const Result<model::ListedNodeImages>& answer) {
 }
 
 void Depot::note_result(const Key& key, Listed& listed, const Status& outcome) {
+  ASSERT(listed.content);
   listed.whole = outcome.ok();
   if (outcome.ok()) listed.retry.reset();
   if (!outcome.ok() && listed.retry.failures() == 0) out_.failures.emplace_back(key, outcome.error());
@@ -132,6 +135,7 @@ void Depot::reserve(const std::string& ns, const Blobs& blobs, Duration time) {
 // ---- fetching ------------------------------------------------------------------------------------
 
 Depot::Work& Depot::begin(const Key& key) {
+  ASSERT(!work_.contains(key));  // its call would be forgotten
   stocked_ = true;
   sweeping_ = 0;
   auto& work = work_[key];
@@ -175,6 +179,8 @@ void Depot::on_reply(const Key& key, Work& work, const Replied& in) {
 }
 
 void Depot::on_copied(const Key& key, Work& work, const Result<Copied>& copied) {
+  ASSERT(work.content && work.missing && !work.missing->blobs.empty());
+  ASSERT(work.sources && work.route / 2 < work.sources->size());
   auto& blobs = work.missing->blobs;
   if (copied.ok()) {
     work.reached = true;
@@ -238,7 +244,10 @@ void Depot::go_on(const Key& key, Work& work) {
 
 void Depot::finish(const Key& key, const Status& outcome) {
   const auto ended = work_.extract(key);
+  ASSERT(!ended.empty());
   const auto& work = ended.mapped();
+  // A task gets an image, and a copy is reported complete, only when no blob is missing.
+  ASSERT(!outcome.ok() || (work.content && work.missing && work.missing->blobs.empty()));
   for (const auto ticket : work.waiters) {
     if (outcome.ok()) held_[ticket] = {key, *work.content};
     out_.ready.emplace_back(ticket,
@@ -246,7 +255,7 @@ void Depot::finish(const Key& key, const Status& outcome) {
   }
   const auto listed = listed_.find(key);
   if (listed == listed_.end()) {
-    // The next attempt goes on from here.
+    // Keep the partial blobs, so that the next attempt can resume.
     if (!outcome.ok() && work.content) reserve(key.ns, work.content->blobs(), limits::kImageKeptAfterUse);
     return;
   }

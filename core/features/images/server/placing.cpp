@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/limits/images.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/pinning.h"
@@ -17,7 +18,7 @@ namespace {
 
 using model::CopyState;
 
-// If this many nodes cannot make a copy, the fault is hardly theirs.
+// After this many failed copies no further node is tried: the source is probably at fault.
 constexpr std::size_t kFailedCopiesTried = 3;
 
 struct CopyCount {
@@ -105,6 +106,7 @@ std::optional<model::ImageCopiesChanged> repair_copies(const model::StateView& v
         node && places.suits(*node) && copy.state == CopyState::complete && ++kept <= model::kImageCopies;
     if (!node || (count.complete >= model::kImageCopies && !needed)) out.removed.push_back(copy.node);
   }
+  ASSERT(kept == count.complete);  // or a copy could be given up while too few others are complete
   if (count.complete + count.pending < model::kImageCopies && count.failed < kFailedCopiesTried &&
       !image_holders(view, image).empty())
     if (const auto next = places.best(image.copies)) out.added.push_back(next->id);

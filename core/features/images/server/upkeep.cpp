@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/features/images/server/placing.h"
 
 namespace core::server {
@@ -46,7 +47,7 @@ void ImageUpkeep::look_by(const model::ImageKey& key, Instant at) {
 }
 
 void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instant now) {
-  if (record->kind == model::RecordKind::name_space)  // its pools may be others
+  if (record->kind == model::RecordKind::name_space)  // its node pools may have changed
     for (auto at = images_.lower_bound({record->name, ""});
          at != images_.end() && at->first.ns == record->name; ++at)
       look_by(at->first, now);
@@ -74,11 +75,13 @@ void ImageUpkeep::on_record(const model::RecordPtr& record, bool removed, Instan
 
 void ImageUpkeep::on_job(const model::JobKey& key, const model::Job* job, Instant now) {
   if (const auto before = current_.extract(key))
-    for (const auto& digest : before.mapped())
-      if (--uses_[{key.ns, digest}] == 0) {
-        uses_.erase({key.ns, digest});
-        look_by({key.ns, digest}, now);
-      }
+    for (const auto& digest : before.mapped()) {
+      const auto uses = uses_.find({key.ns, digest});
+      ASSERT(uses != uses_.end() && uses->second > 0);
+      if (--uses->second > 0) continue;
+      uses_.erase(uses);
+      look_by({key.ns, digest}, now);
+    }
   if (auto digests = job != nullptr ? model::pushed_images_of(*job) : std::vector<std::string>();
       !digests.empty()) {
     for (const auto& digest : digests) ++uses_[{key.ns, digest}];

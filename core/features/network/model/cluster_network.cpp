@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/model/peer.h"
 #include "core/model/node/instance.h"
@@ -14,7 +15,7 @@
 namespace core::model {
 namespace {
 
-// A range above /11 has as many subnets as one of /11, but larger ones.
+// A range larger than /11 has as many subnets as a /11, but each is larger.
 int subnet_prefix(const Ipv4Range& range) { return std::min(24, range.prefix + 13); }
 
 // Only agents that are root have network modes.
@@ -66,6 +67,7 @@ std::uint32_t subnet_count(const Ipv4Range& range) {
 }
 
 Ipv4Range subnet_at(const Ipv4Range& range, std::uint32_t number) {
+  ASSERT(number < subnet_count(range));
   const auto prefix = subnet_prefix(range);
   return {range.first + (number << (32 - prefix)), prefix};
 }
@@ -75,18 +77,12 @@ bool is_node_subnet(const Ipv4Range& range, const Ipv4Range& subnet) {
          !service_range(range).overlaps(subnet);
 }
 
-bool in_cluster_network(const Node& node) { return node.attributes.find(kClusterNetworkAttribute) == "true"; }
-
 std::string why_outside_network(const Node& node, const ClusterNetwork& network) {
   if (!network.enabled) return "the cluster network is off: `nomad network enable` switches it on";
   if (const auto fault = node.attributes.find(kPeerFaultAttribute)) return std::string(*fault);
   if (!node.attributes.find(kPeerKeyAttribute) && !can_offer(node))
     return "its agent does not run as root, or is of a release without the cluster network";
   return "it has no subnet yet";
-}
-
-bool has_firewall(const Node& node) {
-  return node.attributes.find("network.modes").value_or("").find("bridge") != std::string::npos;
 }
 
 }  // namespace core::model

@@ -5,17 +5,17 @@
 #include <map>
 #include <set>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/url.h"
-#include "core/model/job/compose_image.h"
-#include "core/model/job/compose_project.h"
+#include "core/model/job/properties.h"
 #include "core/model/names/job_rules.h"
 
 namespace core::model {
 namespace {
 
-// Without those that have variables, which only a node replaces.
+// The group's service names, except those with variables, which only a node can interpolate.
 std::set<std::string> plain_service_names(const TaskGroup& group, bool only_of_main_tasks) {
   std::set<std::string> out;
   const auto add = [&](const std::vector<Service>& services) {
@@ -33,7 +33,8 @@ bool has_any_service(const TaskGroup& group) {
          std::ranges::any_of(group.tasks, [](const Task& task) { return !task.services.empty(); });
 }
 
-// Its `allow` blocks may admit groups of its job that share no segment with it.
+// A group with `allow` blocks also has a name in its job's scope: they may admit groups of the job that share
+// no segment with it.
 std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
   std::set<std::string> out;
   const auto& network = *cluster_network_of(group);
@@ -49,14 +50,14 @@ std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
 }
 
 // A replica of a Compose service is also PROJECT-SERVICE-N. The job does not list these names: agents of
-// release 0.4 would give each of them to all replicas. It has the first as an alias while there is one
-// instance, and `job scale` leaves that in.
+// release 0.4 would give each of them to all replicas. While there is one instance, the job has the first
+// name as an alias, and `job scale` does not remove it.
 std::set<std::string> instance_keys(const Allocation& alloc, const TaskGroup& group) {
   const auto& job = *alloc.job;
   auto out = group_keys(key(job), group);
   const auto index = name_index(alloc.name);
-  if (!is_compose_project(job) || group.count.value_or(1) < 2 || !index || job.everywhere(group) ||
-      group.tasks.empty() || !group.tasks.front().meta.contains(kImageMeta))
+  if (!properties_of(job).names_replicas || group.count.value_or(1) < 2 || !index || job.everywhere(group) ||
+      group.tasks.empty() || !has_pinned_image(group.tasks.front()))
     return out;
   const auto stem = job.meta.at(kProjectMeta) + "-" + group.name + "-";
   const auto own = stem + std::to_string(*index + 1);
@@ -113,17 +114,6 @@ class InstanceReadiness {
 
 }  // namespace
 
-const NetworkResource* cluster_network_of(const TaskGroup& group) {
-  return !group.networks.empty() && group.networks.front().in_cluster() ? &group.networks.front() : nullptr;
-}
-
-const NetworkResource* cluster_network_of(const Allocation& alloc) {
-  if (!alloc.job || alloc.shared->networks.empty() || !alloc.shared->networks.front().in_cluster())
-    return nullptr;
-  const auto* group = alloc.job->group(alloc.task_group);
-  return group == nullptr ? nullptr : cluster_network_of(*group);
-}
-
 std::string job_scope(const JobKey& job) {
   return "j/" + percent_encode(job.ns) + "/" + percent_encode(job.id.text) + "/";
 }
@@ -172,7 +162,9 @@ std::optional<NetworkMember> member_of(const Allocation& alloc) {
 }
 
 NetworkMember member_of(const Allocation& alloc, const TaskStates& tasks, bool stopping) {
+  ASSERT(alloc.job && alloc.job->group(alloc.task_group) != nullptr);
   const auto& group = *alloc.job->group(alloc.task_group);
+  ASSERT(cluster_network_of(group) != nullptr);
   NetworkMember out{alloc.id, alloc.ns, alloc.job_id.text, alloc.job->parent_id, alloc.task_group};
   out.placed = alloc.create_index;
   if (const auto* presence = presence_in(tasks)) out.address = ipv4_from_text(presence->address).value_or(0);

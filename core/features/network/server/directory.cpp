@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.h"
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/utf8.h"
 #include "core/features/network/model/peer.h"
@@ -41,7 +42,8 @@ void NameDirectory::rebuild(const model::StateView& view) {
   });
 }
 
-// Each change counts by itself: a node may have seen, at another server, a state that a later one undoes.
+// Changes of one batch are not merged: a node may have seen, at another server, a state that a later change
+// undoes.
 bool NameDirectory::follow(const std::vector<model::Change>& changes, const model::StateView& view) {
   if (!active_ && view.record(model::kNetworkRecord) != nullptr) {
     rebuild(view);
@@ -111,6 +113,7 @@ void NameDirectory::set_address(const std::string& key, std::optional<model::Ipv
 
 void NameDirectory::count(const std::string& key, int change) {
   const auto uses = uses_[key] += change;
+  ASSERT(uses >= 0);
   if (uses == 0) uses_.erase(key);
   if (uses == 0 || uses == change) publish(key);
 }
@@ -124,12 +127,14 @@ void NameDirectory::publish(const std::string& key) {
 }
 
 void NameDirectory::put(const std::string& name, Entry entry) {
+  ASSERT(entry.changed == index_);
   auto& stored = entries_[name];
   changes_.erase({stored.changed, name});
   removals_.erase({stored.changed, name});
   stored = std::move(entry);
   changes_.emplace(index_, name);
   if (stored.removed()) removals_.emplace(index_, name);
+  ASSERT(changes_.size() == entries_.size());  // since() finds each entry by its last change
   last_change_ = index_;
 }
 
@@ -145,7 +150,7 @@ std::set<std::string> NameDirectory::all_keys() const {
   return out;
 }
 
-// Returns its share of a page.
+// Returns how much the entry counts toward the size of a page.
 std::size_t NameDirectory::add(const std::string& name, const Entry& entry, model::NamesUpdate& out) {
   if (entry.member)
     out.members.push_back(*entry.member);

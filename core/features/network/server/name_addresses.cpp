@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/server/name_addresses.h"
 
+#include "core/base/assert.h"
 #include "core/features/network/model/cluster_network.h"
 
 namespace core::server {
@@ -11,7 +12,7 @@ constexpr std::size_t kAddressesPerEvent = 512;
 
 }  // namespace
 
-// What this leader has proposed stays reserved, because it may still be applied.
+// Addresses that this leader has proposed stay reserved, because the proposal may still be applied.
 void NameAddresses::rebuild(const NameDirectory& directory, const model::StateView& view, Instant now) {
   const auto range = model::ClusterNetwork::of(view).active_range();
   range_ = range ? std::optional(model::service_range(*range)) : std::nullopt;
@@ -41,12 +42,14 @@ void NameAddresses::look_at(const std::string& key, const NameDirectory& directo
 }
 
 void NameAddresses::release(const std::string& key, Instant now) {
+  ASSERT(held_.contains(key));
   taken_.erase(held_.extract(key).mapped().address);
   for (const auto& waiting : std::exchange(starved_, {})) agenda.set(waiting, now);
 }
 
 // The first and the last address of the range are left out.
 std::optional<model::Ipv4> NameAddresses::choose(const std::string& key) const {
+  ASSERT(range_);
   const auto usable = range_->size() - 2;
   if (taken_.size() >= usable) return std::nullopt;
   for (auto offset = checksum(ByteView(key)) % usable;; offset = (offset + 1) % usable)

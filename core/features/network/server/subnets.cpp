@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/base/assert.h"
 #include "core/model/access/members.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
@@ -98,6 +99,7 @@ std::optional<std::string> Subnets::member_of(const NodeId& node) const {
 
 // Empty if none is free.
 std::string Subnets::subnet_for(const model::NetworkPeer& offer, const Holders& batch) const {
+  ASSERT(range_);
   const auto fits = [&](const std::string& text) {
     const auto subnet = model::Ipv4Range::parse(text);
     return subnet && model::is_node_subnet(*range_, *subnet) &&
@@ -121,7 +123,7 @@ std::optional<model::NetworkPeer> Subnets::wanted(const model::StateView& view, 
   if (!peer) return std::nullopt;
   peer->member = *member;
   peer->subnet = subnet_for(*peer, batch);
-  // WireGuard knows a peer by its key. With the key of another, a node would cut that one off.
+  // WireGuard knows a peer by its key. A node that offered another node's key would cut that node off.
   if (peer->subnet.empty() || held_by_other(holders_.keys, peer->key, id) || batch.keys.contains(peer->key)) {
     refused_.insert(id);
     return std::nullopt;

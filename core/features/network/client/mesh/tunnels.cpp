@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.h"
+
 namespace core::client::mesh {
 namespace {
 
@@ -67,11 +69,13 @@ std::optional<Instant> Tunnels::next_deadline() const {
 }
 
 void Tunnels::begin(Doing doing, Action action, Output& out) {
+  ASSERT(doing_ == Doing::nothing && !out.action);  // the host performs one action at a time
   doing_ = doing;
   out.action = std::move(action);
 }
 
-// The one that is due longer goes first, so that a flood of news does not keep the list from being saved.
+// Of a look and a save, the one that has been due longer goes first. So a flood of updates cannot keep the
+// list from being saved.
 void Tunnels::do_what_is_due(Instant now, Output& out) {
   if (stream_ == Stream::closed && now >= subscribe_at_) subscribe(out);
   if (doing_ != Doing::nothing) return;
@@ -106,7 +110,8 @@ void Tunnels::on(const model::PeerNews& news, Instant now, Output& out) {
   if (stream_ != Stream::open) return;
   const bool was_on = list_.range().has_value();
   const auto taken = list_.take(news, now);
-  // A whole list from a server that lags behind is lost, and its later items do not make up for it.
+  // A full list from a lagging server is ignored. Its later changes cannot replace that list, so subscribe
+  // again.
   const bool lost = taken == PeerList::Taken::ignored && news.whole && !news.position.cluster.empty();
   if (taken == PeerList::Taken::incomplete || lost) {
     const bool again = std::exchange(needs_whole_, needs_whole_ || !lost) || news.whole;
@@ -156,6 +161,7 @@ bool Tunnels::needs_tunnels() const {
 
 // A route that appears later does not end tunnels that work.
 std::optional<SetUp> Tunnels::wanted_device(bool present) const {
+  ASSERT(host_);
   const auto range = list_.range();
   const auto subnet = list_.subnet();
   if (!range || !subnet || host_->wireguard == WireGuard::missing) return std::nullopt;
@@ -239,6 +245,7 @@ void Tunnels::on(const Done& done, Instant now, Output&) {
 }
 
 Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
+  ASSERT(looked.device);
   Adjust out;
   const auto& device = *looked.device;
   const auto peers = remote_peers();

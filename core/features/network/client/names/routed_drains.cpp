@@ -3,13 +3,14 @@
 
 #include "core/base/limits/cluster_names.h"
 #include "core/features/network/model/member.h"
-#include "core/features/network/model/routed_ports.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/network/routed_ports.h"
 
 namespace core::client::names {
 
-// Servers of every release count on the time in which a group that stops without contact has ended.
+// A group that stops itself when its node is disconnected is not drained: servers of every release rely on
+// the time by which it has ended.
 bool drains_for_ingress(const model::Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && group->shutdown_delay != 0s &&
