@@ -3,11 +3,13 @@
 #pragma once
 
 #include <any>
+#include <functional>
 #include <span>
 
 #include "core/base/feature.h"
 #include "core/model/log/level_walk.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core::model {
 
@@ -61,6 +63,11 @@ struct FeatureTable {
   std::span<const RecordRow> records = {};
   // Adds the levels of what the feature has put into an event of the kernel as plain JSON.
   void (*walk_event)(const Event&, LevelWalk&) = nullptr;
+  // Visits each copy of a host volume that may have writes which a restored state does not know. `current` is
+  // the state's volume, or null if it has none.
+  void (*each_rival_copy)(const StateView&,
+                          const std::function<void(const MadeVolume& copy, const MadeVolume* current)>&) =
+      nullptr;
 };
 
 }  // namespace core::model

@@ -46,10 +46,12 @@ return row;
 
 template <class T>
 constexpr RpcRequest request_row() {
-  return {T::kMethod, T::kName, T::kCaller, requires {T::kPrompt;
+  RpcRequest row{T::kMethod, T::kName, Caller::none, requires {T::kPrompt;
 }
 }
 ;
+if constexpr (requires { T::kCaller; }) row.caller = T::kCaller;
+return row;
 }
 
 // A query has kInfo, a view_answer() as those of queries/view_answers.h, and either a field list or only an

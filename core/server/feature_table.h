@@ -18,6 +18,7 @@
 #include "core/server/cluster/problems.h"
 #include "core/server/cluster/takeover.h"
 #include "core/server/duties/turn.h"
+#include "core/server/queries/losses.h"
 #include "core/server/reads.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "core/server/types.h"
@@ -84,6 +85,19 @@ struct FeatureTable {
   // Removes what is not credible from a node's report about an allocation.
   void (*check_report)(model::TaskStates&, const model::Allocation&, const model::StateView&) = nullptr;
   void (*describe_volume)(JsonMembers&, const model::MadeVolume&, const model::StateView&) = nullptr;
+  // A text that changes whenever the node has to fetch the list of its images again.
+  std::string (*stamp_images)(const model::StateView&, const NodeId&) = nullptr;
+
+  // ---- dry runs ----
+
+  // What would let `job plan` place the group, if it is not room on a node. Empty if the feature knows
+  // nothing.
+  std::string (*remedy_for_plan)(const model::StateView&, const model::Job&,
+                                 const model::TaskGroup&) = nullptr;
+  // Whether the leader would give the volume up once its node is gone.
+  bool (*gives_up_volume)(const model::StateView&, const model::MadeVolume&) = nullptr;
+  // Corrects and completes what the loss of these nodes would cost.
+  void (*add_losses)(const model::StateView&, const std::set<NodeId>&, Losses&) = nullptr;
 
   // ---- changes of the state ----
 

@@ -49,6 +49,7 @@ extern const FeatureTable kImagesTable{.commands = kImagesCommands,
                                        .duties = kImageDuties,
                                        .check_job = check_large_attachments,
                                        .complete_job = pin_pushed_images,
+                                       .stamp_images = model::node_images_stamp,
                                        .add_watch_keys = add_image_watch};
 
 }  // namespace core::server

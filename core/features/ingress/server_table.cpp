@@ -74,6 +74,18 @@ Status check_routes_of_job(model::Job& job, bool /*as_written*/, const model::St
   return ok_status();
 }
 
+// The ingress's own jobs are reported as the loss of a proxy.
+void add_site_losses(const model::StateView& view, const std::set<NodeId>& nodes, Losses& out) {
+  for (const auto& node : nodes)
+    for (const auto& alloc : view.pick_on(node, model::is_live))
+      out.proxy |= alloc->job_key() == ingress::job_key(ingress::kProxyJob);
+  std::erase_if(out.jobs, [](const JobLoss& loss) { return loss.job.ns == model::kIngressNamespace; });
+  const auto book = ingress::Book::of(view);
+  for (auto& loss : out.jobs)
+    if (book.claims.contains(loss.job))
+      loss.urls = ingress::urls_of(*view.job(loss.job), book.settings.ports());
+}
+
 bool concerns_routes(const model::Change& change) {
   const auto is_routed = [](const model::JobPtr& job) {
     return job && (job->ns == model::kIngressNamespace || ingress::asks_for_ingress(*job));
@@ -123,6 +135,7 @@ extern const FeatureTable kIngressTable{.commands = kIngressCommands,
                                         .problems = kIngressProblems,
                                         .procedures = kIngressProcedures,
                                         .complete_job = check_routes_of_job,
+                                        .add_losses = add_site_losses,
                                         .add_watch_keys = add_ingress_watch,
                                         .react = unblock_proxy_ports};
 

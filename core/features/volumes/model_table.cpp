@@ -25,6 +25,6 @@ void walk_moves_of_drain(const Event& event, LevelWalk& walk) {
 
 }  // namespace
 
-extern const FeatureTable kVolumesTable{kVolumeEvents, kVolumeRecords, walk_moves_of_drain};
+extern const FeatureTable kVolumesTable{kVolumeEvents, kVolumeRecords, walk_moves_of_drain, each_rival_copy};
 
 }  // namespace core::model

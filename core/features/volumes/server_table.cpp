@@ -13,6 +13,9 @@
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/host_volumes/description.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
+#include "core/features/volumes/host_volumes/losses.h"
+#include "core/features/volumes/model/lost_volumes.h"
+#include "core/features/volumes/model/split_volumes.h"
 #include "core/features/volumes/model/standby_blocks.h"
 #include "core/features/volumes/moves/advancing.h"
 #include "core/features/volumes/moves/volume_move_api.h"
@@ -75,6 +78,11 @@ Status warn_of_volume_blocks(model::Job& job, bool /*as_written*/, const model::
   return ok_status();
 }
 
+std::string advise_move(const model::StateView& view, const model::Job& job, const model::TaskGroup& group) {
+  const auto split = health::split_volumes_remedy(view, job, {&group});
+  return split.empty() ? "" : "a move; " + split;
+}
+
 // A node learns with its allocations that its orders have changed.
 void add_order_watches(const model::Change& change, const Topics& watched, std::vector<WatchKey>& out) {
   const auto* record = model::record_in(change);
@@ -127,6 +135,9 @@ extern const FeatureTable kVolumesTable{.commands = kVolumesCommands,
                                         .complete_job = warn_of_volume_blocks,
                                         .complete_drain = move_instance_volumes,
                                         .describe_volume = describe_volume,
+                                        .remedy_for_plan = advise_move,
+                                        .gives_up_volume = health::is_unwritten_volume,
+                                        .add_losses = add_volume_losses,
                                         .add_watch_keys = add_order_watches,
                                         .react = follow_volumes};
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
-#include "core/features/volumes/model/copies.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/feature_table.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
@@ -59,7 +59,8 @@ void add_later_facts(const StateView& replaced, const StateView& restored, Resto
       roll.later_volumes[volume.node].push_back(volume.ns + "/" + volume.name);
   };
   replaced.each<MadeVolume>(note);
-  each_rival_copy(replaced, [&](const MadeVolume& copy, const MadeVolume*) { note(copy); });
+  call_hooks(&Feature::model, &FeatureTable::each_rival_copy, replaced,
+             [&](const MadeVolume& copy, const MadeVolume*) { note(copy); });
   replaced.each_node([&](const NodePtr& node) {
     const auto saved = restored.node(node->id);
     if (node->status != NodeStatus::down) down.erase(node->id);
@@ -138,12 +139,13 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) : view_(view
 }
 
 void RestoreHold::read_reports() {
-  each_rival_copy(view_, [&](const MadeVolume& copy, const MadeVolume* volume) {
-    if (volume == nullptr)
-      forgotten_.emplace(copy.ns + "/" + copy.name, copy.node);
-    else if (volume->node == node_)
-      forked_.insert(volume->ns + "/" + volume->name);
-  });
+  call_hooks(&Feature::model, &FeatureTable::each_rival_copy, view_,
+             [&](const MadeVolume& copy, const MadeVolume* volume) {
+               if (volume == nullptr)
+                 forgotten_.emplace(copy.ns + "/" + copy.name, copy.node);
+               else if (volume->node == node_)
+                 forked_.insert(volume->ns + "/" + volume->name);
+             });
 }
 
 // New servers cannot know which node has a later copy, so they wait for all that are not down. So do others,

@@ -6,12 +6,12 @@
 
 #include "core/api/diff.h"
 #include "core/base/limits.h"
-#include "core/features/volumes/model/split_volumes.h"
 #include "core/model/cluster/overlay.h"
 #include "core/model/job/derived/children.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/commands/commands.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -209,8 +209,9 @@ Remedies remedies_of(const model::StateView& view, const model::Job& job, const 
   for (std::size_t i = 0; i < job.groups.size() && tried < limits::kRemediedGroupsMax; ++i) {
     if (!decision.eval.failed_groups.contains(job.groups[i].name)) continue;
     ++tried;
-    if (auto split = health::split_volumes_remedy(view, job, {&job.groups[i]}); !split.empty())
-      out[job.groups[i].name] = {"a move; " + split};
+    if (auto remedy = first_text(&Feature::server, &FeatureTable::remedy_for_plan, view, job, job.groups[i]);
+        !remedy.empty())
+      out[job.groups[i].name] = {std::move(remedy)};
     else if (auto found = sched::remedies(fleet, job, i, options, rng); !found.empty())
       out.emplace(job.groups[i].name, std::move(found));
   }

@@ -7,10 +7,9 @@
 #include <algorithm>
 #include <map>
 
-#include "core/features/ingress/jobs.h"
-#include "core/features/ingress/records.h"
-#include "core/features/volumes/model/standby.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -26,21 +25,6 @@ std::set<std::string> groups_elsewhere(const model::StateView& view, const model
     if (!nodes.contains(alloc->node_id) && alloc->client_status != model::ClientStatus::unknown)
       out.insert(alloc->task_group);
   return out;
-}
-
-// A standby is only on a node that can run the groups.
-bool fails_over(const model::StateView& view, const model::Job& job, const std::string& name,
-                const std::set<NodeId>& nodes) {
-  const auto* group = job.group(name);
-  bool found = false;
-  view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
-    found |= group != nullptr && standby.ns == job.ns && nodes.contains(standby.primary) &&
-             !nodes.contains(standby.node) && standby.policy.failover && standby.obstacle.empty() &&
-             standby.status.current && model::is_usable(view, standby) &&
-             std::ranges::any_of(standby.members,
-                                 [&](const auto& one) { return model::asks_for_volume(*group, one.name); });
-  });
-  return found;
 }
 
 // Of the volumes in a node's configuration, only those count that a job writes to.
@@ -83,26 +67,18 @@ Losses losses_of(const model::StateView& before, const model::StateView& after,
     for (const auto& alloc : before.pick_on(id, model::is_live))
       hit[alloc->job_key()].insert(alloc->task_group);
   }
-  out.proxy = hit.contains(ingress::job_key(ingress::kProxyJob));
-  const auto book = ingress::Book::of(before);
   for (const auto& [key, groups] : hit) {
     const auto job = before.job(key);
-    if (!job || job->ends() || job->ns == model::kIngressNamespace) continue;
+    if (!job || job->ends()) continue;
     JobLoss loss{key};
     const auto surviving = groups_elsewhere(before, key, nodes),
                replaced = groups_elsewhere(after, key, nodes);
     for (const auto& group : groups)
       if (!surviving.contains(group))
-        (replaced.contains(group) || fails_over(before, *job, group, nodes) ? loss.interrupted : loss.stopped)
-            .push_back(group);
-    if (book.claims.contains(key)) loss.urls = ingress::urls_of(*job, book.settings.ports());
+        (replaced.contains(group) ? loss.interrupted : loss.stopped).push_back(group);
     if (!loss.interrupted.empty() || !loss.stopped.empty()) out.jobs.push_back(std::move(loss));
   }
-  before.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
-    if (nodes.contains(volume.node) && !volume.host_path.empty() &&
-        volume.state != model::MadeVolumeState::deleting && !health::is_unwritten_volume(before, volume))
-      out.volumes.push_back({volume.ns, volume.name, health::newest_copy(before, volume), volume.pinned});
-  });
+  call_hooks(&Feature::server, &FeatureTable::add_losses, before, nodes, out);
   std::ranges::sort(out.volumes, {}, [](const VolumeLoss& one) { return std::tie(one.ns, one.name); });
   return out;
 }

@@ -2,11 +2,13 @@
 // What the sudden loss of nodes would cost: the jobs and sites that stop, and the data that is lost.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "core/features/volumes/model/lost_volumes.h"
+#include "core/health/spare_copy.h"
+#include "core/model/view.h"
 
 namespace core::server {
 

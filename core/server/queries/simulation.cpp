@@ -10,6 +10,7 @@
 #include "core/model/job/after.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
+#include "core/server/feature_table.h"
 #include "core/server/queries/dry_run.h"
 #include "core/server/queries/view_answers.h"
 
@@ -161,7 +162,8 @@ class Simulation {
     std::vector<model::Fact> facts{model::NodeRemoved{found->id, found}};
     // The leader would give these up.
     model::each_made_volume(before_, [&](const model::MadeVolume& volume, const model::RecordPtr& record) {
-      if (volume.node == found->id && health::is_unwritten_volume(before_, volume))
+      if (volume.node == found->id &&
+          any_hook(&Feature::server, &FeatureTable::gives_up_volume, before_, volume))
         facts.emplace_back(model::RecordRemoved{record});
     });
     copy_.put(std::move(facts));

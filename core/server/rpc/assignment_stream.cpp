@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "core/features/images/model/pushed_image.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -56,7 +56,7 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
     if (data != model::HandOver::none || model::has_data_left_behind(*alloc, view)) kept.push_back(alloc->id);
     copying_ = copying_ || data == model::HandOver::copying;
   }
-  const auto images = model::node_images_stamp(view, node_);
+  const auto images = first_text(&Feature::server, &FeatureTable::stamp_images, view, node_);
   const bool same_images = std::exchange(images_, images) == images;
   if (same_images && only_added && of_new == 0 && waits == waits_ && kept == kept_ &&
       sent_->host_volumes == host_volumes)

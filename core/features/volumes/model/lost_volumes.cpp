@@ -51,15 +51,6 @@ std::pair<std::string, std::string> way_out(const model::StateView& view, const 
 
 }  // namespace
 
-std::string SpareCopy::text(WallTime now) const {
-  if (!time.at.set()) return name;
-  using std::chrono::floor, std::chrono::seconds;
-  const auto when = now.set()
-                        ? ", " + format_duration(floor<seconds>(std::max(now - time.at, Duration{}))) + " old"
-                        : " of " + format_rfc3339(WallTime{} + floor<seconds>(time.at - WallTime{}));
-  return name + when + (doubt.empty() ? "" : " (" + doubt + ")");
-}
-
 std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume) {
   auto backup = newest_backup(view, volume);
   const auto* standby = model::usable_standby(view, volume);

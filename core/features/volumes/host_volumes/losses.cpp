@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/volumes/host_volumes/losses.h"
+
+#include <algorithm>
+
+#include "core/features/volumes/model/lost_volumes.h"
+#include "core/features/volumes/model/standby.h"
+
+namespace core::server {
+namespace {
+
+// A standby is only on a node that can run the groups.
+bool fails_over(const model::StateView& view, const model::Job& job, const std::string& name,
+                const std::set<NodeId>& nodes) {
+  const auto* group = job.group(name);
+  bool found = false;
+  view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+    found |= group != nullptr && standby.ns == job.ns && nodes.contains(standby.primary) &&
+             !nodes.contains(standby.node) && standby.policy.failover && standby.obstacle.empty() &&
+             standby.status.current && model::is_usable(view, standby) &&
+             std::ranges::any_of(standby.members,
+                                 [&](const auto& one) { return model::asks_for_volume(*group, one.name); });
+  });
+  return found;
+}
+
+}  // namespace
+
+void add_volume_losses(const model::StateView& view, const std::set<NodeId>& nodes, Losses& out) {
+  for (auto& loss : out.jobs) {
+    const auto job = view.job(loss.job);
+    for (auto& group : std::exchange(loss.stopped, {}))
+      (fails_over(view, *job, group, nodes) ? loss.interrupted : loss.stopped).push_back(std::move(group));
+    std::ranges::sort(loss.interrupted);
+  }
+  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+    if (nodes.contains(volume.node) && !volume.host_path.empty() &&
+        volume.state != model::MadeVolumeState::deleting && !health::is_unwritten_volume(view, volume))
+      out.volumes.push_back({volume.ns, volume.name, health::newest_copy(view, volume), volume.pinned});
+  });
+}
+
+}  // namespace core::server
