@@ -5,12 +5,12 @@
 #include "agent/acl_probe.h"
 #include "agent/agent.h"
 #include "agent/config/audit.h"
+#include "agent/features/machines/server/backups.h"
 #include "agent/http/audit.h"
 #include "agent/http/other_node.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"
 #include "agent/http/task_api.h"
-#include "agent/server/enrollment/backups.h"
 #include "core/base/limits.h"
 
 namespace agent {

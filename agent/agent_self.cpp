@@ -8,9 +8,9 @@
 
 #include "agent/agent.h"
 #include "agent/diagnosis.h"
+#include "agent/features/machines/server/backups.h"
 #include "agent/log/file.h"
 #include "agent/server/cluster/server_tags.h"
-#include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
 #include "core/features/machines/membership/members.h"

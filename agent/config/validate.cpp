@@ -6,13 +6,13 @@
 #include <iterator>
 
 #include "agent/config/addresses.h"
-#include "agent/config/alerts.h"
 #include "agent/config/atlas.h"
 #include "agent/config/audit.h"
 #include "agent/config/config.h"
 #include "agent/config/drivers/drivers.h"
 #include "agent/config/lists.h"
 #include "agent/config/schedulers.h"
+#include "agent/features/alerts/config/alerts.h"
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/offline/write_state.h"
 #include "agent/run.h"
-#include "agent/server/enrollment/backup_place.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/queries/sql_queries.h"
+#include "agent/server/storage/backup_place.h"
 #include "store/env_posix.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/read/reader.h"

@@ -5,9 +5,9 @@
 
 #include "agent/config/keys.h"
 #include "agent/features/alerts/server/alerts.h"
+#include "agent/features/machines/server/backups.h"
 #include "agent/features/machines/server/ca_rotation.h"
 #include "agent/server/cluster/machines.h"
-#include "agent/server/enrollment/backups.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The status of a server: statistics, gauges, schedulers and the Raft configuration.
+#include "agent/features/machines/server/backups.h"
 #include "agent/server/cluster/server_tags.h"
-#include "agent/server/enrollment/backups.h"
 #include "agent/server/server_role.h"
 #include "core/base/fields.h"
 

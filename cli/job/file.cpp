@@ -11,7 +11,7 @@
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
 #include "cli/features/compose/project/project.h"
-#include "cli/features/ingress/ingress.h"
+#include "cli/job/ingress_example.h"
 #include "cli/job/launch_text.h"
 #include "core/model/access/variable.h"
 #include "core/sched/rules/rule_faults.h"

@@ -7,7 +7,7 @@
 
 #include "cli/call.h"
 #include "cli/commands.h"
-#include "cli/features/ingress/traffic.h"
+#include "cli/common/traffic.h"
 #include "cli/moment.h"
 #include "core/base/text/integer.h"
 #include "core/usage/summary.h"

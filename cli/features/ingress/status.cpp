@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include "cli/call.h"
+#include "cli/common/traffic.h"
 #include "cli/features/ingress/requests.h"
-#include "cli/features/ingress/traffic.h"
 #include "core/features/ingress/jobs.h"
 #include "core/usage/report.h"
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "cli/call.h"
-#include "cli/cluster/context_servers.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
+#include "cli/features/machines/context_servers.h"
 #include "cli/features/machines/remove_by_routes.h"
 #include "cli/features/volumes/move.h"
 #include "core/features/machines/membership/removal_command.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The place where backups are kept. Does for each server's BackupDuty what agent/server/enrollment does. A
+// The place where backups are kept. Does for each server's BackupDuty what agent/server/storage does. A
 // recovery kit is a number: a later one has the keys of all earlier ones.
 #pragma once
 

@@ -40,7 +40,7 @@ struct Certificate {
 };
 
 // One life of an agent's CertificateRenewal. Does what agent/features/machines/certificate/renewal and
-// agent/server/enrollment do around it.
+// agent/server/storage do around it.
 class Renewer {
  public:
   using Answer = core::server::Answer;

@@ -2,7 +2,7 @@
 // Posts to the receivers of `alert` blocks.
 #pragma once
 
-#include "agent/config/alerts.h"
+#include "agent/features/alerts/config/alerts.h"
 
 namespace agent::server {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <string>
 
+#include "agent/features/machines/server/backups.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "agent/server/enrollment/backups.h"
 #include "core/base/limits.h"
 
 namespace agent::http {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/features/machines/server/authority.h"
-#include "agent/server/enrollment/backups.h"
+#include "agent/features/machines/server/backups.h"
 #include "agent/server/keys/own_keyring.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "core/features/machines/membership/ca_rotation.h"

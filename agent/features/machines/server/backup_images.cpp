@@ -2,8 +2,8 @@
 // Copies the blobs of pushed images from nodes to the place of the backups, one piece at a time.
 #include <fmt/format.h>
 
-#include "agent/server/enrollment/backup_place.h"
-#include "agent/server/enrollment/backups.h"
+#include "agent/features/machines/server/backups.h"
+#include "agent/server/storage/backup_place.h"
 #include "core/base/digests/digest_stream.h"
 #include "core/base/limits/images.h"
 #include "core/base/text/base64.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "cli/cluster/context_servers.h"
+#include "cli/features/machines/context_servers.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/server/enrollment/backup_place.h"
+#include "agent/server/storage/backup_place.h"
 
 #include <algorithm>
 #include <cstdlib>

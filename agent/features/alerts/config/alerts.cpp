@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/config/alerts.h"
+#include "agent/features/alerts/config/alerts.h"
 
 #include <algorithm>
 

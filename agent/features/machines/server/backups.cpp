@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/server/enrollment/backups.h"
+#include "agent/features/machines/server/backups.h"
 
 #include <linux/magic.h>
 #include <sys/stat.h>
@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "agent/config/backups.h"
-#include "agent/server/enrollment/backup_place.h"
+#include "agent/server/storage/backup_place.h"
 #include "core/base/text/base64.h"
 #include "core/model/stored_record.h"
 #include "core/server/backup/backup_duty.h"
