@@ -10,7 +10,6 @@
 
 #include "agent/config/file.h"
 #include "agent/driver_faults.h"
-#include "agent/features/volumes/volume_transfer.h"
 #include "core/base/ordinal.h"
 #include "core/model/view.h"
 #include "core/server/cluster/diagnosis.h"

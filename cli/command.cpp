@@ -6,7 +6,7 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
-#include "cli/features/compose/arguments.h"
+#include "cli/feature.h"
 #include "cli/help.h"
 #include "cli/job_reference.h"
 #include "cli/man_page.h"
@@ -202,7 +202,8 @@ std::optional<int> unless_confirmed(const Context& context, std::string_view que
 }
 
 int dispatch(const Context& context, const std::vector<std::string>& typed) {
-  const auto arguments = compose::usual_arguments(typed);
+  auto arguments = typed;
+  for (const auto rewrite : feature_hooks(&Feature::rewrite_arguments)) arguments = rewrite(arguments);
   const auto before_dashes = std::find(arguments.begin(), arguments.end(), "--");
   const auto any = [&](auto asks) { return std::any_of(arguments.begin(), before_dashes, asks); };
   // Behind a command it is a flag of that command: of `job tag apply`, for one.

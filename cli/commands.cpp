@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/command.h"
+#include "cli/feature.h"
 #include "cli/moment.h"
 
 namespace cli {
@@ -18,16 +19,7 @@ Commands alloc_control_commands();
 Commands alloc_exec_commands();
 Commands alloc_fs_commands();
 Commands alloc_logs_commands();
-Commands alert_commands();
 Commands job_logs_commands();
-Commands cluster_init_commands();
-Commands cluster_join_commands();
-Commands cluster_member_commands();
-Commands cluster_leave_commands();
-Commands cluster_remove_commands();
-Commands cluster_rotate_commands();
-Commands compose_commands();
-Commands port_forward_commands();
 Commands context_commands();
 Commands doctor_commands();
 Commands operator_import_commands();
@@ -35,13 +27,7 @@ Commands deployment_commands();
 Commands eval_commands();
 Commands fmt_commands();
 Commands history_commands();
-Commands image_commands();
-Commands registry_commands();
 Commands why_commands();
-Commands ingress_certificate_commands();
-Commands ingress_enable_commands();
-Commands ingress_logs_commands();
-Commands ingress_status_commands();
 Commands job_action_commands();
 Commands job_bisect_commands();
 Commands job_change_commands();
@@ -56,7 +42,6 @@ Commands job_tag_commands();
 Commands login_commands();
 Commands monitor_commands();
 Commands namespace_commands();
-Commands network_commands();
 Commands node_allow_commands();
 Commands node_commands();
 Commands node_drain_commands();
@@ -87,106 +72,85 @@ Commands usage_commands();
 Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
-Commands volume_move_commands();
-Commands volume_transfer_commands();
-Commands volume_trash_commands();
-Commands volume_failover_commands();
 Commands procedure_commands();
-Commands volume_backup_commands();
 Commands volume_snapshot_commands();
 Commands root_keyring_commands();
 Commands version_commands();
 
+constexpr CommandList kKernelCommands[] = {acl_method_commands,
+                                           acl_policy_commands,
+                                           acl_token_commands,
+                                           agent_commands,
+                                           alloc_commands,
+                                           alloc_control_commands,
+                                           alloc_exec_commands,
+                                           alloc_fs_commands,
+                                           alloc_logs_commands,
+                                           job_logs_commands,
+                                           context_commands,
+                                           doctor_commands,
+                                           operator_import_commands,
+                                           deployment_commands,
+                                           eval_commands,
+                                           fmt_commands,
+                                           history_commands,
+                                           why_commands,
+                                           job_action_commands,
+                                           job_bisect_commands,
+                                           job_change_commands,
+                                           job_children_commands,
+                                           job_file_commands,
+                                           job_history_commands,
+                                           job_plan_commands,
+                                           job_restart_commands,
+                                           job_run_commands,
+                                           job_status_commands,
+                                           job_tag_commands,
+                                           login_commands,
+                                           monitor_commands,
+                                           namespace_commands,
+                                           node_allow_commands,
+                                           node_commands,
+                                           node_drain_commands,
+                                           node_identity_commands,
+                                           node_images_commands,
+                                           node_meta_commands,
+                                           node_pool_commands,
+                                           operator_commands,
+                                           operator_autopilot_commands,
+                                           operator_debug_commands,
+                                           operator_keyring_commands,
+                                           operator_raft_commands,
+                                           operator_replay_commands,
+                                           operator_scheduler_commands,
+                                           operator_snapshot_commands,
+                                           operator_sql_commands,
+                                           scaling_commands,
+                                           server_commands,
+                                           root_keyring_commands,
+                                           service_commands,
+                                           setup_commands,
+                                           simulate_commands,
+                                           system_rebalance_commands,
+                                           stopped_commands,
+                                           template_commands,
+                                           tls_commands,
+                                           ui_commands,
+                                           usage_commands,
+                                           var_commands,
+                                           var_lock_commands,
+                                           volume_commands,
+                                           procedure_commands,
+                                           volume_snapshot_commands,
+                                           version_commands};
+
 const Commands& commands() {
   static const auto all = [] {
     Commands out;
-    for (const auto topic : {acl_method_commands,
-                             acl_policy_commands,
-                             acl_token_commands,
-                             agent_commands,
-                             alloc_commands,
-                             alloc_control_commands,
-                             alloc_exec_commands,
-                             alloc_fs_commands,
-                             alloc_logs_commands,
-                             alert_commands,
-                             job_logs_commands,
-                             cluster_init_commands,
-                             cluster_join_commands,
-                             cluster_member_commands,
-                             cluster_remove_commands,
-                             cluster_leave_commands,
-                             cluster_rotate_commands,
-                             compose_commands,
-                             port_forward_commands,
-                             context_commands,
-                             doctor_commands,
-                             operator_import_commands,
-                             deployment_commands,
-                             eval_commands,
-                             fmt_commands,
-                             history_commands,
-                             image_commands,
-                             registry_commands,
-                             why_commands,
-                             ingress_certificate_commands,
-                             ingress_enable_commands,
-                             ingress_logs_commands,
-                             ingress_status_commands,
-                             job_action_commands,
-                             job_bisect_commands,
-                             job_change_commands,
-                             job_children_commands,
-                             job_file_commands,
-                             job_history_commands,
-                             job_plan_commands,
-                             job_restart_commands,
-                             job_run_commands,
-                             job_status_commands,
-                             job_tag_commands,
-                             login_commands,
-                             monitor_commands,
-                             namespace_commands,
-                             network_commands,
-                             node_allow_commands,
-                             node_commands,
-                             node_drain_commands,
-                             node_identity_commands,
-                             node_images_commands,
-                             node_meta_commands,
-                             node_pool_commands,
-                             operator_commands,
-                             operator_autopilot_commands,
-                             operator_debug_commands,
-                             operator_keyring_commands,
-                             operator_raft_commands,
-                             operator_replay_commands,
-                             operator_scheduler_commands,
-                             operator_snapshot_commands,
-                             operator_sql_commands,
-                             scaling_commands,
-                             server_commands,
-                             root_keyring_commands,
-                             service_commands,
-                             setup_commands,
-                             simulate_commands,
-                             system_rebalance_commands,
-                             stopped_commands,
-                             template_commands,
-                             tls_commands,
-                             ui_commands,
-                             usage_commands,
-                             var_commands,
-                             var_lock_commands,
-                             volume_commands,
-                             volume_move_commands,
-                             volume_transfer_commands,
-                             volume_trash_commands,
-                             volume_failover_commands,
-                             procedure_commands,
-                             volume_backup_commands,
-                             volume_snapshot_commands,
-                             version_commands}) {
+    std::vector<CommandList> topics(std::begin(kKernelCommands), std::end(kKernelCommands));
+    for (const auto* feature : features())
+      topics.insert(topics.end(), feature->commands.begin(), feature->commands.end());
+    for (const auto topic : topics) {
       auto some = topic();
       std::move(some.begin(), some.end(), std::back_inserter(out));
     }

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "cli/api.h"
+#include "cli/feature.h"
 #include "cli/text/output.h"
 
 namespace cli::help {
@@ -13,40 +14,29 @@ namespace {
 constexpr std::size_t kColumns = 80;
 constexpr std::size_t kColumnOfTexts = 34;  // at most: the text of a longer flag starts on the next line
 
-// The first word of several commands.
-struct Group {
-  std::string_view word, synopsis;
-};
-constexpr std::array kGroups{
-    Group{"acl", "Access control: tokens, roles, policies and logins"},
-    Group{"alert", "Lists, tests and silences alerts"},
-    Group{"alloc", "Shows allocations, their files and logs, and stops them"},
-    Group{"cluster", "Sets up a secured cluster, and adds and removes machines"},
-    Group{"compose", "Runs Compose files"},
-    Group{"config", "Checks configurations"},
-    Group{"context", "Stores clusters, and switches between them"},
-    Group{"deployment", "Shows, promotes, pauses and fails deployments"},
-    Group{"eval", "Shows evaluations"},
-    Group{"image", "Pushes container images to the cluster"},
-    Group{"ingress", "Serves HTTPS for the hosts of services"},
-    Group{"job", "Registers, shows and stops jobs"},
-    Group{"namespace", "Creates, deletes and shows namespaces"},
-    Group{"network", "Switches the private network between tasks, and shows its nodes"},
-    Group{"node", "Shows, configures and drains nodes"},
-    Group{"operator", "Keys, metrics, snapshots and voters of the servers"},
-    Group{"plugin", "Shows the storage plugins of the cluster"},
-    Group{"server", "Shows servers, and joins them to each other"},
-    Group{"registry", "Stores logins for container registries"},
-    Group{"procedure", "Shows and cancels moves, restores, removals and other procedures"},
-    Group{"scaling", "Shows scaling policies"},
-    Group{"service", "Shows and deletes service registrations"},
-    Group{"setup", "Prepares Consul and Vault for the identities of tasks"},
-    Group{"state", "Shows and compares earlier states of the cluster"},
-    Group{"system", "Runs garbage collection and rebalances allocations"},
-    Group{"template", "Renders task templates"},
-    Group{"tls", "Creates and shows certificates for https"},
-    Group{"var", "Stores settings and secrets for tasks"},
-    Group{"volume", "Creates, registers and shows volumes"}};
+constexpr HelpGroup kGroups[] = {
+    {"acl", "Access control: tokens, roles, policies and logins"},
+    {"alloc", "Shows allocations, their files and logs, and stops them"},
+    {"config", "Checks configurations"},
+    {"context", "Stores clusters, and switches between them"},
+    {"deployment", "Shows, promotes, pauses and fails deployments"},
+    {"eval", "Shows evaluations"},
+    {"job", "Registers, shows and stops jobs"},
+    {"namespace", "Creates, deletes and shows namespaces"},
+    {"node", "Shows, configures and drains nodes"},
+    {"operator", "Keys, metrics, snapshots and voters of the servers"},
+    {"plugin", "Shows the storage plugins of the cluster"},
+    {"server", "Shows servers, and joins them to each other"},
+    {"procedure", "Shows and cancels moves, restores, removals and other procedures"},
+    {"scaling", "Shows scaling policies"},
+    {"service", "Shows and deletes service registrations"},
+    {"setup", "Prepares Consul and Vault for the identities of tasks"},
+    {"state", "Shows and compares earlier states of the cluster"},
+    {"system", "Runs garbage collection and rebalances allocations"},
+    {"template", "Renders task templates"},
+    {"tls", "Creates and shows certificates for https"},
+    {"var", "Stores settings and secrets for tasks"},
+    {"volume", "Creates, registers and shows volumes"}};
 constexpr std::array<std::string_view, 7> kCommon{"run", "stop", "status", "alloc", "job", "node", "agent"};
 
 std::string argument(std::string_view word) {
@@ -111,6 +101,9 @@ std::vector<std::string_view> spellings(const Spec& spec) {
 std::string synopsis(const Commands& commands, std::string_view word) {
   for (const auto& group : kGroups)
     if (group.word == word) return std::string(group.synopsis);
+  for (const auto* feature : features())
+    for (const auto& group : feature->help_groups)
+      if (group.word == word) return std::string(group.synopsis);
   for (const auto& command : commands)
     for (const auto spelling : spellings(command.spec))
       if (spelling == word) return std::string(command.spec.synopsis);

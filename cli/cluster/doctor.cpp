@@ -8,9 +8,9 @@
 #include "cli/call.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/problems.h"
+#include "cli/feature.h"
 #include "cli/text/plain_text.h"
 #include "core/base/limits/lost_machines.h"
-#include "core/features/alerts/alerts.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/readiness.h"
@@ -203,10 +203,10 @@ class Examination {
   core::server::ReadinessFacts ask_readiness() {
     core::server::ReadinessFacts out;
     if (facts_.voters != 0) out.voters = facts_.voters;
-    if (const auto alerts = decoded<core::health::AlertsStatus>(api_.get("/v1/alerts")); alerts.ok())
-      out.alert_rules = alerts->rules.size();
-    else
-      unknown("alerts", "the alerts", alerts.error());
+    for (const auto* feature : features())
+      for (const auto& probe : feature->readiness_probes)
+        if (const auto asked = probe.ask(api_, out); !asked.ok())
+          unknown(probe.check, probe.subject, asked.error());
     if (auto volumes = ask_volumes(); volumes.ok())
       out.volumes = std::move(*volumes);
     else

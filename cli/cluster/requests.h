@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "cli/api.h"
-#include "core/features/machines/membership/enrollment.h"
 
 namespace cli::enroll {
 
@@ -17,25 +16,6 @@ core::Result<T> decoded(const core::Result<Reply>& reply) {
   if (!reply->body.root().is_null()) TRY(core::decode(reply->body.root(), out));
   return out;
 }
-
-struct IssuedTicket : core::server::JoinTicket {
-  std::string text;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    JoinTicket::fields(visit);
-    visit("Ticket", &IssuedTicket::text);
-  }
-  std::string command() const {
-    return std::string("nomad cluster join ") + (role == core::server::MemberRole::server ? "-server " : "") +
-           text;
-  }
-};
-// An empty `ttl` is the role's default.
-core::Result<IssuedTicket> issue_ticket(const Api& api, core::server::MemberRole role, const std::string& ttl,
-                                        std::uint64_t uses, const std::string& node_pool = "");
-// Makes a key, gives its public half to the cluster, and returns it.
-core::Result<std::string> new_recovery_key(const Api& api);
-core::Result<std::vector<core::server::ClusterMember>> cluster_members(const Api& api);
 
 struct NodeStub {
   std::string id, name, status;

@@ -9,10 +9,8 @@
 #include <set>
 
 #include "cli/common/job_file.h"
+#include "cli/feature.h"
 #include "core/base/limits/attachments.h"
-#include "core/features/compose/read/env_file.h"
-
-extern char** environ;
 
 namespace cli {
 namespace {
@@ -71,43 +69,6 @@ class AttachmentReader {
   std::size_t bytes_ = 0;
 };
 
-core::compose::Variables shell_variables() {
-  core::compose::Variables out;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text(*entry);
-    if (const auto equals = text.find('='); equals != text.npos)
-      out.emplace(text.substr(0, equals), core::compose::Variable{std::string(text.substr(equals + 1))});
-  }
-  return out;
-}
-
-core::Result<std::string> variable_value(const AttachmentSource& source, const std::filesystem::path& folder,
-                                         const core::compose::Variables& shell) {
-  core::compose::Reading reading;
-  core::compose::Variables found;
-  for (const auto& name : source.env_files) {
-    TRY(const auto text, read_file((folder / name).string()));
-    TRY(core::compose::parse_env_file({text, name}, core::compose::lookup_in(shell), found, reading));
-  }
-  if (source.kind == AttachmentSource::Kind::from_env) {
-    const auto& all = source.env_files.empty() ? shell : found;
-    if (const auto variable = all.find(source.text); variable != all.end()) return variable->second.value;
-    return core::Error{
-        core::Errc::not_found,
-        fmt::format("the variable {} is not set in {}", source.text,
-                    source.env_files.empty() ? "the environment"
-                                             : fmt::format("{}", fmt::join(source.env_files, ", ")))};
-  }
-  for (const auto& [name, variable] : shell) found[name] = variable;
-  core::compose::Reading expanding;
-  TRY(auto expanded,
-      core::compose::interpolate_text(source.text, core::compose::lookup_in(found), {}, "expand", expanding));
-  if (!expanding.warnings.empty())
-    return core::invalid("it names a variable that is not set; write ${NAME:-} if that may be: " +
-                         expanding.warnings.front());
-  return std::move(expanded.value);
-}
-
 }  // namespace
 
 core::Result<core::model::Attachment> read_attachment(const std::string& path) {
@@ -120,12 +81,14 @@ core::Result<core::model::Attachment> read_attachment(const std::string& path) {
 core::Result<core::model::AttachmentContents> read_attachments(const std::vector<AttachmentSource>& sources,
                                                                const std::string& folder) {
   core::model::AttachmentContents contents;
-  const auto shell = shell_variables();
+  const auto expanders = feature_hooks(&Feature::expand_attachment);
   const auto read = [&](const AttachmentSource& source) -> core::Result<core::model::Attachment> {
     if (source.kind == AttachmentSource::Kind::value) return core::model::attached_value(source.text);
     if (source.kind == AttachmentSource::Kind::path)
       return read_attachment((std::filesystem::path(folder) / source.text).string());
-    TRY(auto value, variable_value(source, folder, shell));
+    if (expanders.empty())
+      return core::Error{core::Errc::unsupported, "this build cannot read attachments from the environment"};
+    TRY(auto value, expanders.front()(source, folder));
     return core::model::attached_value(std::move(value));
   };
   for (const auto& source : sources) {

@@ -11,6 +11,7 @@
 #include "agent/run.h"
 #include "cli/call.h"
 #include "cli/common/job_folder.h"
+#include "cli/feature.h"
 #include "core/base/limits.h"
 #include "core/hcl/parser.h"
 #include "core/jobspec/decode.h"
@@ -154,6 +155,12 @@ void check_templates(const core::model::Job& job, std::vector<std::string>& out)
 }
 
 }  // namespace
+
+core::Result<ReadJob> read_job_argument(Call& call, JobFilePurpose purpose, Style style) {
+  const auto readers = feature_hooks(&Feature::read_job_argument);
+  return readers.empty() ? read_job(call.word(0), file_options(call), style)
+                         : readers.front()(call, purpose, style);
+}
 
 std::string warning_text(const ReadJob& file) {
   auto all = file.warnings;

@@ -32,6 +32,8 @@ struct ReadJob : core::jobspec::JobFile {
 };
 // Errors are written for the user: which file is missing, or where the mistake is.
 core::Result<ReadJob> read_job(const std::string& path, const JobFileOptions& options, Style style);
+// Reads the file that the command's first word names: a job file, or a format that a feature adds.
+core::Result<ReadJob> read_job_argument(Call& call, JobFilePurpose purpose, Style style);
 // Warnings about settings in the file that have no effect, as one text; empty if there are none.
 std::string warning_text(const ReadJob& file);
 // The same, combined with the warnings in the servers' response. Servers see only the job, not the file.

@@ -10,7 +10,6 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
-#include "cli/features/compose/project/project.h"
 #include "cli/job/ingress_example.h"
 #include "cli/job/launch_text.h"
 #include "core/model/access/variable.h"
@@ -203,8 +202,7 @@ core::Result<int> init(Call& call) {
 }
 
 core::Result<int> validate(Call& call) {
-  TRY(auto file,
-      project::read_job_or_project(call, project::Purpose::check, call.old ? Style::v0_1_2 : Style::v1_1_0));
+  TRY(auto file, read_job_argument(call, JobFilePurpose::check, call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto warnings = warning_text(file);
   core::model::canonicalize(file.job, "global");
   auto errors = core::sched::job_faults(file.job);

@@ -9,7 +9,6 @@
 #include "cli/common/job_file.h"
 #include "cli/common/monitor.h"
 #include "cli/common/waiting_text.h"
-#include "cli/features/compose/project/project.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/plan_text.h"
 #include "core/model/alloc/eval.h"
@@ -162,7 +161,7 @@ core::Result<std::optional<core::WallTime>> launches_from(const Call& call, cons
 core::Result<int> plan_job(Call& call) {
   if (call.has("json-output") && call.has("t"))
     return core::invalid("Both -json-output and -t formatting are not allowed");
-  TRY(const auto file, project::read_job_or_project(call, project::Purpose::plan, Style::v1_1_0));
+  TRY(const auto file, read_job_argument(call, JobFilePurpose::plan, Style::v1_1_0));
   const auto& job = file.job;
   TRY(const auto at, launches_from(call, job));
   if (!job.region.empty() && job.region != "global") call.api.use_region(job.region);

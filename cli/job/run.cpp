@@ -7,9 +7,7 @@
 #include "cli/common/attachments.h"
 #include "cli/common/job_file.h"
 #include "cli/common/web_page.h"
-#include "cli/features/compose/project/project.h"
-#include "cli/features/compose/project/uploads.h"
-#include "cli/features/ingress/job_urls.h"
+#include "cli/feature.h"
 #include "cli/job/launch_text.h"
 #include "cli/job/run_wait.h"
 #include "core/base/limits.h"
@@ -102,8 +100,8 @@ core::Status check_not_failed(const Call& call, const core::model::Job& job, cor
 
 core::Result<int> run_job(Call& call) {
   TRY(const auto file,
-      project::read_job_or_project(call, call.has("output") ? project::Purpose::check : project::Purpose::run,
-                                   call.old ? Style::v0_1_2 : Style::v1_1_0));
+      read_job_argument(call, call.has("output") ? JobFilePurpose::check : JobFilePurpose::run,
+                        call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto& job = file.job;
   if (call.has("output")) return print_request(file, call);
   auto checked = job;
@@ -119,8 +117,11 @@ core::Result<int> run_job(Call& call) {
   // the agent.
   if (!job.region.empty() && job.region != "global") call.api.use_region(job.region);
   const auto reply = [&]() -> core::Result<Reply> {
-    project::Uploads uploads(call);
-    TRY(uploads.send(file.attached));
+    std::vector<std::shared_ptr<void>> uploads;
+    for (const auto upload : feature_hooks(&Feature::before_register)) {
+      TRY(auto kept, upload(call, file));
+      uploads.push_back(std::move(kept));
+    }
     return call.api.put("/v1/jobs", body);
   }();
   if (!reply.ok()) return not_submitted(reply.error());
@@ -141,7 +142,9 @@ core::Result<int> run_job(Call& call) {
   }
   if (!eval.empty()) TRY(check_not_failed(call, job, reply->body.root()));
   if (!follows) call.out("Job registration successful");
-  for (const auto& url : job_urls(call, checked)) call.out("URL: " + url);
+  KeyValues lines;
+  for (const auto describe : feature_hooks(&Feature::describe_job)) describe(call, checked, lines);
+  for (const auto& [key, value] : lines) call.out(key + ": " + value);
   if (follows) return 0;
   if (!eval.empty()) call.out("Evaluation ID: " + eval);
   if (checked.periodic && !checked.parameterized)

@@ -11,7 +11,7 @@
 #include "cli/common/problems.h"
 #include "cli/common/waiting_text.h"
 #include "cli/common/web_page.h"
-#include "cli/features/ingress/job_urls.h"
+#include "cli/feature.h"
 #include "cli/job/launch_text.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/job/job.h"
@@ -117,7 +117,7 @@ void show_job(const Call& call, const Job& job) {
     if (needs_attention(health->health)) lines.emplace_back("More", "nomad why " + job.id.text);
   }
   if (!old)
-    for (auto& url : job_urls(call, job)) lines.emplace_back("URL", std::move(url));
+    for (const auto describe : feature_hooks(&Feature::describe_job)) describe(call, job, lines);
   call.out(call.key_values(lines));
 }
 

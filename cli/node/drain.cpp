@@ -6,7 +6,8 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "cli/features/volumes/move.h"
+#include "cli/common/warnings.h"
+#include "cli/feature.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/node/node.h"
@@ -114,14 +115,16 @@ core::Result<int> watch_drain(const Call& call, const std::string& id) {
   constexpr auto kFailing = "Error monitoring node";
   std::uint64_t index = 0;
   std::set<core::AllocId> told;
-  MovesOffNode moves(id);
+  std::vector<DrainFollower> followers;
+  for (const auto follow : feature_hooks(&Feature::follow_drain)) followers.push_back(follow(id));
   for (;;) {
     Api::Parameters wait;
     if (index > 0) wait = {{"index", std::to_string(index)}, {"wait", "5s"}};
     TRY(const auto reply, call.get(kFailing, "/v1/node/" + path_id(id), wait));
     TRY(const auto node, call.shown<core::model::Node>(kFailing, reply.body.root()));
-    moves.show(call);
-    if (!node.drain) return tell_end_of_drain(call, node, moves.any());
+    bool has_moves = false;
+    for (const auto& follower : followers) has_moves |= follower(call);
+    if (!node.drain) return tell_end_of_drain(call, node, has_moves);
     if (std::exchange(index, reply.index) == reply.index) tell_of_unplaced_data(call, id, told);
   }
 }
@@ -172,7 +175,7 @@ core::Result<int> drain(Call& call) {
   TRY(auto body, drain_body(call, deadline));
   TRY(const auto reply, call.put("Error updating drain specification",
                                  call.has("move-volumes") ? path + "/volumes" : path, std::move(body)));
-  show_volume_warnings(call, reply);
+  show_reply_warnings(call, reply);
   if (!enable || call.has("detach")) {
     call.say("Node \"" + id + "\" drain strategy " + (enable ? "set" : "unset"));
     return 0;

@@ -15,9 +15,8 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/restore_text.h"
+#include "cli/feature.h"
 #include "core/base/limits.h"
-#include "core/features/machines/model/ca_rotation.h"
-#include "core/model/stored_record.h"
 
 namespace cli {
 namespace {
@@ -104,22 +103,6 @@ core::Result<int> inspect_saved(Call& call) {
   return 0;
 }
 
-// Says nothing if the servers do not know the route, or the token may not read it.
-void warn_of_old_root_keys(const Call& call, const std::string& path) {
-  const auto reply = call.api.get("/v1/cluster/ca-rotation");
-  if (!reply.ok()) return;
-  const auto now = call.shown<core::model::CaRotation>("", reply->body.root());
-  if (!now.ok() || now->step == 0) return;
-  const auto saved = ::agent::load_snapshot(path);
-  if (!saved.ok()) return;
-  const auto record = saved->view->record(core::model::kCaRotationRecord);
-  const auto* then = record ? core::model::contents_of<core::model::CaRotation>(*record) : nullptr;
-  if (then != nullptr && then->step == now->step) return;
-  call.err(
-      "Warning: the snapshot is older than the last `nomad cluster rotate-ca`, so its old root key is active "
-      "after the restore. Replace it then with `nomad operator root keyring rotate -full`.");
-}
-
 core::Result<core::server::RestorePlan> fetch_restore_plan(Call& call, std::uint64_t bytes) {
   constexpr std::string_view kFailing = "Error planning the restore";
   std::ifstream file(call.word(0), std::ios::binary);
@@ -135,7 +118,7 @@ core::Result<int> restore_snapshot(Call& call) {
   if (!sound.ok()) return core::within("Error verifying snapshot", sound.error());
   std::ifstream file(path, std::ios::binary);
   if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
-  warn_of_old_root_keys(call, path);
+  for (const auto warn : feature_hooks(&Feature::before_restore)) warn(call, path);
   // A restore may be urgent, so a plan that fails does not stop it.
   const auto plan = fetch_restore_plan(call, sound->bytes);
   if (call.has("plan")) {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "cli/command.h"
-#include "cli/features/volumes/move.h"
+#include "cli/common/warnings.h"
 #include "core/model/volume/instance_volumes.h"
 
 namespace cli {
@@ -125,7 +125,7 @@ core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume vol
   const std::string_view failing = registers ? "Error registering volume" : "Error creating volume";
   TRY(const auto reply, call.put(failing, std::string(kHostVolumes) + (registers ? "register" : "create"),
                                  core::to_json(HostVolumeRequest{std::move(volume)}), inside(ns)));
-  show_volume_warnings(call, reply);
+  show_reply_warnings(call, reply);
   TRY(const auto made, call.shown<MadeHostVolume>(failing, reply.body.root()));
   call.out(std::string(registers ? "==> Registered" : "==> Created") + " host volume " + made.volume.name +
            " with ID " + made.volume.id);

@@ -9,7 +9,6 @@
 
 #include "cli/call.h"
 #include "cli/common/alloc_stub.h"
-#include "core/features/volumes/model/standby.h"
 #include "core/model/volume/made_volume.h"
 
 namespace cli {
@@ -19,12 +18,12 @@ extern const std::string_view kHostVolumeExample;
 struct ShownStandby {
   std::string description = {};
   core::model::StandbyPolicy policy = {};
-  std::optional<core::model::Failover> failover = {};
+  core::json::Raw last_failover = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Description", &ShownStandby::description);
     visit("Policy", &ShownStandby::policy);
-    visit("LastFailover", &ShownStandby::failover);
+    visit("LastFailover", &ShownStandby::last_failover);
   }
 };
 

@@ -6,8 +6,8 @@
 #include <filesystem>
 
 #include "agent/run.h"
-#include "cli/cluster/requests.h"
 #include "cli/contexts.h"
+#include "cli/features/machines/requests.h"
 #include "cli/features/machines/restore.h"
 #include "cli/features/machines/restore_images.h"
 #include "cli/features/network/switching.h"

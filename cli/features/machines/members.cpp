@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster ticket`, `members`, `backup` and `recovery-key`.
 #include "cli/call.h"
-#include "cli/cluster/requests.h"
 #include "cli/features/machines/context_servers.h"
+#include "cli/features/machines/requests.h"
 #include "core/base/digests/digest.h"
 
 namespace cli::enroll {

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "cli/call.h"
-#include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "cli/features/machines/context_servers.h"
 #include "cli/features/machines/remove_by_routes.h"
+#include "cli/features/machines/requests.h"
 #include "cli/features/volumes/move.h"
 #include "core/features/machines/membership/removal_command.h"
 #include "net/http/target.h"

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
+#include "cli/features/machines/requests.h"
 #include "core/features/machines/removal/steps.h"
 
 namespace cli::enroll {

@@ -2,9 +2,9 @@
 // `cluster rotate-ca`: asks the servers to replace the CA, and shows how far they are.
 #include <fmt/format.h>
 
-#include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
 #include "cli/features/machines/context_servers.h"
+#include "cli/features/machines/requests.h"
 #include "cli/text/plain_text.h"
 #include "core/features/machines/membership/ca_rotation.h"
 

@@ -7,7 +7,7 @@
 #include "cli/common/follower.h"
 #include "cli/common/job_file.h"
 #include "cli/common/progress.h"
-#include "cli/features/volumes/move.h"
+#include "cli/common/warnings.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
 #include "core/base/text/ascii.h"
@@ -76,7 +76,7 @@ class BackupsOf {
 
   core::Result<std::string> begin(std::string_view failing, const char* what, std::string body) const {
     TRY(const auto reply, call_.put(failing, path(what), std::move(body), scope()));
-    show_volume_warnings(call_, reply);
+    show_reply_warnings(call_, reply);
     TRY(const auto run, call_.shown<BegunRun>(failing, reply.body.root()));
     return run.id;
   }

@@ -2,9 +2,10 @@
 // `volume failover`: begins a failover and follows it. The leader and the standby do the work.
 #include "cli/commands.h"
 #include "cli/common/follower.h"
-#include "cli/features/volumes/move.h"
+#include "cli/common/warnings.h"
 #include "cli/features/volumes/trash.h"
 #include "cli/volume/host_volume.h"
+#include "core/features/volumes/model/standby.h"
 
 namespace cli {
 namespace {
@@ -19,15 +20,22 @@ struct StartedFailover {
   }
 };
 
+core::Result<std::optional<core::model::Failover>> last_failover(const HostVolumeStub& volume) {
+  if (!volume.standby || !volume.standby->last_failover.given())
+    return std::optional<core::model::Failover>();
+  auto last = core::from_json<core::model::Failover>(volume.standby->last_failover.text);
+  if (!last.ok()) return core::within(kFailoverFailing, last.error());
+  return std::optional(std::move(*last));
+}
+
 // The id of the one that is under way, or else of a new one.
 core::Result<std::string> failover_to_follow(const Call& call, const HostVolumeStub& volume) {
-  if (const auto last = volume.standby ? volume.standby->failover : std::nullopt;
-      last && last->stage < core::model::FailoverStage::done)
-    return last->id;
+  TRY(const auto last, last_failover(volume));
+  if (last && last->stage < core::model::FailoverStage::done) return last->id;
   TRY(const auto reply,
       call.put(kFailoverFailing, "/v1/volume/host/" + path_id(volume.id) + "/failover", "",
                {{"namespace", volume.ns}, {"force", call.has("force") ? "true" : "false"}}));
-  show_volume_warnings(call, reply);
+  show_reply_warnings(call, reply);
   TRY(const auto started, call.shown<StartedFailover>(kFailoverFailing, reply.body.root()));
   return started.id;
 }
@@ -36,8 +44,9 @@ core::Status show_failed_over(const Call& call, const HostVolumeStub& before) {
   TRY(const auto volume, call.read<HostVolumeStub>(kFailoverFailing, "/v1/volume/host/" + path_id(before.id),
                                                    {{"namespace", before.ns}}));
   TRY(await_volume(call, volume.name, volume.node_id));
-  if (!volume.standby || !volume.standby->failover) return core::ok_status();
-  const auto& last = *volume.standby->failover;
+  TRY(const auto failover, last_failover(volume));
+  if (!failover) return core::ok_status();
+  const auto& last = *failover;
   call.say(
       "Volume " + core::quoted(volume.name) + " is on " + last.to + ", with the copy of " +
       core::format_rfc3339(last.copy_time.at) + ", which was " +

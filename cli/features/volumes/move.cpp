@@ -4,6 +4,7 @@
 
 #include "cli/commands.h"
 #include "cli/common/follower.h"
+#include "cli/common/warnings.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
 #include "core/procedures/adapters.h"
@@ -125,7 +126,7 @@ core::Result<int> move_volume(Call& call) {
     core::json::Writer w;
     core::JsonMembers(w).add("NodeID", node);
     TRY(const auto reply, call.put(kMoveFailing, path, w.take(), inside));
-    show_volume_warnings(call, reply);
+    show_reply_warnings(call, reply);
     TRY(const auto started, call.shown<StartedMove>(kMoveFailing, reply.body.root()));
     id = started.id;
   }
@@ -146,17 +147,6 @@ void MovesOffNode::show(const Call& call) {
     if ((std::exchange(known->second, stage) != stage || fresh) && !old) call.say(stage_text(move));
   }
   first_ = false;
-}
-
-void show_volume_warnings(const Call& call, const Reply& reply) {
-  const auto& root = reply.body.root();
-  if (root.kind() != core::json::Kind::object) return;
-  const auto found = root.find("Warnings");
-  if (!found.present) return;
-  if (const auto text = call.shown<std::string>("", found.value); text.ok() && !text->empty())
-    call.err("Warning: " + *text);
-  if (const auto texts = call.shown<std::vector<std::string>>("", found.value); texts.ok())
-    for (const auto& text : *texts) call.err("Warning: " + text);
 }
 
 Commands volume_move_commands() {

@@ -23,7 +23,4 @@ class MovesOffNode {
   std::map<std::string, core::model::MoveStage> shown_;  // by the move's id
 };
 
-// Prints the member Warnings of an answer, a text or a list of texts, on standard error.
-void show_volume_warnings(const Call& call, const Reply& reply);
-
 }  // namespace cli

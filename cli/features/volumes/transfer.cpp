@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "agent/run.h"
+#include "agent/features/volumes/volume_transfer.h"
 #include "cli/features/images/builder.h"
 #include "cli/features/volumes/docker.h"
 #include "cli/features/volumes/trash.h"

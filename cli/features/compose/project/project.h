@@ -54,7 +54,7 @@ core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob&
 // The job with the text that is stored with its version.
 ReadJob as_job_file(const Call& call, core::compose::Translation translation);
 
-enum class Purpose : std::uint8_t { check, plan, run };
+using Purpose = JobFilePurpose;
 // Reads the file that the command's first word names, which is a job file or a Compose file. To `run` the
 // latter, it builds the images.
 core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style style);

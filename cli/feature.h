@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MPL-2.0
+// How the commands reach the features without naming them; see core/base/feature.h. A feature fills the rows
+// and hooks that it needs, in cli/features/NAME/table.cpp.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/commands.h"
+#include "cli/spec.h"
+
+namespace core::jobspec {
+struct AttachmentSource;
+}
+namespace core::model {
+struct Job;
+}
+namespace core::server {
+struct ReadinessFacts;
+}
+
+namespace cli {
+
+class Api;
+struct ReadJob;
+
+// Declares the commands of one topic.
+using CommandList = Commands (*)();
+
+// The first word of several commands, as `nomad help` lists it.
+struct HelpGroup {
+  std::string_view word, synopsis;
+};
+
+// A request of `doctor -production`. If it fails, `check` warns "cannot check SUBJECT".
+struct ReadinessProbe {
+  const char* check;
+  const char* subject;
+  core::Status (*ask)(const Api& api, core::server::ReadinessFacts& facts);
+};
+
+using KeyValues = std::vector<std::pair<std::string, std::string>>;
+
+// Called after each read of a draining node, to print progress. Returns whether data has been moving.
+using DrainFollower = std::function<bool(const Call&)>;
+
+// A null hook does nothing. Hooks run in the order of features(), unless the first one replaces the others.
+struct Feature {
+  std::string_view name;
+  std::span<const CommandList> commands = {};
+  std::span<const HelpGroup> help_groups = {};
+  std::span<const ReadinessProbe> readiness_probes = {};
+
+  // Rewrites a command line of the feature's own syntax before the command is looked up.
+  std::vector<std::string> (*rewrite_arguments)(const std::vector<std::string>& typed) = nullptr;
+  // Replaces the reading of the file of `job run`, `plan` and `validate`, to accept further formats. Only the
+  // first is called.
+  core::Result<ReadJob> (*read_job_argument)(Call& call, JobFilePurpose purpose, Style style) = nullptr;
+  // The value of an attachment that is made of environment variables. Relative paths begin at `folder`. Only
+  // the first is called.
+  core::Result<std::string> (*expand_attachment)(const core::jobspec::AttachmentSource& source,
+                                                 const std::string& folder) = nullptr;
+  // Uploads what the job refers to. `job run` keeps the result until the servers have answered.
+  core::Result<std::shared_ptr<void>> (*before_register)(const Call& call, const ReadJob& file) = nullptr;
+  // Adds lines to the end of `job run`, and to the head of `job status`.
+  void (*describe_job)(const Call& call, const core::model::Job& job, KeyValues& lines) = nullptr;
+  DrainFollower (*follow_drain)(const std::string& node) = nullptr;
+  // May print warnings about the snapshot that is about to be restored.
+  void (*before_restore)(const Call& call, const std::string& path) = nullptr;
+};
+
+// Defined in cli/features/list.cpp.
+std::span<const Feature* const> features();
+
+// That hook of each feature that has it.
+template <class Hook>
+std::vector<Hook> feature_hooks(Hook Feature::*hook) {
+  std::vector<Hook> out;
+  for (const auto* feature : features())
+    if (feature->*hook != nullptr) out.push_back(feature->*hook);
+  return out;
+}
+
+}  // namespace cli

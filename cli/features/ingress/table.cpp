@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the feature `ingress` adds to cli.
+#include "cli/feature.h"
+#include "cli/features/ingress/job_urls.h"
+
+namespace cli {
+
+Commands ingress_certificate_commands();
+Commands ingress_enable_commands();
+Commands ingress_logs_commands();
+Commands ingress_status_commands();
+
+namespace {
+
+constexpr CommandList kIngressCommands[] = {ingress_certificate_commands, ingress_enable_commands,
+                                            ingress_logs_commands, ingress_status_commands};
+constexpr HelpGroup kIngressGroups[] = {{"ingress", "Serves HTTPS for the hosts of services"}};
+
+void add_job_urls(const Call& call, const core::model::Job& job, KeyValues& lines) {
+  for (auto& url : job_urls(call, job)) lines.emplace_back("URL", std::move(url));
+}
+
+}  // namespace
+
+extern const Feature kIngressFeature{
+    .name = "ingress",
+    .commands = kIngressCommands,
+    .help_groups = kIngressGroups,
+    .describe_job = add_job_urls,
+};
+
+}  // namespace cli

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MPL-2.0
+// The warning for a snapshot that is older than the last replacement of the CA.
+#pragma once
+
+#include "cli/call.h"
+
+namespace cli::enroll {
+
+// Says nothing if the servers do not know the route, or the token may not read it.
+void warn_of_old_root_keys(const Call& call, const std::string& path);
+
+}  // namespace cli::enroll
