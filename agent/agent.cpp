@@ -9,8 +9,7 @@
 #include "agent/client/networks/bridge.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
-#include "agent/features/machines/certificate/own_certificate.h"
-#include "agent/features/machines/server/backups.h"
+#include "agent/feature_table.h"
 #include "agent/features/network/client/names/names_role.h"
 #include "core/base/fields.h"
 #include "core/server/rpc/methods.h"
@@ -50,9 +49,8 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
                                                   std::function<void(const core::Error&)> on_failed,
                                                   core::Logger logger) {
   std::unique_ptr<Agent> agent(new Agent(loop, config, telemetry, logger));
-  if (const auto repaired = repair_certificate(agent->config_, loop.wall(), logger.named("tls"));
-      !repaired.ok())
-    LOG(logger, warn, "cannot renew the certificate", {"error", repaired.error()});
+  for (const auto* table : feature_tables(&Feature::agent))
+    if (table->before_start != nullptr) table->before_start(agent->config_, loop.wall(), logger);
   TRY(agent->certificates_, load_certificates(config));
   if (const auto& why = agent->certificates_.unusable)
     LOG(logger, warn, "cannot set up HTTPS requests to other agents", {"error", *why});
@@ -63,7 +61,7 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   TRY(agent->start_http());
   TRY(agent->start_dns());
   agent->start_discovery();
-  agent->start_renewal();
+  agent->start_features();
   telemetry.collect_with([self = agent.get()] { self->set_gauges(); });
   return agent;
 }
@@ -75,6 +73,7 @@ void Agent::warn_of(const config::Tls& tls) {
 void Agent::set_gauges() {
   if (server_) server_->set_gauges();
   if (client_) client_->set_gauges(streams_->worker);
+  feature_roles_.set_gauges();
   if (const auto& port = rpc_tls_->settings.accepting; port && server_) {
     const auto handshakes = port->handshakes();
     telemetry_.registry().gauge("nomad.rpc.tls.full_handshakes").set(static_cast<double>(handshakes.full));
@@ -99,12 +98,14 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
   if (config_.client.enabled)
     for (const auto& path : {config_.data_dir, config_.client.alloc_dir}) make_passable(path);
   if (config_.server.enabled) {
-    auto started = server::ServerRole::start(
-        loop_, config_, telemetry_.registry(),
-        {.on_failed = on_failed, .tls = rpc_tls_, .own_certificate = [this] { return certificate(); }}, log_);
+    auto started = server::ServerRole::start(loop_, config_, telemetry_.registry(),
+                                             {.on_failed = on_failed,
+                                              .tls = rpc_tls_,
+                                              .own_certificate = [this] { return certificate(); },
+                                              .other_agents = [this] { return certificates_.other_agents; }},
+                                             log_);
     if (!started.ok()) return core::within("server setup failed", std::move(started).error());
     server_ = std::move(*started);
-    server_->backups().reach_nodes_with([this] { return certificates_.other_agents; });
   } else {
     // A client has a key only if it was given one for RPC, so the key vouches for servers without TLS.
     rpc_tls_->key_suffices = [](net::rpc::Role) { return true; };
@@ -182,10 +183,11 @@ void Agent::start_discovery() {
                                                           core::Rng(net::secure::random_seed()), log_);
 }
 
-void Agent::start_renewal() {
-  renewal_ = std::make_unique<Renewal>(
-      loop_, config_, Renewal::Roles{server_.get(), client_.get()},
-      [this] { return use_tls(config::Config(config_)); }, log_.named("tls"));
+void Agent::start_features() {
+  const AgentParts parts{loop_, config_, server_.get(), client_.get(),
+                         [this] { return use_tls(config::Config(config_)); }};
+  for (const auto* table : feature_tables(&Feature::agent))
+    if (table->start_role != nullptr) feature_roles_.add(table->start_role(parts, log_));
 }
 
 // The address where others reach this agent has changed, so those that were announced are wrong.
@@ -193,7 +195,7 @@ void Agent::moved(const config::Addresses& advertise) {
   config_.advertise = advertise;
   if (server_) server_->move(config_);
   if (client_) client_->move(config_);
-  renewal_->check_certificate();
+  feature_roles_.reload(config_);
   discovery_->stop([this] { loop_.defer(lifetime_.guard([this] { start_discovery(); })); });
 }
 
@@ -234,7 +236,7 @@ core::Status Agent::use_tls(const config::Config& fresh) {
 core::Status Agent::reload(const config::Config& fresh) {
   TRY(use_tls(fresh));
   warn_of(fresh.tls);
-  renewal_->check_certificate();
+  feature_roles_.reload(fresh);
   if (server_) server_->reload(fresh);
   if (client_) client_->reload(fresh);
   return core::ok_status();

@@ -11,7 +11,7 @@
 #include "agent/discovery/discovery_role.h"
 #include "agent/discovery/rendezvous.h"
 #include "agent/dns/dns_role.h"
-#include "agent/features/machines/certificate/renewal.h"
+#include "agent/feature_roles.h"
 #include "agent/http/api.h"
 #include "agent/http/own_node.h"
 #include "agent/http/streaming/event_hub.h"
@@ -77,8 +77,7 @@ class Agent {
   void warn_of(const config::Tls& tls);
   core::Status reload_certificates(const config::Config& fresh);
   core::Status use_tls(const config::Config& fresh);
-  void start_renewal();
-  core::server::ClusterInfo cluster_info() const;
+  void start_features();
   void diagnose(net::uv::Done<core::server::AgentFacts> done);
   void start_relay();
   void start_discovery();
@@ -116,7 +115,7 @@ class Agent {
   std::unique_ptr<net::http::Server> for_tunnels_;       // the same
   std::unique_ptr<dns::DnsRole> dns_;                    // null: not enabled
   std::unique_ptr<discovery::DiscoveryRole> discovery_;  // after the halves, since it calls them
-  std::unique_ptr<Renewal> renewal_;
+  FeatureRoles feature_roles_;
   Whereabouts whereabouts_;
   core::server::AgentFacts certificate_;
   core::Instant certificate_until_;

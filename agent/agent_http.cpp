@@ -5,7 +5,6 @@
 #include "agent/acl_probe.h"
 #include "agent/agent.h"
 #include "agent/config/audit.h"
-#include "agent/features/machines/server/backups.h"
 #include "agent/http/audit.h"
 #include "agent/http/other_node.h"
 #include "agent/http/pages.h"
@@ -111,6 +110,7 @@ core::Status Agent::start_http() {
                                                .compat = compat_of(config_.compat),
                                                .extra_headers = {}});
   api_->acl = config_.acl.enabled;
+  api_->agent_roles = &feature_roles_;
   if (!server_)
     acl_probe_ = std::make_unique<AclProbe>(loop_, gateway, config_.client.state_dir, log_.named("acl"));
   api_->cluster_acl = server_ ? &server_->acl() : acl_probe_.get();
@@ -130,10 +130,7 @@ core::Status Agent::start_http() {
     sign_in_ = std::make_unique<sign_in::SignIn>(loop_);
     api_->sign_in = sign_in_.get();
     api_->history = &server_->history();
-    api_->authority = &server_->authority();
-    api_->backups = &server_->backups();
-    api_->ca_rotation = &server_->ca_rotation();
-    api_->alerts = &server_->alerts();
+    api_->server_roles = &server_->feature_roles();
   }
   for (const auto& [name, value] : config_.http_api_response_headers) api_->extra_headers.add(name, value);
   router_ = std::make_unique<net::http::Router>(http::routes(*api_));

@@ -8,7 +8,6 @@
 
 #include "agent/agent.h"
 #include "agent/diagnosis.h"
-#include "agent/features/machines/server/backups.h"
 #include "agent/log/file.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/fields.h"
@@ -28,17 +27,6 @@ std::map<std::string, std::string> runtime_stats() {
 }
 
 }  // namespace
-
-core::server::ClusterInfo Agent::cluster_info() const {
-  core::server::ClusterInfo out{.region = config_.region, .authority = {}, .time = {loop_.wall()}};
-  out.ready = (!client_ || client_->registered()) && (!server_ || server_->has_leader()) &&
-              (!config_.tls.auto_renew || renewal_->listed());
-  if (!server_) return out;
-  out.authority = server_->authority().certificate();
-  out.rpc_port = static_cast<std::uint64_t>(config_.ports.rpc);
-  out.gossip_port = static_cast<std::uint64_t>(config_.ports.serf);
-  return out;
-}
 
 void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
   std::vector<ServerPort> ports;
@@ -138,7 +126,6 @@ http::Self Agent::self() {
       return digest;
     };
   }
-  self.cluster = [this] { return cluster_info(); };
   self.diagnose = [this](net::uv::Done<core::server::AgentFacts> done) { diagnose(std::move(done)); };
   const auto& tls = config_.tls;
   if (client_ && config_.client.remember_servers && tls.rpc && tls.verify_server_hostname &&

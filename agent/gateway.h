@@ -10,6 +10,7 @@
 
 #include "core/acl/identity.h"
 #include "core/model/job/derived/stored_attachments.h"
+#include "core/model/view.h"
 #include "core/server/cluster/peer_api.h"
 #include "core/server/cluster/restore_plan.h"
 #include "core/server/commands/command.h"
@@ -91,6 +92,10 @@ class Gateway {
   virtual void store_secret(const core::model::VariableKey&, const core::Bytes&,
                             const net::uv::Done<core::Unit>& done) {
     done(core::Error{core::Errc::unsupported, "this agent cannot store secrets"});
+  }
+  // The state with all writes that were acknowledged before the call. Only a server has it.
+  virtual void current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) {
+    done(core::Error{core::Errc::unsupported, "this agent is not a server"});
   }
   // The namespace of an allocation or evaluation; empty if it does not exist.
   virtual void namespace_of(core::server::ObjectKind object, const std::string& id,

@@ -12,7 +12,7 @@
 #include "agent/config/drivers/drivers.h"
 #include "agent/config/lists.h"
 #include "agent/config/schedulers.h"
-#include "agent/features/alerts/config/alerts.h"
+#include "agent/feature_table.h"
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"
@@ -432,9 +432,8 @@ Status validate(const Config& c) {
   TRY(check_limits(c.limits));
   TRY(check_autopilot(c.autopilot));
   TRY(check_snapshot_schedule(c));
-  if (!c.alerts.empty() && !c.server.enabled)
-    return broken("alert needs server.enabled: only servers post alerts");
-  for (const auto& alert : c.alerts) TRY(check_alert(alert));
+  for (const auto* table : feature_tables(&Feature::agent))
+    if (table->check_config != nullptr) TRY(table->check_config(c));
   TRY(check_authority(c));
   return check_tls(c.tls);
 }

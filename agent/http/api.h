@@ -16,7 +16,6 @@
 #include "core/base/feature_level.h"
 #include "core/base/json.h"
 #include "core/base/log.h"
-#include "core/features/machines/membership/enrollment.h"
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/keyring.h"
 #include "core/server/cluster/peer_api.h"
@@ -26,14 +25,9 @@
 #include "net/uv/loop.h"
 
 namespace agent {
+class FeatureRoles;
 class History;
-}
-namespace agent::server {
-class Alerts;
-class Authority;
-class Backups;
-class CaRotation;
-}  // namespace agent::server
+}  // namespace agent
 namespace agent::sign_in {
 class SignIn;
 }
@@ -103,7 +97,6 @@ struct Self {
   std::function<core::FeatureLevel()> level = {};  // of the cluster; unset: no server here
   // The digest of the only secret that may bootstrap ACLs; empty: any. Unset: no server here.
   std::function<std::string()> acl_bootstrap_digest = {};
-  std::function<cs::ClusterInfo()> cluster = {};
   std::function<void(net::uv::Done<cs::AgentFacts>)> diagnose = {};
   std::function<void(const std::string& address)> server_hint = {};  // unset: hints are not taken
   std::string name, region, datacenter;
@@ -141,15 +134,13 @@ struct Api {
   bool acl = false;   // this agent's configuration enables ACLs; see enforces_acl()
   bool web_pages = true;
   SearchLimits search = {};
-  EventHub* events = nullptr;              // null: there are no events on this agent
-  sign_in::SignIn* sign_in = nullptr;      // null: no server here
-  net::http::Headers extra_headers;        // http_api_response_headers
-  History* history = nullptr;              // null: no server here
-  server::Authority* authority = nullptr;  // this and the next three are null if there is no server here
-  server::Backups* backups = nullptr;
-  server::CaRotation* ca_rotation = nullptr;
-  server::Alerts* alerts = nullptr;
-  ClusterAcl* cluster_acl = nullptr;  // null: only `acl` counts
+  EventHub* events = nullptr;          // null: there are no events on this agent
+  sign_in::SignIn* sign_in = nullptr;  // null: no server here
+  net::http::Headers extra_headers;    // http_api_response_headers
+  History* history = nullptr;          // null: no server here
+  const FeatureRoles* agent_roles = nullptr;
+  const FeatureRoles* server_roles = nullptr;  // null: no server here
+  ClusterAcl* cluster_acl = nullptr;           // null: only `acl` counts
 
   bool enforces_acl() const { return acl || (cluster_acl != nullptr && cluster_acl->enforced()); }
   // Whether the cluster may enforce ACLs without this agent knowing yet.

@@ -4,9 +4,7 @@
 #include <utility>
 
 #include "agent/discovery/rendezvous_messages.h"
-#include "agent/features/images/http/images.h"
-#include "agent/features/volumes/http/backups.h"
-#include "agent/features/volumes/http/transfers.h"
+#include "agent/http/feature_table.h"
 #include "agent/http/history.h"
 #include "agent/http/node/port_forward.h"
 #include "agent/http/node/volume_size.h"
@@ -14,12 +12,6 @@
 
 namespace agent::http {
 namespace {
-
-using net::http::kAny;
-using net::http::kDelete;
-using net::http::kGet;
-using net::http::kPut;
-using net::http::kWrite;
 
 // Answers with what the state has; `missing` is the text of a 404.
 template <class Kind>
@@ -112,7 +104,6 @@ constexpr Route kRoutes[] = {
      "follow since until tail grep before after type group task from_index kept node", For::server},
     {"/v1/job/:job/usage", kGet, Right::read_job, job_usage, "since until all_nodes", For::server},
     {"/v1/job/:job/services", kGet, Right::read_job, job<cs::ListJobServices>, kFiltered},
-    {"/v1/job/:job/ingress", kGet, Right::read_job, job_ingress, "", For::server},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions, "filter"},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
      "action task allocID group command tty ws_handshake", For::node},
@@ -151,7 +142,6 @@ constexpr Route kRoutes[] = {
     {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations, kFiltered},
     {"/v1/node/:node/evaluate", kWrite, Right::node_write, evaluate_node},
     {"/v1/node/:node/drain", kWrite, Right::node_write, drain_node, "enable"},
-    {"/v1/node/:node/drain/volumes", kWrite, Right::node_write, drain_with_volumes, "", For::server},
     {"/v1/node/:node/eligibility", kWrite, Right::node_write, set_eligibility},
     {"/v1/node/:node/purge", kWrite, Right::node_write, purge_node},
 
@@ -211,31 +201,9 @@ constexpr Route kRoutes[] = {
      In::body},
     {"/v1/volume/host/register", kWrite, Right::host_volume_register, register_host_volume, "", For::server,
      In::body},
-    {"/v1/volume/host/:volume/backups", kGet, Right::host_volume_read, list_volume_backups, "", For::server},
-    {"/v1/volume/host/:volume/backups", kWrite, Right::host_volume_create, back_up_volume, "", For::server},
-    {"/v1/volume/host/:volume/backups/refresh", kWrite, Right::host_volume_create, refresh_volume_backups, "",
-     For::server},
-    {"/v1/volume/host/:volume/backups/run", kDelete, Right::host_volume_delete, cancel_volume_backup, "",
-     For::server},
-    {"/v1/volume/host/:volume/backups", kDelete, Right::host_volume_delete, end_volume_backups, "",
-     For::server},
-    {"/v1/volume/host/:volume/backups/take-over", kWrite, Right::host_volume_register, take_over_backups, "",
-     For::server},
-    {"/v1/volume/host/:volume/adopt", kWrite, Right::host_volume_delete, adopt_volume_copy, "", For::server},
-    {"/v1/volume/host/:volume/failover", kWrite, Right::host_volume_create, fail_over_host_volume, "force",
-     For::server},
-    {"/v1/volume/host/:volume/restore", kWrite, Right::host_volume_delete, restore_volume, "", For::server},
     {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force purge",
      For::server},
-    {"/v1/volume/host/:volume/move", kWrite, Right::host_volume_create, move_host_volume, "", For::server},
-    {"/v1/volume/host/:volume/move", kDelete, Right::host_volume_create, cancel_volume_move, "", For::server},
-    {"/v1/volumes/trash", kGet, Right::host_volume_read, list_trash, "", For::server},
-    {"/v1/volumes/trash/:entry/undelete", kWrite, Right::host_volume_delete, undelete_volume, "replace",
-     For::server},
-    {"/v1/volumes/trash/:entry", kDelete, Right::host_volume_delete, erase_trash_entry, "", For::server},
-    {"/v1/volumes/moves", kGet, Right::host_volume_read, list_volume_moves, "", For::server},
-    {"/v1/volumes/move/:move", kGet, Right::host_volume_read, read_volume_move, "", For::server},
     {"/v1/plugins", kGet, Right::plugin_list, list_plugins, "type filter reverse per_page next_token prefix",
      For::server},
     {"/v1/plugin/csi/:plugin", kGet, Right::plugin_read, read_plugin, "", For::server},
@@ -275,29 +243,10 @@ constexpr Route kRoutes[] = {
     {"/v1/client/identity/renew", kWrite, Right::node_write, renew_node_identity, "node_id", For::node},
     {"/v1/client/metadata", kGet, Right::node_read, read_node_meta, "node_id", For::node},
     {"/v1/client/metadata", kWrite, Right::node_write, change_node_meta, "node_id", For::node},
-    {"/v1/client/volume/export", kWrite, Right::submit_job, export_host_volume, "node_id name live",
-     For::node},
-    {"/v1/client/volume/import", kWrite, Right::host_volume_create, import_host_volume,
-     "node_id name job replace setuid", For::node},
     {"/v1/client/volume/seed", kWrite, Right::submit_job, preview_volume_seed, "node_id", For::node},
     {"/v1/client/volume/size", kGet, Right::host_volume_read, measure_host_volume, "node_id name", For::node},
     {"/v1/client/images", kGet, Right::node_read, list_node_images, "node_id", For::node},
     {"/v1/client/images/prune", kWrite, Right::node_write, prune_node_images, "node_id", For::node},
-    {"/v1/client/images/lookup", kWrite, Right::submit_job, look_up_node_image, "node_id", For::node},
-    {"/v1/client/images/missing", kWrite, Right::submit_job, find_missing_blobs, "node_id", For::node},
-    {"/v1/client/images/blob", kWrite, Right::submit_job, write_image_blob, "node_id digest size offset gzip",
-     For::node},
-    {"/v1/client/images/blob", kGet, Right::none, read_image_blob, "digest offset length", For::node},
-    {"/v1/images", kGet, Right::read_job, list_pushed_images, "", For::server},
-    {"/v1/images", kWrite, Right::submit_job, push_image, "", For::server},
-    {"/v1/images/attachment-secret", kWrite, Right::submit_job, read_attachment_secret, "", For::server},
-    {"/v1/images/lookup", kWrite, Right::submit_job, look_up_image, "", For::server},
-    {"/v1/images/plan", kWrite, Right::submit_job, plan_image_push, "", For::server},
-    {"/v1/image", kGet, Right::read_job, read_pushed_image, "name", For::server},
-    {"/v1/image", kDelete, Right::submit_job, delete_pushed_image, "name force", For::server},
-    {"/v1/registry/logins", kGet, Right::read_job, list_registry_logins, "", For::server},
-    {"/v1/registry/login", kWrite, Right::submit_job, store_registry_login, "registry", For::server},
-    {"/v1/registry/login", kDelete, Right::submit_job, delete_registry_login, "registry", For::server},
     {"/v1/client/gc", kGet | kPut, Right::node_write, client_gc, "node_id", For::node},
 
     {"/v1/metrics", kGet, Right::none, metrics, "format", For::agent},
@@ -326,42 +275,10 @@ constexpr Route kRoutes[] = {
     {"/v1/agent/keyring/remove", kWrite, Right::cluster_key, change_keys, "", For::agent},
     {"/v1/agent/keyring/:operation", kAny, Right::none, not_there, "", For::agent},
 
-    {"/v1/ingress", kGet, Right::own, read_ingress, "", For::server},
-    {"/v1/ingress", kWrite, Right::management, enable_ingress, "", For::server},
-    {"/v1/ingress", kDelete, Right::management, disable_ingress, "", For::server},
-    {"/v1/ingress/certificates", kWrite, Right::management, add_ingress_certificate, "", For::server},
-    {"/v1/ingress/certificate/:host/retry", kWrite, Right::operator_write, retry_ingress_certificate, "",
-     For::server},
-    {"/v1/ingress/certificate/:host", kDelete, Right::management, remove_ingress_certificate, "",
-     For::server},
-
     {"/v1/procedures", kGet, Right::own, list_procedures, "", For::server},
     {"/v1/procedure/:procedure", kGet, Right::own, read_procedure, "", For::server},
     {"/v1/procedure/:procedure", kDelete, Right::host_volume_delete, cancel_procedure, "", For::server},
     {"/v1/problems", kGet, Right::own, list_problems, "", For::server},
-    {"/v1/alerts", kGet, Right::operator_read, list_alerts, "", For::server},
-    {"/v1/alerts/test/:rule", kWrite, Right::operator_write, test_alert, "", For::server},
-    {"/v1/alerts/silences", kWrite, Right::operator_write, add_silence, "", For::server},
-    {"/v1/alerts/silence/:silence", kDelete, Right::operator_write, remove_silence, "", For::server},
-    {"/v1/cluster", kGet, Right::none, cluster_info, "", For::agent},
-    {"/v1/cluster/join", kWrite, Right::none, join_cluster, "", For::agent},
-    {"/v1/cluster/server-hint", kWrite, Right::none, hint_at_server, "", For::agent},
-    {"/v1/cluster/tickets", kGet, Right::management, list_tickets, "", For::server},
-    {"/v1/cluster/tickets", kWrite, Right::management, make_ticket, "", For::server},
-    {"/v1/cluster/ticket/:ticket", kDelete, Right::management, revoke_ticket, "", For::server},
-    {"/v1/cluster/members", kGet, Right::operator_read, list_cluster_members, "", For::server},
-    {"/v1/cluster/member/:member", kDelete, Right::management, remove_cluster_member, "", For::server},
-    {"/v1/cluster/removal-plan", kGet, Right::management, plan_removal, "machine", For::server},
-    {"/v1/cluster/removals", kWrite, Right::management, start_removal, "", For::server},
-    {"/v1/cluster/removal/:removal", kGet, Right::operator_read, removal_status, "", For::server},
-    {"/v1/cluster/network", kGet, Right::node_read, read_network, "", For::server},
-    {"/v1/cluster/network", kWrite, Right::operator_write, switch_network, "", For::server},
-    {"/v1/cluster/backup", kGet, Right::operator_read, backup_status, "", For::server},
-    {"/v1/cluster/backup", kWrite, Right::management, make_backup, "", For::server},
-    {"/v1/cluster/ca-rotation", kGet, Right::operator_read, read_ca_rotation, "", For::server},
-    {"/v1/cluster/ca-rotation", kWrite, Right::management, begin_ca_rotation, "", For::server},
-    {"/v1/cluster/ca-rotation", kDelete, Right::management, cancel_ca_rotation, "", For::server},
-    {"/v1/cluster/recovery-key", kWrite, Right::management, set_recovery_key, "", For::server},
 
     {"/v1/status/leader", kGet, Right::none, status_leader},
     {"/v1/status/peers", kGet, Right::none, status_peers},
@@ -465,7 +382,15 @@ constexpr Route kRoutes[] = {
 
 }  // namespace
 
-std::span<const Route> all_routes() { return kRoutes; }
+std::span<const Route> all_routes() {
+  static const auto all = [] {
+    std::vector<Route> out(std::begin(kRoutes), std::end(kRoutes));
+    for (const auto* table : feature_tables(&Feature::http))
+      for (const auto& route : table->routes) out.push_back(route);
+    return out;
+  }();
+  return all;
+}
 
 bool only_refuses(const Route& route) {
   return route.handle == not_there || route.handle == no_such_file_call || route.handle == enterprise;

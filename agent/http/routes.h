@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// All routes of the API in one table (routes.cpp): path, methods, the right they need, and the handler.
+// The routes of the API: path, methods, the right they need, and the handler. The kernel's are in one table
+// (routes.cpp), and features add theirs (feature_table.h).
 #pragma once
 
 #include <span>
@@ -8,6 +9,12 @@
 #include "net/http/server/router.h"
 
 namespace agent::http {
+
+using net::http::kAny;
+using net::http::kDelete;
+using net::http::kGet;
+using net::http::kPut;
+using net::http::kWrite;
 
 // Which agent answers.
 enum class For {
@@ -49,6 +56,7 @@ struct Route {
   In place = In::request;
   OtherRight other = {};
 };
+// The kernel's and the features'.
 std::span<const Route> all_routes();
 // Whether it only says that the path is wrong, or that of a feature of Nomad Enterprise.
 bool only_refuses(const Route& route);
@@ -77,12 +85,6 @@ core::Status jobs_health(const Call& call);
 // agent/http/logs
 core::Status job_logs(const Call& call);
 core::Status node_job_logs(const Call& call);
-
-// agent/features/alerts/http/alerts.cpp
-void list_alerts(const Call& call);
-void test_alert(const Call& call);
-core::Status add_silence(const Call& call);
-void remove_silence(const Call& call);
 
 // agent/http/access/namespaces.cpp
 void list_namespaces(const Call& call);
@@ -165,21 +167,12 @@ core::Status node_allocations(const Call& call);
 void evaluate_node(const Call& call);
 void purge_node(const Call& call);
 core::Status drain_node(const Call& call);
-core::Status drain_with_volumes(const Call& call);
 core::Status set_eligibility(const Call& call);
 // agent/http/jobs/allocs.cpp
 void list_allocations(const Call& call);
 core::Status stop_allocation(const Call& call);
 // agent/http/operator/metrics.cpp
 void metrics(const Call& call);
-// agent/features/ingress/http/ingress.cpp
-core::Status read_ingress(const Call& call);
-void job_ingress(const Call& call);
-core::Status enable_ingress(const Call& call);
-void disable_ingress(const Call& call);
-core::Status add_ingress_certificate(const Call& call);
-void remove_ingress_certificate(const Call& call);
-void retry_ingress_certificate(const Call& call);
 // agent/http/jobs/services.cpp
 void service(const Call& call);
 void delete_service(const Call& call);
@@ -217,17 +210,6 @@ void read_plugin(const Call& call);
 void list_procedures(const Call& call);
 void read_procedure(const Call& call);
 void cancel_procedure(const Call& call);
-// agent/features/volumes/http/trash.cpp
-void list_trash(const Call& call);
-void erase_trash_entry(const Call& call);
-core::Status undelete_volume(const Call& call);
-core::Status adopt_volume_copy(const Call& call);
-void fail_over_host_volume(const Call& call);
-// agent/features/volumes/http/volume_moves.cpp
-core::Status move_host_volume(const Call& call);
-void cancel_volume_move(const Call& call);
-void read_volume_move(const Call& call);
-void list_volume_moves(const Call& call);
 // agent/http/volumes/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
@@ -268,6 +250,7 @@ core::Status count_evaluations(const Call& call);
 core::Status delete_evaluations(const Call& call);
 // agent/http/operator/own_agent.cpp
 void agent_host(const Call& call);
+void agent_diagnosis(const Call& call);
 void agent_schedulers(const Call& call);
 void schedulers_config(const Call& call);
 core::Status set_schedulers_config(const Call& call);
@@ -284,30 +267,6 @@ void agent_reload(const Call& call);
 void agent_monitor(const Call& call);
 // agent/http/operator/monitor_export.cpp
 void export_log(const Call& call);
-// agent/features/machines/http/removals.cpp
-core::Status plan_removal(const Call& call);
-core::Status start_removal(const Call& call);
-void removal_status(const Call& call);
-// operator/network.cpp
-void read_network(const Call& call);
-core::Status switch_network(const Call& call);
-
-// agent/features/machines/http/cluster.cpp
-void cluster_info(const Call& call);
-core::Status join_cluster(const Call& call);
-core::Status hint_at_server(const Call& call);
-void list_tickets(const Call& call);
-core::Status make_ticket(const Call& call);
-void revoke_ticket(const Call& call);
-void list_cluster_members(const Call& call);
-void remove_cluster_member(const Call& call);
-void backup_status(const Call& call);
-void make_backup(const Call& call);
-core::Status set_recovery_key(const Call& call);
-void read_ca_rotation(const Call& call);
-core::Status begin_ca_rotation(const Call& call);
-void cancel_ca_rotation(const Call& call);
-void agent_diagnosis(const Call& call);
 // agent/http/operator/keyring.cpp
 void list_keys(const Call& call);
 void change_keys(const Call& call);

@@ -49,7 +49,7 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.starts_with("/v1/scaling/")) return call.fail(404, "policy not found");
   if (route.path.starts_with("/v1/acl/policy/")) return call.fail(400, "Missing Policy Name");
   if (route.path.ends_with("/:accessor")) return call.fail(400, "Missing Token Accessor");
-  if (route.path.starts_with("/v1/ingress/")) return call.fail(400, "missing host name");
+  if (route.path.find("/:host") != std::string_view::npos) return call.fail(400, "missing host name");
   if (route.path.ends_with("/:role")) return call.fail(400, "missing ACL role ID");
   if (route.path.ends_with("/:object")) return call.fail(400, "missing ID");
   if (route.path.ends_with("/:key")) return call.fail(400, "missing key ID");

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "agent/features/ingress/server/ingress_secrets.h"
+#include "agent/server/feature_table.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
@@ -25,7 +25,7 @@ using core::server::Forwarded;
 bool has_secrets(const Command& command) {
   if (const auto* set = command.get_if<core::server::SetVariable>())
     return !core::model::is_internal(set->variable) || set->sealed.key_id.empty();
-  return has_ingress_secrets(command) || command.is<core::server::AddRootKey>();
+  return command.is<core::server::AddRootKey>() || sealer_of(command) != nullptr;
 }
 
 }  // namespace

@@ -61,6 +61,12 @@ void LocalGateway::store_secret(const core::model::VariableKey& key, const core:
   });
 }
 
+void LocalGateway::current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) {
+  queries_.confirm(lifetime_.guard([this, done](const auto& confirmed) {
+    confirmed.ok() ? done(driver_.view()) : done(confirmed.error());
+  }));
+}
+
 void LocalGateway::leader(bool stale, net::uv::Done<std::string> done) {
   if (stale) return done(driver_.cluster().leader);
   queries_.confirm([this, done = std::move(done)](auto current) {

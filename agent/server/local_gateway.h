@@ -12,6 +12,7 @@
 #include "agent/server/keys/identities.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
+#include "net/uv/lifetime.h"
 
 namespace agent::server {
 
@@ -54,6 +55,7 @@ class LocalGateway final : public Gateway {
                           const net::uv::Done<core::model::JobWithAttachments>& done) override;
   void store_secret(const core::model::VariableKey& key, const core::Bytes& plain,
                     const net::uv::Done<core::Unit>& done) override;
+  void current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) override;
   // The secret from which commands derive the keys of the namespace's large attachments.
   void attachment_secret(const std::string& ns, const net::uv::Done<core::Bytes>& done);
   void namespace_of(core::server::ObjectKind object, const std::string& id,
@@ -68,6 +70,7 @@ class LocalGateway final : public Gateway {
   Membership& membership_;
   Identities& identities_;
   Secrets& secrets_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::server

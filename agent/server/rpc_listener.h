@@ -25,6 +25,7 @@ class RpcListener {
       RpcService& service, const std::function<void(net::rpc::Dispatcher&)>& serve_peers,
       core::Logger logger);
 
+  net::rpc::Dispatcher& dispatcher() { return dispatcher_; }
   // `tell` is called when another server has connected.
   void on_server(std::function<void()> tell) { on_server_ = std::move(tell); }
   // Sends the new list of servers to all connected clients.

@@ -4,12 +4,12 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/features/images/server/image_service.h"
-#include "agent/features/volumes/server/backup_orders.h"
+#include "agent/server/node_requests.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/features/machines/membership/enrollment.h"
 #include "core/features/machines/membership/members.h"
+#include "core/model/alloc/kept_container.h"
 #include "core/model/log/payload.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
@@ -36,11 +36,6 @@ using core::Error;
 
 // An idle watch is renewed only this often, to keep the number of timers small.
 constexpr core::Duration kWatchAgain = std::chrono::minutes(10);
-
-template <class T>
-core::Result<T> decode_body(core::ByteView body) {
-  return core::from_json<T>(body, {.bytes = core::limits::kFrameBytesMax});
-}
 
 core::Result<cs::Query> decode_query(core::ByteView body, bool only_of_nodes) {
   TRY(auto wire, decode_body<cs::WireQuery>(body));
@@ -75,19 +70,10 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::DeriveVaultToken::kMethod) return derive(body, std::move(done));
   if (method == cs::ClaimCsiVolume::kMethod) return claim(body, std::move(done));
   if (method == cs::FetchCsiWork::kMethod) return fetch_csi_work(body, std::move(done));
-  if (method == cs::FetchOrders::kMethod) return fetch_host_volumes(body, std::move(done));
   if (method == cs::FetchAttachments::kMethod) return fetch_attachments(body, std::move(done));
-  if (is_image_request(method)) return answer_image_request(driver_, queries_, method, body, std::move(done));
-  if (method == core::model::FetchNames::kMethod) {
-    const auto asked = decode_body<core::model::FetchNames>(body);
-    if (!asked.ok()) return done(asked.error());
-    return names_.fetch(*asked, loop_.now() + core::model::kNamesWait, done);
-  }
-  if (method == cs::FetchBackupOrders::kMethod) {
-    auto asked = decode_body<cs::FetchBackupOrders>(body);
-    return asked.ok() ? answer_backup_orders(secrets_, driver_, std::move(*asked), std::move(done))
-                      : done(asked.error());
-  }
+  if (method == core::model::FindObsoleteContainers::kMethod) return find_obsolete_containers(body, done);
+  for (auto* feature : features_)
+    if (feature->answer(method, body, done)) return;
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
   if (auto* registration = command->get_if<cs::RegisterNode>())
@@ -302,10 +288,11 @@ void RpcService::fetch_csi_work(core::ByteView body, Done done) {
   csi_.fetch(*asked, std::move(done));
 }
 
-void RpcService::fetch_host_volumes(core::ByteView body, Done done) {
-  const auto asked = decode_body<cs::FetchOrders>(body);
-  if (!asked.ok()) return done(asked.error());
-  answer_orders(secrets_, driver_, *asked, loop_.wall(), std::move(done));
+void RpcService::find_obsolete_containers(core::ByteView body, const Done& done) {
+  answer_from_current_state<core::model::FindObsoleteContainers>(
+      driver_, body, done, [](const auto& view, const auto& asked) -> core::Result<core::Bytes> {
+        return core::to_json(core::model::obsolete_containers(view, asked));
+      });
 }
 
 core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body, Done on_item) {

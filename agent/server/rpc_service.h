@@ -11,16 +11,18 @@
 //   Node.DeriveVaultToken               one request, one VaultGrant
 //   CSIVolume.Claim                     one request, one ClaimedCsiVolume
 //   CSIController.Fetch                 one request, one FetchedCsiWork
-//   HostVolume.Fetch                    one request, one model::NodeOrders
+//
+// Features answer their own methods (feature_table.h).
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <string_view>
+#include <vector>
 
-#include "agent/features/network/server/names_fetches.h"
 #include "agent/gateway_acl.h"
 #include "agent/server/csi_service.h"
+#include "agent/server/feature_table.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/vault_tokens.h"
@@ -50,8 +52,7 @@ class RpcService {
         secrets_(secrets),
         vault_(vault),
         tokens_(std::move(tokens)),
-        csi_(loop, driver, forwarder, queries),
-        names_(loop, driver) {}
+        csi_(loop, driver, forwarder, queries) {}
 
   // Who has sent a request, as its connection shows.
   struct Sender {
@@ -61,6 +62,8 @@ class RpcService {
   // Sets how the agent that holds a node is called. Errc::busy: the call was not made.
   using CallNode = std::function<void(const core::NodeId&, net::uv::Done<core::Unit>)>;
   void call_nodes_with(CallNode call_node) { call_node_ = std::move(call_node); }
+  // `feature` lives as long as requests arrive.
+  void add(FeatureService& feature) { features_.push_back(&feature); }
 
   ServerDriver& driver() { return driver_; }
   // Counts a new connection.
@@ -115,7 +118,7 @@ class RpcService {
   void fetch_attachments(core::ByteView body, Done done);
   void claim(core::ByteView body, Done done);
   void fetch_csi_work(core::ByteView body, Done done);
-  void fetch_host_volumes(core::ByteView body, Done done);
+  void find_obsolete_containers(core::ByteView body, const Done& done);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
@@ -127,7 +130,7 @@ class RpcService {
   VaultTokens& vault_;
   core::server::IdentitySettings tokens_;
   CsiService csi_;
-  NamesFetches names_;
+  std::vector<FeatureService*> features_;
   core::server::AllocPacker packer_;
   CallNode call_node_;
   net::uv::Lifetime lifetime_;

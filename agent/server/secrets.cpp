@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/features/ingress/server/ingress_secrets.h"
+#include "agent/server/feature_table.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
@@ -189,10 +189,10 @@ void Secrets::first_key_made(const core::Result<Active>& key) {
 }
 
 void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
-  if (has_ingress_secrets(command))
-    return when_ready(lifetime_.guard([this, command, done](const core::Status& ready) {
+  if (const auto* table = sealer_of(command))
+    return when_ready(lifetime_.guard([this, table, command, done](const core::Status& ready) {
       if (!ready.ok()) return done(ready.error());
-      done(with_sealed_secrets(command,
+      done(table->seal_secrets(command,
                                [this](const auto& key, core::ByteView plain) { return seal(key, plain); }));
     }));
   if (auto* set = command.get_if<core::server::SetVariable>())

@@ -38,7 +38,8 @@ class Secrets {
 
   // Call when another server has become leader.
   void on_leader_changed();
-  // For Forwarder::complete_with(): encrypts the items of SetVariable, and adds a new key to AddRootKey.
+  // For Forwarder::complete_with(): encrypts the items of SetVariable and the secrets of features, and adds a
+  // new key to AddRootKey.
   void complete(core::server::Command command, net::uv::Done<core::server::Command> done);
   // Decrypts a stored variable for the API.
   void open_variable(core::server::QueryAnswer stored, net::uv::Done<core::server::QueryAnswer> done);

@@ -4,9 +4,6 @@
 #include <utility>
 
 #include "agent/config/keys.h"
-#include "agent/features/alerts/server/alerts.h"
-#include "agent/features/machines/server/backups.h"
-#include "agent/features/machines/server/ca_rotation.h"
 #include "agent/server/cluster/machines.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
@@ -101,24 +98,34 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   TRY(role->start_services(config, history, metrics, rng, logger));
   TRY(role->listen(config, rng, logger));
   TRY(role->start_gossip(config, advertised_rpc(config), rng.fork(), logger, std::move(hooks.on_failed)));
-  TRY(role->start_enrollment(config, metrics, logger));
+  TRY(role->start_features(config, metrics, std::move(hooks.other_agents), logger));
+  role->follow_revocations();
   return role;
 }
 
-core::Status ServerRole::start_enrollment(const config::Config& config, core::metrics::Registry& metrics,
-                                          const core::Logger& logger) {
-  TRY(authority_, Authority::open({loop_, *driver_, *forwarder_, *queries_, *gossip_}, config,
-                                  logger.named("authority")));
-  backups_ = std::make_unique<Backups>(Backups::Dependencies{loop_, env_, *driver_, *forwarder_, *queries_,
-                                                             *archives_, *wrapping_, *authority_, *tunnels_},
-                                       config, metrics, logger.named("backup"));
-  ca_rotation_ = std::make_unique<CaRotation>(
-      CaRotation::Dependencies{*driver_, *forwarder_, *peers_, *wire_, *gossip_, own_keyring_.get(),
-                               *wrapping_, *authority_, *backups_},
-      config, logger.named("authority"));
-  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *queries_}, config,
-                                     core::Rng(net::secure::random_seed()));
-  follow_revocations();
+core::Status ServerRole::start_features(const config::Config& config, core::metrics::Registry& metrics,
+                                        std::function<net::tls::ContextPtr()> other_agents,
+                                        const core::Logger& logger) {
+  const RoleParts parts{loop_,
+                        env_,
+                        metrics,
+                        *driver_,
+                        *forwarder_,
+                        *queries_,
+                        *archives_,
+                        *wrapping_,
+                        *peers_,
+                        *wire_,
+                        listener_->dispatcher(),
+                        *tunnels_,
+                        *gossip_,
+                        own_keyring_.get(),
+                        std::move(other_agents)};
+  for (const auto* table : feature_tables(&Feature::server)) {
+    if (table->start_role == nullptr) continue;
+    TRY(auto role, table->start_role(parts, config, logger));
+    feature_roles_.add(std::move(role));
+  }
   return core::ok_status();
 }
 
@@ -300,7 +307,11 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   service_->call_nodes_with([this](const core::NodeId& node, net::uv::Done<core::Unit> done) {
     tunnels_->open(node, [done](const auto& made) { done(made.ok() ? core::ok_status() : made.error()); });
   });
-  peer_streams_ = std::make_unique<PeerStreams>(loop_, *driver_);
+  for (const auto* table : feature_tables(&Feature::server)) {
+    if (table->make_service == nullptr) continue;
+    feature_services_.push_back(table->make_service({loop_, *driver_, *queries_, *secrets_}));
+    service_->add(*feature_services_.back());
+  }
   TRY(listener_, RpcListener::listen(
                      loop_, rpc_address(config), listener_options(config, protection()), *service_,
                      [this](net::rpc::Dispatcher& dispatcher) {
@@ -321,20 +332,10 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        lender_->serve(dispatcher);
                        wrapping_->serve(dispatcher);
                        tunnels_->serve(dispatcher);
-                       peer_streams_->serve(dispatcher);
+                       for (const auto& service : feature_services_) service->serve(dispatcher);
                        identities_->serve(dispatcher);
                        serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);
-                       dispatcher.on_request(core::server::kAskStanding, net::rpc::kClients,
-                                             [this](const net::rpc::Inbound& inbound) {
-                                               ca_rotation_->answer_standing(inbound);
-                                             });
-                       dispatcher.on_request(
-                           core::server::kFetchAuthorityKey, net::rpc::kServers,
-                           [this](const net::rpc::Inbound& inbound) { ca_rotation_->answer_key(inbound); });
-                       dispatcher.on_request(
-                           core::server::kRenewCertificate, net::rpc::kClients,
-                           [this](const net::rpc::Inbound& inbound) { authority_->renew_for_peer(inbound); });
                      },
                      logger.named("rpc")));
   listener_->on_server([this] { connect_peers(); });
@@ -343,8 +344,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
 
 void ServerRole::reload(const config::Config& fresh) {
   listener_->close_unfit();
-  alerts_->reload(fresh);
-  ca_rotation_->reload(fresh.tls);
+  feature_roles_.reload(fresh);
   if (replicator_) replicator_->use_token(fresh.acl.replication_token.text);
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);

@@ -12,7 +12,6 @@
 
 #include "agent/config/config.h"
 #include "agent/config/schedulers.h"
-#include "agent/features/network/server/peer_streams.h"
 #include "agent/server/archives.h"
 #include "agent/server/cluster/autopilot.h"
 #include "agent/server/cluster/departures.h"
@@ -22,6 +21,7 @@
 #include "agent/server/cluster/membership.h"
 #include "agent/server/cluster/regions.h"
 #include "agent/server/cluster/replication.h"
+#include "agent/server/feature_table.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/acl_enforcement.h"
 #include "agent/server/keys/identities.h"
@@ -55,10 +55,6 @@ class History;
 namespace agent::server {
 
 struct HistoryOptions;
-class Alerts;
-class Authority;
-class Backups;
-class CaRotation;
 class Machines;
 
 class ServerRole {
@@ -68,6 +64,7 @@ class ServerRole {
     // The agent's, not null. The server sets its `key_suffices` and `revoked`.
     std::shared_ptr<net::rpc::Tls> tls;
     std::function<core::server::AgentFacts()> own_certificate = {};  // for alerts
+    std::function<net::tls::ContextPtr()> other_agents = {};         // for HTTPS requests to nodes
   };
 
   // Errors name the cause: who uses the directory, what is damaged, which port is in use. `metrics`
@@ -116,10 +113,7 @@ class ServerRole {
   void pass_to(const std::string& server, const net::http::Request& request,
                const net::http::Responder& responder, net::relay::Hooks hooks);
   NodeTunnels& tunnels() { return *tunnels_; }
-  Authority& authority() { return *authority_; }
-  Backups& backups() { return *backups_; }
-  CaRotation& ca_rotation() { return *ca_rotation_; }
-  Alerts& alerts() { return *alerts_; }
+  const FeatureRoles& feature_roles() const { return feature_roles_; }
   core::FeatureLevel level() const;
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
@@ -167,8 +161,8 @@ class ServerRole {
   NodeTunnels::Hooks tunnel_hooks();
   void serve_passed(net::rpc::Dispatcher& dispatcher);
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
-  core::Status start_enrollment(const config::Config& config, core::metrics::Registry& metrics,
-                                const core::Logger& logger);
+  core::Status start_features(const config::Config& config, core::metrics::Registry& metrics,
+                              std::function<net::tls::ContextPtr()> other_agents, const core::Logger& logger);
   void follow_revocations();
   void look_for_schedulers();
   void stopped();
@@ -217,7 +211,7 @@ class ServerRole {
   std::unique_ptr<Lender> lender_;
   std::unique_ptr<LogRepair> log_repair_;
   std::unique_ptr<LocalGateway> gateway_;
-  std::unique_ptr<PeerStreams> peer_streams_;
+  std::vector<std::unique_ptr<FeatureService>> feature_services_;
   std::unique_ptr<RpcListener> listener_;
   std::unique_ptr<NodeTunnels> tunnels_;
   std::unique_ptr<GossipHost> gossip_;
@@ -228,10 +222,7 @@ class ServerRole {
   std::unique_ptr<Joins> joins_;
   std::unique_ptr<OwnKeyring> own_keyring_;  // null: the cluster has no key
   std::unique_ptr<Keyrings> keyrings_;
-  std::unique_ptr<Authority> authority_;
-  std::unique_ptr<Backups> backups_;
-  std::unique_ptr<CaRotation> ca_rotation_;
-  std::unique_ptr<Alerts> alerts_;
+  FeatureRoles feature_roles_;
   net::uv::Loop& loop_;
   core::Logger log_;
   std::function<void()> on_stopped_;

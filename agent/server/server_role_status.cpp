@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
 // The status of a server: statistics, gauges, schedulers and the Raft configuration.
-#include "agent/features/machines/server/backups.h"
 #include "agent/server/cluster/server_tags.h"
 #include "agent/server/server_role.h"
 #include "core/base/fields.h"
@@ -40,7 +39,7 @@ void ServerRole::set_gauges() {
   gauges_.set(*driver_, loop_.now());
   driver_->work().record(driver_->meters());
   job_gauges_->set(leads());
-  backups_->set_gauges();
+  feature_roles_.set_gauges();
   leads() ? health_gauges_.set(*driver_->view(), autopilot_->report().health) : health_gauges_.clear();
 }
 

@@ -4,8 +4,21 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kAlertsHttpTable;
+}
+namespace server {
+extern const FeatureTable kAlertsServerTable;
+}
+namespace config {
+extern const agent::FeatureTable kAlertsAgentTable;
+}
+
 extern const Feature kAlertsFeature{
     .name = "alerts",
+    .http = &http::kAlertsHttpTable,
+    .server = &server::kAlertsServerTable,
+    .agent = &config::kAlertsAgentTable,
 };
 
 }  // namespace agent

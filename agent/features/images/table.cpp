@@ -4,8 +4,17 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kImagesHttpTable;
+}
+namespace server {
+extern const FeatureTable kImagesServerTable;
+}
+
 extern const Feature kImagesFeature{
     .name = "images",
+    .http = &http::kImagesHttpTable,
+    .server = &server::kImagesServerTable,
 };
 
 }  // namespace agent

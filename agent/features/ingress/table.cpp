@@ -4,8 +4,17 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kIngressHttpTable;
+}
+namespace server {
+extern const FeatureTable kIngressServerTable;
+}
+
 extern const Feature kIngressFeature{
     .name = "ingress",
+    .http = &http::kIngressHttpTable,
+    .server = &server::kIngressServerTable,
 };
 
 }  // namespace agent

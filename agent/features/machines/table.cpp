@@ -4,8 +4,19 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kMachinesHttpTable;
+}
+namespace server {
+extern const FeatureTable kMachinesServerTable;
+}
+extern const FeatureTable kMachinesAgentTable;
+
 extern const Feature kMachinesFeature{
     .name = "machines",
+    .http = &http::kMachinesHttpTable,
+    .server = &server::kMachinesServerTable,
+    .agent = &kMachinesAgentTable,
 };
 
 }  // namespace agent

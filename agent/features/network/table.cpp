@@ -4,8 +4,17 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kNetworkHttpTable;
+}
+namespace server {
+extern const FeatureTable kNetworkServerTable;
+}
+
 extern const Feature kNetworkFeature{
     .name = "network",
+    .http = &http::kNetworkHttpTable,
+    .server = &server::kNetworkServerTable,
 };
 
 }  // namespace agent

@@ -4,8 +4,17 @@
 
 namespace agent {
 
+namespace http {
+extern const FeatureTable kVolumesHttpTable;
+}
+namespace server {
+extern const FeatureTable kVolumesServerTable;
+}
+
 extern const Feature kVolumesFeature{
     .name = "volumes",
+    .http = &http::kVolumesHttpTable,
+    .server = &server::kVolumesServerTable,
 };
 
 }  // namespace agent

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "agent/http/node/nodes.h"
+
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "agent/http/streaming/long_list.h"
@@ -11,45 +13,6 @@ namespace {
 using core::NodeId;
 using core::server::Answer;
 namespace json = core::json;
-
-std::string node_answer(const Answer& answer) {
-  json::Writer w;
-  w.begin_object();
-  w.key("EvalIDs");
-  core::encode(w, answer.eval_ids);
-  w.key("EvalCreateIndex");
-  w.uint64(answer.eval_create_index.value);
-  w.key("NodeModifyIndex");
-  w.uint64(answer.node_modify_index.value);
-  w.key("HeartbeatTTL");
-  w.uint64(0);
-  w.key("NumNodes");
-  w.uint64(answer.nodes);
-  w.key("Index");
-  w.uint64(answer.index.value);
-  w.key("LastContact");
-  w.uint64(0);
-  w.key("KnownLeader");
-  w.boolean(false);
-  if (!answer.warnings.empty()) {
-    w.key("Warnings");
-    core::encode(w, answer.warnings);
-  }
-  w.end_object();
-  return w.take();
-}
-
-struct DrainBody {
-  std::optional<core::model::DrainStrategy> drain;
-  bool mark_eligible = false;
-  std::map<std::string, std::string> meta;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("DrainSpec", &DrainBody::drain);
-    visit("Meta", &DrainBody::meta);
-    visit("MarkEligible", &DrainBody::mark_eligible);
-  }
-};
 
 // Clients before v0.8 switch draining on and off by a query parameter and send no body.
 core::Result<core::server::DrainNode> old_drain(const Call& call, NodeId node) {
@@ -81,6 +44,33 @@ core::Result<core::server::DrainNode> drain_in(const Call& call, NodeId node) {
 
 }  // namespace
 
+std::string node_answer(const Answer& answer) {
+  json::Writer w;
+  w.begin_object();
+  w.key("EvalIDs");
+  core::encode(w, answer.eval_ids);
+  w.key("EvalCreateIndex");
+  w.uint64(answer.eval_create_index.value);
+  w.key("NodeModifyIndex");
+  w.uint64(answer.node_modify_index.value);
+  w.key("HeartbeatTTL");
+  w.uint64(0);
+  w.key("NumNodes");
+  w.uint64(answer.nodes);
+  w.key("Index");
+  w.uint64(answer.index.value);
+  w.key("LastContact");
+  w.uint64(0);
+  w.key("KnownLeader");
+  w.boolean(false);
+  if (!answer.warnings.empty()) {
+    w.key("Warnings");
+    core::encode(w, answer.warnings);
+  }
+  w.end_object();
+  return w.take();
+}
+
 // Lists the node's allocations, without those of jobs that the asker may not read.
 core::Status node_allocations(const Call& call) {
   TRY(auto query, query_from(call.request(), cs::ListNodeAllocs{call.id()}));
@@ -93,14 +83,6 @@ core::Status node_allocations(const Call& call) {
 core::Status drain_node(const Call& call) {
   TRY(auto command, drain_in(call, NodeId{call.id()}));
   call.write(std::move(command), node_answer);
-  return core::ok_status();
-}
-
-core::Status drain_with_volumes(const Call& call) {
-  TRY(auto body, body_as<DrainBody>(call));
-  if (!body.drain) return core::invalid("DrainSpec is missing: volumes are moved only by a drain");
-  call.write(core::server::DrainWithVolumes{NodeId{call.id()}, *body.drain, std::move(body.meta)},
-             node_answer);
   return core::ok_status();
 }
 

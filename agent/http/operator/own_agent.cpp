@@ -68,6 +68,13 @@ bool asks_another(const Call& call) {
 }
 
 // Shows files and names of this machine: without ACLs only to those who have enabled it.
+void agent_diagnosis(const Call& call) {
+  if (asks_another(call)) return;
+  call.api().self.diagnose([call](const core::Result<cs::AgentFacts>& facts) {
+    facts.ok() ? call.ok(core::to_json(*facts)) : call.fail(facts.error());
+  });
+}
+
 void agent_host(const Call& call) {
   const auto& self = call.api().self;
   if (!call.api().enforces_acl() && !self.debug)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/procedures and /v1/procedure/:procedure. Those about volumes need the rights for volumes in their
 // namespace.
-#include "agent/features/machines/server/authority.h"
 #include "agent/http/routes.h"
 #include "core/procedures/adapters.h"
 #include "core/server/procedures/kinds.h"
@@ -42,7 +41,7 @@ void with_procedures(const Call& call, std::function<void(std::vector<Procedure>
       !may(asker, Right::host_volume_read, call.ns()) && !may(asker, Right::operator_read, ""))
     return call.fail(permission_denied(
         asker, describe(Right::host_volume_read, call.ns()) + ", or " + describe(Right::operator_read, "")));
-  call.api().authority->current([call, then = std::move(then)](const auto& view) {
+  call.api().gateway.current_state([call, then = std::move(then)](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     auto all = core::procedures::all_procedures(**view);
     std::erase_if(all, [&](const Procedure& one) {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include "agent/features/volumes/http/backups.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
+#include "core/model/job/resources/backup_policy.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
@@ -129,6 +129,16 @@ core::Result<WantedVolume> volume_in(const Call& call) {
   if (volume.ns.empty() || volume.ns == "default") volume.ns = call.ns();
   if (volume.ns == "*") return core::invalid("a volume needs a specific namespace, not \"*\"");
   return std::move(volume);
+}
+
+// Checks the policy of a volume that the asker creates or changes, and notes whether it is an operator's.
+core::Status settle_backup_policy(const Call& call, const std::string& ns,
+                                  core::model::BackupPolicy& policy) {
+  policy.by_operator = may(call.asker(), Right::host_volume_register, ns);
+  if ((!policy.command.empty() || !policy.restore_command.empty()) &&
+      !may(call.asker(), Right::alloc_exec, ns))
+    return permission_denied(call.asker(), "alloc-exec, for the commands of a backup block");
+  return core::model::validate(policy, false);
 }
 
 void make_host_volume(const Call& call, HostVolumeOperation what) {

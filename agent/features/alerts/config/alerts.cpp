@@ -2,6 +2,7 @@
 #include "agent/features/alerts/config/alerts.h"
 
 #include <algorithm>
+#include "agent/feature_table.h"
 
 namespace agent::config {
 namespace {
@@ -35,18 +36,7 @@ std::string pages_of(const Alert& alert, const Config& config) {
   return out;
 }
 
-}  // namespace
-
-core::Result<net::http::Url> webhook_url(const Alert& alert) {
-  const std::string_view text = alert.webhook.text;
-  auto url = net::http::parse_location(text);
-  if (!url.ok() || has_control(text) || text.find(' ') != text.npos)
-    return core::invalid("webhook must be an address that begins with http:// or https://");
-  if (!url->login.empty())
-    return core::invalid("webhook must not contain a user name or password: set authorization instead");
-  return url;
-}
-
+// The error names the block and the setting, and never shows the webhook.
 core::Status check_alert(const Alert& alert) {
   const auto refuse = [&](const std::string& why) {
     return core::invalid("alert " + core::quoted(alert.name) + ": " + why);
@@ -67,6 +57,27 @@ core::Status check_alert(const Alert& alert) {
     return refuse("link must be an address like https://nomad.example.com, without a login or a query");
   if (has_control(alert.authorization.text)) return refuse("authorization must be one line");
   return core::ok_status();
+}
+
+core::Status check_alerts(const Config& config) {
+  if (!config.alerts.empty() && !config.server.enabled)
+    return core::invalid("alert needs server.enabled: only servers post alerts");
+  for (const auto& alert : config.alerts) TRY(check_alert(alert));
+  return core::ok_status();
+}
+
+}  // namespace
+
+extern const FeatureTable kAlertsAgentTable{.check_config = check_alerts};
+
+core::Result<net::http::Url> webhook_url(const Alert& alert) {
+  const std::string_view text = alert.webhook.text;
+  auto url = net::http::parse_location(text);
+  if (!url.ok() || has_control(text) || text.find(' ') != text.npos)
+    return core::invalid("webhook must be an address that begins with http:// or https://");
+  if (!url->login.empty())
+    return core::invalid("webhook must not contain a user name or password: set authorization instead");
+  return url;
 }
 
 AlertFormat format_of(const Alert& alert) {

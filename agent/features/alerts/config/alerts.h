@@ -8,10 +8,7 @@
 
 namespace agent::config {
 
-// The error names the block and the setting, and never shows the webhook.
-core::Status check_alert(const Alert& alert);
-
-// These functions require a block that has passed check_alert().
+// These functions require a block of a valid configuration.
 core::Result<net::http::Url> webhook_url(const Alert& alert);
 core::health::AlertFormat format_of(const Alert& alert);
 core::server::alert::Rule rule_of(const Alert& alert, const Config& config);

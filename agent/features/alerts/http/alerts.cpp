@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/alerts: announced alerts, test messages and silences.
 #include "agent/features/alerts/server/alerts.h"
+#include "agent/http/feature_table.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "core/base/limits.h"
 
 namespace agent::http {
@@ -19,6 +19,8 @@ struct SilenceBody {
     visit("Comment", &SilenceBody::comment);
   }
 };
+
+server::Alerts& alerts_of(const Call& call) { return call.api().server_roles->get<server::Alerts>(); }
 
 auto answer_empty(const Call& call) {
   return [call](const auto& done) { done.ok() ? call.ok("{}") : call.fail(done.error()); };
@@ -38,38 +40,47 @@ core::health::AlertsStatus readable_by(const Asker& asker, core::health::AlertsS
   return status;
 }
 
-}  // namespace
-
 void list_alerts(const Call& call) {
   const bool stale = call.request().query.get("stale").value_or("false") != "false";
-  call.api().alerts->status(stale, [call](const auto& status) {
+  alerts_of(call).status(stale, [call](const auto& status) {
     status.ok() ? call.ok(core::to_json(readable_by(call.asker(), *status))) : call.fail(status.error());
   });
 }
 
-void test_alert(const Call& call) { call.api().alerts->test(call.id(), answer_empty(call)); }
+void test_alert(const Call& call) { alerts_of(call).test(call.id(), answer_empty(call)); }
 
 core::Status add_silence(const Call& call) {
   TRY(const auto body, body_as<SilenceBody>(call));
   const auto duration = core::parse_duration(body.duration);
   if (!duration.ok() || *duration <= core::Duration::zero() || *duration > core::limits::kSilenceMax)
     return core::invalid("the field For must be a duration of at most a year, like \"2h\"");
-  const auto silence = call.api().alerts->new_silence(
+  const auto silence = alerts_of(call).new_silence(
       {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},
       *duration);
-  TRY(auto command, call.api().alerts->for_leader(cs::AddSilence{silence}));
+  TRY(auto command, alerts_of(call).for_leader(cs::AddSilence{silence}));
   call.write(std::move(command), [silence](const auto&) { return core::to_json(silence); });
   return core::ok_status();
 }
 
 void remove_silence(const Call& call) {
-  call.api().alerts->status(false, [call](const core::Result<core::health::AlertsStatus>& status) {
+  alerts_of(call).status(false, [call](const core::Result<core::health::AlertsStatus>& status) {
     if (!status.ok()) return call.fail(status.error());
     if (std::ranges::find(status->silences, call.id(), &core::health::Silence::id) == status->silences.end())
       return call.fail(404, "silence not found");
-    auto command = call.api().alerts->for_leader(cs::RemoveSilence{call.id()});
+    auto command = alerts_of(call).for_leader(cs::RemoveSilence{call.id()});
     command.ok() ? call.submit(std::move(*command), answer_empty(call)) : call.fail(command.error());
   });
 }
+
+constexpr Route kAlertsRoutes[] = {
+    {"/v1/alerts", kGet, Right::operator_read, list_alerts, "", For::server},
+    {"/v1/alerts/test/:rule", kWrite, Right::operator_write, test_alert, "", For::server},
+    {"/v1/alerts/silences", kWrite, Right::operator_write, add_silence, "", For::server},
+    {"/v1/alerts/silence/:silence", kDelete, Right::operator_write, remove_silence, "", For::server},
+};
+
+}  // namespace
+
+extern const FeatureTable kAlertsHttpTable{.routes = kAlertsRoutes};
 
 }  // namespace agent::http

@@ -2,12 +2,13 @@
 // Does the I/O of the `alert` blocks for core/features/alerts/alert_duty.h.
 #pragma once
 
+#include "agent/feature_roles.h"
 #include "agent/features/alerts/server/webhook.h"
 #include "agent/server/queries/queries.h"
 
 namespace agent::server {
 
-class Alerts {
+class Alerts final : public FeatureRole {
  public:
   struct Dependencies {  // these must outlive the object
     net::uv::Loop& loop;
@@ -15,9 +16,9 @@ class Alerts {
     Queries& queries;
   };
   Alerts(Dependencies deps, const config::Config& config, core::Rng rng);
-  ~Alerts();
+  ~Alerts() override;
 
-  void reload(const config::Config& config);
+  void reload(const config::Config& config) override;
   void status(bool stale, net::uv::Done<core::health::AlertsStatus> done);
   // Posts a message at once. Errc::not_found: there is no such block.
   void test(const std::string& name, net::uv::Done<core::Unit> done);

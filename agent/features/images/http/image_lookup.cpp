@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/images/lookup, which a server passes on to /v1/client/images/lookup of a node.
 #include "agent/features/images/http/images.h"
-#include "agent/features/machines/server/authority.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "core/features/images/model/names.h"
@@ -49,7 +48,7 @@ void pass_lookup_with_login(const Call& call, const core::NodeId& node, ImageLoo
 core::Status look_up_image(const Call& call) {
   TRY(one_namespace(call));
   TRY(auto asked, body_as<ImageLookup>(call));
-  call.api().authority->current([call, asked = std::move(asked)](const auto& view) mutable {
+  call.api().gateway.current_state([call, asked = std::move(asked)](const auto& view) mutable {
     if (!view.ok()) return call.fail(view.error());
     const auto node = cs::plan_lookup(**view, call.ns(), asked);
     if (!node.ok()) return call.fail(409, node.error().detail);

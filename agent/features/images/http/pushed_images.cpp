@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/images and /v1/image: the names, contents and copies of pushed images.
 #include "agent/features/images/http/images.h"
-#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
@@ -12,7 +11,7 @@ namespace {
 
 void answer_from_image_state(const Call& call,
                              std::function<core::Result<std::string>(const core::model::StateView&)> answer) {
-  call.api().authority->current([call, answer = std::move(answer)](const auto& view) {
+  call.api().gateway.current_state([call, answer = std::move(answer)](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     const auto json = answer(**view);
     json.ok() ? call.ok(*json, (*view)->index()) : call.fail(json.error());

@@ -2,7 +2,6 @@
 // /v1/registry/logins and /login: the logins of a namespace. They are variables, so they are encrypted; no
 // answer has a password.
 #include "agent/features/images/http/images.h"
-#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/node_api.h"
@@ -28,7 +27,7 @@ std::string registry_write_answer(const cs::Answer& answer) {
 }  // namespace
 
 void list_registry_logins(const Call& call) {
-  call.api().authority->current([call](const auto& view) {
+  call.api().gateway.current_state([call](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     std::vector<core::model::ShownRegistryLogin> out;
     (*view)->each_variable([&, ns = call.ns()](const core::model::VariablePtr& variable) {
@@ -57,7 +56,7 @@ core::Status store_registry_login(const Call& call) {
 
 core::Status delete_registry_login(const Call& call) {
   TRY(const auto key, registry_variable(call));
-  call.api().authority->current([call, key](const auto& view) {
+  call.api().gateway.current_state([call, key](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     if (!(*view)->variable(key))
       return call.fail(404, "namespace " + core::quoted(key.ns) + " has no login for " +

@@ -1,31 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/features/images/server/image_service.h"
-
+// The RPC methods of core/features/images/model/node_api.h.
+#include "agent/server/feature_table.h"
+#include "agent/server/node_requests.h"
+#include "agent/server/queries/queries.h"
+#include "core/features/images/model/node_api.h"
 #include "core/features/images/server/answers.h"
-#include "core/model/alloc/kept_container.h"
-#include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace agent::server {
 namespace {
-
-using ImageAnswered = net::uv::Done<core::Bytes>;
-
-// Not from a server that lags behind: the node would remove the blobs of an image that was just pushed, or
-// the container of a service that was just placed.
-template <class Request, class Answer>
-void answer_about_images(ServerDriver& driver, core::ByteView body, const ImageAnswered& done,
-                         Answer answer) {
-  const auto asked = core::from_json<Request>(body);
-  if (!asked.ok()) return done(asked.error());
-  driver.barrier([&driver, asked = *asked, done, answer](const core::Result<core::server::Answer>& current) {
-    if (!current.ok()) return done(current.error());
-    const auto& view = *driver.view();
-    const auto known = core::server::check_node(view, asked.node, asked.secret_id);
-    // An unknown node must not read as an unknown image.
-    done(known.ok() ? answer(view, asked) : core::Error{core::Errc::denied, known.error().detail});
-  });
-}
 
 core::Result<core::Bytes> registry_login_in(const core::Result<core::server::QueryAnswer>& answer) {
   if (!answer.ok()) return answer.error();
@@ -35,7 +18,7 @@ core::Result<core::Bytes> registry_login_in(const core::Result<core::server::Que
 }
 
 void answer_registry_login(ServerDriver& driver, Queries& queries, core::ByteView body,
-                           const ImageAnswered& done) {
+                           const net::uv::Done<core::Bytes>& done) {
   const auto variable = [&]() -> core::Result<std::optional<core::model::VariableKey>> {
     TRY(const auto asked, core::from_json<core::model::FetchRegistryLogin>(body));
     TRY(core::server::check_node(*driver.view(), asked.node, asked.secret_id));
@@ -48,38 +31,43 @@ void answer_registry_login(ServerDriver& driver, Queries& queries, core::ByteVie
       [done](const core::Result<core::server::QueryAnswer>& answer) { done(registry_login_in(answer)); });
 }
 
+core::Result<core::Bytes> listed_images(const core::model::StateView& view,
+                                        const core::model::ListNodeImages& asked) {
+  return core::to_json(core::server::images_on(view, asked.node));
+}
+
+core::Result<core::Bytes> located_image(const core::model::StateView& view,
+                                        const core::model::LocateImage& asked) {
+  TRY(const auto located, core::server::locate_image(view, asked.image, asked.node));
+  return core::to_compact_json(located);
+}
+
+class ImageService final : public FeatureService {
+ public:
+  explicit ImageService(const ServiceParts& parts) : parts_(parts) {}
+
+  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+    if (method == core::model::ListNodeImages::kMethod)
+      answer_from_current_state<core::model::ListNodeImages>(parts_.driver, body, done, listed_images);
+    else if (method == core::model::LocateImage::kMethod)
+      answer_from_current_state<core::model::LocateImage>(parts_.driver, body, done, located_image);
+    else if (method == core::model::FetchRegistryLogin::kMethod)
+      answer_registry_login(parts_.driver, parts_.queries, body, done);
+    else
+      return false;
+    return true;
+  }
+
+ private:
+  ServiceParts parts_;
+};
+
+std::unique_ptr<FeatureService> make_images_service(const ServiceParts& parts) {
+  return std::make_unique<ImageService>(parts);
+}
+
 }  // namespace
 
-bool is_image_request(std::uint16_t method) {
-  return method == core::model::ListNodeImages::kMethod || method == core::model::LocateImage::kMethod ||
-         method == core::model::FindObsoleteContainers::kMethod ||
-         method == core::model::FetchRegistryLogin::kMethod;
-}
-
-void answer_image_request(ServerDriver& driver, Queries& queries, std::uint16_t method, core::ByteView body,
-                          net::uv::Done<core::Bytes> done) {
-  using core::model::FindObsoleteContainers;
-  using core::model::ListNodeImages;
-  using core::model::LocateImage;
-  using View = core::model::StateView;
-  if (method == ListNodeImages::kMethod)
-    return answer_about_images<ListNodeImages>(
-        driver, body, done, [](const View& view, const ListNodeImages& asked) -> core::Result<core::Bytes> {
-          return core::to_json(core::server::images_on(view, asked.node));
-        });
-  if (method == LocateImage::kMethod)
-    return answer_about_images<LocateImage>(
-        driver, body, done, [](const View& view, const LocateImage& asked) -> core::Result<core::Bytes> {
-          TRY(const auto located, core::server::locate_image(view, asked.image, asked.node));
-          return core::to_compact_json(located);
-        });
-  if (method == FindObsoleteContainers::kMethod)
-    return answer_about_images<FindObsoleteContainers>(
-        driver, body, done,
-        [](const View& view, const FindObsoleteContainers& asked) -> core::Result<core::Bytes> {
-          return core::to_json(core::model::obsolete_containers(view, asked));
-        });
-  answer_registry_login(driver, queries, body, done);
-}
+extern const FeatureTable kImagesServerTable{.make_service = make_images_service};
 
 }  // namespace agent::server

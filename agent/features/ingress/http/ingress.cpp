@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/ingress: its settings, routes and certificates.
+#include "agent/http/feature_table.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/text/ascii.h"
 #include "core/features/ingress/jobs.h"
@@ -66,8 +66,6 @@ core::Status answer_ingress(const Call& call, cs::QueryAnswer found) {
   return core::ok_status();
 }
 
-}  // namespace
-
 core::Status read_ingress(const Call& call) {
   if (const auto& asker = call.asker();
       !may(asker, Right::read_job, "*") && !may(asker, Right::operator_read, ""))
@@ -116,5 +114,21 @@ void remove_ingress_certificate(const Call& call) {
 void retry_ingress_certificate(const Call& call) {
   change_ingress(call, cs::ChangeCertificate{cs::CertificateVerb::retry, core::ascii::lower(call.id())});
 }
+
+constexpr Route kIngressRoutes[] = {
+    {"/v1/job/:job/ingress", kGet, Right::read_job, job_ingress, "", For::server},
+    {"/v1/ingress", kGet, Right::own, read_ingress, "", For::server},
+    {"/v1/ingress", kWrite, Right::management, enable_ingress, "", For::server},
+    {"/v1/ingress", kDelete, Right::management, disable_ingress, "", For::server},
+    {"/v1/ingress/certificates", kWrite, Right::management, add_ingress_certificate, "", For::server},
+    {"/v1/ingress/certificate/:host/retry", kWrite, Right::operator_write, retry_ingress_certificate, "",
+     For::server},
+    {"/v1/ingress/certificate/:host", kDelete, Right::management, remove_ingress_certificate, "",
+     For::server},
+};
+
+}  // namespace
+
+extern const FeatureTable kIngressHttpTable{.routes = kIngressRoutes};
 
 }  // namespace agent::http

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/features/ingress/server/ingress_secrets.h"
-
+// Completes the commands of the ingress on the server that receives them: examines their certificates, and
+// encrypts their keys.
 #include <algorithm>
 #include <utility>
 
+#include "agent/server/feature_table.h"
 #include "core/base/text/ascii.h"
 #include "net/tls/certificates.h"
 
@@ -76,8 +77,6 @@ core::Status seal_secrets(core::server::ReportOrder& command, const SealItems& s
   return core::ok_status();
 }
 
-}  // namespace
-
 bool has_ingress_secrets(const core::server::Command& command) {
   if (const auto* configure = command.get_if<core::server::ConfigureIngress>())
     return configure->settings.enabled;
@@ -86,6 +85,7 @@ bool has_ingress_secrets(const core::server::Command& command) {
   return command.is<core::server::ReportOrder>();
 }
 
+// Whatever the sender has put into the members that are filled here is dropped.
 core::Result<core::server::Command> with_sealed_secrets(core::server::Command command,
                                                         const SealItems& seal) {
   if (auto* configure = command.get_if<core::server::ConfigureIngress>()) TRY(seal_secrets(*configure, seal));
@@ -93,5 +93,10 @@ core::Result<core::server::Command> with_sealed_secrets(core::server::Command co
   if (auto* report = command.get_if<core::server::ReportOrder>()) TRY(seal_secrets(*report, seal));
   return command;
 }
+
+}  // namespace
+
+extern const FeatureTable kIngressServerTable{.has_secrets = has_ingress_secrets,
+                                              .seal_secrets = with_sealed_secrets};
 
 }  // namespace agent::server

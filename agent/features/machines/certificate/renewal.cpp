@@ -5,13 +5,19 @@
 
 #include "agent/client/client_role.h"
 #include "agent/features/machines/certificate/own_certificate.h"
-#include "agent/features/machines/server/authority.h"
-#include "agent/features/machines/server/ca_rotation.h"
+#include "agent/features/machines/server/enrollment_role.h"
 #include "agent/server/keys/pem_file.h"
 #include "agent/server/server_role.h"
 #include "core/server/rpc/methods.h"
 
 namespace agent {
+namespace {
+
+const server::EnrollmentRole& enrollment_of(const server::ServerRole& server) {
+  return server.feature_roles().get<server::EnrollmentRole>();
+}
+
+}  // namespace
 
 Renewal::Renewal(net::uv::Loop& loop, const config::Config& config, Roles roles,
                  std::function<core::Status()> reload, core::Logger logger)
@@ -32,7 +38,7 @@ Renewal::Renewal(net::uv::Loop& loop, const config::Config& config, Roles roles,
 bool Renewal::listed() const {
   if (roles_.server == nullptr) return true;
   const auto member = own_member(config_);
-  return member.ok() && roles_.server->authority().knows(*member);
+  return member.ok() && enrollment_of(*roles_.server).authority->knows(*member);
 }
 
 core::Status Renewal::install(const core::Result<std::string>& certificate) {
@@ -67,7 +73,7 @@ void Renewal::start(core::CallId call, const Machine::Ask&) {
     done(install(certificate.ok() && roles_.server != nullptr ? sign_own_certificate(config_) : certificate));
   });
   if (roles_.server != nullptr)
-    return roles_.server->authority().renew(ask, core::server::MemberRole::server, issued);
+    return enrollment_of(*roles_.server).authority->renew(ask, core::server::MemberRole::server, issued);
   roles_.client->ask_servers(core::server::kRenewCertificate, core::to_compact_json(ask), issued);
 }
 
@@ -80,13 +86,14 @@ void Renewal::start(core::CallId call, const core::server::AskStanding& ask) {
           done(body.ok() ? core::from_json<core::server::Standing>(*body) : body.error());
         });
   const auto member = own_member(config_);
-  member.ok() ? roles_.server->ca_rotation().standing(*member, true, ask, done) : done(member.error());
+  member.ok() ? enrollment_of(*roles_.server).ca_rotation->standing(*member, true, ask, done)
+              : done(member.error());
 }
 
 void Renewal::start(core::CallId call, const Machine::Adopt& adopt) {
   const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
   if (adopt.step == core::server::AdoptionStep::trust) return done(trust(adopt.authorities));
-  roles_.server->ca_rotation().adopt(adopt, done);
+  enrollment_of(*roles_.server).ca_rotation->adopt(adopt, done);
 }
 
 void Renewal::check_certificate() { machine_.tell(Machine::Changed{}); }

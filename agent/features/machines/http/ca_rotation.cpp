@@ -2,8 +2,8 @@
 // /v1/cluster/ca-rotation: replacing the cluster's CA.
 #include "agent/features/machines/server/ca_rotation.h"
 
+#include "agent/features/machines/http/handlers.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 
 namespace agent::http {
 namespace {
@@ -24,14 +24,18 @@ server::CaRotation::Report answer_with_rotation(const Call& call) {
 
 }  // namespace
 
-void read_ca_rotation(const Call& call) { call.api().ca_rotation->status(answer_with_rotation(call)); }
+void read_ca_rotation(const Call& call) {
+  enrollment_of(call).ca_rotation->status(answer_with_rotation(call));
+}
 
 core::Status begin_ca_rotation(const Call& call) {
   TRY(const auto body, body_as<RotationRequest>(call));
-  call.api().ca_rotation->begin(body.force, answer_with_rotation(call));
+  enrollment_of(call).ca_rotation->begin(body.force, answer_with_rotation(call));
   return core::ok_status();
 }
 
-void cancel_ca_rotation(const Call& call) { call.api().ca_rotation->cancel(answer_with_rotation(call)); }
+void cancel_ca_rotation(const Call& call) {
+  enrollment_of(call).ca_rotation->cancel(answer_with_rotation(call));
+}
 
 }  // namespace agent::http

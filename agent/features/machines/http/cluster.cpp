@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/cluster: join tickets, members and backups; and the facts for `nomad doctor`.
+// /v1/cluster: join tickets, members and backups.
 #include <algorithm>
 #include <string>
 
-#include "agent/features/machines/server/backups.h"
-#include "agent/http/own_node.h"
+#include "agent/features/machines/certificate/role.h"
+#include "agent/features/machines/http/handlers.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "core/base/limits.h"
 
 namespace agent::http {
@@ -64,7 +63,7 @@ auto answer_with_result(const Call& call) {
 // Answers with what `read` makes of the current state.
 template <class Read>
 void answer_from_state(const Call& call, Read read) {
-  call.api().authority->current([call, read](const auto& state) {
+  call.api().gateway.current_state([call, read](const auto& state) {
     if (!state.ok()) return call.fail(state.error());
     const auto json = core::to_json(read(**state));
     call.ok(json == "null" ? "[]" : json);
@@ -73,13 +72,15 @@ void answer_from_state(const Call& call, Read read) {
 
 }  // namespace
 
-void cluster_info(const Call& call) { call.ok(core::to_json(call.api().self.cluster())); }
+void cluster_info(const Call& call) {
+  call.ok(core::to_json(call.api().agent_roles->get<CertificateRole>().cluster_info()));
+}
 
 core::Status join_cluster(const Call& call) {
-  if (call.api().authority == nullptr)
+  if (call.api().server_roles == nullptr)
     return core::invalid("this agent is not a server: send the join request to a server");
   TRY(const auto ask, body_as<cs::AskCertificate>(call));
-  call.api().authority->admit(ask, call.request().peer.ip, answer_with_result(call));
+  enrollment_of(call).authority->admit(ask, call.request().peer.ip, answer_with_result(call));
   return core::ok_status();
 }
 
@@ -107,7 +108,7 @@ core::Status make_ticket(const Call& call) {
                                                                                    : "24h");
   if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > core::limits::kTicketLifeMax)
     return core::invalid("TTL must be a duration from 1s to ten years, like \"24h\"");
-  call.api().authority->make_ticket(
+  enrollment_of(call).authority->make_ticket(
       requested.role, *ttl, requested.uses_max, requested.node_pool, [call](const auto& made) {
         made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());
       });
@@ -115,7 +116,7 @@ core::Status make_ticket(const Call& call) {
 }
 
 void revoke_ticket(const Call& call) {
-  call.api().authority->revoke_ticket(call.id(), answer_with_result(call));
+  enrollment_of(call).authority->revoke_ticket(call.id(), answer_with_result(call));
 }
 
 void list_cluster_members(const Call& call) {
@@ -128,23 +129,20 @@ void list_cluster_members(const Call& call) {
 }
 
 void remove_cluster_member(const Call& call) {
-  call.api().authority->remove(call.id(), answer_with_result(call));
+  enrollment_of(call).authority->remove(call.id(), answer_with_result(call));
 }
 
 void backup_status(const Call& call) {
-  answer_from_state(call, [&backups = *call.api().backups](const auto&) { return backups.status(); });
+  answer_from_state(call,
+                    [&backups = *enrollment_of(call).backups](const auto&) { return backups.status(); });
 }
 
-void make_backup(const Call& call) { call.api().backups->save(answer_with_result(call)); }
+void make_backup(const Call& call) { enrollment_of(call).backups->save(answer_with_result(call)); }
 
 core::Status set_recovery_key(const Call& call) {
   TRY(const auto body, body_as<RecoveryKeyBody>(call));
-  call.api().backups->seal_for(body.public_key, answer_with_result(call));
+  enrollment_of(call).backups->seal_for(body.public_key, answer_with_result(call));
   return core::ok_status();
-}
-
-void agent_diagnosis(const Call& call) {
-  if (!asks_another(call)) call.api().self.diagnose(answer_with_result(call));
 }
 
 }  // namespace agent::http

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/cluster/removal: what the removal of a machine would strand, its start, and its progress.
-#include "agent/features/machines/server/authority.h"
+#include "agent/features/machines/http/handlers.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/features/machines/removal/machines.h"
 #include "core/features/volumes/moves/planning.h"
@@ -59,7 +58,7 @@ void add_stranded(const Call& call, cs::RemovalPlan plan,
 void with_removal_plan(const Call& call, const std::string& machine, const OnRemovalPlan& then) {
   call.api().self.autopilot(false, [=](const core::Result<cs::AutopilotReport>& report) {
     if (!report.ok()) return call.fail(report.error());
-    call.api().authority->current([=, servers = report->health.servers](const auto& view) {
+    call.api().gateway.current_state([=, servers = report->health.servers](const auto& view) {
       if (!view.ok()) return call.fail(view.error());
       auto plan = cs::plan_removal(cs::inventory_of(**view, servers), machine);
       plan.ok() ? add_stranded(call, std::move(*plan), *view, then) : call.fail(plan.error());
@@ -68,7 +67,7 @@ void with_removal_plan(const Call& call, const std::string& machine, const OnRem
 }
 
 void answer_removal(const Call& call, const std::string& id) {
-  call.api().authority->current([call, id](const auto& view) {
+  call.api().gateway.current_state([call, id](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     const auto removal = core::model::find_removal(**view, id);
     removal ? call.ok(core::to_json(*removal)) : call.fail(404, "removal not found");

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/cluster/network: the state of the cluster network, and its switch.
-#include "agent/features/machines/server/authority.h"
 #include "agent/features/network/client/mesh/host_links.h"
+#include "agent/http/feature_table.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "core/features/network/server/network_status.h"
 
 namespace agent::http {
@@ -19,10 +18,8 @@ struct NetworkRequest {
   }
 };
 
-}  // namespace
-
 void read_network(const Call& call) {
-  call.api().authority->current([call](const auto& view) {
+  call.api().gateway.current_state([call](const auto& view) {
     view.ok() ? call.ok(core::to_json(cs::network_status(**view))) : call.fail(view.error());
   });
 }
@@ -37,5 +34,14 @@ core::Status switch_network(const Call& call) {
               });
   return core::ok_status();
 }
+
+constexpr Route kNetworkRoutes[] = {
+    {"/v1/cluster/network", kGet, Right::node_read, read_network, "", For::server},
+    {"/v1/cluster/network", kWrite, Right::operator_write, switch_network, "", For::server},
+};
+
+}  // namespace
+
+extern const FeatureTable kNetworkHttpTable{.routes = kNetworkRoutes};
 
 }  // namespace agent::http

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "agent/features/machines/server/authority.h"
 #include "agent/http/request_body.h"
 #include "agent/http/streams.h"
 #include "core/base/json_members.h"
@@ -52,7 +51,7 @@ void begin_backup_run(const Call& call, const cs::RunVolumeBackup& command, unsi
 
 template <class Then>
 void with_volume_backups(const Call& call, Then then) {
-  call.api().authority->current([call, then](const auto& view) {
+  call.api().gateway.current_state([call, then](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     const auto volume = core::model::find_made_volume(**view, call.ns(), call.id());
     if (!volume) return call.fail(404, "volume not found");
@@ -126,15 +125,6 @@ core::Status restore_volume(const Call& call) {
   command.node = body.node;
   begin_backup_run(call, command);
   return core::ok_status();
-}
-
-core::Status settle_backup_policy(const Call& call, const std::string& ns,
-                                  core::model::BackupPolicy& policy) {
-  policy.by_operator = may(call.asker(), Right::host_volume_register, ns);
-  if ((!policy.command.empty() || !policy.restore_command.empty()) &&
-      !may(call.asker(), Right::alloc_exec, ns))
-    return permission_denied(call.asker(), "alloc-exec, for the commands of a backup block");
-  return core::model::validate(policy, false);
 }
 
 }  // namespace agent::http

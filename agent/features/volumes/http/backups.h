@@ -4,7 +4,6 @@
 #pragma once
 
 #include "agent/http/api.h"
-#include "core/model/job/resources/backup_policy.h"
 
 namespace agent::http {
 
@@ -15,8 +14,5 @@ void end_volume_backups(const Call& call);
 void cancel_volume_backup(const Call& call);
 core::Status refresh_volume_backups(const Call& call);
 core::Status restore_volume(const Call& call);
-
-// Checks the policy of a volume that the asker creates or changes, and notes whether it is an operator's.
-core::Status settle_backup_policy(const Call& call, const std::string& ns, core::model::BackupPolicy& policy);
 
 }  // namespace agent::http

@@ -2,9 +2,8 @@
 // The trash of host volumes, and the adoption of a copy. The answers do not wait for the node.
 #include "core/features/volumes/copies/trash.h"
 
-#include "agent/features/machines/server/authority.h"
+#include "agent/features/volumes/http/handlers.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 
 namespace agent::http {
 
@@ -30,7 +29,7 @@ void submit_about_copies(const Call& call, const cs::Command& command, unsigned 
 }  // namespace
 
 void list_trash(const Call& call) {
-  call.api().authority->current([call](const auto& view) {
+  call.api().gateway.current_state([call](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     auto entries = cs::listed_trash(**view);
     std::erase_if(entries, [&](const cs::ListedTrash& one) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // Moves of host volumes: their start, cancellation and progress.
-#include "agent/features/machines/server/authority.h"
+#include "agent/features/volumes/http/handlers.h"
+#include "agent/http/node/nodes.h"
 #include "agent/http/request_body.h"
-#include "agent/http/routes.h"
 #include "core/base/json_members.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {
@@ -56,6 +57,14 @@ core::Status move_host_volume(const Call& call) {
   return core::ok_status();
 }
 
+core::Status drain_with_volumes(const Call& call) {
+  TRY(auto body, body_as<DrainBody>(call));
+  if (!body.drain) return core::invalid("DrainSpec is missing: volumes are moved only by a drain");
+  call.write(core::server::DrainWithVolumes{core::NodeId{call.id()}, *body.drain, std::move(body.meta)},
+             node_answer);
+  return core::ok_status();
+}
+
 void fail_over_host_volume(const Call& call) {
   const auto force = bool_parameter(call.request(), "force", false);
   if (!force.ok()) return call.fail(force.error());
@@ -72,7 +81,7 @@ void cancel_volume_move(const Call& call) {
 }
 
 void read_volume_move(const Call& call) {
-  call.api().authority->current([call](const auto& view) {
+  call.api().gateway.current_state([call](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     const auto move = core::model::find_volume_move(**view, call.ns(), call.id());
     move ? call.ok(core::to_json(*move)) : call.fail(404, "move not found");
@@ -80,7 +89,7 @@ void read_volume_move(const Call& call) {
 }
 
 void list_volume_moves(const Call& call) {
-  call.api().authority->current([call](const auto& view) {
+  call.api().gateway.current_state([call](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     core::json::Writer w;
     w.begin_array();

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/features/volumes/server/backup_orders.h"
-
+// Answers a node's FetchOrders and FetchBackupOrders, and makes the cluster's secret for backups when it is
+// first needed.
+#include "agent/server/feature_table.h"
+#include "agent/server/node_requests.h"
+#include "agent/server/secrets.h"
 #include "core/features/volumes/backups/orders.h"
+#include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace agent::server {
+namespace {
 
 // Not from a server that lags behind: it would not know a volume that the node has just made. If a secret is
 // not at hand, the node asks for the backups on their own, which waits for it.
@@ -43,5 +48,35 @@ void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::
   };
   secrets.when_ready(answer);
 }
+
+class OrdersService final : public FeatureService {
+ public:
+  explicit OrdersService(const ServiceParts& parts) : parts_(parts) {}
+
+  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+    if (method == core::server::FetchOrders::kMethod) {
+      const auto asked = decode_body<core::server::FetchOrders>(body);
+      asked.ok() ? answer_orders(parts_.secrets, parts_.driver, *asked, parts_.loop.wall(), done)
+                 : done(asked.error());
+      return true;
+    }
+    if (method != core::server::FetchBackupOrders::kMethod) return false;
+    auto asked = decode_body<core::server::FetchBackupOrders>(body);
+    asked.ok() ? answer_backup_orders(parts_.secrets, parts_.driver, std::move(*asked), done)
+               : done(asked.error());
+    return true;
+  }
+
+ private:
+  ServiceParts parts_;
+};
+
+std::unique_ptr<FeatureService> make_volumes_service(const ServiceParts& parts) {
+  return std::make_unique<OrdersService>(parts);
+}
+
+}  // namespace
+
+extern const FeatureTable kVolumesServerTable{.make_service = make_volumes_service};
 
 }  // namespace agent::server
