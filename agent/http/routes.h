@@ -210,7 +210,7 @@ void read_plugin(const Call& call);
 void list_procedures(const Call& call);
 void read_procedure(const Call& call);
 void cancel_procedure(const Call& call);
-// agent/http/volumes/host_volumes.cpp
+// agent/features/volumes/http/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
 void create_host_volume(const Call& call);
