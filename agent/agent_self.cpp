@@ -12,7 +12,6 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
-#include "core/features/machines/membership/members.h"
 #include "core/server/nodes/identity.h"
 #include "core/server/still_loading.h"
 

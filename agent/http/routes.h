@@ -210,14 +210,6 @@ void read_plugin(const Call& call);
 void list_procedures(const Call& call);
 void read_procedure(const Call& call);
 void cancel_procedure(const Call& call);
-// agent/features/volumes/http/host_volumes.cpp
-void list_host_volumes(const Call& call);
-void read_host_volume(const Call& call);
-void create_host_volume(const Call& call);
-void register_host_volume(const Call& call);
-core::Status delete_host_volume(const Call& call);
-void list_volume_claims(const Call& call);
-void delete_volume_claim(const Call& call);
 // agent/http/node/client_fs.cpp, agent/http/node/client_alloc.cpp, agent/http/node/client_node.cpp,
 // agent/http/node/exec.cpp
 void list_files(const Call& call);

@@ -6,10 +6,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include "agent/feature.h"
 #include "agent/feature_roles.h"
 #include "core/base/log.h"
+#include "core/model/view.h"
 #include "core/server/commands/command.h"
 #include "net/rpc/dispatcher.h"
 #include "net/tls/context.h"
@@ -87,6 +89,9 @@ struct FeatureTable {
   core::Result<std::unique_ptr<FeatureRole>> (*start_role)(const RoleParts& parts,
                                                            const config::Config& config,
                                                            const core::Logger& logger) = nullptr;
+  // A text that changes whenever the feature's orders for the node do, and may depend only on records. The
+  // node gets it with its assignment, and then fetches the orders.
+  std::string (*orders_stamp)(const core::model::StateView& view, const core::NodeId& node) = nullptr;
   // Set both or neither. The server that receives a command with secrets passes it through `seal_secrets`
   // before it goes to the leader.
   bool (*has_secrets)(const core::server::Command& command) = nullptr;

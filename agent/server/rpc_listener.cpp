@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/features/machines/membership/enrollment.h"
+#include "core/server/cluster/member_names.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 

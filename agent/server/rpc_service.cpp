@@ -7,14 +7,13 @@
 #include "agent/server/node_requests.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/features/machines/membership/enrollment.h"
-#include "core/features/machines/membership/members.h"
 #include "core/model/alloc/kept_container.h"
 #include "core/model/log/payload.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
+#include "core/server/cluster/member_names.h"
 #include "core/server/nodes/identity.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/attachment_grant.h"
@@ -48,6 +47,14 @@ bool is_removed_member(const core::model::StateView& view, const std::string& id
   const auto record = view.record(cs::member_key(id));
   const auto* member = record ? core::model::contents_of<cs::ClusterMember>(*record) : nullptr;
   return member != nullptr && member->removed;
+}
+
+std::string orders_stamp(const core::model::StateView& view, const core::NodeId& node) {
+  std::string out;
+  for (const auto* feature : features())
+    if (const auto* table = feature->server; table != nullptr && table->orders_stamp != nullptr)
+      out += table->orders_stamp(view, node);
+  return out;
 }
 
 }  // namespace
@@ -322,7 +329,7 @@ void RpcService::Watch::look() {
     if (const auto holds = core::model::check_instance(*stored, instance_); !holds.ok())
       return on_item_(holds.error());
   if (std::exchange(records_, view.records_index()) != view.records_index())
-    volumes_ = cs::orders_for(view, node()).stamp;
+    volumes_ = orders_stamp(view, node());
   const auto item = stream_.next(view, volumes_);
   const auto again = stream_.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain;
   ticket_ = driver_.watch({cs::Topic::assignment, node().text}, again, [this] {

@@ -29,6 +29,7 @@
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
+#include "core/model/access/members.h"
 #include "core/server/rpc/alloc_packer.h"
 #include "core/server/rpc/assignment_stream.h"
 #include "core/server/rpc/identity_claims.h"

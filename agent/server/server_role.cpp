@@ -12,6 +12,7 @@
 #include "agent/server/to_leader.h"
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/cluster/member_names.h"
 #include "core/server/load/stuck.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/still_loading.h"

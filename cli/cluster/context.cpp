@@ -6,7 +6,7 @@
 #include "cli/call.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
-#include "core/features/machines/membership/enrollment.h"
+#include "core/model/access/members.h"
 #include "net/tls/certificates.h"
 
 namespace cli::enroll {
@@ -53,7 +53,7 @@ core::Result<int> set_context(Call& call) {
   TRY(auto contexts, read_contexts(path));
   const auto name = call.words.empty() ? contexts.current : call.word(0);
   if (name.empty()) return call.misused("No context is in use: give a context name as the argument");
-  TRY(core::server::check_member_name(name));
+  TRY(core::model::check_member_name(name));
   auto& context = contexts.all[name];
   if (call.has("address")) {
     const auto given = call.text("address");

@@ -230,6 +230,13 @@ bool is_csi(const Call& call, std::string_view what) {
   return false;
 }
 
+void list_host_volumes(const Call& call) {
+  const auto& parameters = call.request().query;
+  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
+                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
+            "");
+}
+
 }  // namespace
 
 bool lists_host_volumes(const Call& call) { return call.request().query.get("type") == "host"; }
@@ -308,6 +315,13 @@ struct ExternalVolumes {
     visit("NextToken", &ExternalVolumes::next_token);
   }
 };
+
+void list_host_volumes(const Call& call) {
+  const auto& parameters = call.request().query;
+  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
+                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
+            "");
+}
 
 }  // namespace
 

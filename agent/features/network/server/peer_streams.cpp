@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/network/server/peer_streams.h"
 
+#include "core/features/network/model/peer_news.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 

@@ -6,6 +6,13 @@
 
 namespace agent::http {
 
+// host_volumes.cpp
+void read_host_volume(const Call& call);
+void create_host_volume(const Call& call);
+void register_host_volume(const Call& call);
+core::Status delete_host_volume(const Call& call);
+void list_volume_claims(const Call& call);
+void delete_volume_claim(const Call& call);
 // trash.cpp
 void list_trash(const Call& call);
 void erase_trash_entry(const Call& call);

@@ -5,8 +5,9 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include "agent/http/routes.h"
+#include "agent/features/volumes/http/handlers.h"
 #include "agent/http/streams.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/queries/view_answers.h"
@@ -176,13 +177,6 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
 }
 
 }  // namespace
-
-void list_host_volumes(const Call& call) {
-  const auto& parameters = call.request().query;
-  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
-                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
-            "");
-}
 
 void read_host_volume(const Call& call) { call.read(cs::GetHostVolume{call.id()}, "volume not found"); }
 

@@ -9,6 +9,16 @@ namespace agent::http {
 namespace {
 
 constexpr Route kVolumesRoutes[] = {
+    {"/v1/volumes/claims", kGet, Right::host_volume_read, list_volume_claims,
+     "job_id task_group volume_name filter reverse per_page next_token prefix", For::server},
+    {"/v1/volumes/claim/:claim", kDelete, Right::host_volume_delete, delete_volume_claim, "", For::server},
+    {"/v1/volume/host/create", kWrite, Right::host_volume_create, create_host_volume, "", For::server,
+     In::body},
+    {"/v1/volume/host/register", kWrite, Right::host_volume_register, register_host_volume, "", For::server,
+     In::body},
+    {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
+    {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force purge",
+     For::server},
     {"/v1/node/:node/drain/volumes", kWrite, Right::node_write, drain_with_volumes, "", For::server},
     {"/v1/volume/host/:volume/backups", kGet, Right::host_volume_read, list_volume_backups, "", For::server},
     {"/v1/volume/host/:volume/backups", kWrite, Right::host_volume_create, back_up_volume, "", For::server},

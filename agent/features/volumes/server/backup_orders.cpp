@@ -6,6 +6,7 @@
 #include "agent/server/secrets.h"
 #include "core/features/volumes/backups/orders.h"
 #include "core/features/volumes/backups/volume_backup_api.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace agent::server {
@@ -49,6 +50,10 @@ void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::
   secrets.when_ready(answer);
 }
 
+std::string volume_orders_stamp(const core::model::StateView& view, const core::NodeId& node) {
+  return core::server::orders_for(view, node).stamp;
+}
+
 class OrdersService final : public FeatureService {
  public:
   explicit OrdersService(const ServiceParts& parts) : parts_(parts) {}
@@ -77,6 +82,7 @@ std::unique_ptr<FeatureService> make_volumes_service(const ServiceParts& parts) 
 
 }  // namespace
 
-extern const FeatureTable kVolumesServerTable{.make_service = make_volumes_service};
+extern const FeatureTable kVolumesServerTable{.make_service = make_volumes_service,
+                                              .orders_stamp = volume_orders_stamp};
 
 }  // namespace agent::server
