@@ -316,13 +316,6 @@ struct ExternalVolumes {
   }
 };
 
-void list_host_volumes(const Call& call) {
-  const auto& parameters = call.request().query;
-  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
-                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
-            "");
-}
-
 }  // namespace
 
 core::Status list_external_volumes(const Call& call) {
