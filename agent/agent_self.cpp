@@ -10,10 +10,8 @@
 #include "agent/diagnosis.h"
 #include "agent/log/file.h"
 #include "agent/server/cluster/server_tags.h"
-#include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
-#include "core/features/machines/membership/members.h"
 #include "core/server/nodes/identity.h"
 #include "core/server/still_loading.h"
 
@@ -29,17 +27,6 @@ std::map<std::string, std::string> runtime_stats() {
 }
 
 }  // namespace
-
-core::server::ClusterInfo Agent::cluster_info() const {
-  core::server::ClusterInfo out{.region = config_.region, .authority = {}, .time = {loop_.wall()}};
-  out.ready = (!client_ || client_->registered()) && (!server_ || server_->has_leader()) &&
-              (!config_.tls.auto_renew || renewal_->listed());
-  if (!server_) return out;
-  out.authority = server_->authority().certificate();
-  out.rpc_port = static_cast<std::uint64_t>(config_.ports.rpc);
-  out.gossip_port = static_cast<std::uint64_t>(config_.ports.serf);
-  return out;
-}
 
 void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
   std::vector<ServerPort> ports;
@@ -139,7 +126,6 @@ http::Self Agent::self() {
       return digest;
     };
   }
-  self.cluster = [this] { return cluster_info(); };
   self.diagnose = [this](net::uv::Done<core::server::AgentFacts> done) { diagnose(std::move(done)); };
   const auto& tls = config_.tls;
   if (client_ && config_.client.remember_servers && tls.rpc && tls.verify_server_hostname &&

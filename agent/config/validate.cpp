@@ -6,13 +6,13 @@
 #include <iterator>
 
 #include "agent/config/addresses.h"
-#include "agent/config/alerts.h"
 #include "agent/config/atlas.h"
 #include "agent/config/audit.h"
 #include "agent/config/config.h"
 #include "agent/config/drivers/drivers.h"
 #include "agent/config/lists.h"
 #include "agent/config/schedulers.h"
+#include "agent/feature_table.h"
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"
@@ -432,9 +432,8 @@ Status validate(const Config& c) {
   TRY(check_limits(c.limits));
   TRY(check_autopilot(c.autopilot));
   TRY(check_snapshot_schedule(c));
-  if (!c.alerts.empty() && !c.server.enabled)
-    return broken("alert needs server.enabled: only servers post alerts");
-  for (const auto& alert : c.alerts) TRY(check_alert(alert));
+  for (const auto* table : feature_tables(&Feature::agent))
+    if (table->check_config != nullptr) TRY(table->check_config(c));
   TRY(check_authority(c));
   return check_tls(c.tls);
 }

@@ -5,9 +5,10 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include "agent/features/volumes/http/backups.h"
-#include "agent/http/routes.h"
+#include "agent/features/volumes/http/handlers.h"
 #include "agent/http/streams.h"
+#include "core/features/volumes/host_volumes/host_volume_api.h"
+#include "core/model/job/resources/backup_policy.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
@@ -131,6 +132,16 @@ core::Result<WantedVolume> volume_in(const Call& call) {
   return std::move(volume);
 }
 
+// Checks the policy of a volume that the asker creates or changes, and notes whether it is an operator's.
+core::Status settle_backup_policy(const Call& call, const std::string& ns,
+                                  core::model::BackupPolicy& policy) {
+  policy.by_operator = may(call.asker(), Right::host_volume_register, ns);
+  if ((!policy.command.empty() || !policy.restore_command.empty()) &&
+      !may(call.asker(), Right::alloc_exec, ns))
+    return permission_denied(call.asker(), "alloc-exec, for the commands of a backup block");
+  return core::model::validate(policy, false);
+}
+
 void make_host_volume(const Call& call, HostVolumeOperation what) {
   auto wanted = volume_in(call);
   if (!wanted.ok()) return call.fail(wanted.error());
@@ -166,13 +177,6 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
 }
 
 }  // namespace
-
-void list_host_volumes(const Call& call) {
-  const auto& parameters = call.request().query;
-  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
-                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
-            "");
-}
 
 void read_host_volume(const Call& call) { call.read(cs::GetHostVolume{call.id()}, "volume not found"); }
 
