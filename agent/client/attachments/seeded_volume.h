@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// The directory of a host volume, for core/features/volumes/client/seeder.h. Tasks can change all of it at
+// The directory of a host volume, for core/client/seeding/seeder.h. Tasks can change all of it at
 // any time, so no link is followed. Blocking.
 #pragma once
 
 #include "agent/client/attachments/source.h"
 #include "core/base/limits/attachments.h"
-#include "core/features/volumes/client/seeder.h"
+#include "core/client/seeding/seeder.h"
 
 namespace agent::client {
 

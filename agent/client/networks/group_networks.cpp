@@ -7,13 +7,13 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "agent/client/networks/cluster_link.h"
 #include "agent/client/networks/loopback_resolver.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "agent/features/network/client/cluster_link.h"
 #include "core/features/network/model/admission.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/job/containers.h"

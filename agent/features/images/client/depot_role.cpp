@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/images/client/depot_role.h"
 
+#include "agent/client/drivers/oci/images/layer_ids.h"
 #include "agent/client/link/peer_port.h"
-#include "agent/features/images/client/layer_ids.h"
 #include "core/base/limits/images.h"
 #include "net/http/target.h"
 #include "net/http/zip.h"

@@ -4,7 +4,7 @@
 
 #include <list>
 
-#include "agent/features/images/client/supply.h"
+#include "agent/client/drivers/image_supply.h"
 #include "core/oci/manifest.h"
 #include "net/uv/loop.h"
 

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "agent/client/networks/cluster_link.h"
 #include "agent/client/networks/task_dns.h"
+#include "agent/features/network/client/cluster_link.h"
 #include "agent/features/network/client/names/hosts_files.h"
 #include "core/features/network/model/admission.h"
 #include "net/rpc/answer.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/features/volumes/client/seeder.h"
+#include "core/client/seeding/seeder.h"
 
 #include <algorithm>
 

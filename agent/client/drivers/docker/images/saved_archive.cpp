@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/features/images/client/saved_archive.h"
+#include "agent/client/drivers/docker/images/saved_archive.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/client/networks/cluster_link.h"
+#include "agent/features/network/client/cluster_link.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Seeding on a volume in memory, with a crash at each write and a service that writes meanwhile.
-#include "core/features/volumes/client/seeder.h"
+#include "core/client/seeding/seeder.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/features/images/client/layer_ids.h"
+#include "agent/client/drivers/oci/images/layer_ids.h"
 
 #include <unistd.h>
 
