@@ -10,7 +10,6 @@
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
 #include "agent/features/machines/certificate/own_certificate.h"
-#include "agent/features/network/client/names/names_role.h"
 #include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/server/rpc/methods.h"
@@ -139,10 +138,11 @@ core::Status Agent::start_dns() {
       {},
       {},
       {}};
-  if (client_) {
-    machine.forwarded = std::bind_front(&client::NodeWatch::on_dns_query, &client_->watch());
-    machine.is_group = std::bind_front(&client::NamesRole::is_group, &client_->names());
-    machine.answer = std::bind_front(&client::NamesRole::answer, &client_->names());
+  if (client_) machine.forwarded = std::bind_front(&client::NodeWatch::on_dns_query, &client_->watch());
+  auto* const resolver = client_ ? client_->resolver() : nullptr;
+  if (resolver != nullptr) {
+    machine.is_group = std::bind_front(&client::GroupResolver::is_group, resolver);
+    machine.answer = std::bind_front(&client::GroupResolver::answer, resolver);
   }
   const core::Rng rng(net::secure::random_seed());
   auto started = enabled
@@ -151,7 +151,7 @@ core::Status Agent::start_dns() {
                      : dns::DnsRole::forward_only(loop_, config_.dns, rng, machine);
   if (!started.ok()) return core::within("failed to start DNS listener", std::move(started).error());
   dns_ = std::move(*started);
-  if (client_) client_->names().serve_dns_with(std::bind_front(&dns::DnsRole::serve_groups, dns_.get()));
+  if (resolver != nullptr) resolver->serve_dns_with(std::bind_front(&dns::DnsRole::serve_groups, dns_.get()));
   if (!for_bridges) return core::ok_status();
   auto served = client::add_task_dns_address();
   if (served.ok()) served = dns_->serve_tasks({client::kTaskDnsAddress, 53});

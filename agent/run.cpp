@@ -15,9 +15,9 @@
 #include "agent/client/drivers/docker/images/repack.h"
 #include "agent/client/drivers/oci/images/process.h"
 #include "agent/client/executor/executor.h"
+#include "agent/client/feature_table.h"
 #include "agent/config/addresses.h"
 #include "agent/config/notes.h"
-#include "agent/features/volumes/client/backups/confined.h"
 #include "agent/foreign_data.h"
 #include "agent/log/sink.h"
 #include "agent/log_outlets.h"
@@ -342,8 +342,10 @@ int run_with(const config::Flags& flags, const Console& console) {
   if (config->server.enabled && !config->client.enabled) use_server_heap();
   // A dev agent without a data directory uses a temporary one, which is deleted at the end.
   Scratch scratch;
-  if (config->dev_mode && config->server.enabled)
-    if (const auto range = free_network_range(""); range.ok()) config->first_network_range = *range;
+  if (config->dev_mode)
+    client::each_table([&](const client::FeatureTable& table) {
+      if (table.add_dev_defaults != nullptr) table.add_dev_defaults(*config);
+    });
   if (config->dev_mode && config->data_dir.empty()) {
     auto made = Scratch::make();
     if (!made.ok()) return console.err("==> " + made.error().detail), 1;
@@ -373,8 +375,10 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
 }
 
 int run_executor(int argc, char** argv) {
-  if (argc > 2 && std::string_view(argv[2]) == client::kConfined)
-    return client::run_confined(argc - 2, argv + 2);
+  for (const auto* feature : features())
+    if (const auto* table = feature->client;
+        argc > 2 && table != nullptr && table->helper.run != nullptr && table->helper.name == argv[2])
+      return table->helper.run(argc - 2, argv + 2);
   return client::executor_main(argc, argv);
 }
 int run_artifacts() { return client::artifacts_main(); }

@@ -116,14 +116,6 @@ core::Status reset_machine(const MachineSetup& setup, const Console& console);
 // Errc::invalid if reset_machine() would delete a volume.
 core::Status check_reset(const MachineSetup& setup);
 
-// Empty if this machine has WireGuard; else a clause that names the package.
-std::string missing_wireguard();
-// `given`, or if that is empty a usual range for the cluster network, provided that no route of this machine
-// overlaps it.
-core::Result<std::string> free_network_range(const std::string& given);
-// Removes the WireGuard device that a stopped client has left.
-core::Status remove_tunnels(const std::string& state_dir);
-
 // What `nomad doctor` can find out about this machine without an agent.
 core::server::AgentFacts machine_facts();
 // The text of nomad.service, with @BIN@, @SYSCONF@ and @DOC@ to fill in, and of the package's nomad.hcl.

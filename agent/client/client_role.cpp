@@ -25,12 +25,6 @@
 #include "agent/client/state/record_store.h"
 #include "agent/client/strays.h"
 #include "agent/discovery/consul_options.h"
-#include "agent/features/images/client/depot_role.h"
-#include "agent/features/ingress/client/order_reporter.h"
-#include "agent/features/ingress/client/proxy_care_driver.h"
-#include "agent/features/ingress/client/traffic_reporter.h"
-#include "agent/features/network/client/names/names_role.h"
-#include "agent/features/volumes/client/backups/backup_role.h"
 #include "core/base/text/integer.h"
 #include "core/client/disks/disk_offer.h"
 #include "core/client/lease/reboot.h"
@@ -116,6 +110,7 @@ oci::Hub::Options container_options(const config::Config& config, const config::
 // The hooks outlive the drivers, whose tasks use them. Their scripts must not.
 ClientRole::~ClientRole() {
   if (hooks_) hooks_->end_scripts();
+  for (auto role = roles_.rbegin(); role != roles_.rend(); ++role) (*role)->detach();
 }
 
 std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Config& config) {
@@ -217,15 +212,10 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->containers_->kept().ask_with([&link = *role->link_](auto request, auto done) {
     link.ask(std::move(request), std::chrono::seconds(30), std::move(done));
   });
-  role->tunnels_ = std::make_unique<mesh::MeshRole>(loop, config, node, *role->link_, log.named("network"));
-  role->made_volumes_ = std::make_unique<HostVolumeRole>(
-      loop,
-      VolumePlaces{.volumes = config.client.host_volumes_dir,
-                   .plugins = config.client.host_volume_plugin_dir,
-                   .reserved = {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
-                                config.client.host_volume_plugin_dir}},
-      config.client.state_dir + "/host_volumes", *role->link_, logger);
-  role->made_volumes_->prepare(node);
+  NodeAdditions additions{node};
+  role->make_roles({loop, config, *role->link_, *role->gateway_, role->networks_, *role->containers_,
+                    lent.metrics, lent.other_agents, logger},
+                   additions);
   NodeDriver::Options options;
   options.region = config.region;
   options.node = std::move(node);
@@ -238,28 +228,42 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.env_denied = listed_names(config, {"env.denylist", "env.blacklist"});
   options.networks = role->networks_;
   options.images = &role->containers_->images();
-  role->depot_ = std::make_shared<images::DepotRole>(loop, config.client.state_dir + "/pushed", *role->link_,
-                                                     lent.other_agents, logger.named("images"));
-  options.depot = role->depot_.get();
+  options.image_supply = additions.image_supply;
+  options.roles = role->roles_;
   options.cores = role->cores_;
   const auto kept_logs = std::make_shared<KeptLogs>(
       LogArchive(config.client.state_dir + "/logs", keep_rules(config.client.task_logs), known, log));
   options.kept_logs = kept_logs;
   options.remote_commands = !config.client.disable_remote_exec;
   options.other_agents = std::move(lent.other_agents);
-  TRY(role->add_steps(config, rng, logger, options));
+  TRY(role->add_steps(config, rng, logger, additions, options));
   options.on_failed = std::move(on_failed);
   role->driver_ = std::make_unique<NodeDriver>(loop, std::move(options), std::move(db), std::move(restored),
                                                std::move(drivers), *role->link_, logger);
   role->make_gauges(config, lent.metrics);
   if (role->task_counters_) role->count_tasks();  // counting starts here
   role->begin(config, logger);
-  role->traffic_reporter_ =
-      std::make_shared<TrafficReporter>(loop, *role->driver_, *role->gateway_, *role->watch_, lent.metrics);
-  role->proxy_care_ = std::make_shared<ProxyCareDriver>(loop, *role->driver_, logger);
   role->follow_network(config);
   role->forward_logs(config, kept_logs, lent.metrics);
   return role;
+}
+
+void ClientRole::make_roles(const RoleContext& context, NodeAdditions& additions) {
+  each_table([&](const FeatureTable& table) {
+    if (table.make_role != nullptr) roles_.push_back(table.make_role(context, additions));
+  });
+}
+
+void ClientRole::await_roles(void (FeatureRole::*call)(const std::function<void()>&),
+                             const std::function<void()>& done, std::size_t first) {
+  if (first == roles_.size()) return done();
+  (*roles_[first].*call)([=, this] { await_roles(call, done, first + 1); });
+}
+
+GroupResolver* ClientRole::resolver() {
+  for (const auto& role : roles_)
+    if (auto* found = role->resolver()) return found;
+  return nullptr;
 }
 
 void ClientRole::forward_logs(const config::Config& config, std::shared_ptr<const KeptLogs> kept,
@@ -277,7 +281,7 @@ void ClientRole::forward_logs(const config::Config& config, std::shared_ptr<cons
 }
 
 core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
-                                   NodeDriver::Options& options) {
+                                   NodeAdditions& additions, NodeDriver::Options& options) {
   if (auto consul = discovery::consul_options(config.consul);
       consul.ok() && config.consul.has_access_control())
     consul_tokens_ = std::make_unique<services::ConsulTokens>(
@@ -307,13 +311,9 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps[StartStep::task_api] = sockets_->step();
   options.steps[StartStep::proxy] = services::set_up_proxies(loop_, std::move(proxies));
   options.steps[StartStep::csi_plugin] = csi_->step();
-  backups_ = std::make_shared<BackupRole>(made_volumes_->tools(), backup_options(config), logger);
-  options.steps[StartStep::closed_ports] = made_volumes_->step();
-  options.steps[StartStep::standby] = made_volumes_->standby_step();
-  options.steps[StartStep::backups] = backups_->step();
-  options.steps[StartStep::seeds] =
-      seed_volumes(loop_, {.add = std::bind_front(&VolumeDisk::add_to_trash, made_volumes_->tools().disk),
-                           .on_added = [this] { made_volumes_->report_trash(); }});
+  options.steps[StartStep::seeds] = seed_volumes(loop_, std::move(additions.seed_trash));
+  options.steps.merge(additions.steps);
+  ASSERT(additions.steps.empty());  // a role cannot replace a step of the client
   options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
   return core::ok_status();
@@ -338,32 +338,17 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   mesh_ = std::make_unique<services::MeshSockets>(
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
-  order_reporter_ = std::make_shared<OrderReporter>(loop_, *driver_, *gateway_);
   watch_ = std::make_unique<NodeWatch>(loop_, *driver_, config.client, log_);
-  const auto hosts_files = [this](const core::client::TaskId& task) -> std::vector<std::string> {
-    return {containers_->containers().hosts_file(task),
-            driver_->directory(task.alloc).dirs_of(task.task).control + "/hosts"};
-  };
-  names_ = std::make_shared<NamesRole>(
-      loop_, NamesRole::Options{config.client.state_dir, networks_, tunnels_->link(), hosts_files}, *driver_,
-      *link_, log_.named("names"));
-  tunnels_->follow([this](const core::client::mesh::Link& link) {
-    names_->set_link(link);
-    hooks_->on_silent_peers(link.silent);
-  });
+  const NodeParts parts{*driver_, *watch_, *hooks_};
+  for (const auto& role : roles_) role->attach(parts);
   firewall_->begin([this](const std::optional<core::model::Condition>& fault) {
     driver_->change_node([&](core::model::Node& node) {
       return core::model::set_condition(node.conditions, core::model::ConditionKind::firewall, fault);
     });
   });
   driver_->begin();
-  tunnels_->begin([this](const auto& change) {
-    driver_->change_node(change);
-    driver_->tell(core::client::NodeChanged{.urgent = true});
-  });
   if (consul_tokens_) follow_consul_tokens();
-  made_volumes_->serve(*driver_, {std::bind_front(&BackupRole::follow, backups_.get()), &*firewall_});
-  backups_->serve(*driver_);
+  for (const auto& role : roles_) role->begin(parts);
 }
 
 void ClientRole::follow_consul_tokens() {
@@ -424,7 +409,7 @@ void ClientRole::destroy_all(std::function<void()> done) {
   driver_->destroy_all([this, done = std::move(done)] {
     csi_->let_go();
     containers_->kept().drop_all(
-        [this, done] { services_->settle([this, done] { tunnels_->leave(done); }); });
+        [this, done] { services_->settle([this, done] { await_roles(&FeatureRole::tear_down, done); }); });
   });
 }
 

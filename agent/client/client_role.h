@@ -12,6 +12,7 @@
 #include "agent/client/csi/csi_role.h"
 #include "agent/client/drivers/launcher.h"
 #include "agent/client/drivers/oci/hub.h"
+#include "agent/client/feature_role.h"
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/fingerprint/host_networks.h"
 #include "agent/client/grant_folder.h"
@@ -31,8 +32,6 @@
 #include "agent/client/usage/use_readings.h"
 #include "agent/config/config.h"
 #include "agent/discovery/consul_messages.h"
-#include "agent/features/network/client/mesh/mesh_role.h"
-#include "agent/features/volumes/client/host_volume_role.h"
 #include "net/relay/asker.h"
 #include "net/uv/addresses/address_watch.h"
 #include "net/uv/loop.h"
@@ -40,12 +39,7 @@
 
 namespace agent::client {
 
-class NamesRole;
-class BackupRole;
 class LogForwarding;
-class OrderReporter;
-class ProxyCareDriver;
-class TrafficReporter;
 
 class ClientRole {
  public:
@@ -75,7 +69,8 @@ class ClientRole {
   void on_tunnel(ServerLink::OnTunnel serve) { link_->on_tunnel(std::move(serve)); }
   LocalNode& node() { return *driver_; }
   NodeWatch& watch() { return *watch_; }
-  NamesRole& names() { return *names_; }
+  // Null if no role has one.
+  GroupResolver* resolver();
   // Who answers when tasks connect to the socket of the task API.
   void on_task_connection(TaskSockets::OnConnection answer) { sockets_->on_connection(std::move(answer)); }
   std::vector<std::string> servers() const;
@@ -116,8 +111,8 @@ class ClientRole {
   // After a configuration reload: connects to the configured servers if they changed, and uses the new TLS
   // key.
   void reload(const config::Config& fresh);
-  // Comes before the agent leaves or stops, so that no standby takes over without the last writes.
-  void announce_stop(std::function<void()> done) { made_volumes_->announce_stop(std::move(done)); }
+  // Comes before the agent leaves or stops; see FeatureRole.
+  void announce_stop(const std::function<void()>& done) { await_roles(&FeatureRole::announce_stop, done); }
   // See Leaving. Called once.
   void leave(net::uv::Done<core::Unit> done);
 
@@ -135,7 +130,11 @@ class ClientRole {
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                        core::Rng rng);
   core::Status add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
-                         NodeDriver::Options& options);
+                         NodeAdditions& additions, NodeDriver::Options& options);
+  void make_roles(const RoleContext& context, NodeAdditions& additions);
+  // Calls the roles from `first` on, each when the one before it is done.
+  void await_roles(void (FeatureRole::*call)(const std::function<void()>&), const std::function<void()>& done,
+                   std::size_t first = 0);
   void begin(const config::Config& config, const core::Logger& logger);
   void follow_network(const config::Config& config);
   void reload_servers(const config::Config& fresh);
@@ -159,16 +158,13 @@ class ClientRole {
   std::unique_ptr<oci::Hub> containers_;
   std::optional<GrantFolder> grants_;
   std::unique_ptr<ServerLink> link_;
-  std::unique_ptr<mesh::MeshRole> tunnels_;
   std::unique_ptr<RemoteGateway> gateway_;
-  std::shared_ptr<images::DepotRole> depot_;
+  std::vector<std::unique_ptr<FeatureRole>> roles_;  // before the node, whose steps and tasks use them
   std::unique_ptr<TaskSockets> sockets_;
   std::unique_ptr<services::ConsulTokens> consul_tokens_;  // null if Consul has no access control
   std::unique_ptr<TaskHookDriver> hooks_, rehearsed_hooks_;
   std::unique_ptr<csi::CsiRole> csi_;
-  std::unique_ptr<HostVolumeRole> made_volumes_;
   std::unique_ptr<NodeDriver> driver_;
-  std::shared_ptr<BackupRole> backups_;  // after the tasks, in which it runs commands
   std::optional<config::DrainOnShutdown> drain_;
   std::vector<std::string> configured_;  // configured servers
   bool answered_ = false;                // a registration has succeeded
@@ -186,10 +182,6 @@ class ClientRole {
   std::unique_ptr<TaskCounters> task_counters_;
   std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;
-  std::shared_ptr<NamesRole> names_;
-  std::shared_ptr<OrderReporter> order_reporter_;
-  std::shared_ptr<TrafficReporter> traffic_reporter_;
-  std::shared_ptr<ProxyCareDriver> proxy_care_;
   std::vector<std::shared_ptr<LogForwarding>> log_forwarding_;
 };
 

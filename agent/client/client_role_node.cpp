@@ -115,7 +115,7 @@ void ClientRole::consul_is(const std::optional<discovery::ConsulSelf>& consul) {
 }
 
 void ClientRole::move(const config::Config& config) {
-  tunnels_->move(config);
+  for (const auto& role : roles_) role->on_moved(config);
   driver_->change_node([&](core::model::Node& node) {
     auto attributes = node.attributes.to_map();
     node.http_addr = attributes["nomad.advertise.address"] = config.advertise.http;

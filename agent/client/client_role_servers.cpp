@@ -104,7 +104,7 @@ std::vector<std::string> ClientRole::servers() const {
 
 void ClientRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
-  tunnels_->hear(input);
+  for (const auto& role : roles_) role->on_input(input);
   if (const auto* beat = std::get_if<cc::HeartbeatAnswered>(&input)) watch_->hear(beat->servers);
   if (const auto* registered = std::get_if<cc::Registered>(&input)) {
     if (!std::exchange(answered_, true))

@@ -5,7 +5,9 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,25 +15,20 @@
 #include "agent/client/driver.h"
 #include "agent/client/fingerprint/node_meta.h"
 #include "core/client/io.h"
-#include "core/features/images/model/lookup.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/check.h"
 #include "net/uv/done.h"
 
-namespace core::client::volumes {
-struct TransferWish;
-}
-
 namespace agent::client {
 
+class FeatureRole;
 class KeptLogs;
 namespace copy {
 class CopySource;
 }
 namespace images {
-class DepotRole;
 class ImageStore;
-}  // namespace images
+}
 
 // A command that a user wants to run in a task.
 struct RemoteCommand {
@@ -66,18 +63,10 @@ class LocalNode {
   virtual core::model::CheckResults checks(const core::AllocId& id) const = 0;
   // Of containers without an engine; may be null.
   virtual images::ImageStore* image_store() { return nullptr; }
-  // Of pushed images; may be null.
-  virtual images::DepotRole* image_depot() { return nullptr; }
-  // See ImageLookups::poll().
-  virtual core::model::ImageLookupState look_up_image(const std::string& /*ns*/,
-                                                      const core::model::ImageLookup&) {
-    return {.done = true};
-  }
+  // See find_role().
+  virtual std::span<const std::unique_ptr<FeatureRole>> roles() const { return {}; }
   // The directory of a host volume that the node offers to the namespace. May be unset.
   std::function<std::optional<paths::Place>(const std::string& ns, const std::string& name)> find_volume;
-  // Answers a request of `volume import` or `export`. May be unset.
-  std::function<void(const core::client::volumes::TransferWish&, core::Bytes, net::uv::Done<core::Bytes>)>
-      transfer_volume;
   // Serves volumes and ephemeral disks to other nodes; may be null.
   virtual copy::CopySource* copy_source() { return nullptr; }
   // Of allocations that were removed; may be null.

@@ -12,7 +12,6 @@
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/networks/port_session.h"
 #include "agent/client/users.h"
-#include "agent/features/images/client/depot_role.h"
 #include "core/client/disks/local_data.h"
 #include "core/client/env/host_env.h"
 
@@ -318,12 +317,16 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task),
           .current_lease = [this, id] { return client_.lease(id); },
           .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); },
-          .image_supply = options_.depot};
+          .image_supply = options_.image_supply};
 }
 
 Driver* NodeDriver::driver_of(const core::model::AllocPtr& alloc, const std::string& task_name) {
   const auto* task = cc::task_of(*alloc, task_name);
-  const auto it = task == nullptr ? drivers_.end() : drivers_.find(task->driver);
+  return task == nullptr ? nullptr : driver_named(task->driver);
+}
+
+Driver* NodeDriver::driver_named(std::string_view name) {
+  const auto it = drivers_.find(name);
   return it == drivers_.end() ? nullptr : it->second.get();
 }
 
@@ -341,7 +344,7 @@ void NodeDriver::on(cc::StartTask& action) {
   const auto mounted = volumes_.find(action.task.alloc);
   auto sound =
       cc::check_host_volumes(*action.alloc, options_.node);  // a task without mounts may use the path
-  if (sound.ok() && check_copies) sound = check_copies(*action.alloc);
+  if (sound.ok() && check_start) sound = check_start(*action.alloc);
   auto volumes = !sound.ok() ? sound.error()
                              : volumes_of(*action.alloc, *spec.task, spec.env, options_.node,
                                           mounted == volumes_.end() ? MountedVolumes{} : mounted->second);

@@ -30,7 +30,6 @@
 #include "agent/client/state/save_queue.h"
 #include "agent/client/task_start.h"
 #include "agent/client/templates/hook_env.h"
-#include "agent/features/images/client/lookups.h"
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
 #include "net/uv/lazy_worker.h"
@@ -59,13 +58,14 @@ class NodeDriver final : public LocalNode {
     core::model::CoreSet cores = {};                     // cores that tasks may use; empty: no restrictions
     std::shared_ptr<const GroupNetworks> networks = {};  // null: groups can only use the node's network
     images::ImageStore* images = nullptr;                // must outlive the driver
-    images::DepotRole* depot = nullptr;                  // likewise
-    std::shared_ptr<KeptLogs> kept_logs = {};            // null: logs go with their allocation
-    AllocVolumes* volumes = nullptr;                     // must outlive the driver; null: no volumes
-    std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
-    bool remote_commands = true;                              // users may run commands in tasks
-    StartSteps steps = {};                                    // before a driver starts a task
-    StartSteps rehearsed = {};                                // this and the next are for prefetching
+    images::Supply* image_supply = nullptr;              // likewise
+    std::span<const std::unique_ptr<FeatureRole>> roles = {};  // likewise
+    std::shared_ptr<KeptLogs> kept_logs = {};                  // null: logs go with their allocation
+    AllocVolumes* volumes = nullptr;                           // must outlive the driver; null: no volumes
+    std::function<net::tls::ContextPtr()> other_agents = {};   // for requests to those that speak https
+    bool remote_commands = true;                               // users may run commands in tasks
+    StartSteps steps = {};                                     // before a driver starts a task
+    StartSteps rehearsed = {};                                 // this and the next are for prefetching
     Prefetcher::ReadJob read_job = {};
     std::function<void(const core::Error&)> on_failed;  // called when the client cannot continue
   };
@@ -90,8 +90,8 @@ class NodeDriver final : public LocalNode {
   using AllocFollower =
       std::function<void(const core::AllocId& alloc, const core::client::AllocRunner* runner)>;
   void follow_allocs(AllocFollower follower) { alloc_followers_.push_back(std::move(follower)); }
-  // Asked before each start of a task.
-  std::function<core::Status(const core::model::Allocation&)> check_copies;
+  // Asked before each start of a task; an error fails the start. May be unset.
+  std::function<core::Status(const core::model::Allocation&)> check_start;
   void use_name_servers(NetworkManager::NameServers servers) {
     networks_.use_name_servers(std::move(servers));
   }
@@ -112,6 +112,8 @@ class NodeDriver final : public LocalNode {
   // See Driver::prefetch(). The image is held as long as the result exists.
   std::unique_ptr<SetupStep> hold_image(const core::model::AllocPtr& alloc, const std::string& task,
                                         SetupOutlets outlets);
+  // Null if this node has no such driver.
+  Driver* driver_named(std::string_view name);
   // See Driver::has_own_root().
   bool has_own_root(const core::model::AllocPtr& alloc, const std::string& task);
   // Empty: the task is reached at the node's address.
@@ -142,9 +144,7 @@ class NodeDriver final : public LocalNode {
   core::Result<std::unique_ptr<CommandSession>> open_inside(const RemoteCommand& command,
                                                             SessionOutlets outlets) override;
   images::ImageStore* image_store() override { return options_.images; }
-  images::DepotRole* image_depot() override { return options_.depot; }
-  core::model::ImageLookupState look_up_image(const std::string& ns,
-                                              const core::model::ImageLookup& asked) override;
+  std::span<const std::unique_ptr<FeatureRole>> roles() const override { return options_.roles; }
   copy::CopySource* copy_source() override { return &copies_; }
   const KeptLogs* kept_logs() const override { return options_.kept_logs.get(); }
   const std::string& alloc_root() const override { return options_.alloc_root; }
@@ -234,7 +234,6 @@ class NodeDriver final : public LocalNode {
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
   copy::CopySource copies_{loop_};
-  images::ImageLookups lookups_{loop_};
   net::uv::StepDriver<AllocSetup> setup_;
   Prefetcher prefetcher_;
   net::uv::Lifetime lifetime_;

@@ -6,7 +6,6 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/logs/kept_logs.h"
 #include "agent/client/node_driver.h"
-#include "agent/features/images/client/depot_role.h"
 #include "core/client/disks/local_data.h"
 #include "core/model/job/containers.h"
 
@@ -33,16 +32,6 @@ std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& a
   auto* driver = driver_of(alloc, task);
   return driver == nullptr ? nullptr
                            : driver->prefetch(spec({alloc->id, task}, 0, alloc), std::move(outlets));
-}
-
-core::model::ImageLookupState NodeDriver::look_up_image(const std::string& ns,
-                                                        const core::model::ImageLookup& asked) {
-  const auto driver = drivers_.find(asked.driver);
-  auto state =
-      lookups_.poll(ns, asked, driver == drivers_.end() ? nullptr : driver->second.get(), options_.depot);
-  state.node = options_.node.id;
-  state.node_name = options_.node.name;
-  return state;
 }
 
 // The variables of templates and tokens are those of the old task, so they are left out.

@@ -5,6 +5,7 @@
 #include "agent/client/drivers/docker/container.h"
 #include "agent/client/drivers/docker/docker.h"
 #include "agent/client/drivers/oci/engine_choice.h"
+#include "agent/client/feature_table.h"
 #include "agent/client/orphans.h"
 #include "agent/client/paths/mounts_below.h"
 #include "agent/client/paths/remove_tree.h"
@@ -145,8 +146,11 @@ core::Status reset_machine(const MachineSetup& setup, const Console& console) {
     core::Logger silent;
     client::end_orphans(setup.state_dir + "/tasks", {}, silent);
     client::end_strays(setup.state_dir + "/tasks", setup.alloc_dir, {}, silent);
-    if (const auto removed = remove_tunnels(setup.state_dir); !removed.ok())
-      console.err("Warning: the tunnels of the cluster network are still there: " + removed.error().detail);
+    client::each_table([&](const client::FeatureTable& table) {
+      if (table.clean_host == nullptr) return;
+      if (const auto cleaned = table.clean_host(setup.state_dir); !cleaned.ok())
+        console.err("Warning: " + cleaned.error().detail);
+    });
     if (!detach_mounts_inside(setup.alloc_dir))
       console.err("Warning: something is still mounted below " + setup.alloc_dir);
   }

@@ -9,8 +9,6 @@
 #include "agent/client/attachments/seeded_volume.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
-#include "core/features/volumes/client/transfers.h"
-#include "net/secure/keys.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {
@@ -96,14 +94,14 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
     const auto& alloc = *job.spec.alloc;
     const auto name =
         volume_source_of(alloc.job->group(alloc.task_group)->volumes.at(mount.volume), alloc.name);
-    const auto entry = core::client::volumes::superseded_entry(alloc.ns, name, alloc.node_id,
-                                                               net::secure::random_uuid(), job.now);
-    if (const auto added = job.add_to_trash(entry, fill); !added.ok())
-      return core::within("cannot keep the old files in the trash", added.error());
+    if (!job.add_to_trash)
+      return core::Error{core::Errc::unsupported, "this node has no trash for old files"};
+    const auto entry = job.add_to_trash(alloc, name, job.now, fill);
+    if (!entry.ok()) return core::within("cannot keep the old files in the trash", entry.error());
     remarks.used_trash = true;
     remarks.events.push_back(
         fmt::format("The files that were removed or replaced at {} are in the trash as {}, entry {}",
-                    use.destination, entry.volume.name, entry.id.substr(0, 8)));
+                    use.destination, entry->name, entry->id.substr(0, 8)));
     return core::ok_status();
   };
   SeededVolume volume(root.number(), {&source, &use, mount.subpath, add_to_trash});

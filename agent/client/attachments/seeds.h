@@ -3,7 +3,6 @@
 #pragma once
 
 #include "agent/client/task_start.h"
-#include "core/features/volumes/model/copies.h"
 #include "core/model/volume/seeding.h"
 
 namespace agent::client {
@@ -14,8 +13,15 @@ core::Result<core::model::SeedPlan> preview_seeding(const paths::Place& volume,
 
 // The node's trash, for the files that seeding removes or replaces.
 struct SeedTrash {
-  // As VolumeDisk::add_to_trash(). Called on the thread that seeds.
-  std::function<core::Status(core::model::TrashEntry, const std::function<core::Status(int)>&)> add;
+  struct Entry {
+    std::string name, id;
+  };
+  using Fill = std::function<core::Status(int directory)>;
+  // Makes an entry of what `fill` writes. Called on the thread that seeds. Unset: the node has no trash, so
+  // seeding fails where it would lose files.
+  std::function<core::Result<Entry>(const core::model::Allocation&, const std::string& volume,
+                                    core::WallTime now, const Fill& fill)>
+      add;
   std::function<void()> on_added;  // called on the loop
 };
 

@@ -4,12 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/feature_table.h"
 #include "agent/client/networks/firewall.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/usage/host_use.h"
-#include "agent/features/volumes/client/pool/links.h"
 #include "agent/metrics/disk_space.h"
-#include "core/features/ingress/jobs.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {
@@ -70,10 +69,19 @@ std::vector<std::string> written_directories(const core::model::Node& node) {
 
 std::vector<core::watch::DiskSpace> with_volumes(std::vector<core::watch::DiskSpace> disks,
                                                  std::vector<std::string> volumes) {
-  for (auto& path : volumes)  // the pool is always nearly full, and grows into the disk around it
-    if (const auto [folder, name] = paths::split_last(path); pool::target_of(folder, name)) path = folder;
+  each_table([&](const FeatureTable& table) {
+    if (table.find_disk != nullptr) std::ranges::for_each(volumes, table.find_disk);
+  });
   for (auto& disk : metrics::volume_space(std::move(volumes))) disks.push_back(std::move(disk));
   return disks;
+}
+
+bool needs_open_ports(const core::model::Allocation& alloc) {
+  bool needs = false;
+  each_table([&](const FeatureTable& table) {
+    needs = needs || (table.needs_open_ports != nullptr && table.needs_open_ports(alloc));
+  });
+  return needs;
 }
 
 }  // namespace
@@ -194,9 +202,7 @@ void NodeWatch::watch_network() {
   std::set<std::int64_t> ports;
   for (const auto& [id, runner] : driver_.runners()) {
     const auto& alloc = *runner.alloc();
-    if (runner.done() || alloc.ns != core::model::kIngressNamespace ||
-        alloc.job_id.text != core::ingress::kProxyJob)
-      continue;
+    if (runner.done() || !needs_open_ports(alloc)) continue;
     for (const auto& network : alloc.shared->networks)
       for (const auto& port : network.reserved_ports) ports.insert(port.value);
   }

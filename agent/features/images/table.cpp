@@ -4,8 +4,11 @@
 
 namespace agent {
 
+extern const client::FeatureTable kImagesClientTable;
+
 extern const Feature kImagesFeature{
     .name = "images",
+    .client = &kImagesClientTable,
 };
 
 }  // namespace agent

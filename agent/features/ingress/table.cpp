@@ -4,8 +4,11 @@
 
 namespace agent {
 
+extern const client::FeatureTable kIngressClientTable;
+
 extern const Feature kIngressFeature{
     .name = "ingress",
+    .client = &kIngressClientTable,
 };
 
 }  // namespace agent

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// What commands ask about this machine's part in the cluster network.
+#include "agent/features/network/probe.h"
+
 #include "agent/features/network/client/mesh/tunnel_host.h"
-#include "agent/run.h"
 
 namespace agent {
 

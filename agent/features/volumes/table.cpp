@@ -4,8 +4,11 @@
 
 namespace agent {
 
+extern const client::FeatureTable kVolumesClientTable;
+
 extern const Feature kVolumesFeature{
     .name = "volumes",
+    .client = &kVolumesClientTable,
 };
 
 }  // namespace agent

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/features/network/probe.h"
 #include "cli/call.h"
 #include "core/features/machines/membership/enrollment.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/client/images/missing and /blob: the blobs of pushed images on a node.
 #include "agent/client/alloc_dir/alloc_data.h"
-#include "agent/features/images/client/depot_role.h"
+#include "agent/features/images/client/images_role.h"
 #include "agent/features/images/http/images.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
@@ -31,9 +31,9 @@ core::Result<std::string> blob_digest(const Call& call) {
 void run_on_depot(const Call& call, OwnNode& own, DepotHandler handle) {
   const auto ns = one_namespace(call);
   if (!ns.ok()) return call.fail(ns.error());
-  auto* const depot = own.node.image_depot();
-  if (depot == nullptr) return call.fail(501, "this node keeps no pushed images");
-  if (const auto begun = handle(call, *depot, *ns); !begun.ok()) call.fail(begun.error());
+  auto* const role = client::find_role<client::images::ImagesRole>(own.node);
+  if (role == nullptr) return call.fail(501, "this node keeps no pushed images");
+  if (const auto begun = handle(call, role->depot(), *ns); !begun.ok()) call.fail(begun.error());
 }
 
 core::Status answer_missing_blobs(const Call& call, DepotRole& depot, const std::string& ns) {

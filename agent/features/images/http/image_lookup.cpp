@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/images/lookup, which a server passes on to /v1/client/images/lookup of a node.
+#include "agent/features/images/client/images_role.h"
 #include "agent/features/images/http/images.h"
 #include "agent/features/machines/server/authority.h"
 #include "agent/http/own_node.h"
@@ -14,7 +15,10 @@ using core::model::ImageLookup;
 
 void answer_lookup(const Call& call, OwnNode& own) {
   const auto asked = body_as<ImageLookup>(call);
-  asked.ok() ? call.ok(core::to_json(own.node.look_up_image(call.ns(), *asked))) : call.fail(asked.error());
+  if (!asked.ok()) return call.fail(asked.error());
+  auto* const role = client::find_role<client::images::ImagesRole>(own.node);
+  call.ok(core::to_json(role != nullptr ? role->look_up(call.ns(), *asked)
+                                        : core::model::ImageLookupState{.done = true}));
 }
 
 void pass_lookup_on(const Call& call, const core::NodeId& node, const ImageLookup& asked) {

@@ -53,10 +53,7 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
         return place_of_host_volume(volume.host_path, node_->node());
     return std::nullopt;
   };
-  node.transfer_volume = [this](const auto& wish, auto body, auto done) {
-    serve_transfer(wish, std::move(body), std::move(done));
-  };
-  node.check_copies = [this](const core::model::Allocation& alloc) {
+  node.check_start = [this](const core::model::Allocation& alloc) {
     auto sound = core::client::volumes::check_copies(*tools_.disk, keeper_->machine().offers(), alloc);
     if (!sound.ok()) keeper_->tell(Keeper::CopyRefused{});
     return sound;

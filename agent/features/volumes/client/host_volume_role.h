@@ -39,6 +39,8 @@ class HostVolumeRole {
   MakeStep standby_step();
   // See PrimaryRole and ReplicaRole. REQUIRES: serve() was called.
   void announce_stop(std::function<void()> done);
+  // Answers a request of `volume import` or `export`. REQUIRES: serve() was called.
+  void serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body, net::uv::Done<core::Bytes> done);
   VolumeTools& tools() { return tools_; }
   // After VolumeDisk::add_to_trash().
   void report_trash() { keeper_->tell(Keeper::Imported{}); }
@@ -48,7 +50,6 @@ class HostVolumeRole {
 
   void carry_out(Keeper::Output& out);
   void start(core::CallId call, const Keeper::Request& request);
-  void serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body, net::uv::Done<core::Bytes> done);
   void close_users();
   std::optional<fw::Endpoint> ports_to_close(const core::model::Allocation& alloc) const;
 

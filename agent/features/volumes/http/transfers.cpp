@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/volumes/http/transfers.h"
 
+#include "agent/features/volumes/client/volumes_role.h"
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "core/features/volumes/client/transfers.h"
@@ -17,9 +18,9 @@ core::Status transfer_on_node(const Call& asked, core::client::volumes::Transfer
   if (!asked.asker().free() && !asked.asker().identity->rights.volume(wish.name, !wish.imports))
     return permission_denied(asked.asker(), "a rule for the host volume");
   with_node(asked, [wish](const Call& call, OwnNode& own) {
-    if (!own.node.transfer_volume)
-      return call.fail({core::Errc::unsupported, "this node has no host volumes"});
-    own.node.transfer_volume(wish, call.request().body, [call](core::Result<core::Bytes> answer) {
+    auto* const role = client::find_role<client::VolumesRole>(own.node);
+    if (role == nullptr) return call.fail({core::Errc::unsupported, "this node has no host volumes"});
+    role->volumes().serve_transfer(wish, call.request().body, [call](core::Result<core::Bytes> answer) {
       if (!answer.ok()) return call.fail(answer.error());
       auto response = Response::empty(200);
       response.headers.set("Content-Type", "application/octet-stream");

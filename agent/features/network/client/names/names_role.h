@@ -7,14 +7,14 @@
 #include <map>
 #include <memory>
 
+#include "agent/client/feature_role.h"
 #include "agent/client/node_driver.h"
-#include "core/dns/message.h"
 #include "core/features/network/client/names/names.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {
 
-class NamesRole {
+class NamesRole final : public GroupResolver {
  public:
   struct Options {
     std::string state_dir;
@@ -25,16 +25,14 @@ class NamesRole {
   };
   // Make it before the firewall and the node begin. `node` and `servers` must outlive it.
   NamesRole(net::uv::Loop& loop, Options options, NodeDriver& node, ServerLink& servers, core::Logger logger);
-  ~NamesRole();
+  ~NamesRole() override;
 
   void set_link(const core::client::mesh::Link& link);
 
-  // Makes a DNS server listen on some port of the address, and returns the port. It asks answer() first.
-  using OpenDns = std::function<core::Result<std::uint16_t>(const std::string& ip)>;
-  void serve_dns_with(OpenDns open);
-  bool is_group(const std::string& ip) const { return asker(ip) != nullptr; }
-  // Unset: the question is not from a group in the cluster network, or is for the DNS server to answer.
-  std::optional<core::dns::Reply> answer(const std::string& ip, const core::dns::Question& question) const;
+  void serve_dns_with(OpenDns open) override;
+  bool is_group(const std::string& ip) const override { return asker(ip) != nullptr; }
+  std::optional<core::dns::Reply> answer(const std::string& ip,
+                                         const core::dns::Question& question) const override;
 
  private:
   using Names = core::client::names::Names;

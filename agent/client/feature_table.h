@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a feature may add to the client of an agent; see agent/feature.h.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "agent/feature.h"
+#include "core/base/result.h"
+#include "core/model/alloc/alloc.h"
+
+namespace agent::config {
+struct Config;
+}
+
+namespace agent::client {
+
+class FeatureRole;
+struct NodeAdditions;
+struct RoleContext;
+
+struct FeatureTable {
+  // Makes the feature's role on this node (feature_role.h). May block: the loop does not run yet.
+  std::unique_ptr<FeatureRole> (*make_role)(const RoleContext&, NodeAdditions&) = nullptr;
+  // True if the host's firewall must not close the allocation's static ports. NodeWatch reports it if it
+  // does.
+  bool (*needs_open_ports)(const core::model::Allocation&) = nullptr;
+  // May replace the path of a host volume by a path on the disk whose free space limits it. Blocking.
+  void (*find_disk)(std::string& volume_path) = nullptr;
+  // Adds what a development agent uses without being configured.
+  void (*add_dev_defaults)(config::Config&) = nullptr;
+  // Removes what a stopped client has left on the host outside its directories. The error is a full warning.
+  core::Status (*clean_host)(const std::string& state_dir) = nullptr;
+
+  // `nomad executor NAME ...`, a helper process of the role. argv[0] is the name.
+  struct Helper {
+    std::string_view name;
+    int (*run)(int argc, char** argv) = nullptr;
+  };
+  Helper helper = {};
+};
+
+// Calls `fn` with the table of each feature that has one.
+template <class Fn>
+void each_table(Fn&& fn) {
+  for (const auto* feature : features())
+    if (feature->client != nullptr) fn(*feature->client);
+}
+
+}  // namespace agent::client

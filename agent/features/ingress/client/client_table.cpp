@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the ingress adds to a client.
+#include "agent/client/feature_role.h"
+#include "agent/features/ingress/client/order_reporter.h"
+#include "agent/features/ingress/client/proxy_care_driver.h"
+#include "agent/features/ingress/client/traffic_reporter.h"
+#include "core/features/ingress/jobs.h"
+
+namespace agent::client {
+namespace {
+
+class IngressRole final : public FeatureRole {
+ public:
+  IngressRole(RoleContext context, NodeAdditions&) : context_(std::move(context)) {}
+
+  void attach(const NodeParts& node) override {
+    orders_.emplace(context_.loop, node.driver, context_.gateway);
+  }
+  void begin(const NodeParts& node) override {
+    traffic_.emplace(context_.loop, node.driver, context_.gateway, node.watch, context_.metrics);
+    proxy_care_.emplace(context_.loop, node.driver, context_.logger);
+  }
+  void detach() override {
+    proxy_care_.reset();
+    traffic_.reset();
+    orders_.reset();
+  }
+
+ private:
+  RoleContext context_;
+  std::optional<OrderReporter> orders_;
+  std::optional<TrafficReporter> traffic_;
+  std::optional<ProxyCareDriver> proxy_care_;
+};
+
+bool is_ingress_proxy(const core::model::Allocation& alloc) {
+  return alloc.ns == core::model::kIngressNamespace && alloc.job_id.text == core::ingress::kProxyJob;
+}
+
+}  // namespace
+}  // namespace agent::client
+
+namespace agent {
+
+extern const client::FeatureTable kIngressClientTable{
+    .make_role = client::make_role<client::IngressRole>,
+    .needs_open_ports = client::is_ingress_proxy,
+};
+
+}  // namespace agent
