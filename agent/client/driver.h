@@ -22,7 +22,7 @@
 #include "core/client/io.h"
 #include "core/client/task_address.h"
 #include "core/container/exec_changes.h"
-#include "core/features/images/model/lookup.h"
+#include "core/model/image/content.h"
 #include "core/model/node/node.h"
 
 namespace net::uv {
@@ -216,6 +216,12 @@ struct SetupOutlets {
       tell;                                               // reports progress to the user, as a task event
   std::function<void(std::optional<SetupFailure>)> done;  // called once, last; never before MakeStep returns
 };
+// An image that a driver finds or pulls without a task.
+struct ImageQuery {
+  std::string image;
+  bool refresh = false;  // ask the registry even if the node has the image
+  core::model::RegistryLogin login = {};
+};
 // Neither is called before the call that gets them has returned.
 struct LookupOutlets {
   std::function<void(const std::string&)> progress;
@@ -243,8 +249,8 @@ class Driver {
   // Fetches the task's image. Null if there is nothing to fetch.
   virtual std::unique_ptr<SetupStep> prefetch(TaskSpec, SetupOutlets) { return nullptr; }
   // Finds or pulls an image, without a task.
-  virtual core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& /*ns*/,
-                                                           const core::model::ImageLookup&, LookupOutlets) {
+  virtual core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& /*ns*/, const ImageQuery&,
+                                                           LookupOutlets) {
     return core::Error{core::Errc::unsupported, "the driver runs no images"};
   }
   // Reports TaskStarted and later TaskExited, or TaskStartFailed.

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/client/driver.h"
-#include "core/features/images/model/node_api.h"
+#include "core/model/image/content.h"
 #include "net/uv/done.h"
 
 namespace agent::client::images {

@@ -132,8 +132,7 @@ std::unique_ptr<SetupStep> Docker::prefetch(TaskSpec spec, SetupOutlets outlets)
       });
 }
 
-core::Result<std::unique_ptr<SetupStep>> Docker::look_up(const std::string& ns,
-                                                         const core::model::ImageLookup& asked,
+core::Result<std::unique_ptr<SetupStep>> Docker::look_up(const std::string& ns, const ImageQuery& asked,
                                                          LookupOutlets outlets) {
   if (!endpoint_.ok()) return endpoint_.error();
   TRY(auto wanted, docker::image_to_look_up(ns, asked, settings_));

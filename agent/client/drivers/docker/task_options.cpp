@@ -135,7 +135,7 @@ std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::Doc
   return std::move(*wanted);
 }
 
-core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const core::model::ImageLookup& asked,
+core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const ImageQuery& asked,
                                               const config::DockerSettings& settings) {
   TRY(auto name, parse_image_name(asked.image));
   if (is_name_of_pushed(name)) return core::Error{core::Errc::denied, "name a pushed image as it was pushed"};

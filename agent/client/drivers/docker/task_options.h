@@ -26,7 +26,7 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
                                           const config::DockerSettings& settings);
 // Unset if the options cannot be read yet: that is left to the start, which has all variables.
 std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::DockerSettings& settings);
-core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const core::model::ImageLookup& asked,
+core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const ImageQuery& asked,
                                               const config::DockerSettings& settings);
 SetupFailure prefetch_failure(const core::Error& error);
 

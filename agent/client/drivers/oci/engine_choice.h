@@ -31,8 +31,7 @@ class EngineChoice final : public Driver {
   std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override {
     return chosen_.prefetch(std::move(spec), std::move(outlets));
   }
-  core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns,
-                                                   const core::model::ImageLookup& asked,
+  core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns, const ImageQuery& asked,
                                                    LookupOutlets outlets) override {
     return chosen_.look_up(ns, asked, std::move(outlets));
   }

@@ -3,9 +3,9 @@
 
 #include "agent/client/drivers/docker/health.h"
 #include "agent/client/drivers/docker/task_options.h"
+#include "agent/client/drivers/image_facts.h"
 #include "agent/client/drivers/oci/oci_task.h"
 #include "agent/client/drivers/processes.h"
-#include "agent/features/images/client/lookups.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client::oci {
@@ -49,8 +49,7 @@ std::unique_ptr<SetupStep> Oci::prefetch(TaskSpec spec, SetupOutlets outlets) {
       });
 }
 
-core::Result<std::unique_ptr<SetupStep>> Oci::look_up(const std::string& ns,
-                                                      const core::model::ImageLookup& asked,
+core::Result<std::unique_ptr<SetupStep>> Oci::look_up(const std::string& ns, const ImageQuery& asked,
                                                       LookupOutlets outlets) {
   TRY(usable());
   TRY(auto wanted, docker::image_to_look_up(ns, asked, settings_));

@@ -27,8 +27,7 @@ class Oci final : public Driver {
   bool has_own_root() const override { return true; }
   bool has_own_image() const override { return true; }
   std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override;
-  core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns,
-                                                   const core::model::ImageLookup& asked,
+  core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns, const ImageQuery& asked,
                                                    LookupOutlets outlets) override;
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;

@@ -117,7 +117,7 @@ void DepotRole::carry_out(depot::Output& out) {
       reader_.submit(
           [store = store_, ns = waiter.mapped().ns, got = content]() -> core::Result<Supplied> {
             if (!got.ok()) return got.error();
-            TRY(check_layer_ids(store, ns, *got));
+            TRY(check_layer_ids(std::bind_front(&BlobStore::read, &store, ns), *got));
             return Supplied{store.directory_of(ns), *got};
           },
           std::move(waiter.mapped().done));

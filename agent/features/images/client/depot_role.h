@@ -7,6 +7,7 @@
 #include "agent/features/images/client/blob_store.h"
 #include "core/base/log.h"
 #include "core/features/images/client/depot.h"
+#include "core/features/images/model/node_api.h"
 #include "net/http/client/client.h"
 #include "net/uv/lazy_worker.h"
 #include "net/uv/step_driver.h"

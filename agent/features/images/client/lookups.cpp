@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 
+#include "agent/client/drivers/image_facts.h"
 #include "core/base/limits.h"
 
 namespace agent::client::images {
@@ -28,7 +29,8 @@ core::Result<ImageFacts> facts_of_pushed(const Supplied& image) {
 core::Result<std::unique_ptr<SetupStep>> begin_lookup(const std::string& ns,
                                                       const core::model::ImageLookup& asked, Driver* driver,
                                                       Supply* pushed, const LookupOutlets& outlets) {
-  if (asked.pushed.empty() && driver != nullptr) return driver->look_up(ns, asked, outlets);
+  if (asked.pushed.empty() && driver != nullptr)
+    return driver->look_up(ns, {asked.image, asked.refresh, asked.login}, outlets);
   if (!core::oci::is_digest(asked.pushed) || pushed == nullptr)
     return core::invalid("this node has neither the driver nor the pushed image");
   return pushed->get(
@@ -39,12 +41,6 @@ core::Result<std::unique_ptr<SetupStep>> begin_lookup(const std::string& ns,
 }
 
 }  // namespace
-
-ImageFacts facts_of(std::string digest, const core::oci::ImageConfig& config) {
-  ImageFacts out{std::move(digest)};
-  for (const auto& [path, nothing] : config.volumes) out.volumes.push_back(path);
-  return out;
-}
 
 LookupOutlets ImageLookups::outlets_of(Lookup& lookup) {
   return {[&lookup](const std::string& text) { lookup.state.progress = text; },

@@ -5,12 +5,10 @@
 #include <list>
 
 #include "agent/client/drivers/image_supply.h"
-#include "core/oci/manifest.h"
+#include "core/features/images/model/lookup.h"
 #include "net/uv/loop.h"
 
 namespace agent::client::images {
-
-core::model::ImageFacts facts_of(std::string digest, const core::oci::ImageConfig& config);
 
 class ImageLookups {
  public:

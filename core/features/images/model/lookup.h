@@ -29,16 +29,6 @@ struct ImageLookup {
   }
 };
 
-struct ImageFacts {
-  std::string digest = {};  // of its index or manifest in the registry; empty if it is not from one
-  std::vector<std::string> volumes = {};  // the paths of its VOLUME instructions
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Digest", &ImageFacts::digest);
-    visit("Volumes", &ImageFacts::volumes);
-  }
-};
-
 struct ImageLookupState {
   NodeId node = {};  // empty: the nodes have an earlier release
   std::string node_name = {}, progress = {}, error = {};

@@ -88,13 +88,5 @@ struct FetchRegistryLogin {  // answer: RegistryLogin
     visit("SecretID", &FetchRegistryLogin::secret_id);
   }
 };
-struct RegistryLogin {
-  std::string user, password;  // empty: the namespace has none
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Username", &RegistryLogin::user);
-    visit("Password", &RegistryLogin::password);
-  }
-};
 
 }  // namespace core::model

@@ -15,6 +15,7 @@
 #include "core/base/fields.h"
 #include "core/base/id.h"
 #include "core/base/time.h"
+#include "core/model/image/content.h"
 #include "core/model/record.h"
 
 namespace core::model {
@@ -27,43 +28,6 @@ inline constexpr std::string_view kImageRecords = "image/", kImageTagRecords = "
 // The nodes that should have a copy of each image.
 inline constexpr std::size_t kImageCopies = 2;
 
-struct ImageKey {
-  std::string ns, digest;
-  friend auto operator<=>(const ImageKey&, const ImageKey&) = default;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Namespace", &ImageKey::ns);
-    visit("Digest", &ImageKey::digest);
-  }
-};
-
-// A file of an image.
-struct ImageBlob {
-  std::string digest;
-  std::uint64_t size = 0;
-  friend auto operator<=>(const ImageBlob&, const ImageBlob&) = default;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Digest", &ImageBlob::digest);
-    visit("Size", &ImageBlob::size);
-  }
-};
-
-struct ImageContent {
-  ImageBlob config;
-  std::vector<ImageBlob> layers;  // from the bottom
-  std::string architecture = {};  // as the configuration says
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Config", &ImageContent::config);
-    visit("Layers", &ImageContent::layers);
-    visit("Architecture", &ImageContent::architecture);
-  }
-  // The configuration and the layers, each once.
-  std::vector<ImageBlob> blobs() const;
-  std::uint64_t bytes() const;
-  std::string digest() const;
-};
 Status check_blob(const ImageBlob& blob);
 Status check_content(const ImageContent& content);
 

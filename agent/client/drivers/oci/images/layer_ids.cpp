@@ -5,6 +5,8 @@
 
 #include "agent/client/posix.h"
 #include "core/base/digests/digest_stream.h"
+#include "core/base/json.h"
+#include "core/base/limits.h"
 #include "core/base/limits/images.h"
 #include "core/base/text/ascii.h"
 #include "net/http/zip.h"
@@ -71,9 +73,8 @@ core::Status compare_layer_id(const std::string& listed, const std::string& dige
 
 }  // namespace
 
-core::Status check_layer_ids(const BlobStore& store, const std::string& ns,
-                             const core::model::ImageContent& content) {
-  TRY(const auto config, store.read(ns, content.config.digest, 0, content.config.size));
+core::Status check_layer_ids(const ReadBlob& read_blob, const core::model::ImageContent& content) {
+  TRY(const auto config, read_blob(content.config.digest, 0, content.config.size));
   TRY(const auto ids, listed_layer_ids(config));
   if (!ids.empty() && ids.size() != content.layers.size())
     return core::invalid("the image's configuration lists other layers than the image has");
@@ -81,7 +82,7 @@ core::Status check_layer_ids(const BlobStore& store, const std::string& ns,
     const auto& layer = content.layers[i];
     const auto read = [&](std::uint64_t offset) -> core::Result<core::Bytes> {
       if (offset >= layer.size) return core::Bytes();
-      return store.read(ns, layer.digest, offset, core::limits::kImagePieceBytesMax);
+      return read_blob(layer.digest, offset, core::limits::kImagePieceBytesMax);
     };
     TRY(compare_layer_id(ids[i], layer.digest, read, core::limits::kPushedImageBytesMax));
   }

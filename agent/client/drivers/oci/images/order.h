@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/fields.h"
-#include "core/features/images/model/pushed_image.h"
+#include "core/model/image/content.h"
 
 namespace agent::client::images {
 
