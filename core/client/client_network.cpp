@@ -3,7 +3,7 @@
 // draining.
 #include "core/base/limits/cluster_names.h"
 #include "core/client/client.h"
-#include "core/features/network/client/names/routed_drains.h"
+#include "core/client/feature_table.h"
 #include "core/model/alloc/stop_time.h"
 
 namespace core::client {
@@ -43,7 +43,11 @@ void AllocRunner::report_services(const std::vector<std::string>& names) {
 
 Duration AllocRunner::stop_delay() const {
   constexpr Duration kProxiesLearn = 5s;
-  if (names::drains_for_ingress(*alloc_))
+  bool drains = false;
+  each_table(&Feature::client, [&](const FeatureTable& table) {
+    drains = drains || (table.drains_requests != nullptr && table.drains_requests(*alloc_));
+  });
+  if (drains)
     return std::max<Duration>(group()->shutdown_delay.value_or(kProxiesLearn),
                               drained_ ? 0s : limits::kRoutedDrainMax);
   return drained_ ? group()->shutdown_delay.value_or(0s) : model::longest_stop_delay(*group());

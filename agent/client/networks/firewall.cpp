@@ -270,9 +270,9 @@ void Firewall::begin(Changed changed) {
 
 void Firewall::serve_dns(std::string address) { machine().tell(Reconciler::ServeDns{std::move(address)}); }
 
-void Firewall::set_cluster(std::shared_ptr<const fw::ClusterRules> rules) {
+void Firewall::set_cluster(std::shared_ptr<const fw::ClusterPart> part) {
   if (!std::exchange(used_, true)) (void)posix::replace_file(options_.state_dir, kUsedFile, "", false);
-  machine().tell(Reconciler::SetCluster{std::move(rules)});
+  machine().tell(Reconciler::SetCluster{std::move(part)});
 }
 
 void Firewall::read_refusals(net::uv::Done<Refusals> done) {

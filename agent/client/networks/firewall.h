@@ -36,9 +36,9 @@ class Firewall {
   void begin(Changed changed);
   void serve_dns(std::string address);
   // See Reconciler::SetCluster.
-  void set_cluster(std::shared_ptr<const fw::ClusterRules> rules);
+  void set_cluster(std::shared_ptr<const fw::ClusterPart> part);
   void set_closed(std::set<std::string> allocs) { machine().tell(Reconciler::SetClosed{std::move(allocs)}); }
-  using Refusals = std::vector<core::client::names::Refused>;
+  using Refusals = std::vector<fw::Refused>;
   void read_refusals(net::uv::Done<Refusals> done);
 
   // `done` is called when the rules are in the kernel, or at once if there is no endpoint.

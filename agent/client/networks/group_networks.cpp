@@ -11,9 +11,9 @@
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/networks/task_dns.h"
+#include "agent/client/networks/wiring.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
-#include "agent/features/network/client/cluster_link.h"
 #include "core/features/network/model/admission.h"
 #include "core/model/job/compose_project.h"
 #include "core/model/job/containers.h"
@@ -105,6 +105,17 @@ void add_cluster_resolver(const core::model::Allocation& alloc, TaskNetwork& net
     dns.servers = {core::model::ipv4_text(core::client::firewall::spare_resolver(*gateway))};
   dns.servers.insert(dns.servers.begin(), network.gateway);
   if (dns.searches.empty() && dns.options.empty()) dns.options = {"ndots:0"};
+}
+
+// Undoes JoinCluster, also if parts are gone already.
+// The pair goes before the address, because a process that is left can keep the namespace.
+Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space) {
+  if (is_name_space(name_space)) {
+    TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
+    auto request = wiring::link_request(RTM_DELLINK, 0, wiring::kInsideLink);
+    TRY(inside.ask(request, "remove the veth pair", ENODEV));
+  }
+  return wiring::release_addresses(leases, id);
 }
 
 }  // namespace
@@ -221,12 +232,12 @@ Status GroupNetworks::write(const Record& record) const {
 
 Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, const std::string& region,
                                           TaskNetwork asked, const std::optional<TrafficRedirect>& redirect,
-                                          const core::client::mesh::Link& link) const {
+                                          const JoinCluster& join) const {
   if (!asked.hostname.empty() && !is_host_name(asked.hostname))
     return core::invalid("network hostname " + core::quoted(asked.hostname) + " is not a valid DNS name");
   TRY(posix::make_directories(directory(alloc.id), 0700));
   if (is_own(*network_of(alloc))) {
-    TRY(const auto record, connect(alloc, region, redirect, asked.remapped_root, link));
+    TRY(const auto record, connect(alloc, region, redirect, asked.remapped_root, join));
     asked.name_space = record.who.name_space;
     if (record.mode != core::model::NetworkMode::none) {
       TRY(auto address, address_of(record.result));
@@ -274,7 +285,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
                                                      const std::string& region,
                                                      std::optional<TrafficRedirect> redirect,
                                                      const std::string& remapped_root,
-                                                     const core::client::mesh::Link& link) const {
+                                                     const JoinCluster& join) const {
   if (auto before = read(alloc.id);
       before.ok() && is_name_space(before->who.name_space) &&
       (before->mode == core::model::NetworkMode::none || before->result.given()))
@@ -297,9 +308,11 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   if (!remapped_root.empty() && has_containers(alloc)) {
     TRY(owner, engine_id_maps(remapped_root));
   }
-  TRY(auto made, make(std::move(record), options_.bridge, has_containers(alloc), owner, link));
-  if (made.in_cluster() && alloc.job && is_from_compose(*alloc.job))
-    TRY(redirect_loopback_resolver(made.who.name_space, core::model::ipv4_text(link.address())));
+  TRY(auto made, make(std::move(record), options_.bridge, has_containers(alloc), owner, join));
+  if (made.in_cluster() && alloc.job && is_from_compose(*alloc.job)) {
+    TRY(const auto address, address_of(made.result));
+    TRY(redirect_loopback_resolver(made.who.name_space, address.gateway));
+  }
   return made;
 }
 
@@ -318,7 +331,7 @@ Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,
 
 Result<GroupNetworks::Record> GroupNetworks::make(Record record, const BridgeOptions& bridge,
                                                   bool for_containers, const std::optional<IdMaps>& owner,
-                                                  const core::client::mesh::Link& link) const {
+                                                  const JoinCluster& join) const {
   const bool alone = record.mode == core::model::NetworkMode::none;
   if (!alone && !options_.firewall) return Error{Errc::unsupported, "this node cannot connect networks"};
   if (record.is_ours() || publishes_ports(record.plugins()))
@@ -335,18 +348,18 @@ Result<GroupNetworks::Record> GroupNetworks::make(Record record, const BridgeOpt
   TRY(write(record));
   TRY(make_name_space(record.who.name_space, for_containers, owner));
   if (alone) return record;
-  if (const auto wired = wire(record, bridge, link); !wired.ok()) {
+  if (const auto wired = wire(record, bridge, join); !wired.ok()) {
     (void)take_down({record.who.id});
     return core::within("failed to configure network", wired.error());
   }
   return record;
 }
 
-Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge,
-                           const core::client::mesh::Link& link) const {
+Status GroupNetworks::wire(Record& record, const BridgeOptions& bridge, const JoinCluster& join) const {
   if (record.in_cluster()) {
-    TRY(record.result, join_cluster({options_.cluster_leases, link, has_port_on_loopback(record.who.ports)},
-                                    record.who.id, record.who.name_space));
+    if (!join) return Error{Errc::unavailable, "the cluster network is off"};
+    TRY(record.result, join(options_.cluster_leases, record.who.id, record.who.name_space,
+                            has_port_on_loopback(record.who.ports)));
     return write(record);
   }
   if (record.on_bridge()) {

@@ -3,6 +3,7 @@
 // the agent, and removed after the tasks have ended. Each is recorded on disk before any part of it is made.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -14,7 +15,6 @@
 #include "agent/client/networks/remapped_users.h"
 #include "core/client/alloc_setup.h"
 #include "core/client/services/transparent_proxy.h"
-#include "core/features/network/client/mesh/link.h"
 #include "core/model/alloc/alloc.h"
 
 namespace agent::client {
@@ -35,6 +35,12 @@ struct NetworkOptions {
 using core::client::asks_for_network;
 using core::client::services::TrafficRedirect;
 
+// Gives a namespace its link to the cluster network: a veth pair, and an address that is leased in the
+// directory `leases` (wiring.h). Returns what a CNI plugin would. `from_loopback`: connections to the node's
+// 127.0.0.1 may be forwarded to it. Blocking.
+using JoinCluster = std::function<core::Result<core::json::Raw>(
+    const std::string& leases, const std::string& id, const std::string& name_space, bool from_loopback)>;
+
 class GroupNetworks {
  public:
   // Tells the firewall of the networks that an earlier agent made.
@@ -48,10 +54,10 @@ class GroupNetworks {
   std::map<std::string, std::string> attributes() const;
 
   // `asked` contains hostname and DNS settings with ${...} replaced. Returns it with the other members filled
-  // in.
+  // in. The mode "cluster" fails without `join`.
   core::Result<TaskNetwork> set_up(const core::model::Allocation& alloc, const std::string& region,
                                    TaskNetwork asked, const std::optional<TrafficRedirect>& redirect = {},
-                                   const core::client::mesh::Link& link = {}) const;
+                                   const JoinCluster& join = {}) const;
   // Puts one container on the bridge. Its id stands for an allocation's in take_down().
   core::Result<CniAddress> set_up_container(const std::string& id,
                                             const std::vector<PortMapping>& ports) const;
@@ -75,13 +81,12 @@ class GroupNetworks {
   core::Status write(const Record& record) const;
   core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region,
                                std::optional<TrafficRedirect> redirect, const std::string& remapped_root,
-                               const core::client::mesh::Link& link) const;
+                               const JoinCluster& join) const;
   core::Status write_files(const core::AllocId& alloc, TaskNetwork& network, bool keeps_hosts) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
   core::Result<Record> make(Record record, const BridgeOptions& bridge, bool for_containers,
-                            const std::optional<IdMaps>& owner,
-                            const core::client::mesh::Link& link = {}) const;
-  core::Status wire(Record& record, const BridgeOptions& bridge, const core::client::mesh::Link& link) const;
+                            const std::optional<IdMaps>& owner, const JoinCluster& join = {}) const;
+  core::Status wire(Record& record, const BridgeOptions& bridge, const JoinCluster& join) const;
   core::Status run_plugins(Record& record) const;
   core::Status remove_plugins(const Record& record) const;
 

@@ -324,8 +324,8 @@ Status start_forwarding(fw::Family family) {
 }
 
 // A key has three words: two addresses, and the port in the first half of the last.
-std::vector<core::client::names::Refused> refused_connections(const fw::Settings& settings) {
-  std::vector<core::client::names::Refused> out;
+std::vector<fw::Refused> refused_connections(const fw::Settings& settings) {
+  std::vector<fw::Refused> out;
   auto socket = netlink::Socket::open(NETLINK_NETFILTER);
   if (!socket.ok()) return out;
   const auto add = [&](std::uint16_t, std::string_view element) {

@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "core/client/firewall/reconciler.h"
-#include "core/features/network/client/names/refusals.h"
 
 namespace agent::client {
 
@@ -43,6 +42,6 @@ core::Status note_forwarding(fw::Family family);
 core::Status forget_flows(const std::vector<fw::Flows>& flows, const fw::Translations& translations = {});
 
 // The elements of fw::kRefusedSet, in the table and in its held copy. None if they cannot be read.
-std::vector<core::client::names::Refused> refused_connections(const fw::Settings& settings);
+std::vector<fw::Refused> refused_connections(const fw::Settings& settings);
 
 }  // namespace agent::client

@@ -59,8 +59,8 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
                              const std::string& region, net::uv::Done<core::Unit> done) {
   if (!alloc->shared->networks.front().in_cluster() || !cluster_.ask)
     return connect(alloc, node, region, {}, std::move(done));
-  cluster_.ask(alloc->id, lifetime_.guard([=, this](const core::Result<core::client::mesh::Link>& link) {
-    link.ok() ? connect(alloc, node, region, *link, done) : done(link.error());
+  cluster_.ask(alloc->id, lifetime_.guard([=, this](const core::Result<JoinCluster>& join) {
+    join.ok() ? connect(alloc, node, region, *join, done) : done(join.error());
   }));
 }
 
@@ -101,7 +101,7 @@ std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, c
 }
 
 void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
-                             const std::string& region, const core::client::mesh::Link& link,
+                             const std::string& region, const JoinCluster& join,
                              net::uv::Done<core::Unit> done) {
   const auto fail = [&](core::Error error) {
     loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
@@ -137,9 +137,9 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
       });
   using Wired = core::Result<std::optional<fw::Endpoint>>;
   const auto submitted = worker().submit(
-      [networks = networks_, told, region, made, link,
+      [networks = networks_, told, region, made, join,
        redirect = core::client::services::traffic_redirect(*alloc, node)]() -> Wired {
-        TRY(*made, networks->set_up(*told, region, *made, redirect, link));
+        TRY(*made, networks->set_up(*told, region, *made, redirect, join));
         const auto& own = told->shared->networks.front();
         if (own.is_host() || own.mode == core::model::NetworkMode::none) return std::optional<fw::Endpoint>();
         TRY(auto endpoint, networks->required_endpoint(told->id.text));
@@ -150,11 +150,11 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
         const auto& endpoint = *wired;
         if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
           return attach(id, endpoint, finish);
-        cluster_.joined(id, endpoint->address.ipv4,
-                        lifetime_.guard([this, id, endpoint,
-                                         finish](const core::Result<core::client::mesh::Link>& joined) {
-                          joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
-                        }));
+        cluster_.joined(
+            id, endpoint->address.ipv4,
+            lifetime_.guard([this, id, endpoint, finish](const core::Result<JoinCluster>& joined) {
+              joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
+            }));
       }));
   if (!submitted.ok()) fail(submitted.error());
 }

@@ -34,7 +34,7 @@ class NetworkManager {
 
   // A group in the cluster network waits for `ask` before its network is made, and for `joined` after that.
   struct ClusterGate {
-    using Done = net::uv::Done<core::client::mesh::Link>;
+    using Done = net::uv::Done<JoinCluster>;
     std::function<void(const core::AllocId&, Done)> ask;
     std::function<void(const core::AllocId&, const std::string& ip, Done)> joined;
   };
@@ -57,7 +57,7 @@ class NetworkManager {
  private:
   net::uv::Worker& worker();
   void connect(const core::model::AllocPtr& alloc, const core::model::Node& node, const std::string& region,
-               const core::client::mesh::Link& link, net::uv::Done<core::Unit> done);
+               const JoinCluster& join, net::uv::Done<core::Unit> done);
   void attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
               const net::uv::Done<core::Unit>& done);
   void detach(const core::AllocId& alloc);

@@ -5,7 +5,7 @@
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
-#include "core/features/network/client/names/cluster_rules.h"
+#include "core/client/firewall/cluster_part.h"
 
 namespace core::client::firewall {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/features/network/client/names/cluster_rules.h"
+#include "core/client/firewall/cluster_part.h"
 
 namespace core::client::firewall {
 

@@ -130,7 +130,7 @@ void Reconciler::on(const ServeDns& dns, Instant, Output& out) {
 }
 
 void Reconciler::on(const SetCluster& cluster, Instant, Output& out) {
-  cluster_ = cluster.rules ? cluster_part(*cluster.rules) : nullptr;
+  cluster_ = cluster.part;
   used_ = used_ || cluster_;
   ask_for_round(out);
 }

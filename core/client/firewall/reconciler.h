@@ -61,7 +61,7 @@ class Reconciler {
   // Null: the node has no part in the cluster network. Give it before the Attach of a group, and before the
   // first Wake.
   struct SetCluster {
-    std::shared_ptr<const ClusterRules> rules;
+    std::shared_ptr<const ClusterPart> part;
   };
   // The allocations whose endpoints are closed, also those that are attached later.
   struct SetClosed {

@@ -6,7 +6,8 @@
 #include <string_view>
 
 #include <algorithm>
-#include "core/features/network/client/names/cluster_rules.h"
+
+#include "core/client/firewall/cluster_part.h"
 
 namespace core::client::firewall {
 namespace {

@@ -54,7 +54,7 @@ struct Endpoint {
     bridge,
     inherited,   // on the bridge, with rules that the CNI plugins of release 0.3 made
     plugins,     // in a network of the operator, whose plugins publish its ports
-    cluster,     // cluster_rules.h
+    cluster,     // cluster_part.h
     closed_host  // no namespace: ports of the node that only the node itself reaches
   };
   std::string id;

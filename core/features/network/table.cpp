@@ -4,8 +4,11 @@
 
 namespace core {
 
+extern const client::FeatureTable kNetworkClientTable;
+
 extern const Feature kNetworkFeature{
     .name = "network",
+    .client = &kNetworkClientTable,
 };
 
 }  // namespace core

@@ -4,8 +4,11 @@
 
 namespace core {
 
+extern const client::FeatureTable kVolumesClientTable;
+
 extern const Feature kVolumesFeature{
     .name = "volumes",
+    .client = &kVolumesClientTable,
 };
 
 }  // namespace core

@@ -210,16 +210,6 @@ core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::st
                   outside, wiring::kInsideLink, core::to_json(name_space), ip, gateway)};
 }
 
-// The pair goes before the address, because a process that is left can keep the namespace.
-core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space) {
-  if (is_name_space(name_space)) {
-    TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
-    auto request = wiring::link_request(RTM_DELLINK, 0, wiring::kInsideLink);
-    TRY(inside.ask(request, "remove the veth pair", ENODEV));
-  }
-  return wiring::release_addresses(leases, id);
-}
-
 core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space) {
   core::client::names::Listeners out;
   const auto note = [&](const inet_diag_msg& one, const TcpActivity&) {

@@ -16,11 +16,9 @@ struct ClusterJoin {
   core::client::mesh::Link link;
   bool from_loopback = false;  // connections to the node's 127.0.0.1 may be forwarded to it
 };
-// Returns what a CNI plugin would. After an error, leave_cluster() removes what was made.
+// Returns what a CNI plugin would. After an error, GroupNetworks::take_down() removes what was made.
 core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::string& id,
                                            const std::string& name_space);
-// No error if parts are gone already.
-core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space);
 
 // Reads the TCP sockets of the namespace. With `ports`, only those count, and also their peers on loopback.
 core::Result<core::client::names::Names::Use> socket_use(

@@ -28,6 +28,13 @@ core::Status save_names(const std::string& state_dir, const core::client::names:
   return posix::replace_file(state_dir, kNamesFile, core::to_compact_json(saved), false);
 }
 
+JoinCluster join_with(const core::client::mesh::Link& link) {
+  return [link](const std::string& leases, const std::string& id, const std::string& name_space,
+                bool from_loopback) {
+    return join_cluster({leases, link, from_loopback}, id, name_space);
+  };
+}
+
 }  // namespace
 
 NamesRole::NamesRole(net::uv::Loop& loop, Options options, NodeDriver& node, ServerLink& servers,
@@ -90,15 +97,17 @@ void NamesRole::carry_out(Names::Output& out) {
   auto& firewall = *options_.networks->firewall();
   if (const auto rules = out.rules.value_or(nullptr);
       out.rules && (has_nft() || !rules || !rules->groups.empty())) {
-    firewall.set_cluster(rules);
+    firewall.set_cluster(rules ? fw::cluster_part(*rules) : nullptr);
     gateway_ = rules && !rules->groups.empty() ? core::model::ipv4_text(rules->site.address()) : "";
     open_dns();
   }
   for (const auto& [id, lines] : out.hosts) write_hosts(id, lines);
   // Later, so that the rules which open_dns() causes come first.
   for (auto& answer : out.answers)
-    loop_.defer(lifetime_.guard(
-        [done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] { done(link); }));
+    loop_.defer(
+        lifetime_.guard([done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] {
+          link.ok() ? done(join_with(*link)) : done(link.error());
+        }));
   for (auto& report : out.reports) node_.tell_soon(std::move(report));
   for (auto& remark : out.remarks) node_.tell_soon(std::move(remark));
   for (auto& unhealthy : out.unhealthy) node_.tell_soon(std::move(unhealthy));

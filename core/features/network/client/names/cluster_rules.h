@@ -13,28 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/client/firewall/rules.h"
-#include "core/model/network/ipv4.h"
+#include "core/client/firewall/cluster_part.h"
 
 namespace core::client::firewall {
-
-inline constexpr std::string_view kClusterDevicePrefix = "nomad-c";  // and the group's address in hexadecimal
-inline constexpr std::uint32_t kClusterInterfaceGroup = 4647;
-// Has source, destination and port of each connection that was refused in the last seconds.
-inline constexpr const char* kRefusedSet = "refused";
-
-// The node's place in the network.
-struct ClusterSite {
-  model::Ipv4Range range, services, subnet;
-  std::string device;      // of the tunnels; it may be missing
-  std::uint16_t port = 0;  // theirs; 0: the node has none
-  model::Ipv4 address() const { return subnet.first + 1; }
-  friend bool operator==(const ClusterSite&, const ClusterSite&) = default;
-};
-
-// The second name server of groups, by the address of their node. It leads to the node's own name server, but
-// only while the agent is stopped: musl asks all servers at once, and would take that one's "no such name".
-inline model::Ipv4 spare_resolver(model::Ipv4 node) { return node - 1; }
 
 struct ClusterRules {
   struct Admitted {
@@ -63,15 +44,6 @@ struct ClusterRules {
 };
 
 // The rules as a part of the node's table.
-struct ClusterPart {
-  ClusterSite site;
-  bool has_groups = false;
-  std::string text = {};  // sets and chains
-  std::size_t rules = 0;
-  Elements elements = {};
-  std::set<std::pair<model::Ipv4, model::Ipv4>> translations = {};  // from a name's address to a backend
-  std::string held_text = {};                                       // chains that only held_table() has
-};
 std::shared_ptr<const ClusterPart> cluster_part(const ClusterRules& rules);
 
 }  // namespace core::client::firewall

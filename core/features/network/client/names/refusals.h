@@ -5,14 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "core/client/firewall/cluster_part.h"
 #include "core/features/network/client/names/local_view.h"
 
 namespace core::client::names {
 
-struct Refused {
-  model::Ipv4 from = 0, to = 0;
-  std::uint16_t port = 0;
-};
+using firewall::Refused;
 
 struct Explained {
   AllocId alloc;  // of this node
