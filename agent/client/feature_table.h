@@ -3,12 +3,15 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "agent/feature.h"
 #include "core/base/result.h"
 #include "core/model/alloc/alloc.h"
+#include "core/server/queries/query.h"
+#include "core/template/need.h"
 
 namespace agent::config {
 struct Config;
@@ -28,6 +31,8 @@ struct FeatureTable {
   bool (*needs_open_ports)(const core::model::Allocation&) = nullptr;
   // May replace the path of a host volume by a path on the disk whose free space limits it. Blocking.
   void (*find_disk)(std::string& volume_path) = nullptr;
+  // The query for data of templates that the feature provides; unset for all other data.
+  std::optional<core::server::QueryRequest> (*template_query)(const core::tmpl::Need&) = nullptr;
   // Adds what a development agent uses without being configured.
   void (*add_dev_defaults)(config::Config&) = nullptr;
   // Removes what a stopped client has left on the host outside its directories. The error is a full warning.

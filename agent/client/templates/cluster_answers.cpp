@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/templates/cluster_answers.h"
 
+#include "agent/client/feature_table.h"
 #include "core/model/access/variable.h"
 #include "core/model/alloc/registration.h"
 #include "core/template/answers.h"
@@ -38,11 +39,14 @@ std::optional<core::server::QueryRequest> request_for(const Need& need) {
       return core::server::GetVariable{need.path};
     case Need::Source::variables:
       return core::server::ListVariables{};
-    case Need::Source::ingress:
-      return core::server::GetIngressPart{need.path};
     default:
-      return std::nullopt;
+      break;
   }
+  std::optional<core::server::QueryRequest> out;
+  each_table([&](const FeatureTable& table) {
+    if (!out && table.template_query != nullptr) out = table.template_query(need);
+  });
+  return out;
 }
 
 core::tmpl::VariableFacts facts_of(const core::model::VariableMeta& meta) {

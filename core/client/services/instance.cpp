@@ -7,8 +7,8 @@
 #include "core/base/text/integer.h"
 #include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
-#include "core/features/network/model/member.h"
 #include "core/model/cluster/stopping.h"
+#include "core/model/network/modes.h"
 #include "core/model/network/routed_ports.h"
 
 namespace core::client::services {

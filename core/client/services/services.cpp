@@ -7,7 +7,7 @@
 
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
-#include "core/features/network/model/member.h"
+#include "core/model/network/modes.h"
 #include "core/model/network/routed_ports.h"
 
 namespace core::client::services {

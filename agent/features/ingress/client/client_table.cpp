@@ -37,6 +37,11 @@ bool is_ingress_proxy(const core::model::Allocation& alloc) {
   return alloc.ns == core::model::kIngressNamespace && alloc.job_id.text == core::ingress::kProxyJob;
 }
 
+std::optional<core::server::QueryRequest> query_for_ingress(const core::tmpl::Need& need) {
+  if (need.source != core::tmpl::Need::Source::ingress) return std::nullopt;
+  return core::server::GetIngressPart{need.path};
+}
+
 }  // namespace
 }  // namespace agent::client
 
@@ -45,6 +50,7 @@ namespace agent {
 extern const client::FeatureTable kIngressClientTable{
     .make_role = client::make_role<client::IngressRole>,
     .needs_open_ports = client::is_ingress_proxy,
+    .template_query = client::query_for_ingress,
 };
 
 }  // namespace agent

@@ -71,10 +71,6 @@ std::vector<std::int64_t> ingress_ports_of(const Allocation& alloc) {
   return {out.begin(), out.end()};
 }
 
-bool is_internal(const NetworkResource& network) {
-  return !network.segments.empty() && std::ranges::all_of(network.segments, &Segment::internal);
-}
-
 bool admits(const std::vector<Admission>& admissions, const NetworkMember& from, std::int64_t port) {
   const auto audiences = audiences_of(from);
   return std::ranges::any_of(admissions, [&](const Admission& one) {

@@ -23,8 +23,6 @@ struct Admission {
 std::vector<Admission> admissions_of(const Allocation& alloc);
 // Open to the nodes, whose proxies pass requests on. In order.
 std::vector<std::int64_t> ingress_ports_of(const Allocation& alloc);
-// Whether it reaches nothing outside the cluster network.
-bool is_internal(const NetworkResource& network);
 
 bool admits(const std::vector<Admission>& admissions, const NetworkMember& from, std::int64_t port);
 

@@ -3,6 +3,7 @@
 // JSON is the API's form. Ports and bandwidth are accounted by sched/ports.h.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -94,6 +95,10 @@ struct NetworkResource {
   bool publishes(const Port& port) const;
   friend bool operator==(const NetworkResource& a, const NetworkResource& b) { return same_fields(a, b); }
 };
+// True if a group with this network reaches nothing outside the cluster network.
+inline bool is_internal(const NetworkResource& network) {
+  return !network.segments.empty() && std::ranges::all_of(network.segments, &Segment::internal);
+}
 // Leaves out Allow and Segments unless they are set.
 void encode(json::Writer& w, const NetworkResource& network);
 
