@@ -20,7 +20,7 @@
 #include "core/client/conditions/task_watch.h"
 #include "core/client/env/env.h"
 #include "core/client/io.h"
-#include "core/client/task_address.h"
+#include "core/client/network/task_address.h"
 #include "core/container/exec_changes.h"
 #include "core/model/image/content.h"
 #include "core/model/node/node.h"

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "agent/client/drivers/image_supply.h"
+#include "agent/client/drivers/images/supply.h"
 #include "core/model/job/large_attachment.h"
 #include "net/secure/keys.h"
 

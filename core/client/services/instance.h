@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/client/task_address.h"
+#include "core/client/network/task_address.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/service.h"
 

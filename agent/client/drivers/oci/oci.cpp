@@ -3,7 +3,7 @@
 
 #include "agent/client/drivers/docker/health.h"
 #include "agent/client/drivers/docker/task_options.h"
-#include "agent/client/drivers/image_facts.h"
+#include "agent/client/drivers/images/facts.h"
 #include "agent/client/drivers/oci/oci_task.h"
 #include "agent/client/drivers/processes.h"
 #include "core/model/job/containers.h"

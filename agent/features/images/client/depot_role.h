@@ -3,7 +3,7 @@
 // takes the blobs that users push to this node, and reads those that other nodes ask for.
 #pragma once
 
-#include "agent/client/drivers/image_supply.h"
+#include "agent/client/drivers/images/supply.h"
 #include "agent/features/images/client/blob_store.h"
 #include "core/base/log.h"
 #include "core/features/images/client/depot.h"

@@ -5,7 +5,7 @@
 
 #include <fcntl.h>
 
-#include "agent/client/drivers/image_facts.h"
+#include "agent/client/drivers/images/facts.h"
 #include "core/base/limits.h"
 
 namespace agent::client::images {

@@ -4,7 +4,7 @@
 
 #include <list>
 
-#include "agent/client/drivers/image_supply.h"
+#include "agent/client/drivers/images/supply.h"
 #include "core/features/images/model/lookup.h"
 #include "net/uv/loop.h"
 

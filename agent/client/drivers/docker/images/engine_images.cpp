@@ -6,7 +6,7 @@
 #include "agent/client/drivers/docker/images/pull_progress.h"
 #include "agent/client/drivers/docker/images/repack.h"
 #include "agent/client/drivers/docker/images/saved_archive.h"
-#include "agent/client/drivers/image_facts.h"
+#include "agent/client/drivers/images/facts.h"
 #include "core/client/container/engine_trouble.h"
 #include "net/http/target.h"
 

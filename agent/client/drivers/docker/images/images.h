@@ -7,7 +7,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
-#include "agent/client/drivers/image_supply.h"
+#include "agent/client/drivers/images/supply.h"
 #include "core/client/images/image_keeper.h"
 #include "net/uv/pipe.h"
 #include "net/uv/step_driver.h"

@@ -5,7 +5,7 @@
 
 #include <deque>
 
-#include "agent/client/drivers/image_supply.h"
+#include "agent/client/drivers/images/supply.h"
 #include "net/uv/pipe.h"
 
 namespace agent::client::images {
