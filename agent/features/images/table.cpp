@@ -10,11 +10,13 @@ extern const FeatureTable kImagesHttpTable;
 namespace server {
 extern const FeatureTable kImagesServerTable;
 }
+extern const client::FeatureTable kImagesClientTable;
 
 extern const Feature kImagesFeature{
     .name = "images",
     .http = &http::kImagesHttpTable,
     .server = &server::kImagesServerTable,
+    .client = &kImagesClientTable,
 };
 
 }  // namespace agent

@@ -10,11 +10,13 @@ extern const FeatureTable kIngressHttpTable;
 namespace server {
 extern const FeatureTable kIngressServerTable;
 }
+extern const client::FeatureTable kIngressClientTable;
 
 extern const Feature kIngressFeature{
     .name = "ingress",
     .http = &http::kIngressHttpTable,
     .server = &server::kIngressServerTable,
+    .client = &kIngressClientTable,
 };
 
 }  // namespace agent

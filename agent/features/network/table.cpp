@@ -10,11 +10,13 @@ extern const FeatureTable kNetworkHttpTable;
 namespace server {
 extern const FeatureTable kNetworkServerTable;
 }
+extern const client::FeatureTable kNetworkClientTable;
 
 extern const Feature kNetworkFeature{
     .name = "network",
     .http = &http::kNetworkHttpTable,
     .server = &server::kNetworkServerTable,
+    .client = &kNetworkClientTable,
 };
 
 }  // namespace agent

@@ -10,11 +10,13 @@ extern const FeatureTable kVolumesHttpTable;
 namespace server {
 extern const FeatureTable kVolumesServerTable;
 }
+extern const client::FeatureTable kVolumesClientTable;
 
 extern const Feature kVolumesFeature{
     .name = "volumes",
     .http = &http::kVolumesHttpTable,
     .server = &server::kVolumesServerTable,
+    .client = &kVolumesClientTable,
 };
 
 }  // namespace agent

@@ -12,6 +12,7 @@ extern const health::FeatureTable kNetworkHealth;
 namespace server {
 extern const FeatureTable kNetworkTable;
 }
+extern const client::FeatureTable kNetworkClientTable;
 
 extern const Feature kNetworkFeature{
     .name = "network",
@@ -19,6 +20,7 @@ extern const Feature kNetworkFeature{
     .sched = &kNetworkSched,
     .health = &kNetworkHealth,
     .server = &server::kNetworkTable,
+    .client = &kNetworkClientTable,
 };
 
 }  // namespace core

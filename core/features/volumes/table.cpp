@@ -15,6 +15,7 @@ extern const FeatureTable kVolumesTable;
 namespace procedures {
 extern const FeatureTable kVolumesTable;
 }
+extern const client::FeatureTable kVolumesClientTable;
 
 extern const Feature kVolumesFeature{
     .name = "volumes",
@@ -23,6 +24,7 @@ extern const Feature kVolumesFeature{
     .leader = &kVolumesLeader,
     .server = &server::kVolumesTable,
     .procedures = &procedures::kVolumesTable,
+    .client = &kVolumesClientTable,
 };
 
 }  // namespace core

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/images/client/depot_role.h"
 
+#include "agent/client/drivers/oci/images/layer_ids.h"
 #include "agent/client/link/peer_port.h"
-#include "agent/features/images/client/layer_ids.h"
 #include "core/base/limits/images.h"
 #include "core/features/images/server/image_commands.h"
 #include "net/http/target.h"
@@ -118,7 +118,7 @@ void DepotRole::carry_out(depot::Output& out) {
       reader_.submit(
           [store = store_, ns = waiter.mapped().ns, got = content]() -> core::Result<Supplied> {
             if (!got.ok()) return got.error();
-            TRY(check_layer_ids(store, ns, *got));
+            TRY(check_layer_ids(std::bind_front(&BlobStore::read, &store, ns), *got));
             return Supplied{store.directory_of(ns), *got};
           },
           std::move(waiter.mapped().done));

@@ -3,10 +3,11 @@
 // takes the blobs that users push to this node, and reads those that other nodes ask for.
 #pragma once
 
+#include "agent/client/drivers/images/supply.h"
 #include "agent/features/images/client/blob_store.h"
-#include "agent/features/images/client/supply.h"
 #include "core/base/log.h"
 #include "core/features/images/client/depot.h"
+#include "core/features/images/model/node_api.h"
 #include "net/http/client/client.h"
 #include "net/uv/lazy_worker.h"
 #include "net/uv/step_driver.h"

@@ -4,13 +4,11 @@
 
 #include <list>
 
-#include "agent/features/images/client/supply.h"
-#include "core/oci/manifest.h"
+#include "agent/client/drivers/images/supply.h"
+#include "core/features/images/model/lookup.h"
 #include "net/uv/loop.h"
 
 namespace agent::client::images {
-
-core::model::ImageFacts facts_of(std::string digest, const core::oci::ImageConfig& config);
 
 class ImageLookups {
  public:

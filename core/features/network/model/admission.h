@@ -23,8 +23,6 @@ struct Admission {
 std::vector<Admission> admissions_of(const Allocation& alloc);
 // The ports that are open to all nodes, for the proxies of the ingress. Sorted.
 std::vector<std::int64_t> ingress_ports_of(const Allocation& alloc);
-// Whether the group reaches nothing outside the cluster network.
-bool is_internal(const NetworkResource& network);
 
 bool admits(const std::vector<Admission>& admissions, const NetworkMember& from, std::int64_t port);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/client/networks/cluster_link.h"
+#include "agent/features/network/client/cluster_link.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -208,16 +208,6 @@ core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::st
       fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}","sandbox":{}}}],)"
                   R"("ips":[{{"version":"4","interface":1,"address":"{}/32","gateway":"{}"}}]}})",
                   outside, wiring::kInsideLink, core::to_json(name_space), ip, gateway)};
-}
-
-// The pair goes before the address, because a process that is left can keep the namespace.
-core::Status leave_cluster(const std::string& leases, const std::string& id, const std::string& name_space) {
-  if (is_name_space(name_space)) {
-    TRY(auto inside, netlink::Socket::open(NETLINK_ROUTE, name_space));
-    auto request = wiring::link_request(RTM_DELLINK, 0, wiring::kInsideLink);
-    TRY(inside.ask(request, "remove the veth pair", ENODEV));
-  }
-  return wiring::release_addresses(leases, id);
 }
 
 core::Result<core::client::names::Listeners> tcp_listeners(const std::string& name_space) {
