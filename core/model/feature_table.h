@@ -24,12 +24,13 @@ inline constexpr Codec kCodecOf{
     },
     [](const std::any& value, LevelWalk& walk) { walk.members(std::any_cast<const T&>(value)); }};
 
+template <class T>
+concept SparesNodes = T::kSparesNodes;
+
 // An event has kType, kName, kSince and a field list, as those of event.h. It may declare kSparesNodes.
 template <class T>
 constexpr EventRow event_row() {
-  return {T::kType, T::kName, T::kSince, kCodecOf<T>, requires {T::kSparesNodes;
-}
-};  // namespace core::model
+  return {T::kType, T::kName, T::kSince, kCodecOf<T>, SparesNodes<T>};
 }
 
 // The struct that the records in a place hold.

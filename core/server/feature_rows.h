@@ -7,6 +7,9 @@
 
 namespace core::server {
 
+template <class T>
+concept Prompt = T::kPrompt;
+
 // A command is a struct as those of commands/command.h, with one of these functions:
 //
 //   Result<Prepared> prepare(T&&, Setting&);
@@ -16,42 +19,40 @@ namespace core::server {
 // It may declare kPrompt, and have a names_unknown_order(). CommandRow says what each means.
 template <class T>
 constexpr CommandRow command_row() {
-  CommandRow row{.method = T::kMethod, .name = T::kName, .since = T::kSince, .prompt = requires {T::kPrompt;
-}
-, .codec = model::kCodecOf<T>
-};  // namespace core::server
-if constexpr (requires { T::kCaller; }) row.caller = T::kCaller;
-if constexpr (requires(State & s, const T& report) { take_report(s, report); })
-  row.take_report = [](State& s, const std::any& report) {
-    return take_report(s, std::any_cast<const T&>(report));
-  };
-else if constexpr (requires(const T& command, const model::StateView& view) {
-                     decide(command, view, WallTime{});
-                   })
-  row.decide = [](const std::any& command, const model::StateView& view, WallTime now) {
-    return decide(std::any_cast<const T&>(command), view, now);
-  };
-else
-  row.prepare = [](std::any& command, Setting& s) {
-    return prepare(std::move(std::any_cast<T&>(command)), s);
-  };
-if constexpr (requires(const T& command, const model::StateView& view) {
-                names_unknown_order(command, view);
-              })
-  row.names_unknown_order = [](const std::any& command, const model::StateView& view) {
-    return names_unknown_order(std::any_cast<const T&>(command), view);
-  };
-return row;
+  CommandRow row{.method = T::kMethod,
+                 .name = T::kName,
+                 .since = T::kSince,
+                 .prompt = Prompt<T>,
+                 .codec = model::kCodecOf<T>};
+  if constexpr (requires { T::kCaller; }) row.caller = T::kCaller;
+  if constexpr (requires(State & s, const T& report) { take_report(s, report); })
+    row.take_report = [](State& s, const std::any& report) {
+      return take_report(s, std::any_cast<const T&>(report));
+    };
+  else if constexpr (requires(const T& command, const model::StateView& view) {
+                       decide(command, view, WallTime{});
+                     })
+    row.decide = [](const std::any& command, const model::StateView& view, WallTime now) {
+      return decide(std::any_cast<const T&>(command), view, now);
+    };
+  else
+    row.prepare = [](std::any& command, Setting& s) {
+      return prepare(std::move(std::any_cast<T&>(command)), s);
+    };
+  if constexpr (requires(const T& command, const model::StateView& view) {
+                  names_unknown_order(command, view);
+                })
+    row.names_unknown_order = [](const std::any& command, const model::StateView& view) {
+      return names_unknown_order(std::any_cast<const T&>(command), view);
+    };
+  return row;
 }
 
 template <class T>
 constexpr RpcRequest request_row() {
-  RpcRequest row{T::kMethod, T::kName, Caller::none, requires {T::kPrompt;
-}
-}
-;
-if constexpr (requires { T::kCaller; }) row.caller = T::kCaller;
-return row;
+  RpcRequest row{T::kMethod, T::kName, Caller::none, Prompt<T>};
+  if constexpr (requires { T::kCaller; }) row.caller = T::kCaller;
+  return row;
 }
 
 // A query has kInfo, a view_answer() as those of queries/view_answers.h, and either a field list or only an

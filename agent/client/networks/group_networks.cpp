@@ -14,7 +14,6 @@
 #include "agent/client/networks/wiring.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
-#include "core/features/network/model/admission.h"
 #include "core/model/job/containers.h"
 #include "core/model/job/properties.h"
 #include "core/model/network/modes.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/alerts/server/alerts.h"
 
-#include "core/features/machines/membership/members.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/record_commands.h"
 
@@ -9,7 +8,8 @@ namespace agent::server {
 
 Alerts::Alerts(Dependencies deps, const config::Config& config, core::Rng rng)
     : deps_(deps), rng_(rng), webhooks_(deps_.loop) {
-  deps_.driver.on_alerts([this](core::server::alert::Post asked) { post(std::move(asked)); });
+  deps_.driver.on_feature_request<core::server::alert::Post>(
+      [this](core::server::alert::Post& asked) { post(std::move(asked)); });
   reload(config);
 }
 
@@ -23,7 +23,7 @@ void Alerts::reload(const config::Config& config) {
     blocks_.push_back({block, config::rule_of(block, config)});
     configured.rules.push_back(blocks_.back().rule);
   }
-  deps_.driver.tell_alerts({std::move(configured)});
+  deps_.driver.tell_feature(core::server::alert::Input{std::move(configured)});
 }
 
 const Alerts::Block* Alerts::find(const std::string& name) const {
@@ -34,7 +34,7 @@ const Alerts::Block* Alerts::find(const std::string& name) const {
 void Alerts::post(core::server::alert::Post post) {
   const auto tell = [this, ticket = post.ticket](core::server::alert::Posted answer) {
     answer.ticket = ticket;
-    deps_.driver.tell_alerts({std::move(answer)});
+    deps_.driver.tell_feature(core::server::alert::Input{std::move(answer)});
   };
   const auto* block = find(post.rule);
   if (block == nullptr) return tell({.error = "the alert block was removed"});

@@ -5,6 +5,7 @@
 #include "agent/features/ingress/client/proxy_care_driver.h"
 #include "agent/features/ingress/client/traffic_reporter.h"
 #include "core/features/ingress/jobs.h"
+#include "core/features/ingress/server/queries.h"
 
 namespace agent::client {
 namespace {

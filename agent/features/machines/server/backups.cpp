@@ -41,7 +41,8 @@ Backups::Backups(Dependencies deps, const config::Config& config, core::metrics:
       plan_(config::backup_plan(config)),
       data_dir_(config.server.data_dir),
       log_(std::move(logger)) {
-  deps_.driver.on_backups(lifetime_.guard([this](backup::Output& out) { carry_out(out); }));
+  deps_.driver.on_feature_request<backup::Output>(
+      lifetime_.guard([this](backup::Output& out) { carry_out(out); }));
   if (!plan_) return;
   std::error_code ignored;
   if (!plan_->path.starts_with("s3://"))
@@ -60,7 +61,7 @@ void Backups::set_gauges() {
 
 void Backups::save(net::uv::Done<core::server::BackupStatus> done) {
   asking_[++last_ticket_] = std::move(done);
-  deps_.driver.tell_backups({backup::Asked{last_ticket_}});
+  deps_.driver.tell_feature(backup::Input{backup::Asked{last_ticket_}});
 }
 
 void Backups::carry_out(backup::Output& out) {

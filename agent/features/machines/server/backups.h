@@ -10,6 +10,7 @@
 #include "agent/server/archives.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/node_tunnels.h"
+#include "core/features/machines/backup/backup_duty.h"
 #include "core/metrics/registry.h"
 #include "net/http/client/client.h"
 #include "net/uv/worker.h"
@@ -33,7 +34,9 @@ class Backups {
           core::Logger logger);
 
   // The status of backups, as far as this server has applied the log.
-  core::server::BackupStatus status() const { return deps_.driver.backup_status(); }
+  core::server::BackupStatus status() const {
+    return deps_.driver.features().get<core::server::ServerBackups>().duty.status(*deps_.driver.view());
+  }
   // Follows a backup that is in progress. Errc::unsupported without a schedule.
   void save(net::uv::Done<core::server::BackupStatus> done);
   // Later backups have the keys, sealed for the holder of this key. `public_key`: in base64.
@@ -61,7 +64,9 @@ class Backups {
   void fetch_piece(const std::shared_ptr<BlobCopy>& copy);
   void store_piece(const std::shared_ptr<BlobCopy>& copy, core::Bytes piece);
 
-  void answer(core::server::backup::Done done) { deps_.driver.tell_backups({std::move(done)}); }
+  void answer(core::server::backup::Done done) {
+    deps_.driver.tell_feature(core::server::backup::Input{std::move(done)});
+  }
   // Answers with the result, unless it is good and there is a `then`.
   void on_worker(std::function<core::Result<core::server::backup::Done>()> work,
                  std::function<void()> then = {});

@@ -3,6 +3,7 @@
 #include "agent/features/network/client/mesh/host_links.h"
 #include "agent/http/feature_table.h"
 #include "agent/http/request_body.h"
+#include "core/features/network/server/network_command.h"
 #include "core/features/network/server/network_status.h"
 
 namespace agent::http {

@@ -16,7 +16,8 @@ void NamesFetches::look(const core::model::FetchNames& asked, core::Instant unti
                         const net::uv::Done<core::Bytes>& done) {
   if (const auto known = core::server::check_node(*driver_.view(), asked.node, asked.secret_id); !known.ok())
     return done(known.error());
-  if (const auto update = driver_.names().since(asked.place)) return done(core::to_compact_json(*update));
+  if (const auto update = driver_.features().get<core::server::NameDirectory>().since(asked.place))
+    return done(core::to_compact_json(*update));
   if (loop_.now() >= until) return done(core::to_compact_json(core::model::NamesUpdate{asked.place}));
   driver_.watch({core::server::Topic::names, {}}, until - loop_.now(),
                 lifetime_.guard([this, asked, until, done] { fetch(asked, until, done); }));

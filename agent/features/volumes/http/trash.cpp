@@ -4,6 +4,7 @@
 
 #include "agent/features/volumes/http/handlers.h"
 #include "agent/http/request_body.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
 
 namespace agent::http {
 

@@ -4,6 +4,7 @@
 #include "agent/http/node/nodes.h"
 #include "agent/http/request_body.h"
 #include "core/base/json_members.h"
+#include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/moves/volume_move_api.h"
 #include "net/secure/keys.h"
 
