@@ -20,6 +20,12 @@ void ConfigTree::set_each(const std::string& key, const char* member, const std:
   if (!objects.empty()) values_[key] = to_json(objects);
 }
 
+void ConfigTree::set_blanks(const std::string& key, const std::set<std::string>& names) {
+  std::map<std::string, std::string> members;
+  for (const auto& name : names) members[name];
+  if (!members.empty()) values_[key] = to_json(members);
+}
+
 void ConfigTree::switch_on(const std::string& section) { values_[section] = "{}"; }
 
 std::string ConfigTree::text() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,8 @@ class ConfigTree {
   void set(const std::string& key, const std::vector<std::string>& texts);  // nothing if it is empty
   // A list of objects with one member each.
   void set_each(const std::string& key, const char* member, const std::vector<std::string>& texts);
+  // An object whose members are empty texts. Their names may have dots.
+  void set_blanks(const std::string& key, const std::set<std::string>& names);
   void switch_on(const std::string& section);
   // JSON. Traefik executes the file as a template, so it has no "{{".
   std::string text() const;

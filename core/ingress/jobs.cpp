@@ -27,19 +27,13 @@ std::string part_call(std::string_view part, const std::string& rest = {}) {
   return "nomadIngress \"" + std::string(part) + rest + "\"";
 }
 
-// Empty for a local program.
-std::string image_of_program(const Program& program, const char* usual) {
-  if (!program.path.empty()) return {};
-  return program.image.empty() ? usual : program.image;
-}
-
 model::Task task_of(const char* name, const Program& program, const char* image, const Texts& arguments,
                     std::int64_t memory_mb) {
   model::Task out;
   out.name = name;
   out.driver = program.path.empty() ? "docker" : program.driver;
   if (program.path.empty()) {
-    out.config["image"] = {to_json(image_of_program(program, image))};
+    out.config["image"] = {to_json(program.image.empty() ? std::string(image) : program.image)};
     out.config["network_mode"] = {"\"host\""};
   } else {
     out.config["command"] = {to_json(program.path)};
@@ -80,8 +74,7 @@ model::TaskGroup traefik_group(const Settings& settings, const std::map<std::str
   task.env["GOMEMLIMIT"] = std::to_string(task.resources->memory_max_mb / 10 * 9) + "MiB";
   task.env["NO_PROXY"] = "*";  // a local program inherits the agent's HTTP_PROXY
   task.kill_timeout = 15s;     // Traefik gives open requests ten seconds
-  task.templates = {task_file("local/traefik.yml",
-                              static_config(proxy, ports, image_of_program(settings.traefik, kTraefikImage))),
+  task.templates = {task_file("local/traefik.yml", static_config(proxy, ports)),
                     task_file(kRoutesFile, "{{ " + routes + " }}\n")};
   group.tasks.push_back(std::move(task));
   group.restart_policy = model::RestartPolicy{10, 1min, 2s, model::RestartMode::delay};
@@ -156,7 +149,8 @@ Status check_proxy(const ProxySettings& proxy) {
 }  // namespace
 
 std::string lego_image(const Settings& settings) {
-  return settings.email.empty() ? "" : image_of_program(settings.lego, kLegoImage);
+  if (settings.email.empty() || !settings.lego.path.empty()) return {};
+  return settings.lego.image.empty() ? kLegoImage : settings.lego.image;
 }
 
 model::Job proxy_job(const Settings& settings) {

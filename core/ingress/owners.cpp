@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "core/base/limits/ingress.h"
+#include "core/ingress/header_aliases.h"
+#include "core/ingress/tags.h"
 #include "core/model/network/cluster_network.h"
 
 namespace core::ingress {
@@ -49,6 +51,24 @@ void add_redirect_warnings(const model::Job& job, std::vector<std::string>& out)
     else if (block->https && !target->second->https)
       out.push_back(start + " with HTTPS, but that has https = false");
   }
+}
+
+void add_alias_warnings(const model::Job& job, std::vector<std::string>& out) {
+  std::set<std::string> texts;
+  const auto add = [&](const std::vector<model::Service>& services) {
+    for (const auto& service : services)
+      for (const auto* tags : {&service.tags, &service.canary_tags}) {
+        const auto tagged = read_tags(service.name, *tags);
+        for (const auto& [name, options] : tagged.http.middlewares)
+          for (const auto& warning : aliases_of(options).warnings)
+            texts.insert("The middleware " + quoted(name) + " " + warning);
+      }
+  };
+  for (const auto& group : job.groups) {
+    add(group.services);
+    for (const auto& task : group.tasks) add(task.services);
+  }
+  out.insert(out.end(), texts.begin(), texts.end());
 }
 
 void add_clear_text_warnings(const model::Job& job, const model::StateView& view,
@@ -171,6 +191,7 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
     warnings.push_back("The ingress leaves out what has this tag: " + fault);
   add_sharing_warnings(claim, book, warnings);
   add_redirect_warnings(job, warnings);
+  if (tags == WithTags::yes) add_alias_warnings(job, warnings);
   add_clear_text_warnings(job, view, warnings);
   if (!book.settings.enabled && !wishes.entries.empty())
     warnings.emplace_back(

@@ -42,6 +42,10 @@ void write_pool(ConfigTree& tree, Protocol protocol, const std::string& name, co
   tree.set(key + "serverstransport", transport);
 }
 
+void write_header_remover(ConfigTree& tree, const std::string& name, const std::set<std::string>& headers) {
+  tree.set_blanks("http.middlewares." + name + ".headers.customrequestheaders", headers);
+}
+
 class NamespaceWriter {
  public:
   NamespaceWriter(ConfigTree& tree, const Book& book, const std::string& ns, const NamespaceRoutes& routes,
@@ -87,9 +91,12 @@ class NamespaceWriter {
 
   void add_row(TableRow row, bool secure, Route& route, bool replaces_path = false) {
     row.secure = secure;
-    if (row.protocol == Protocol::http) row.middlewares.emplace_back("_retry");
-    if (row.protocol == Protocol::http && logs_paths(book_.settings) && !replaces_path)
-      row.middlewares.emplace(row.middlewares.begin(), "_path");
+    if (row.protocol == Protocol::http) {
+      row.middlewares.emplace(row.middlewares.begin(), "_aliases");
+      row.middlewares.emplace_back("_retry");
+      if (logs_paths(book_.settings) && !replaces_path)
+        row.middlewares.emplace(row.middlewares.begin(), "_path");
+    }
     rows_.push_back(std::move(row));
     of_rows_.push_back(&route);
   }
@@ -261,11 +268,19 @@ class NamespaceWriter {
       if (value.empty() && (option.type == OptionType::service || option.type == OptionType::address))
         return false;
     }
-    remove_login_aliases(options);
     for (const auto& [key, option] : options)
       write_option((protocol == Protocol::http ? "http.middlewares." : "tcp.middlewares.") + name + "." + key,
                    option);
     return true;
+  }
+
+  // The remover comes first, so that it deletes nothing that another middleware has set.
+  void remove_aliases(const std::string& name, const Options& options, Chain& out) {
+    const auto aliases = aliases_of(options);
+    if (!aliases.login_pattern.empty())
+      tree_.set("http.middlewares." + name + "." + kLoginPattern, aliases.login_pattern);
+    if (aliases.names.empty()) return;
+    write_header_remover(tree_, *out.names.insert(out.names.begin(), "aliases" + name), aliases.names);
   }
 
   // Chains are replaced by their members, since they may nest without bound.
@@ -287,8 +302,10 @@ class NamespaceWriter {
       }
       out.guards |= may_guard(options);
       out.replaces_path |= options.begin()->first.starts_with("replacepath");
-      if (!write_middleware(protocol, *in, out.names.emplace_back(name_in(*in, "tag", name)), options))
+      const auto written = out.names.emplace_back(name_in(*in, "tag", name));
+      if (!write_middleware(protocol, *in, written, options))
         return fail(" names a service that has no ready instance");
+      remove_aliases(written, options, out);
     }
   }
 
@@ -310,6 +327,7 @@ void write_shared(ConfigTree& tree, const Settings& settings) {
   tree.set("http.serverstransports._usual.forwardingtimeouts.dialtimeout", "2s");
   tree.set("http.serverstransports._usual.maxidleconnsperhost", "200");
   tree.set("tcp.serverstransports._usual.dialtimeout", "5s");
+  write_header_remover(tree, "_aliases", aliases_of_proxy_headers());
   tree.set("http.middlewares._https.redirectscheme.scheme", "https");
   tree.set("http.middlewares._https.redirectscheme.port", std::to_string(public_ports(settings).https));
   tree.set("http.middlewares._https.redirectscheme.permanent", "true");

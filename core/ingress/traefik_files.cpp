@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/ingress/header_aliases.h"
 #include "core/ingress/router_table.h"
 #include "core/usage/traffic.h"
 
@@ -29,14 +28,12 @@ constexpr std::array kLoggedFields{
 
 }  // namespace
 
-std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports,
-                          std::string_view image) {
+std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports) {
   std::string out = kTraefikSettings;
   for (const auto& [name, port] : ports) {
     out += fmt::format(
         "  {}:\n    address: ':{}'\n    transport: {{ respondingTimeouts: {{ readTimeout: {} }} }}\n", name,
         port, format_duration(settings.read_timeout));
-    if (name != "tcp" && has_alias_strategy(image)) out += "    http: { aliasHeadersStrategy: delete }\n";
     // Traefik would await a PROXY header on a TCP port whose server speaks first.
     for (const auto& [key, ranges] :
          {std::pair{"forwardedHeaders", settings.trusted}, {"proxyProtocol", settings.proxy_protocol}})

@@ -13,9 +13,8 @@ inline constexpr const char* kMetricsPort = "metrics";
 inline constexpr const char *kMetricsTarget = "/metrics",
                             *kRejectedTarget = "/api/http/routers?status=disabled";
 
-// `ports`: by the names of Traefik's entry points. `image`: empty for a local program.
-std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports,
-                          std::string_view image);
+// `ports`: by the names of Traefik's entry points.
+std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports);
 // What the proxy for HTTP adds to that, and the routers that it needs for it.
 std::string observing_config(const ProxySettings& settings);
 std::string own_routes();

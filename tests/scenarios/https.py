@@ -15,9 +15,6 @@ PAGE = 'mkdir local/api; echo $NOMAD_JOB_NAME-$NOMAD_ALLOC_INDEX >local/page; ec
 # The password of "guest" is "sesame".
 GUEST = 'guest:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw='
 AS_GUEST = {'Authorization': 'Basic Z3Vlc3Q6c2VzYW1l'}
-# The packaged Traefik may be older than the pinned image, and would then refuse one option.
-OLDER_TRAEFIK = """while IFS= read -r line; do case $line in *aliasHeadersStrategy*) ;; *) printf '%s\\n' "$line" ;; esac; done <"${1#*=}" >/traefik.yml
-exec /traefik --configFile=/traefik.yml"""
 
 
 def served(name: str, blocks: str = '', tags: tuple[str, ...] = (), top: str = '', count: int = 1, driver: str = 'exec') -> str:
@@ -190,12 +187,10 @@ def images(results: Results) -> None:
     ca = acme.Authority()
     acme.point('shop.example.com', host.ADDRESS)
     pinned = re.findall(r'Image = "(.+?)"', (programs.ROOT / 'core/ingress/jobs.h').read_text())
-    starts = {'traefik': OLDER_TRAEFIK, 'lego': 'exec /lego "$@"'}
-    for (name, start), image in zip(starts.items(), pinned, strict=True):
+    for name, image in zip(('traefik', 'lego'), pinned, strict=True):
         host.shell(f"""cd {host.WORK}; mkdir root-{name}; cp {programs.path(name)} root-{name}/{name}
-            cp -L /bin/sh {host.write('start', start)} root-{name}
             for library in $(ldd root-{name}/{name} /bin/sh | grep -o "/lib[^ ]*"); do cp -L --parents $library root-{name}; done
-            tar -C root-{name} -c . | docker -H {host.DOCKER} import -c 'ENTRYPOINT ["/sh", "/start"]' - {image}""")
+            tar -C root-{name} -c . | docker -H {host.DOCKER} import -c 'ENTRYPOINT ["/{name}"]' - {image}""")
     api = Fleet(1, 1).api
     code, said = api.command('ingress', 'enable', *ca.flags.split())
     results.check(code == 0, said)

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """What visitors of the ingress get: problems and figures, guards behind a CDN, and changes of the proxies."""
+import hashlib
+import itertools
 import json
 import re
 import resource
@@ -12,7 +14,7 @@ import acme
 import host
 import programs
 import tunnels
-from https import lone_machine
+from https import GUEST, lone_machine
 from machines import SWITCH, Machine, join_command
 from scenario import Results, Scenario
 
@@ -99,17 +101,39 @@ def health(results: Results) -> None:
     host.until('the problem ends with its cause', lambda: 'fails' not in route_problems(one), 150)
 
 
+def aliases(header: str, marks: str = '-_.') -> list[str]:
+    return [header.replace('-', '{}').format(*mix) for mix in itertools.product(marks, repeat=header.count('-'))][1:]
+
+
 def login(results: Results) -> None:
-    one, _ = start()
-    run(one, 'login', tags('routers.login.rule=Host(`login`)'))
-    guards = {'listed': 'authresponseheaders=Remote-User', 'matched': 'authresponseheadersregex=^Remote-'}
-    run(one, 'shop', tags(*(tag for name, option in guards.items() for tag in (
-        f'routers.{name}.rule=Host(`{name}`)', f'routers.{name}.middlewares={name}',
-        f'middlewares.{name}.forwardauth.address=http://login/', f'middlewares.{name}.forwardauth.{option}'))))
-    for name in guards:
-        host.until(f'{name} answers', lambda name=name: curl(one.ip, f'http://{name}/user') == '200 guest')
-        for header in ('Remote-User', 'Remote_User', 'REMOTE.user', 'remote~user'):
-            results.equal(f'the user of {name} with {header}', curl(one.ip, f'https://{name}/user', f"-H '{header}: admin'"), '200 guest')
+    one, _ = start(f'-no-acme -trusted-proxies {CDN}')
+    host.shell(f'ip address add {CDN}/32 dev switch; ip address add {STRANGER}/32 dev switch')
+    run(one, 'site')
+    run(one, 'sso', tags('routers.sso.rule=Host(`sso`)'))
+    ask, marks = 'forwardauth.address=http://sso/', "-_.!#$%&'*+^`|~"
+    user = ['Remote-User', *aliases('Remote-User', marks)]
+    digest = hashlib.md5(b'guest:traefik:sesame').hexdigest()
+    # The options of a middleware, the header that it sets, and what a visitor sends in its place.
+    guards = {'listed': ([ask, 'forwardauth.authresponseheaders=Remote-User'], 'remote-user', user),
+              'field': ([ask, 'forwardauth.headerfield=Remote-User'], 'remote-user', user),
+              'matched': ([ask, 'forwardauth.authresponseheadersregex=^(Remote|X-Auth)-[A-Z][a-z-]+$'], 'remote-user',
+                          user + aliases('X-Auth-User', marks) + aliases('X-Auth-Mail-')),
+              'basic': ([f'basicauth.users={GUEST}', 'basicauth.headerfield=X-WebAuth-User'], 'x-webauth-user',
+                        ['X-WebAuth-User', *aliases('X-WebAuth-User', marks)]),
+              'digest': ([f'digestauth.users=guest:traefik:{digest}', 'digestauth.headerfield=X_Auth_Request_User'], 'x_auth_request_user',
+                         ['X-Auth-Request-User', *aliases('X-Auth-Request-User')]),
+              'custom': (['headers.customrequestheaders.X-Role=guest'], 'x-role', ['X-Role', *aliases('X-Role')])}
+    run(one, 'shop', tags(*(tag for name, (options, _, _) in guards.items() for tag in (
+        f'routers.{name}.rule=Host(`{name}`)', f'routers.{name}.middlewares={name}', *(f'middlewares.{name}.{option}' for option in options)))))
+    of_proxy = aliases('X-Real-Ip') + [alias for last in ('For', 'Host', 'Method', 'Port', 'Prefix', 'Proto', 'Server', 'Uri')
+                                       for alias in aliases(f'X-Forwarded-{last}')]
+    for name, (_, header, forged) in {**guards, 'site': ([], '', [])}.items():
+        url, password = f'http://{name}/headers', '-u guest:sesame' + (' --digest' if name == 'digest' else '')
+        host.until(f'{name} answers', lambda url=url, password=password: curl(one.ip, url, password).startswith('200'))
+        sent = host.write('headers', ''.join(f'{alias}: forged\n' for alias in ['api_key', *forged, *of_proxy]))
+        for sender in (STRANGER, CDN):
+            results.equal(f'the headers of {name} from {sender}', curl(one.ip, url, f'{password} --interface {sender} -H @{sent}'),
+                          '200 api_key=forged' + (f' {header}=guest' if header else ''))
 
 
 def fronted(results: Results) -> None:

@@ -18,6 +18,8 @@ inline constexpr size_t kIngressCertificatesMax = 1000;  // each is a blocking q
 inline constexpr size_t kIngressRoutersMax = 32, kIngressMiddlewaresMax = 32;
 /// One Traefik tag
 inline constexpr size_t kIngressTagBytesMax = 8 * kKiB;
+/// Aliases of headers that one middleware removes by name; bytes of such a name
+inline constexpr size_t kHeaderAliasesMax = 256, kHeaderAliasBytesMax = 64;  // each costs time in a request
 /// Nesting in the rule of a Traefik router
 inline constexpr size_t kIngressRuleDepthMax = 16;
 /// Failed orders of one certificate in an hour

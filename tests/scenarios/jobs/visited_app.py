@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 """A site whose instances break as the file /etc/tools/JOB says. It answers with its job, the URL and the visitor's address.
 
-As a login service it admits everybody as "guest". At /user it answers with the headers that CGI would read as Remote-User.
+As a login service it admits everybody as "guest". At /headers it answers with the headers whose value is "guest" or "forged".
 """
 import asyncio
 import contextlib
 import os
 import pathlib
-import re
 import resource
 
 JOB = os.environ['NOMAD_JOB_NAME']
@@ -29,8 +28,8 @@ async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
             return
         status = 500 if fault in ('fails', os.environ['NOMAD_ALLOC_INDEX']) else 503 if fault == 'starts' else 404 if '.php' in request else 200
         body = f'{JOB} {request.split()[1]} {headers.get("x-forwarded-for", "").split(",")[0]}'
-        if request.split()[1] == '/user':
-            body = ','.join(value for name, value in headers.items() if re.fullmatch('remote.user', name))
+        if request.split()[1] == '/headers':
+            body = ' '.join(sorted(f'{name}={value}' for name, value in headers.items() if value in ('guest', 'forged')))
         writer.write(f'HTTP/1.1 {status} X\r\nRemote-User: guest\r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n{body}'.encode())
 
 
