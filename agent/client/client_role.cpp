@@ -224,7 +224,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
                    .plugins = config.client.host_volume_plugin_dir,
                    .reserved = {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
                                 config.client.host_volume_plugin_dir}},
-      config.client.state_dir + "/host_volumes", *role->link_, logger);
+      config.client.state_dir + "/host_volumes", config.client.standby_lease, *role->link_, logger);
   role->made_volumes_->prepare(node);
   NodeDriver::Options options;
   options.region = config.region;

@@ -126,8 +126,9 @@ struct Client {
   bool enabled = false;
   std::string state_dir, alloc_dir, host_volumes_dir, host_volume_plugin_dir;
   std::string node_id, node_class, node_pool, network_interface;
-  std::string service_address;  // not in Nomad
-  Texts volume_backup_dirs;     // not in Nomad
+  std::string service_address;     // not in Nomad
+  Texts volume_backup_dirs;        // not in Nomad
+  core::Duration standby_lease{};  // not in Nomad
   Texts servers;
   bool remember_servers = false;  // not in Nomad
   TextMap options, meta, chroot_env;
@@ -166,6 +167,7 @@ struct Client {
     visit("HostVolumesDir", &Client::host_volumes_dir);
     visit("HostVolumePluginDir", &Client::host_volume_plugin_dir);
     visit("VolumeBackupDirs", &Client::volume_backup_dirs, core::kOmittedIfUnused);
+    visit("StandbyLease", &Client::standby_lease);
     visit("Servers", &Client::servers);
     visit("RememberServers", &Client::remember_servers);
     visit("NodeID", &Client::node_id);

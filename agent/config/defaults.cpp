@@ -7,6 +7,7 @@
 
 #include "agent/config/ports.h"
 #include "core/base/limits.h"
+#include "core/base/limits/standby.h"
 
 namespace agent::config {
 
@@ -47,6 +48,7 @@ void server_defaults(Server& server) {
 void client_defaults(Client& client) {
   client.network_speed = 100;
   client.max_kill_timeout = 30s;
+  client.standby_lease = core::limits::kStandbyLease;
   client.client_min_port = 14000;
   client.client_max_port = 14512;
   client.gc_interval = 1min;

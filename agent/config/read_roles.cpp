@@ -162,6 +162,7 @@ void read_host(BodyReader& in, Client& out) {
   in.attribute("host_volumes_dir", out.host_volumes_dir);
   in.attribute("host_volume_plugin_dir", out.host_volume_plugin_dir);
   in.attribute("volume_backup_dirs", out.volume_backup_dirs);
+  in.attribute("standby_lease", out.standby_lease);
   in.attribute("bind_wildcard_default_host_network", out.bind_wildcard_default_host_network);
   in.attribute("cni_path", out.cni_path);
   in.attribute("cni_config_dir", out.cni_config_dir);

@@ -15,6 +15,7 @@
 #include "agent/config/schedulers.h"
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
+#include "core/base/limits/standby.h"
 #include "core/base/log.h"
 #include "core/logs/messages.h"
 #include "core/model/job/resources/held.h"
@@ -255,7 +256,17 @@ Status check_cloud(const Client& c) {
   return url.ok() ? Status(Unit{}) : core::within("client.cloud_metadata_address", url.error());
 }
 
+// A failover always waits out the servers' lease, so a shorter one would only leave less time to reach them.
+Status check_standby_lease(core::Duration lease) {
+  using core::limits::kServersLease, core::limits::kStandbyLease;
+  if (lease >= kServersLease && lease <= kStandbyLease) return Unit{};
+  return broken(fmt::format("client.standby_lease must be from {} to {}, not {}",
+                            core::format_duration(kServersLease), core::format_duration(kStandbyLease),
+                            core::format_duration(lease)));
+}
+
 Status check_client(const Client& c) {
+  TRY(check_standby_lease(c.standby_lease));
   TRY(check_artifact_limits(c.artifact));
   TRY(check_task_logs(c.task_logs));
   TRY(check_cloud(c));

@@ -9,8 +9,9 @@
 namespace agent::client {
 
 HostVolumeRole::HostVolumeRole(net::uv::Loop& loop, const VolumePlaces& places, std::string state,
-                               ServerLink& link, const core::Logger& logger)
+                               core::Duration standby_lease, ServerLink& link, const core::Logger& logger)
     : log_(logger.named("host_volumes")),
+      standby_lease_(standby_lease),
       tools_{loop, link, std::make_shared<VolumeDisk>(places, std::move(state), log_)},
       transfers_(std::make_shared<transfer::NodeEnd>(tools_.disk, places.volumes)) {}
 
@@ -37,7 +38,7 @@ void HostVolumeRole::prepare(core::model::Node& node) {
 void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
   node_ = &node;
   outlets_ = std::move(outlets);
-  primary_.emplace(tools_, node, log_);
+  primary_.emplace(tools_, node, standby_lease_, log_);
   replicas_.emplace(
       tools_, node, [this] { keeper_->tell(Keeper::Imported{}); }, log_);
   moves_.emplace(tools_, node, *replicas_, log_);

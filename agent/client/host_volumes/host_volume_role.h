@@ -26,8 +26,8 @@ class HostVolumeRole {
   };
 
   // `link` must outlive the object.
-  HostVolumeRole(net::uv::Loop& loop, const VolumePlaces& places, std::string state, ServerLink& link,
-                 const core::Logger& logger);
+  HostVolumeRole(net::uv::Loop& loop, const VolumePlaces& places, std::string state,
+                 core::Duration standby_lease, ServerLink& link, const core::Logger& logger);
   ~HostVolumeRole() { tools_.disk->plugins().leave(); }  // the worker is awaited
 
   // Before the node is registered: adds its volumes, and its plugins as attributes. Blocking.
@@ -53,6 +53,7 @@ class HostVolumeRole {
   std::optional<fw::Endpoint> ports_to_close(const core::model::Allocation& alloc) const;
 
   core::Logger log_;
+  core::Duration standby_lease_;
   VolumeTools tools_;
   std::shared_ptr<transfer::NodeEnd> transfers_;  // only used on the worker
   NodeDriver* node_ = nullptr;

@@ -19,7 +19,8 @@ PrimaryRole::Primary::Output PrimaryRole::OnBootClock::step(const Input& input, 
   return Primary::step(input, now);
 }
 
-PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, const core::Logger& logger)
+PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration lease,
+                         const core::Logger& logger)
     : tools_(tools),
       node_(node),
       gate_([this](const core::client::TaskId& task) {
@@ -30,7 +31,7 @@ PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, const core::Logge
       primary_(
           tools.loop, [this](Primary::Output& out) { carry_out(out); }, node.node().id,
           net::secure::random_uuid(),
-          leased_at_start(tools.load<core::client::standby::LeasedVolumes>(kLeasedFile), *tools.disk)),
+          leased_at_start(tools.load<core::client::standby::LeasedVolumes>(kLeasedFile), *tools.disk), lease),
       storage_(
           tools.loop, [this](Storage::Output& out) { carry_out(out); }, node.node().id,
           pool::has_pool(tools.disk->pool().volumes()), logger) {

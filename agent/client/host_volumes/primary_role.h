@@ -15,8 +15,8 @@ namespace agent::client {
 
 class PrimaryRole {
  public:
-  // Both must outlive the role. Blocking.
-  PrimaryRole(VolumeTools& tools, NodeDriver& node, const core::Logger& logger);
+  // Both must outlive the role. Blocking. `lease`: see Primary.
+  PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration lease, const core::Logger& logger);
 
   void follow(const core::client::volumes::Orders& orders);
   // Calls `done` once the agent may stop. See Primary::Stopping.

@@ -11,7 +11,7 @@ constexpr Duration kStopReportsApart = 250ms;
 // If no server answers, the standby pings within this time, and passes the stop on to the servers later.
 constexpr Duration kStopAnnouncedWithin = 4s;
 // The standby has missed two extensions. If its machine had the leader, there is time to find the next.
-constexpr Duration kLeftWhenAsking = limits::kStandbyLease - 8s;
+constexpr Duration kSilentAfter = 8s;
 
 bool grants_lease(const model::NodeOrders& orders, const model::VolumeStandby& standby) {
   return !standby.is_fenced() && std::ranges::all_of(standby.members, [&](const auto& member) {
@@ -34,8 +34,14 @@ LeasedVolumes leased_at_start(Result<LeasedVolumes> stored, volumes::Disk& disk)
   return out;
 }
 
-Primary::Primary(NodeId self, std::string agent, LeasedVolumes saved)
-    : self_(std::move(self)), agent_(std::move(agent)), volumes_(saved), saved_(std::move(saved)) {}
+Primary::Primary(NodeId self, std::string agent, LeasedVolumes saved, Duration lease)
+    : self_(std::move(self)),
+      agent_(std::move(agent)),
+      lease_(lease),
+      volumes_(saved),
+      saved_(std::move(saved)) {
+  ASSERT(lease >= limits::kServersLease && lease <= limits::kStandbyLease);
+}
 
 Primary::Output Primary::step(const Input& input, Now now) {
   now_ = now;
@@ -49,9 +55,9 @@ Primary::Output Primary::step(const Input& input, Now now) {
   if (report && !waits_.pending(Work::report)) waits_.call(Work::report, reporting_ = *report);
   VolumeLeases leases;
   for (const auto& one : volumes_) {
-    const auto ends = ends_.find(one.member.id);
-    const bool withheld = ends == ends_.end() || (stop_ && stop_->complete.contains(one.pairing));
-    leases.volumes[{one.ns, one.member.name}] = {withheld ? std::nullopt : std::optional(ends->second),
+    const auto held = held_.find(one.member.id);
+    const bool withheld = held == held_.end() || (stop_ && stop_->complete.contains(one.pairing));
+    leases.volumes[{one.ns, one.member.name}] = {withheld ? std::nullopt : std::optional(held->second.ends),
                                                  one.pairing.empty()};
   }
   const bool changed = std::exchange(told_, leases).volumes != leases.volumes;
@@ -62,7 +68,7 @@ Primary::Output Primary::step(const Input& input, Now now) {
 Result<Stamp> Primary::stamp_for(const std::string& pairing, Instant since_boot) const {
   if (pairing.empty() || std::ranges::count(volumes_, pairing, &LeasedVolume::pairing) == 0)
     return no_such_pairing();
-  return Stamp{agent_, since_boot.time_since_epoch(), stop_ && !stop_->complete.contains(pairing)};
+  return Stamp{agent_, since_boot.time_since_epoch(), stop_ && !stop_->complete.contains(pairing), lease_};
 }
 
 Result<Members> Primary::source_of(const std::string& pairing) const {
@@ -71,7 +77,7 @@ Result<Members> Primary::source_of(const std::string& pairing) const {
     if (one.pairing != pairing) continue;
     if (std::ranges::count(saved_, one) == 0)
       return Error{Errc::busy, "the volume's node has not stored its lease yet"};
-    if (!ends_.contains(one.member.id) && !fenced_.contains(pairing))
+    if (!held_.contains(one.member.id) && !fenced_.contains(pairing))
       return Error{Errc::busy, "the volume's node has no lease yet"};
     out.push_back(one.member);
   }
@@ -100,7 +106,7 @@ void Primary::on(const volumes::Orders& orders) {
     if (now == volumes_.end() && std::ranges::none_of(orders->volumes, has_name))
       volumes_.push_back({old.ns, old.member});
     else if (now == volumes_.end() || now->pairing != old.pairing)
-      ends_.erase(old.member.id);
+      held_.erase(old.member.id);
   }
   if (volumes_ == before) return;
   waits_.clear(Work::ask);
@@ -109,16 +115,20 @@ void Primary::on(const volumes::Orders& orders) {
   if (stop_) stop_->complete.clear();
 }
 
-void Primary::extend(const std::string& pairing, Instant until) {
-  if (pairing.empty() || until <= now_.since_boot()) return;
-  for (const auto& one : volumes_)
-    if (one.pairing == pairing) ends_[one.member.id] = std::max(ends_[one.member.id], until);
+void Primary::extend(const std::string& pairing, Held by) {
+  if (pairing.empty() || by.ends <= now_.since_boot()) return;
+  for (const auto& one : volumes_) {
+    if (one.pairing != pairing) continue;
+    auto& held = held_[one.member.id];
+    held = {std::max(held.ends, by.ends), std::max(held.ask_from, by.ask_from)};
+  }
 }
 
+// All stamps of this run have stated `lease_`. A standby of 0.5 returns them without that member.
 void Primary::on(const Extended& in) {
   const Instant stamped(in.stamp.since_boot);
   if (in.stamp.agent == agent_ && stamped <= now_.since_boot())
-    extend(in.pairing, stamped + limits::kStandbyLease);
+    extend(in.pairing, {stamped + lease_, stamped + kSilentAfter});
 }
 
 void Primary::on(const Copied& in) {
@@ -174,7 +184,8 @@ void Primary::on(const Replied& in) {
   waits_.until(Work::ask, now_.at + kServersAskedApart);
   if (const auto orders = in.as<model::NodeOrders>(); orders.ok())
     for (const auto& order : orders->standbys)
-      if (grants_lease(*orders, order.standby)) extend(order.standby.pairing, asked_ + limits::kServersLease);
+      if (grants_lease(*orders, order.standby))
+        extend(order.standby.pairing, {asked_ + limits::kServersLease});
 }
 
 void Primary::on(const Woke&) { (void)waits_.take_due(now_.at); }
@@ -182,12 +193,12 @@ void Primary::on(const Woke&) { (void)waits_.take_due(now_.at); }
 void Primary::ask_if_due() {
   std::optional<Duration> left;
   for (const auto& one : volumes_) {
-    const auto ends = ends_.find(one.member.id);
-    const auto own = ends == ends_.end() ? Duration() : ends->second - now_.since_boot();
+    const auto held = held_.find(one.member.id);
+    const auto own = held == held_.end() ? Duration() : held->second.ask_from - now_.since_boot();
     if (!one.pairing.empty()) left = std::min(left.value_or(own), own);
   }
   if (!left) return;
-  if (*left > kLeftWhenAsking) return waits_.until(Work::ask, now_.at + *left - kLeftWhenAsking);
+  if (*left > Duration()) return waits_.until(Work::ask, now_.at + *left);
   asked_ = now_.since_boot();
   waits_.call(Work::ask, AskServers{});
 }

@@ -26,11 +26,15 @@ struct Stamp {
   std::string agent = {};
   Duration since_boot = {};
   bool stopping = false;  // the agent is about to stop, and the standby's copy may lack writes
+  // The lease that the agent takes when this stamp is returned. Agents of 0.5 send none, and take the
+  // longest.
+  Duration lease = limits::kStandbyLease;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Agent", &Stamp::agent);
     visit("SinceBoot", &Stamp::since_boot);
     visit("Stopping", &Stamp::stopping);
+    visit("Lease", &Stamp::lease);
   }
 };
 
@@ -89,7 +93,8 @@ class Primary {
   };
 
   // `agent` differs for each run. Step it once before the Client starts a task.
-  Primary(NodeId self, std::string agent, LeasedVolumes saved);
+  // REQUIRES: `lease`, which it takes from standbys, is from limits::kServersLease to limits::kStandbyLease.
+  Primary(NodeId self, std::string agent, LeasedVolumes saved, Duration lease = limits::kStandbyLease);
   Primary(const Primary&) = delete;
   Primary& operator=(const Primary&) = delete;
 
@@ -104,6 +109,10 @@ class Primary {
 
  private:
   enum class Work { save, ask, report, stop };
+  struct Held {
+    Instant ends = {};
+    Instant ask_from = {};  // the standby counts as silent from then on
+  };
   struct Stop {
     Instant deadline;                      // of the wait for the servers
     std::set<std::string> complete = {};   // pairings whose standby has every write; their tasks cannot start
@@ -117,16 +126,17 @@ class Primary {
   void on(const Stopping&);
   void on(const Replied& in);
   void on(const Woke&);
-  void extend(const std::string& pairing, Instant until);
+  void extend(const std::string& pairing, Held by);
   void ask_if_due();
   bool has_every_write(const std::string& pairing) const;
   std::optional<model::StandbyReport> next_report() const;
 
   NodeId self_;
   std::string agent_;
+  Duration lease_;
   Now now_;
   LeasedVolumes volumes_, saving_, saved_;
-  std::map<std::string, Instant> ends_;          // by the volume's id
+  std::map<std::string, Held> held_;             // by the volume's id
   std::set<std::string> fenced_;                 // pairings that fail over, and so have had their first copy
   std::map<std::string, Instant> idle_since_;    // by id: the volumes that no allocation has
   std::map<std::string, Instant> copied_after_;  // by pairing

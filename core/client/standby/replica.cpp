@@ -32,7 +32,7 @@ Replica::Stored with_copies(const std::vector<Replica::Order>& saved, Pool& pool
   return out;
 }
 
-// The last agent may have extended each lease just now.
+// The last agent may have extended each lease just now, and by the longest time.
 Replica::Replica(NodeId self, const Stored& saved, Instant now, Logger logger)
     : self_(std::move(self)), log_(std::move(logger)) {
   for (const auto& [order, copy] : saved) {
@@ -173,7 +173,10 @@ void Replica::save() {
 // A stamp was made before it arrived, so the lease that it gives ends before `lease_ends`.
 void Replica::ping(Entry& entry) {
   const bool extends = entry.stamp && std::holds_alternative<Following>(entry.state);
-  if (extends) entry.lease_ends = std::max(entry.lease_ends, *entry.heard + limits::kStandbyLease);
+  if (extends) {
+    const auto lease = std::clamp(entry.stamp->lease, limits::kServersLease, limits::kStandbyLease);
+    entry.lease_ends = std::max(entry.lease_ends, *entry.heard + lease);
+  }
   waits_.call(key_of(entry, Lane::ping),
               Ping{entry.order, entry.through_servers, extends ? entry.stamp : std::nullopt,
                    entry.copy ? entry.copied : std::nullopt});

@@ -27,6 +27,7 @@ const std::set<std::string> kActs{
     "tls.certificate_ttl",
     "tls.subject_alt_names",
     "client.remember_servers",
+    "client.standby_lease",
     "snapshot_schedule.every",
     "snapshot_schedule.keep",
     "snapshot_schedule.path",

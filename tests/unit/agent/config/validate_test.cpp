@@ -24,6 +24,11 @@ std::string fault(std::string_view text) {
 
 TEST_CASE("defaults make a valid server", "[agent][config]") { CHECK(fault("").empty()); }
 
+TEST_CASE("the waits that scenarios shorten have their documented defaults", "[agent][config]") {
+  CHECK((defaults().client.standby_lease == std::chrono::seconds(30)));
+  CHECK((defaults().server.restore_heartbeat_ttl == std::chrono::minutes(5)));
+}
+
 TEST_CASE("an agent is a server, a client or a dev agent", "[agent][config]") {
   auto c = defaults();
   complete(c);
@@ -120,6 +125,9 @@ TEST_CASE("broken rules are told in known words", "[agent][config]") {
       Example{"client { rpc_key = \"!\" }", "Invalid encryption key: illegal base64 data at input byte 0"},
       Example{"client { drain_on_shutdown { deadline = \"-1s\" } }",
               "client.drain_on_shutdown.deadline must not be negative"},
+      Example{"client { standby_lease = \"15s\" }", ""},
+      Example{"client { standby_lease = \"14s\" }", "client.standby_lease must be from 15s to 30s, not 14s"},
+      Example{"client { standby_lease = \"31s\" }", "client.standby_lease must be from 15s to 30s, not 31s"},
       Example{"autopilot { min_quorum = -1 }", "autopilot.min_quorum must not be negative"},
       Example{"autopilot { server_stabilization_time = \"-1s\" }",
               "autopilot.server_stabilization_time must not be negative"},

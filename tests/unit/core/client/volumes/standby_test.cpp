@@ -54,7 +54,10 @@ struct PairedNode {
 };
 
 struct PairedPrimary : PairedNode<Primary> {
-  PairedPrimary() { machine.emplace(standby.primary, "agent", LeasedVolumes()), follow(); }
+  explicit PairedPrimary(Duration lease = limits::kStandbyLease) {
+    machine.emplace(standby.primary, "agent", LeasedVolumes(), lease);
+    follow();
+  }
   Stamp stamp() const { return machine->stamp_for(standby.pairing, now).value(); }
   void extend(const Stamp& by) { tell(Primary::Extended{standby.pairing, by}); }
   // These two: a second later.
@@ -76,8 +79,8 @@ struct PairedReplica : PairedNode<Replica> {
     machine.emplace(standby.node, saved, now, Logger{});
     follow();
   }
-  bool extends() {
-    const bool extended = answer<Replica::Ping>(Stamp{"agent"}).value().extends.has_value();
+  bool extends(const Stamp& next = {"agent"}) {
+    const bool extended = answer<Replica::Ping>(next).value().extends.has_value();
     return pass(2s), extended;
   }
   bool promotes() { return answer<Replica::Promote>(Promoted{}).has_value(); }
@@ -96,6 +99,32 @@ TEST_CASE("a volume's lease counts from before it was granted", "[client][standb
   node.extend({"an earlier agent", node.stamp().since_boot});
   node.extend({stamp.agent, stamp.since_boot + 1h});
   CHECK((node.term->ends == began + 30s));
+}
+
+TEST_CASE("a node takes the lease that its stamps state, whatever the standby returns", "[client][standby]") {
+  PairedPrimary node(20s);
+  auto stamp = from_json<Stamp>(to_json(node.stamp())).value();
+  CHECK((stamp.lease == 20s));
+  stamp.lease = 30s;  // as after a standby of 0.5
+  node.extend(stamp);
+  CHECK((node.term->ends == node.now + 20s));
+}
+
+TEST_CASE("a node asks the servers each second once its standby is silent, with any lease",
+          "[client][standby]") {
+  PairedPrimary node(GENERATE(15s, 30s));
+  const auto asks = [&] { return node.answer<Primary::AskServers>(node.orders).has_value(); };
+  REQUIRE(asks());
+  node.extend(node.stamp());
+  node.pass(8s - 1ms);
+  CHECK_FALSE(asks());
+  node.pass(1ms);
+  CHECK(asks());
+  node.pass(1s);
+  CHECK(asks());
+  node.extend(node.stamp());
+  node.pass(1s);
+  CHECK_FALSE(asks());
 }
 
 TEST_CASE("the servers extend no lease during a failover", "[client][standby]") {
@@ -233,6 +262,28 @@ TEST_CASE("a standby stores a failover, and waits out its last extension", "[cli
     CHECK_FALSE(node.promotes());
     node.pass(1ms);
   }
+  CHECK(node.promotes());
+}
+
+TEST_CASE("a standby waits out the lease of each stamp that it has returned", "[client][standby]") {
+  PairedReplica node;
+  const Stamp shorter{.agent = "agent", .lease = 15s};
+  const auto began = node.now;
+  Duration wait = 33s;
+  bool restarts = false;
+  SECTION("a short one") { node.extends(shorter), wait = 18s; }
+  SECTION("one of release 0.5") {
+    node.extends(from_json<Stamp>(R"({"Agent": "agent", "SinceBoot": 1})").value());
+  }
+  SECTION("a long one before a short one") { node.extends({"an earlier agent"}), node.extends(shorter); }
+  SECTION("the longest after its own restart") { node.extends(shorter), restarts = true, wait = 2s + 33s; }
+  node.standby.failover = {.id = "f", .stage = model::FailoverStage::promoting};
+  node.follow();
+  const auto saved = node.answer<Replica::Save>().value().orders;
+  if (restarts) node.start_agent({{saved.at(0), Copy{}}});
+  node.pass(began + wait - 1ms - node.now);
+  CHECK_FALSE(node.promotes());
+  node.pass(1ms);
   CHECK(node.promotes());
 }
 
