@@ -23,13 +23,26 @@ from machines import join_command, plug_in_switch
 from scenario import Results, Scenario
 
 EVERY_SECONDS = 10
+# heartbeat_grace stays, so a busy machine is not taken for a lost one. The first machine keeps the default lease.
+SHORT_WAITS = 'server { min_heartbeat_ttl = "2s" }\nautopilot { server_stabilization_time = "3s" }\n'
+SHORT_LEASE = 'client { standby_lease = "15s" }\n'
+QUICK_DEPLOYMENT = 'services:\n' + ''.join(f'  {name}: {{deploy: {{update_config: {{monitor: 100ms}}}}}}\n' for name in ('web', 'worker', 'redis', 'db'))
 
 
 class Host(rebooting.Computer):
+    has_short_lease = False
+
     def power_on(self) -> None:
         """A pool takes a share of the free space, and the scenario's files are in memory."""
         host.shell(f'mountpoint -q {self.home}/lib || mount -t tmpfs -o size=4g,mode=755 tmpfs {self.home}/lib')
         super().power_on()
+
+    def shorten_waits(self, short_lease: bool) -> None:
+        """`cluster init` and `join` accept no other file beside theirs, so the settings need a restart."""
+        self.has_short_lease = short_lease
+        self.write('/etc/nomad.d/waits.hcl', SHORT_WAITS + SHORT_LEASE * short_lease)
+        self.power_off()
+        self.boot()
 
 
 @dataclasses.dataclass
@@ -54,7 +67,7 @@ def database_servers() -> int:
 
 
 class Shop:
-    def __init__(self, results: Results) -> None:
+    def __init__(self, results: Results, shortened: bool) -> None:
         plug_in_switch()
         self.results, self.machines = results, [Host(name, number, False) for number, name in enumerate(('one', 'two', 'three'), 1)]
         self.admin = admin = self.machines[0]  # also the proxy that gets the orders
@@ -68,6 +81,10 @@ class Shop:
         for machine in self.machines[1:]:
             machine.set_up(join)
             machine.ok(f'nomad context set -token {admin.token()}')
+        if shortened:
+            for machine in self.machines:
+                machine.shorten_waits(short_lease=machine is not admin)
+            admin.write('compose.override.yaml', QUICK_DEPLOYMENT)
         tunnels.await_nodes(admin, 3)
         tutorial.write_stand_ins()
         for _, command, _ in itertools.takewhile(lambda step: step[1].startswith('cat'), tutorial.steps()):
@@ -120,6 +137,10 @@ class Shop:
         had_database, volume = self.settle() is machine, self.volume()
         before, began = self.page, time.time()
         machine.power_off() if fault == 'kill' else host.shell(f'ip link set m{machine.number} nomaster')
+        if had_database and fault == 'partition' and machine.has_short_lease:
+            host.until('the old database has ended', lambda: database_servers() == 0)
+            ended = time.time() - began  # the default lease is renewed every 2 s, and so would last 26 s or more
+            self.results.check(ended < 25, f'the database on {machine.name} has run for {ended:.0f} s with a lease of 15 s')
         self.takes_orders()
         outage, after = time.time() - began, self.page
         host.until(f'{machine.name} is down', lambda: any(one['Name'] == machine.name and one['Status'] == 'down' for one in self.ask('/v1/nodes')), 180)
@@ -140,9 +161,9 @@ class Shop:
         return Loss(had_database, outage, began - copied if had_database else 0, began - self.stored[missing[0]] if missing else 0)
 
 
-def lose_each(fault: str, results: Results) -> list[Loss]:
+def lose_each(fault: str, results: Results, shortened: bool = False) -> list[Loss]:
     """The database's machine is next, unless that has had its turn."""
-    shop = Shop(results)
+    shop = Shop(results, shortened)
     left, losses = list(shop.machines), []
     while left:
         primary = shop.settle()
@@ -152,4 +173,5 @@ def lose_each(fault: str, results: Results) -> list[Loss]:
 
 
 NEEDS = [*containers.NEEDS, *tunnels.NEEDS, *rebooting.NEEDS, *standby.NEEDS, 'traefik', 'lego', 'buildah', 'postgres', 'redis-server']
-SCENARIOS = [Scenario(f'failover-{fault}', NEEDS, functools.partial(lose_each, fault), standby.lacks_pool, 1500) for fault in ('kill', 'partition')]
+SCENARIOS = [Scenario(f'failover-{fault}', NEEDS, functools.partial(lose_each, fault, shortened=True), standby.lacks_pool, 1500)
+             for fault in ('kill', 'partition')]

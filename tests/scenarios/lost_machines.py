@@ -4,6 +4,7 @@ import pathlib
 import re
 import shlex
 import subprocess
+import time
 
 import fleet
 import host
@@ -21,6 +22,7 @@ NEEDS = ['restic', 'minio', 'postgres']
 STORED = host.WORK / 'minio/backups'
 BUCKET = 's3://backups/shop'
 COUNT = 'SELECT count(*) FROM t'
+RESTORE_WAIT_SECONDS = 20  # by default five minutes
 NETWORK = """network {
   mode = "cluster"
   port "sql" {
@@ -95,12 +97,27 @@ def check_rows(results: Results, machine: Machine, saved: list[bytes]) -> None:
     results.check(rows == saved, f'{machine.name} has {len(rows)} rows that differ from the {len(saved)} of the last backup')
 
 
+def shorten_restore_wait(machine: Machine) -> None:
+    """`cluster init` accepts no other file beside its own, so the settings need a restart. The wait then begins again."""
+    machine.write('/etc/nomad.d/waits.hcl', f'server {{\nrestore_heartbeat_ttl = "{RESTORE_WAIT_SECONDS}s"\n'
+                  f'failover_heartbeat_ttl = "{RESTORE_WAIT_SECONDS}s"\n}}\n')
+    machine.crash()
+    machine.set_up('nomad cluster init')
+    host.until('there is a leader', lambda: machine.get('/v1/status/leader'))
+
+
 def restore_cluster(results: Results, machine: Machine, key: str, flags: str = '') -> None:
+    """Except in a trial, the second command waits for the lost client."""
     variables = f'export {S3_KEYS} NOMAD_RECOVERY_KEY={key}'
     first, second = manual('After the cluster is lost')
     machine.set_up(f'{variables}; {first} {flags}')
+    wait = 0 if '-trial' in flags else RESTORE_WAIT_SECONDS
+    began = time.monotonic()
+    if wait:
+        shorten_restore_wait(machine)
     restore = host.start('restore', *machine.words(f'{variables}; {second}'))
-    results.equal(f'the exit code of {second}', restore.wait(420), 0)  # it waits five minutes for a lost client
+    results.equal(f'the exit code of {second}', restore.wait(180 * host.PATIENCE), 0)
+    results.check(time.monotonic() - began >= wait, f'{second} has not waited for the lost client')
 
 
 def one_then_all(results: Results) -> None:
