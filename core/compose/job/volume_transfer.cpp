@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/compose/job/volume_names.h"
+#include "core/model/alloc/kept_container.h"
 
 namespace core::compose {
 namespace {
@@ -51,7 +52,11 @@ Status check_volume_transfers(const model::Job& running, const model::Job& next)
 }
 
 Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next) {
-  for (const auto& [volume, request] : orphan.volumes) TRY(check_takers(running, orphan, volume, next));
+  // A stopped service that starts again has shared its volumes with the orphan before.
+  auto resumed = running;
+  for (auto& group : resumed.groups)
+    if (const auto count = model::stopped_count(group); count > 0) group.count = count;
+  for (const auto& [volume, request] : orphan.volumes) TRY(check_takers(resumed, orphan, volume, next));
   return ok_status();
 }
 
