@@ -6,7 +6,6 @@
 #include "cli/compose/schedules.h"
 #include "cli/compose/up.h"
 #include "core/compose/job/volume_removal.h"
-#include "core/model/job/depends_on.h"
 
 namespace cli::compose {
 namespace {
@@ -44,14 +43,8 @@ core::Result<std::vector<ProjectVolume>> own_volumes(const Call& call, const Sta
 }
 
 // The job without these services, and without those that depend on them.
-core::model::Job without_services(core::model::Job job, Names gone) {
-  const auto is_gone = [&](const std::string& text) {
-    const auto dependency = core::model::read_dependency(text);
-    return dependency && gone.contains(dependency->group);
-  };
-  for (std::size_t known = 0; std::exchange(known, gone.size()) != gone.size();)
-    for (const auto& group : job.groups)
-      if (std::any_of(group.depends_on.begin(), group.depends_on.end(), is_gone)) gone.insert(group.name);
+core::model::Job without_services(core::model::Job job, const Names& named) {
+  const auto gone = core::compose::with_dependents(job, named, {});
   std::erase_if(job.groups, [&](const auto& group) { return gone.contains(group.name); });
   for (auto& group : job.groups)
     std::erase_if(group.tasks, [&](const auto& task) { return gone.contains(task.name); });
@@ -79,14 +72,79 @@ core::Result<int> remove_services(const Call& call, const Stack& stack, core::mo
   return delete_volumes(call, volumes, call.has("dry-run"));
 }
 
+core::Status delete_one_off_jobs(const Call& call, const Stack& stack) {
+  TRY(const auto ids, one_off_jobs(call, stack.name));
+  for (const auto& id : ids) {
+    if (stack.checkout.unconfirmed) {
+      TRY(const auto job, registered_job(call, id));
+      if (!job || !stack.checkout.may_end(*stack.files, job->meta.at(core::model::kOneOffMeta))) continue;
+    }
+    call.say((call.has("dry-run") ? "==> Would delete job " : "==> Deleting job ") + id);
+    if (call.has("dry-run")) continue;
+    TRY(stop_job(call, id));
+    TRY(purge_job(call, id));
+  }
+  return core::ok_status();
+}
+
+// REQUIRES: the job is registered.
+Names services_but_orphans(const Stack& stack) {
+  auto out = services_of(*stack.job);
+  for (const auto& name : stack.checkout.doubtful_orphans) out.erase(name);
+  return out;
+}
+
+// The job goes on running for the doubtful orphans, and keeps its history.
+core::Result<int> down_beside_orphans(const Call& call, const Stack& stack,
+                                      std::vector<ProjectVolume> volumes) {
+  const auto& orphans = stack.checkout.doubtful_orphans;
+  const bool dry = call.has("dry-run");
+  const auto ending = call.words.empty() ? services_but_orphans(stack)
+                                         : core::compose::with_dependents(
+                                               *stack.job, {call.words.begin(), call.words.end()}, orphans);
+  TRY(core::compose::check_orphans_spared(*stack.job, orphans, ending));
+  warn_of_orphans(call, stack);
+  if (call.words.empty()) TRY(delete_one_off_jobs(call, stack));
+  for (const auto& name : stack.job->stop ? Names() : ending)
+    call.say((dry ? "==> Would remove service " : "==> Removing service ") + name);
+  if (!dry) TRY(retire_services(call, stack, ending));
+  auto rest = *stack.job;
+  std::erase_if(rest.groups, [&](const auto& group) { return core::compose::has_service(group, ending); });
+  const auto used = volume_sources(rest);
+  std::erase_if(volumes, [&](const ProjectVolume& volume) {
+    return volume.why_kept.empty() && is_among(volume, used);
+  });
+  return delete_volumes(call, volumes, dry);
+}
+
 }  // namespace
+
+core::Status retire_services(const Call& call, const Stack& stack, const Names& services) {
+  TRY(core::compose::check_orphans_spared(*stack.job, stack.checkout.doubtful_orphans, services));
+  // To submit a stopped job would start it.
+  if (stack.job->stop) return core::ok_status();
+  TRY(const auto now, progress_of(call, *stack.job));
+  auto next = now.job;
+  TRY(core::compose::retire_services(now, services, next));
+  if (core::to_json(next) != core::to_json(now.job)) TRY(submit_change(call, now, services, std::move(next)));
+  TRY(pause_schedules(call, stack, services));
+  return await_end(call, stack.name, services);
+}
+
+core::Status stop_project(const Call& call, const Stack& stack) {
+  if (stack.job && !stack.checkout.doubtful_orphans.empty())
+    return retire_services(call, stack, services_but_orphans(stack));
+  TRY(remove_schedules(call, stack.name, Removal::all));
+  return stop_job(call, stack.name);
+}
 
 core::Result<int> down(Call& call) {
   TRY(const auto stack, find_own_stack(call, Profiles::selected));
   TRY(check_services(stack, call.words));
+  const bool has_orphans = !stack.checkout.doubtful_orphans.empty();
   const core::compose::VolumeRemoval removal(stack.name, stack.files ? &*stack.files : nullptr,
                                              stack.job ? &*stack.job : nullptr, call.words,
-                                             call.has("remove-orphans"));
+                                             call.has("remove-orphans") && !has_orphans);
   std::vector<ProjectVolume> volumes;
   if (call.has("volumes")) {
     TRY(volumes, own_volumes(call, stack));
@@ -96,19 +154,14 @@ core::Result<int> down(Call& call) {
   if (!call.words.empty()) {
     const auto used = stack.job ? volume_sources(*stack.job) : Names();
     std::erase_if(volumes, [&](const ProjectVolume& volume) { return !is_among(volume, used); });
-    if (stack.job)
-      if (auto rest = without_services(*stack.job, {call.words.begin(), call.words.end()});
-          !rest.groups.empty())
-        return remove_services(call, stack, std::move(rest), std::move(volumes));
   }
+  if (has_orphans) return down_beside_orphans(call, stack, std::move(volumes));
+  if (!call.words.empty() && stack.job)
+    if (auto rest = without_services(*stack.job, {call.words.begin(), call.words.end()});
+        !rest.groups.empty())
+      return remove_services(call, stack, std::move(rest), std::move(volumes));
   TRY(remove_schedules(call, stack.name, dry ? Removal::dry_run_of_all : Removal::all));
-  TRY(auto jobs, one_off_jobs(call, stack.name));
-  for (const auto& id : jobs) {
-    call.say((dry ? "==> Would delete job " : "==> Deleting job ") + id);
-    if (dry) continue;
-    TRY(stop_job(call, id));
-    TRY(purge_job(call, id));
-  }
+  TRY(delete_one_off_jobs(call, stack));
   if (runs) call.say((dry ? "==> Would stop project " : "==> Stopping project ") + core::quoted(stack.name));
   if (stack.job && !dry) TRY(stop_job(call, stack.name));
   const int code = delete_volumes(call, volumes, call.has("dry-run"));

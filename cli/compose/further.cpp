@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "cli/common/progress.h"
-#include "cli/compose/schedules.h"
 #include "cli/compose/up.h"
+#include "cli/project/checkout_guard.h"
 #include "cli/project/images.h"
 #include "core/base/text/integer.h"
 #include "core/base/version.h"
@@ -80,11 +80,19 @@ core::Result<bool> have_ended(const Call& call, const std::string& project, int&
 }
 
 core::Result<int> wait_for_services(Call& call) {
-  TRY(const auto stack, find_stack(call));
+  const bool stops = call.has("down-project");
+  TRY(auto stack, stops ? find_own_stack(call) : find_stack(call));
   TRY(check_services(stack, call.words));
   int code = 0;
   TRY(poll_progress(kPollInterval, [&] { return have_ended(call, stack.name, code); }));
-  if (call.has("down-project")) TRY(stop_project(call, stack.name));
+  if (!stops) return code;
+  // Others may have added services during the wait.
+  TRY(stack.job, registered_job(call, stack.name));
+  if (stack.files) {
+    TRY(stack.checkout, project::check_checkout(call, *stack.files, stack.job));
+  }
+  warn_of_orphans(call, stack);
+  TRY(stop_project(call, stack));
   return code;
 }
 

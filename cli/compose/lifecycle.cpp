@@ -25,10 +25,14 @@ core::Result<int> on_services(Call& call) {
     return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
            IdleCode;
   auto services = services_of(*stack.job);
+  const auto& orphans = stack.checkout.doubtful_orphans;
   std::erase_if(services, [&](const std::string& name) {
-    return call.words.empty() ? stack.files && stack.files->inactive.find(name) != nullptr
-                              : std::ranges::count(call.words, name) == 0;
+    return call.words.empty()
+               ? orphans.contains(name) || (stack.files && stack.files->inactive.find(name) != nullptr)
+               : std::ranges::count(call.words, name) == 0;
   });
+  TRY(core::compose::check_orphans_spared(*stack.job, orphans, services));
+  if (call.words.empty()) warn_of_orphans(call, stack);
   return act(call, stack, services);
 }
 
@@ -196,7 +200,9 @@ core::Result<int> remove_named(const Call& call, const Stack& stack, const Names
     if (const auto code = unless_confirmed(call.context, fmt::format("Remove {}?", fmt::join(removed, ", ")),
                                            "Nothing was removed"))
       return *code;
-  if (next.groups.empty())
+  if (!stack.checkout.doubtful_orphans.empty())
+    TRY(retire_services(call, stack, removed));
+  else if (next.groups.empty())
     TRY(stop_job(call, stack.name));
   else
     TRY(submit_change(call, now, {}, std::move(next)));

@@ -1,7 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 
 #include "cli/common/monitor.h"
@@ -111,11 +108,7 @@ class Proposal {
   // Prints those that are not in `said`, and adds them.
   void warn(Names& said) const {
     auto all = next_.warnings;
-    if (!kept_orphans_.empty())
-      all.push_back(fmt::format(
-          "these services stay, because another folder has deployed them: {}. If that was a checkout "
-          "of this project, --remove-orphans removes them. If not, give this project a name of its own",
-          fmt::join(kept_orphans_, ", ")));
+    if (!kept_orphans_.empty()) all.push_back(core::compose::orphans_warning(project_.name, kept_orphans_));
     for (const auto& warning : all)
       if (said.insert(warning).second) print_warnings(call_, {warning});
   }
@@ -144,7 +137,8 @@ class Proposal {
 
   // Unset: the job is no longer at the version that was read.
   core::Result<std::optional<RolledOut>> carry_out() {
-    RolledOut out{.project = project_.name, .services = selected_, .index = {}};
+    RolledOut out{
+        .project = project_.name, .services = selected_, .index = {}, .doubtful_orphans = kept_orphans_};
     TRY(const auto outdated, project::check_seeds(call_, file()));
     for (auto& group : next_.job.groups)
       if (core::compose::has_service(group, outdated)) core::compose::mark_recreated(group);
@@ -174,7 +168,7 @@ class Proposal {
       if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
       TRY(evaluation, submitted);
     }
-    if (guard_ && kept_orphans_.empty() && !how_.dry_run) guard_->remember();
+    if (guard_ && kept_orphans_.empty() && !how_.dry_run) guard_->remember(next_.job, !evaluation.empty());
     TRY(schedules.carry_out(call_, out.project, how_.dry_run));
     if (how_.keep_running && !how_.dry_run)
       TRY(resume_schedules(call_, {out.project, {}, next_.job}, selected_));
@@ -196,8 +190,8 @@ class Proposal {
 
   core::Status guard_checkout() {
     TRY(auto guard, project::CheckoutGuard::read(call_, project_, registered_));
-    TRY(auto orphans, guard_.emplace(std::move(guard)).check(how_.remove_orphans ? &next_.job : nullptr));
-    if (running_ && !how_.insists_on_orphans) kept_orphans_ = std::move(orphans);
+    TRY(auto verdict, guard_.emplace(std::move(guard)).check(how_.remove_orphans ? &next_.job : nullptr));
+    kept_orphans_ = std::move(verdict.doubtful_orphans);
     if (!kept_orphans_.empty()) update_.remove_orphans = false;
     return core::ok_status();
   }
@@ -206,9 +200,9 @@ class Proposal {
     TRY(next_, pinning_->translate());
     if (how_.checks_checkout && !guard_) TRY(guard_checkout());
     if (registered_) core::compose::renew_removed(*registered_, next_.job);
-    if (!running_) return core::ok_status();
-    TRY(merge_update(running_->job, update_, next_));
-    start_groups(*running_, selected_, next_.job);
+    if (running_) TRY(merge_update(running_->job, update_, next_));
+    if (registered_) TRY(keep_doubtful_orphans(*registered_, kept_orphans_, next_));
+    if (running_) start_groups(*running_, selected_, next_.job);
     return core::ok_status();
   }
 

@@ -86,11 +86,6 @@ core::Status remove_schedules(const Call& call, const std::string& project, Remo
   return core::ok_status();
 }
 
-core::Status stop_project(const Call& call, const std::string& project) {
-  TRY(remove_schedules(call, project, Removal::all));
-  return stop_job(call, project);
-}
-
 core::Result<std::vector<Schedule>> schedules_of(const Call& call, const Stack& stack,
                                                  const Names& services) {
   std::vector<Schedule> out;

@@ -27,8 +27,6 @@ class ScheduleUpdate {
 enum class Removal : std::uint8_t { stale, all, dry_run_of_all };
 // Deletes periodic jobs with their runs, and waits until those have ended.
 core::Status remove_schedules(const Call& call, const std::string& project, Removal which);
-// stop_job() for a project's job. Nothing stays scheduled.
-core::Status stop_project(const Call& call, const std::string& project);
 
 struct Schedule {
   std::string service;

@@ -83,8 +83,14 @@ core::Result<Stack> find_stack(const Call& call, Profiles active) {
 
 core::Result<Stack> find_own_stack(const Call& call, Profiles active) {
   TRY(auto stack, find_stack(call, active));
-  if (stack.files) TRY(project::check_checkout(call, *stack.files, stack.job));
+  if (!stack.files) return stack;
+  TRY(stack.checkout, project::check_checkout(call, *stack.files, stack.job));
   return stack;
+}
+
+void warn_of_orphans(const Call& call, const Stack& stack) {
+  if (const auto& orphans = stack.checkout.doubtful_orphans; !orphans.empty())
+    print_warnings(call, {core::compose::orphans_warning(stack.name, orphans)});
 }
 
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names) {

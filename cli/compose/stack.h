@@ -6,6 +6,8 @@
 
 #include "cli/call.h"
 #include "cli/project/requests.h"
+#include "core/compose/decisions/checkouts.h"
+#include "core/compose/decisions/doubtful_orphans.h"
 #include "core/compose/job/stopping.h"
 #include "core/compose/read/project.h"
 #include "core/model/alloc/alloc.h"
@@ -30,12 +32,15 @@ struct Stack {
   std::string name;
   std::optional<core::compose::Project> files;  // unset if only the name was given
   std::optional<core::model::Job> job;
+  core::compose::CheckoutVerdict checkout = {};  // only find_own_stack() judges the files
 };
 enum class Profiles : std::uint8_t { all, selected };
 // For the commands that act on what runs. They need no files if the project is named.
 core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all);
 // The same for a command that changes the project. It refuses files that are of another one.
 core::Result<Stack> find_own_stack(const Call& call, Profiles active = Profiles::all);
+// Says which services the command leaves alone, if any.
+void warn_of_orphans(const Call& call, const Stack& stack);
 // An error for the first name that neither the job nor the files have.
 core::Status check_services(const Stack& stack, const std::vector<std::string>& names);
 
@@ -76,6 +81,10 @@ core::Status await_end(const Call& call, const std::string& project, const Names
 core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);
 // down.cpp: moves their anonymous volumes and those of their images to the trash. Returns the exit code.
 core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services);
+// down.cpp: removes services from a project with doubtful orphans, and waits until they have ended.
+core::Status retire_services(const Call& call, const Stack& stack, const Names& services);
+// down.cpp: stops the project's job and its schedules; beside doubtful orphans, only the other services.
+core::Status stop_project(const Call& call, const Stack& stack);
 // Stops the job, and waits until its containers have ended, but for those on nodes that are down.
 core::Status stop_job(const Call& call, const std::string& id);
 core::Status purge_job(const Call& call, const std::string& id);

@@ -8,7 +8,6 @@
 #include "cli/common/log_stream.h"
 #include "cli/compose/logs.h"
 #include "cli/compose/ps.h"
-#include "cli/compose/schedules.h"
 #include "core/ingress/wishes.h"
 
 namespace cli::compose {
@@ -59,7 +58,9 @@ class Attached {
     if (!exited_) return aborts(call_) ? 1 : 0;
     call_.err("==> " + exited_->service + "-" + std::to_string(exited_->number) +
               " has exited; stopping the project");
-    TRY(stop_project(call_, done_.project));
+    TRY(auto job, registered_job(call_, done_.project));
+    TRY(stop_project(call_,
+                     {done_.project, {}, std::move(job), {.doubtful_orphans = done_.doubtful_orphans}}));
     return exited_->exit_code().value_or(1);
   }
 
@@ -137,7 +138,6 @@ core::Result<int> up(Call& call) {
   how.quiet_pull = call.has("quiet-pull");
   how.verbose = call.has("verbose");
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
-  how.insists_on_orphans = call.has("remove-orphans");
   how.dry_run = call.has("dry-run");
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);

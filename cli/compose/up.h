@@ -12,8 +12,6 @@ struct Rollout {
   bool keep_running = false;  // only add services
   bool recreate = false;      // replace the containers even if nothing has changed
   bool remove_orphans = true;
-  bool insists_on_orphans =
-      false;  // the user has asked for their removal, so also if another folder has started them
   bool checks_checkout = true;  // see CheckoutGuard
   bool dry_run = false;
   bool until_started = false;  // and not until healthy
@@ -30,8 +28,9 @@ struct Rollout {
 struct RolledOut {
   int code = 0;  // of the command
   std::string project;
-  Names services;     // those that the options select
-  core::Index index;  // of the job's version, if it is new
+  Names services;               // those that the options select
+  core::Index index;            // of the job's version, if it is new
+  Names doubtful_orphans = {};  // see CheckoutVerdict
 };
 
 // Registers the services that `options` select, and follows their deployment. Other services of the files

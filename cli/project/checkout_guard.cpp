@@ -75,9 +75,9 @@ core::Result<CheckoutGuard> CheckoutGuard::read(const Call& call, const core::co
   return out;
 }
 
-core::Result<std::set<std::string>> CheckoutGuard::check(const core::model::Job* next) const {
+core::Result<core::compose::CheckoutVerdict> CheckoutGuard::check(const core::model::Job* next) const {
   auto verdict = judge_checkout(files_, here_, known_, registered_, next);
-  if (verdict.difference.empty()) return std::move(verdict.doubtful_orphans);
+  if (verdict.difference.empty()) return verdict;
   return core::Error{
       core::Errc::conflict,
       fmt::format(
@@ -90,22 +90,34 @@ core::Result<std::set<std::string>> CheckoutGuard::check(const core::model::Job*
           verdict.difference, files_.name)};
 }
 
-void CheckoutGuard::remember() const {
+void CheckoutGuard::remember(const core::model::Job& next, bool changes_job) const {
   if (is_among(here_, known_)) return;
   auto all = known_;
   all.insert(all.begin(), here_);
   all.resize(std::min(all.size(), kCheckoutsRemembered));
-  // Without the record, judge_checkout() still refuses the clearest cases.
-  (void)store_variable(call_, "Error storing the project's checkouts", checkouts_path(files_.name),
-                       {{kCheckoutsItem, core::to_compact_json(all)}});
+  const auto path = checkouts_path(files_.name);
+  const auto stored =
+      store_variable(call_, "variable " + path, path, {{kCheckoutsItem, core::to_compact_json(all)}});
+  if (stored.ok()) return;
+  const auto& error = stored.error();
+  if (!warns_of_lost_record(files_, error.code, confirms_folder(files_, here_, known_, registered_, &next),
+                            changes_job))
+    return;
+  call_.err(fitted(
+      fmt::format("Warning: cannot record this folder, which tells the project from others named {}: {}",
+                  core::quoted(files_.name),
+                  error.code == core::Errc::denied ? "allow the token to read and write the variable " +
+                                                         path + ", or give the project a unique 'name:'"
+                                                   : error.detail),
+      call_.context.columns));
 }
 
-core::Status check_checkout(const Call& call, const core::compose::Project& files,
-                            const std::optional<core::model::Job>& registered) {
-  if (!files.named_after_folder) return core::ok_status();
+core::Result<core::compose::CheckoutVerdict> check_checkout(
+    const Call& call, const core::compose::Project& files,
+    const std::optional<core::model::Job>& registered) {
+  if (!files.named_after_folder) return core::compose::CheckoutVerdict();
   TRY(const auto guard, CheckoutGuard::read(call, files, registered));
-  TRY(guard.check());
-  return core::ok_status();
+  return guard.check();
 }
 
 }  // namespace cli::project

@@ -14,10 +14,10 @@ class CheckoutGuard {
   static core::Result<CheckoutGuard> read(const Call& call, const core::compose::Project& files,
                                           const std::optional<core::model::Job>& registered);
 
-  // Errc::conflict if the files are of another project. Else returns CheckoutVerdict::doubtful_orphans.
-  core::Result<std::set<std::string>> check(const core::model::Job* next = nullptr) const;
-  // Records this checkout as one of the project, if the token may.
-  void remember() const;
+  // Errc::conflict if the files are of another project.
+  core::Result<core::compose::CheckoutVerdict> check(const core::model::Job* next = nullptr) const;
+  // Records this checkout as one of the project, or warns. `next` is the job that it deploys.
+  void remember(const core::model::Job& next, bool changes_job) const;
 
  private:
   CheckoutGuard(const Call& call, const core::compose::Project& files) : call_(call), files_(files) {}
@@ -30,7 +30,7 @@ class CheckoutGuard {
 };
 
 // For a command that changes the registered job without deploying the files.
-core::Status check_checkout(const Call& call, const core::compose::Project& files,
-                            const std::optional<core::model::Job>& registered);
+core::Result<core::compose::CheckoutVerdict> check_checkout(
+    const Call& call, const core::compose::Project& files, const std::optional<core::model::Job>& registered);
 
 }  // namespace cli::project

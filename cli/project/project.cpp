@@ -14,6 +14,7 @@
 #include "cli/project/images.h"
 #include "cli/project/requests.h"
 #include "cli/project/uploads.h"
+#include "core/compose/decisions/doubtful_orphans.h"
 #include "core/compose/decisions/platform.h"
 #include "core/compose/job/kept_meta.h"
 #include "core/compose/job/schedule.h"
@@ -135,10 +136,14 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
         "The project has scheduled services, which are jobs of their own; use `nomad compose up`");
   Pinning pinning(call, project, registered, {.dry_run = purpose == Purpose::plan});
   TRY(const auto draft, pinning.translate());
+  TRY(const auto guard, CheckoutGuard::read(call, project, registered));
+  const auto verdict = guard.check(&draft.job);
+  if (!verdict.ok() && purpose == Purpose::run) return verdict.error();
+  const auto orphans = verdict.ok() ? verdict->doubtful_orphans : core::compose::ServiceNames();
+  // A push changes what an image's name means, so refusals come first.
+  if (auto trial = draft; !orphans.empty()) TRY(keep_doubtful_orphans(*registered, orphans, trial));
   if (purpose == Purpose::run) {
-    TRY(const auto guard, CheckoutGuard::read(call, project, registered));
-    TRY(guard.check(&draft.job));
-    guard.remember();
+    if (orphans.empty()) guard.remember(draft.job, true);
     TRY(provide_images(call, project, {}));
   }
   TRY(pinning.settle(draft, selected_services(project)));
@@ -148,6 +153,13 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
     for (auto& group : out.job.groups)
       if (const auto* old = registered->group(group.name)) core::compose::copy_kept_meta(*old, group);
     core::compose::print_kept_meta(out.job, out.text);
+  }
+  if (!verdict.ok())
+    out.warnings.emplace_back(
+        "'job run' refuses this file, because the cluster seems to have another project of the same name");
+  if (!orphans.empty()) {
+    TRY(keep_doubtful_orphans(*registered, orphans, out));
+    out.warnings.push_back(core::compose::orphans_warning(project.name, orphans));
   }
   TRY(notice_docker_data(call, out, registered && !registered->stop ? &*registered : nullptr,
                          purpose == Purpose::run ? OnDockerData::warn : OnDockerData::tell));

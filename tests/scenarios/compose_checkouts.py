@@ -8,9 +8,11 @@ from typing import Any
 
 import host
 import programs
-from compose_commands import Shop
-from compose_lasting import IDLE, begin, inside, locally, project
-from containers import NEEDS
+import registry
+from compose_commands import Shop, shop_on
+from compose_lasting import IDLE, begin, inside, locally, project, release
+from containers import NEEDS, NODE
+from fleet import Member
 from scenario import Results, Scenario
 
 
@@ -88,6 +90,75 @@ def same_name(results: Results) -> None:
         results.equal(f'a confirmed folder: {done}', registered(shop), services)
 
 
+def fewer_services(results: Results) -> None:
+    shop = begin(results)
+    db = {'volumes': ['data:/data', 'both:/both'], 'x-image-volumes': False}
+    check = {'restart': 'no', 'command': ['true'], 'x-image-volumes': False}
+    blog = {'volumes': ['posts:/posts', 'both:/both', './page:/page:ro'], 'depends_on': ['db'], 'x-image-volumes': False}
+    nightly = {**check, 'x-schedule': '0 3 1 1 * 2099'}
+    volumes: dict[str, Any] = {'data': {}, 'both': {}, 'posts': {}}
+    project(volumes, db=db, check=check)
+    locally('mkdir -p ../copy/shop; cp compose.yaml ../copy/shop; echo page >page')
+    copy = str(host.WORK / 'copy/shop/compose.yaml')
+    project(volumes, db=db, check=check, blog=blog, tool={'profiles': ['tools']})
+    shop.out('up', '-d')
+    one_off = shop.out('run', '-d', 'tool').split()[-1]
+    first = shop.ids()['shop-blog-1']
+
+    def from_copy(line: str, db_runs: bool, code: int = 0, says: str = 'stay') -> None:
+        if line.startswith('job '):
+            got, said = shop.api.command(*line.split(), copy)
+        else:
+            done = compose_in(shop, 'copy/shop', *line.split())
+            got, said = done.returncode, done.stdout + done.stderr
+        ids = shop.ids()
+        results.equal(f'{line} from a folder with fewer services: {said}',
+                      (got, says in said, ids.get('shop-blog-1'), 'shop-db-1' in ids), (code, True, first, db_runs))
+
+    from_copy('job run -detach', True)
+    results.check('- Task Group' not in shop.api.command('job', 'plan', copy)[1], 'the plan removes a service')
+    project(volumes, db=db, check=check, blog=blog, nightly=nightly)
+    shop.out('up', '-d')
+    from_copy('up -d --remove-orphans', True)
+    for command in ('stop', 'kill', 'restart', 'rm -sf', 'down'):
+        from_copy(f'{command} blog', True, 1, 'Nothing was changed')
+    for line in ('stop', 'kill', 'rm -sf', 'down db', 'down', 'wait --down-project check'):
+        inside(shop, 'db', 'touch /scratch')
+        from_copy(line, False)
+        from_copy('up -d', True)
+        results.equal(f'the container is kept by {line}', 'scratch' in inside(shop, 'db', 'ls /'), line in ('stop', 'kill'))
+    from_copy('up --exit-code-from check', False)
+    from_copy('down -v --remove-orphans', False, says='Deleting volume shop_data')
+    results.equal('the volumes', sorted(shop.volumes()), ['shop_both', 'shop_posts'])
+    results.equal('the jobs that go on', sorted(one['ID'] for one in shop.api.get('/v1/jobs') if not one['Stop']),
+                  ['shop', one_off, 'shop.schedule.nightly'])
+
+    shop.out('down')
+    for _ in range(2):
+        done = compose_in(shop, 'copy/shop', 'up', '-d')
+        results.check(done.returncode == 0 and 'stay' in done.stderr and 'shop-blog-1' not in shop.ids(), f'up of a stopped project: {done}')
+    shop.out('up', '-d')
+    results.equal('the kept service', inside(shop, 'blog', 'cat /page'), 'page')
+    compose_in(shop, 'copy/shop', '-p', 'shop', 'up', '-d')
+    results.equal('a confirmed folder', registered(shop), ['check', 'db'])
+
+
+def unrecorded_folder(results: Results) -> None:
+    registry.start()
+    release('one')
+    root = '11111111-2222-3333-4444-555555555555'
+    api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), root)
+    host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': root})[0] == 200)
+    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    shop = shop_on(results, api, {})
+    api.ask('/v1/acl/policy/jobs', {'Name': 'jobs', 'Rules': 'node { policy = "read" }\nnamespace "default" { capabilities = ["list-jobs", "read-job", "submit-job"] }'})
+    os.environ['NOMAD_TOKEN'] = api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['jobs']})[1]['SecretID']
+    for services, words, warnings in ((['db'], [], 1), (['db'], [], 0), (['db', 'web'], ['-p', 'shop'], 0)):
+        write_services('shop', *services)
+        done = shop.run(*words, 'up', '-d')
+        results.equal(f'the exit code and the warnings of {done}', (done.returncode, done.stderr.count('compose/shop/checkouts')), (0, warnings))
+
+
 READER = """job "reader" {
   type = "batch"
   group "reader" {
@@ -139,4 +210,5 @@ def scripts_of_04(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('compose-fresh-checkout', NEEDS, fresh_checkout), Scenario('compose-same-name', NEEDS, same_name),
+             Scenario('compose-fewer-services', NEEDS, fewer_services), Scenario('compose-unrecorded-folder', NEEDS, unrecorded_folder),
              Scenario('compose-scripts-of-0.4', [*NEEDS, 'release-0.4'], scripts_of_04)]

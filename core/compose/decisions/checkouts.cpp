@@ -7,6 +7,7 @@
 
 #include "core/base/text/ascii.h"
 #include "core/compose/job/images.h"
+#include "core/compose/read/read.h"
 #include "core/ingress/wishes.h"
 
 namespace core::compose {
@@ -100,16 +101,24 @@ bool is_among(const Checkout& here, const Checkouts& known) {
   });
 }
 
+bool CheckoutVerdict::may_end(const Project& files, const std::string& service) const {
+  return !unconfirmed || images_of_files(files).contains(service);
+}
+
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
                                const model::Job* registered, const model::Job* next) {
   if (!files.named_after_folder || is_among(here, known)) return {};
   if (is_other_repository(here, known))
     return {"it is from another git repository, or from another folder of this one"};
-  if (registered == nullptr) return {};
+  CheckoutVerdict out{.unconfirmed = !known.empty()};
+  if (registered == nullptr) return out;
   const auto domains = next != nullptr ? compare_domains(*registered, *next) : DomainComparison();
-  if (domains.shared) return {};
   const auto running = images_of_job(*registered), written = images_of_files(files);
   const auto gone = only_in(running, written), added = only_in(written, running);
+  if (out.unconfirmed)
+    for (const auto& [service, image] : gone) out.doubtful_orphans.insert(service);
+  // Two projects may share a domain, each with its own paths. So that confirms no removal.
+  if (domains.shared) return out;
   const bool exchanges = !gone.empty() && !added.empty();
   // Without a record this may be the project's own folder, where an owner may exchange one service of
   // several.
@@ -120,9 +129,22 @@ CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const
   if (exchanges)
     return {fmt::format("it has the service {}, and these files have {} instead", gone.begin()->first,
                         added.begin()->first)};
-  CheckoutVerdict out{domains.difference.empty() ? other_image(running, written) : domains.difference};
-  for (const auto& [service, image] : gone) out.doubtful_orphans.insert(service);
+  out.difference = domains.difference.empty() ? other_image(running, written) : domains.difference;
   return out;
+}
+
+bool confirms_folder(const Project& files, const Checkout& here, const Checkouts& known,
+                     const model::Job* registered, const model::Job* next) {
+  if (files.named_after_folder || known.empty() || files.name != name_after_folder(files.directory))
+    return false;
+  auto unnamed = files;
+  unnamed.named_after_folder = true;
+  const auto verdict = judge_checkout(unnamed, here, known, registered, next);
+  return !verdict.difference.empty() || !verdict.doubtful_orphans.empty();
+}
+
+bool warns_of_lost_record(const Project& files, Errc why, bool confirms, bool changes_job) {
+  return why != Errc::denied || confirms || (files.named_after_folder && changes_job);
 }
 
 }  // namespace core::compose

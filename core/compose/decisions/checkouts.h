@@ -35,6 +35,10 @@ struct CheckoutVerdict {
   std::string difference = {};  // why the files are those of another project; empty if nothing says so
   // Registered services that the files lack, although nothing shows that they are of the same project.
   std::set<std::string> doubtful_orphans = {};
+  bool unconfirmed = false;  // the project has known checkouts, and this is none of them
+
+  // For the jobs of `compose run`, whose service need not be in the project's job.
+  bool may_end(const Project& files, const std::string& service) const;
 };
 // `known` is empty if an earlier release has deployed the project, or a token that cannot store variables.
 // `registered` is null if only volumes are left of the project.
@@ -42,5 +46,12 @@ struct CheckoutVerdict {
 // orphans.
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
                                const model::Job* registered, const model::Job* next);
+
+// Whether only the explicit name lets a command go on, which is how a user confirms a folder.
+bool confirms_folder(const Project& files, const Checkout& here, const Checkouts& known,
+                     const model::Job* registered, const model::Job* next);
+// Whether to warn that a checkout was not recorded. A token without the right fails on every run, so it is
+// warned only where the record matters: if it confirms a folder, or changes a project that has no own name.
+bool warns_of_lost_record(const Project& files, Errc why, bool confirms, bool changes_job);
 
 }  // namespace core::compose

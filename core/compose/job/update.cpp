@@ -13,24 +13,6 @@
 namespace core::compose {
 namespace {
 
-// Each goes to its old place, since another order would be a change of the job.
-Status keep_orphans(const model::Job& registered, Translation& next) {
-  auto& groups = next.job.groups;
-  std::set<std::string> known;
-  for (const auto& group : groups)
-    for (const auto& task : group.tasks) known.insert(task.name);
-  std::ptrdiff_t place = 0;
-  for (const auto& group : registered.groups) {
-    if (!known.contains(group.name)) {
-      TRY(check_kept_orphan(registered, group, next.job));
-      groups.insert(groups.begin() + std::min(place, std::ssize(groups)), group);
-      next.text.clear();
-    }
-    ++place;
-  }
-  return ok_status();
-}
-
 void count_up(std::string& count) {
   count = std::to_string(parse_integer<std::uint64_t>(count).value_or(0) + 1);
 }
@@ -54,6 +36,24 @@ void drop_missing_dependencies(model::Job& job) {
       const auto awaited = model::read_dependency(text);
       return awaited && job.group(awaited->group) == nullptr;
     });
+}
+
+// Each goes to its old place, since another order would be a change of the job.
+Status keep_orphans(const model::Job& registered, Translation& next) {
+  auto& groups = next.job.groups;
+  std::set<std::string> known;
+  for (const auto& group : groups)
+    for (const auto& task : group.tasks) known.insert(task.name);
+  std::ptrdiff_t place = 0;
+  for (const auto& group : registered.groups) {
+    if (!known.contains(group.name)) {
+      TRY(check_kept_orphan(registered, group, next.job));
+      groups.insert(groups.begin() + std::min(place, std::ssize(groups)), group);
+      next.text.clear();
+    }
+    ++place;
+  }
+  return ok_status();
 }
 
 Status merge_update(const model::Job& registered, const Update& update, Translation& next) {

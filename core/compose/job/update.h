@@ -15,6 +15,8 @@ void mark_started(model::TaskGroup& group);
 // A service that `down` or `rm` has removed gets new containers, although a node may still have the old ones.
 void renew_removed(const model::Job& registered, model::Job& next);
 void drop_missing_dependencies(model::Job& job);
+// Adds the registered groups that `next` lacks, and then empties its text. Errc::conflict: as below.
+Status keep_orphans(const model::Job& registered, Translation& next);
 
 struct Update {
   std::set<std::string> services;  // all others stay as they are registered

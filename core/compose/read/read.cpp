@@ -177,8 +177,7 @@ class ProjectReader {
       TRY(const auto name,
           interpolate_text(written.text, lookup_in(out_.variables), written.place, "name", reading_));
       out_.named_after_folder = written.is_null();
-      out_.name = project_name_from(written.is_null() ? out_.directory.substr(out_.directory.rfind('/') + 1)
-                                                      : name.value);
+      out_.name = written.is_null() ? name_after_folder(out_.directory) : project_name_from(name.value);
     }
     if (out_.name.empty())
       return invalid("the project has no usable name; give it one with -p, or with `name` in the file");
@@ -286,6 +285,10 @@ bool looks_like_compose(std::string_view text) {
                        [&](std::string_view line) { return line.starts_with(word); });
   };
   return begins("services:") && !begins("job ") && !begins("job\"");
+}
+
+std::string name_after_folder(std::string_view directory) {
+  return project_name_from(directory.substr(directory.rfind('/') + 1));
 }
 
 }  // namespace core::compose

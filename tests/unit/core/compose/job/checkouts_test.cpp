@@ -3,7 +3,9 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/compose/job/translate.h"
+#include "core/compose/decisions/doubtful_orphans.h"
+#include "core/compose/job/stopping.h"
+#include "core/model/alloc/kept_container.h"
 #include "tests/unit/core/compose/read/memory_files.h"
 
 using namespace core;
@@ -56,7 +58,9 @@ TEST_CASE("another folder may update a project, but not end its services", "[com
   CHECK_THAT(two.up("web: {image: wiki}, db: {image: postgres}").difference, Contains("has the image blog"));
   CHECK_THAT(two.up("web: {image: blog, x-ingress: wiki.example.com}, db: {image: postgres}").difference,
              Contains("serves blog.example.com"));
-  CHECK(two.takes_over("site: {image: other, x-ingress: blog.example.com}"));
+  const auto same_domain = two.up("site: {image: other, x-ingress: blog.example.com}");
+  CHECK(same_domain.difference.empty());
+  CHECK(same_domain.doubtful_orphans == std::set<std::string>{"db", "web"});
   const auto fewer = two.up("db: {image: postgres}");
   CHECK(fewer.difference.empty());
   CHECK(fewer.doubtful_orphans == std::set<std::string>{"web"});
@@ -101,6 +105,76 @@ TEST_CASE("without known checkouts only an exchange of the main services is refu
   CHECK(two.takes_over("web: {image: blog}, db: {image: postgres}, store: {image: redis}"));
   CHECK_FALSE(two.takes_over(
       "wiki: {image: wiki, x-ingress: wiki.example.com}, db: {image: postgres}, cache: {image: memcached}"));
+}
+
+TEST_CASE("an unconfirmed folder ends only the one-off jobs of its own services", "[compose]") {
+  TwoFolders two;
+  const auto files = project_with("db: {image: postgres}, tool: {image: tool, profiles: [tools]}");
+  const auto verdict = judge_checkout(files, two.here, two.known, nullptr, nullptr);
+  CHECK(verdict.may_end(files, "tool"));
+  CHECK_FALSE(verdict.may_end(files, "migrate"));
+  CHECK(judge_checkout(files, two.known[0], two.known, nullptr, nullptr).may_end(files, "migrate"));
+  CHECK(judge_checkout(files, two.here, {}, nullptr, nullptr).may_end(files, "migrate"));
+}
+
+TEST_CASE("a deployment keeps doubtful orphans, and does not start those of a stopped job", "[compose]") {
+  auto registered = job_of(project_with(kBlog));
+  registered.stop = GENERATE(false, true);
+  compose::Translation next;
+  next.job = job_of(project_with("db: {image: postgres}"));
+  REQUIRE(keep_doubtful_orphans(registered, {"web"}, next).ok());
+  REQUIRE(next.job.group("web") != nullptr);
+  CHECK(compose::stopped_count(*next.job.group("web")) == (registered.stop ? 1 : 0));
+  CHECK(compose::stopped_count(*next.job.group("db")) == 0);
+}
+
+TEST_CASE("a service that shares its network with a doubtful orphan is neither replaced nor ended",
+          "[compose]") {
+  const auto registered =
+      job_of(project_with("db: {image: postgres}, vpn: {image: vpn, network_mode: 'service:db'}"));
+  const auto [own, orphan] = GENERATE(table<std::string, std::string>({{"db", "vpn"}, {"vpn", "db"}}));
+  compose::Translation next;
+  next.job = job_of(project_with(own + ": {image: any}"));
+  for (const auto& status : {keep_doubtful_orphans(registered, {orphan}, next),
+                             compose::check_orphans_spared(registered, {orphan}, {own})}) {
+    REQUIRE_FALSE(status.ok());
+    CHECK_THAT(status.error().detail, Contains("service " + orphan) && Contains("network with " + own));
+  }
+}
+
+TEST_CASE("down beside doubtful orphans leaves them, and renews its own containers once", "[compose]") {
+  compose::Progress now{job_of(project_with(
+      "db: {image: postgres}, api: {image: api, depends_on: [db]}, web: {image: blog, depends_on: [db]}"))};
+  const auto ending = compose::with_dependents(now.job, {"db"}, {"web"});
+  CHECK(ending == compose::ServiceNames{"api", "db"});
+  CHECK(compose::check_orphans_spared(now.job, {"web"}, ending).ok());
+  CHECK_FALSE(compose::check_orphans_spared(now.job, {"web"}, {"web"}).ok());
+
+  auto next = now.job;
+  REQUIRE(retire_services(now, ending, next).ok());
+  CHECK(to_json(*next.group("web")) == to_json(*now.job.group("web")));
+  CHECK(next.group("db")->count == 0);
+  CHECK(next.group("db")->meta.contains(model::kRecreatedMeta));
+  now.job = next;
+  now.job.job_modify_index = next.job_modify_index = Index{7};
+  REQUIRE(retire_services(now, ending, next).ok());
+  CHECK(to_json(next) == to_json(now.job));
+}
+
+TEST_CASE("a token that may not record its folder is warned only where the record matters", "[compose]") {
+  const TwoFolders two;
+  const auto registered = job_of(project_with(kBlog));
+  const auto warns = [&](const compose::Project& files, Errc why, bool changes_job) {
+    const auto next = job_of(files);
+    return warns_of_lost_record(files, why, confirms_folder(files, two.here, two.known, &registered, &next),
+                                changes_job);
+  };
+  CHECK(warns(project_with(kBlog), Errc::denied, true));
+  CHECK_FALSE(warns(project_with(kBlog), Errc::denied, false));
+  CHECK_FALSE(warns(project_with(kBlog, "name: deploy\n"), Errc::denied, true));
+  CHECK(warns(project_with("wiki: {image: wiki}", "name: deploy\n"), Errc::denied, false));
+  CHECK_FALSE(warns(project_with("wiki: {image: wiki}", "name: own\n"), Errc::denied, true));
+  CHECK(warns(project_with(kBlog, "name: own\n"), Errc::unavailable, false));
 }
 
 TEST_CASE("a repository has one name, however its URL is spelled", "[compose]") {

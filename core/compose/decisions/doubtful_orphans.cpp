@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/compose/decisions/doubtful_orphans.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/compose/job/stopping.h"
+#include "core/compose/job/update.h"
+#include "core/model/alloc/kept_container.h"
+#include "core/model/job/depends_on.h"
+
+namespace core::compose {
+namespace {
+
+std::string how_to_confirm(const std::string& project) {
+  return fmt::format(
+      "If this is a checkout of the same project, 'nomad compose -p {} up' confirms the folder and removes "
+      "what "
+      "its files lack. If not, give this project a name of its own",
+      project);
+}
+
+Error ends_orphan(const model::Job& job, const std::string& orphan, const std::string& neighbour) {
+  return {
+      Errc::conflict,
+      fmt::format("Another folder has deployed the service {}, which these files lack{}.\n{}.\nNothing was "
+                  "changed.",
+                  orphan, neighbour.empty() ? "" : ", and it shares a network with " + neighbour,
+                  how_to_confirm(job.id.text))};
+}
+
+// The group is stopped, and no node is noted that keeps containers for it. A global service notes none.
+bool is_retired(const model::TaskGroup& group) {
+  const auto stopped = group.meta.find(model::kStoppedMeta);
+  return group.count == 0 && !group.meta.contains(model::kNodesMeta) &&
+         (stopped == group.meta.end() || stopped->second != "global");
+}
+
+}  // namespace
+
+std::string orphans_warning(const std::string& project, const ServiceNames& orphans) {
+  return fmt::format("these services stay, because another folder has deployed them: {}. {}",
+                     fmt::join(orphans, ", "), how_to_confirm(project));
+}
+
+Status check_orphans_spared(const model::Job& job, const ServiceNames& orphans,
+                            const ServiceNames& services) {
+  for (const auto& service : services)
+    if (orphans.contains(service)) return ends_orphan(job, service, "");
+  for (const auto& group : job.groups)
+    for (const auto& orphan : group.tasks)
+      for (const auto& task : group.tasks)
+        if (orphans.contains(orphan.name) && services.contains(task.name))
+          return ends_orphan(job, orphan.name, task.name);
+  return ok_status();
+}
+
+Status keep_doubtful_orphans(const model::Job& registered, const ServiceNames& orphans, Translation& next) {
+  if (orphans.empty()) return ok_status();
+  ServiceNames replaced;
+  for (const auto& group : next.job.groups)
+    if (!has_service(group, orphans))
+      for (const auto& task : group.tasks) replaced.insert(task.name);
+  TRY(check_orphans_spared(registered, orphans, replaced));
+  auto kept = registered;
+  if (registered.stop) {
+    auto all = replaced;
+    all.insert(orphans.begin(), orphans.end());
+    TRY(retire_services({registered}, all, kept));
+  }
+  return keep_orphans(kept, next);
+}
+
+ServiceNames with_dependents(const model::Job& job, ServiceNames services, const ServiceNames& orphans) {
+  const auto is_gone = [&](const std::string& text) {
+    const auto dependency = model::read_dependency(text);
+    return dependency && services.contains(dependency->group);
+  };
+  for (std::size_t known = 0; std::exchange(known, services.size()) != services.size();)
+    for (const auto& group : job.groups)
+      if (!has_service(group, orphans) && std::ranges::any_of(group.depends_on, is_gone))
+        services.insert(group.name);
+  for (const auto& group : job.groups)
+    if (services.contains(group.name))
+      for (const auto& task : group.tasks)
+        if (!orphans.contains(task.name)) services.insert(task.name);
+  return services;
+}
+
+Status retire_services(const Progress& now, const ServiceNames& services, model::Job& next) {
+  ServiceNames fresh;
+  for (const auto& group : next.groups)
+    if (has_service(group, services) && !is_retired(group)) fresh.insert(group.name);
+  TRY(stop_groups(now, services, next));
+  for (auto& group : next.groups) {
+    if (!fresh.contains(group.name)) continue;
+    group.meta.erase(model::kNodesMeta);
+    // As in renew_removed(): a node may still have containers of any earlier count.
+    group.meta[model::kRecreatedMeta] = to_string(now.job.job_modify_index);
+  }
+  return ok_status();
+}
+
+}  // namespace core::compose
