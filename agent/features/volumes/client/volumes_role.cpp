@@ -20,7 +20,7 @@ VolumePlaces volume_places(const config::Config& config) {
 VolumesRole::VolumesRole(const RoleContext& context, NodeAdditions& additions)
     : firewall_(context.networks->firewall()),
       volumes_(context.loop, volume_places(context.config), context.config.client.state_dir + "/host_volumes",
-               context.link, context.logger) {
+               context.config.client.standby_lease, context.link, context.logger) {
   using core::client::StartStep;
   volumes_.prepare(additions.node);
   backups_.emplace(volumes_.tools(), backup_options(context.config), context.logger);
