@@ -6,8 +6,8 @@
 
 #include "cli/call.h"
 #include "cli/features/compose/project/requests.h"
-#include "core/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/decisions/checkouts.h"
+#include "core/features/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/job/stopping.h"
 #include "core/features/compose/job_kind.h"
 #include "core/features/compose/read/project.h"

@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "cli/command.h"
-#include "core/features/compose/job/docker_data.h"
+#include "core/features/volumes/model/docker_container.h"
 #include "net/uv/processes/child.h"
 
 namespace cli::docker {
 
 using Words = std::vector<std::string>;
-using Container = core::compose::DockerContainer;
+using Container = core::model::DockerContainer;
 
 // Starts no program.
 bool may_be_there(const Context& context);

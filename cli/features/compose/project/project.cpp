@@ -14,7 +14,7 @@
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/images/build.h"
 #include "cli/features/images/push.h"
-#include "core/compose/decisions/doubtful_orphans.h"
+#include "core/features/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/decisions/platform.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/schedule.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/compose/decisions/doubtful_orphans.h"
+#include "core/features/compose/decisions/doubtful_orphans.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -10,37 +10,11 @@
 
 #include "core/base/fields.h"
 #include "core/features/compose/job/translate.h"
+#include "core/features/volumes/model/docker_container.h"
 
 namespace core::compose {
 
-// As `docker inspect` prints it.
-struct DockerContainer {
-  struct Mount {
-    std::string volume = {}, source = {}, destination = {};  // `volume` is empty for a path
-    bool writable = false;
-    template <class Visit>
-    static void fields(Visit&& visit) {
-      visit("Name", &Mount::volume);
-      visit("Source", &Mount::source);
-      visit("Destination", &Mount::destination);
-      visit("RW", &Mount::writable);
-    }
-  };
-  std::string name = {}, started = {};
-  bool running = false;
-  std::map<std::string, std::string> labels = {};
-  std::vector<Mount> mounts = {};
-  std::string hostname = {};
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Name", &DockerContainer::name);
-    visit("StartedAt", &DockerContainer::started);
-    visit("Running", &DockerContainer::running);
-    visit("Labels", &DockerContainer::labels);
-    visit("Mounts", &DockerContainer::mounts);
-    visit("Hostname", &DockerContainer::hostname);
-  }
-};
+using model::DockerContainer;
 
 struct DockerData {
   std::set<std::string> volumes;

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/compose/decisions/doubtful_orphans.h"
+#include "core/features/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/job/stopping.h"
 #include "core/features/compose/job/translate.h"
 #include "core/model/alloc/kept_container.h"
