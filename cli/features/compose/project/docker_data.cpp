@@ -6,6 +6,7 @@
 
 #include "cli/features/compose/project/requests.h"
 #include "cli/features/volumes/docker.h"
+#include "core/features/compose/job/docker_data.h"
 
 namespace cli::project {
 namespace {
