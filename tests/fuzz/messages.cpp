@@ -6,12 +6,14 @@
 #include "agent/client/executor/wire.h"
 #include "core/base/assert.h"
 #include "core/base/binary.h"
+#include "core/base/calls.h"
 #include "core/base/fields.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/methods.h"
 #include "net/frame.h"
 #include "net/rpc/envelope.h"
 #include "tests/fuzz/target.h"
+#include "tests/support/all_kinds.h"
 #include "tests/support/wire_examples.h"
 
 namespace fuzz {
@@ -90,12 +92,14 @@ void command(ByteView in) {
 }
 std::vector<Bytes> commands() {
   std::vector<Bytes> all;
-  core::server::CommandKinds::each([&]<class T>(std::type_identity<T>) {
+  for (const auto& command : test::all_commands()) {
+    const auto wire = to_wire(command);
     core::Writer out;
-    out.u16(T::kMethod);
-    out.raw(core::to_json(T{}));
+    out.u16(wire.method);
+    out.raw(command.visit(core::Overloaded{[&](const core::server::FeatureCommand&) { return wire.body; },
+                                           [](const auto& one) -> Bytes { return core::to_json(one); }}));
     all.push_back(out.take());
-  });
+  }
   return all;
 }
 

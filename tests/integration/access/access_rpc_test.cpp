@@ -10,6 +10,7 @@
 #include "core/server/rpc/rpc_rights.h"
 #include "net/rpc/client_pool.h"
 #include "tests/integration/harness/jobs.h"
+#include "tests/support/all_kinds.h"
 #include "tests/support/builders.h"
 #include "tests/support/test_loop.h"
 
@@ -95,12 +96,13 @@ TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[inte
     return cs::to_wire({.request = std::move(request), .sender = {own.id, own.secret_id}});
   };
   std::set<std::string_view> for_nodes, for_strangers;
-  cs::QueryKinds::each([&]<class Kind>(std::type_identity<Kind>) {
-    auto query = of_node(Kind{});
-    if (caller.ask(query) != "Permission denied") for_nodes.insert(Kind::kInfo.name);
+  for (const auto& request : test::all_queries()) {
+    const auto name = cs::Query{request}.info().name;
+    auto query = of_node(request);
+    if (caller.ask(query) != "Permission denied") for_nodes.insert(name);
     query.node = {};
-    if (caller.ask(query) != "Permission denied") for_strangers.insert(Kind::kInfo.name);
-  });
+    if (caller.ask(query) != "Permission denied") for_strangers.insert(name);
+  }
   CHECK(for_strangers == std::set<std::string_view>{"identity"});
   CHECK(for_nodes ==
         std::set<std::string_view>{"alloc", "identity", "node", "public-keys", "service", "services"});

@@ -4,6 +4,7 @@
 
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/moves/volume_move_api.h"
+#include "core/server/feature_table.h"
 #include "core/server/server_levels.h"
 #include "tests/support/builders.h"
 
@@ -58,6 +59,8 @@ TEST_CASE("each level has the commands that its release had", "[server][level]")
   const auto known_at = [](FeatureLevel level) {
     int count = 0;
     CommandKinds::each([&]<class T>(std::type_identity<T>) { count += T::kSince <= level ? 1 : 0; });
+    each_row(&Feature::server, &server::FeatureTable::commands,
+             [&](const CommandRow& row) { count += row.since <= level ? 1 : 0; });
     return count;
   };
   CHECK(known_at(kLevel1) == 14);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/containers/one_of.h"
+#include "core/base/containers/opaque.h"
 
 #include <array>
 #include <catch2/catch.hpp>
@@ -23,6 +24,27 @@ struct Seldom {
   std::string text;
 };
 struct SmallKinds : Kinds<int, Seldom> {};
+
+struct Row {
+  int number;
+  template <class T>
+  static constexpr bool kDescribes = requires {
+    T::kNumber;
+  };
+  template <class T>
+  static const Row& of() {
+    static constexpr Row kRow{T::kNumber};
+    return kRow;
+  }
+};
+template <int kGiven>
+struct Outside {
+  static constexpr int kNumber = kGiven;
+  std::string text;
+};
+struct OpenKinds : Kinds<int> {
+  using Other = Opaque<Row>;
+};
 
 }  // namespace
 
@@ -83,4 +105,15 @@ TEST_CASE("a kind can be chosen by what is known of its type", "[core][base]") {
   REQUIRE(found);
   CHECK(found->is<std::string>());
   CHECK_FALSE(Sample::first_where([](auto) { return false; }));
+}
+
+TEST_CASE("an open list holds types that it does not name, and tells them apart", "[core][base]") {
+  const OneOf<OpenKinds> value = Outside<7>{"text"};
+  auto copy = value;
+  copy.get_if<Outside<7>>()->text = "changed";
+  CHECK(value.as<Outside<7>>().text == "text");
+  CHECK(value.as<Opaque<Row>>().row().number == 7);
+  CHECK(!value.is<Outside<8>>());
+  CHECK(!value.is<int>());
+  CHECK(!OneOf<OpenKinds>(1).is<Outside<7>>());
 }

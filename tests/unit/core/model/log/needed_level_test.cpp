@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/feature_table.h"
 #include "core/model/log/event.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/support/builders.h"
@@ -131,6 +132,8 @@ TEST_CASE("the events and members of released levels are fixed", "[model][level]
   EventKinds::each([&]<class T>(std::type_identity<T>) {
     if (T::kSince <= kLevel2) members.within<T>(T::kName, T::kSince);
   });
+  each_row(&Feature::model, &model::FeatureTable::events,
+           [](const EventRow& row) { CHECK(row.since > kLevel2); });
   CHECK(std::count(members.list.begin(), members.list.end(), '\n') == 1761);
   CHECK(to_hex(digest({members.list})) == "16dc2881b6904cadb395505f01b7ffd4");
 }

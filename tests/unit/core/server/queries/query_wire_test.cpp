@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/queries/query_wire.h"
+#include "tests/support/all_kinds.h"
 
 #include <catch2/catch.hpp>
 
@@ -36,9 +37,10 @@ TEST_CASE("queries have the bytes on the wire that release 0.2 sends and reads",
 }
 
 TEST_CASE("each kind of query has a name of its own on the wire", "[server][wire]") {
-  QueryKinds::each([]<class Kind>(std::type_identity<Kind>) {
-    CHECK(from_wire(to_wire({Kind{}})).value().template is<Kind>());
-  });
+  for (const auto& request : test::all_queries()) {
+    const Query query{request};
+    CHECK(&from_wire(to_wire(query)).value().info() == &query.info());
+  }
 }
 
 TEST_CASE("a query of an unknown kind, or with arguments that do not decode, is refused", "[server][wire]") {

@@ -3,33 +3,26 @@
 
 #include <catch2/catch.hpp>
 
-#include <functional>
 #include <set>
 
 #include "core/base/fields.h"
 #include "core/server/rpc/methods.h"
+#include "tests/support/all_kinds.h"
 
 using namespace core;
 using namespace core::server;
 
-namespace {
-
-void for_each_kind(const std::function<void(const Command&)>& fn) {
-  CommandKinds::each([&]<class T>(std::type_identity<T>) { fn(Command(std::in_place_type<T>)); });
-}
-
-}  // namespace
-
 TEST_CASE("every command has a method of its own and comes back as what it was", "[server][wire]") {
   std::set<std::uint16_t> methods;
-  for_each_kind([&](const Command& command) {
+  for (const auto& command : test::all_commands()) {
     const auto wire = to_wire(command);
     CHECK(wire.method != 0);
     CHECK(methods.insert(wire.method).second);
     const auto back = command_from_wire(wire.method, wire.body);
     REQUIRE(back.ok());
     CHECK(back->index() == command.index());
-  });
+    CHECK(to_wire(*back).method == wire.method);
+  }
 }
 
 TEST_CASE("a command's fields travel", "[server][wire]") {
