@@ -13,8 +13,8 @@ extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
 
 std::span<const Feature* const> features() {
-  static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature, &kImagesFeature,
-                                            &kNetworkFeature,  &kIngressFeature, &kAlertsFeature};
+  static constexpr const Feature* kAll[] = {&kNetworkFeature, &kMachinesFeature, &kVolumesFeature,
+                                            &kImagesFeature,  &kIngressFeature,  &kAlertsFeature};
   return kAll;
 }
 
