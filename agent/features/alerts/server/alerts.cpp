@@ -9,11 +9,9 @@ namespace agent::server {
 Alerts::Alerts(Dependencies deps, const config::Config& config, core::Rng rng)
     : deps_(deps), rng_(rng), webhooks_(deps_.loop) {
   deps_.driver.on_feature_request<core::server::alert::Post>(
-      [this](core::server::alert::Post& asked) { post(std::move(asked)); });
+      lifetime_.guard([this](core::server::alert::Post& asked) { post(std::move(asked)); }));
   reload(config);
 }
-
-Alerts::~Alerts() { deps_.driver.on_alerts({}); }
 
 void Alerts::reload(const config::Config& config) {
   blocks_.clear();

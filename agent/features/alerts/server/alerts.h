@@ -16,7 +16,6 @@ class Alerts final : public FeatureRole {
     Queries& queries;
   };
   Alerts(Dependencies deps, const config::Config& config, core::Rng rng);
-  ~Alerts() override;
 
   void reload(const config::Config& config) override;
   void status(bool stale, net::uv::Done<core::health::AlertsStatus> done);
