@@ -6,6 +6,7 @@
 
 namespace core::compose {
 
+// Also marks the group as recreated if it is stopped in another way now, which alone replaces no task.
 void copy_kept_meta(const model::TaskGroup& registered, model::TaskGroup& next);
 // Adds that of the job's groups to the text of a Translation.
 void print_kept_meta(const model::Job& job, std::string& text);
