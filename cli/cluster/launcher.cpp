@@ -30,6 +30,8 @@ constexpr std::size_t kLastLines = 8;
 constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
 constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
 constexpr const char* kTasksUnitPath = "/etc/systemd/system/nomad-tasks.service";
+constexpr const char* kScopesPath = "/etc/systemd/system/libpod-.scope.d/nomad.conf";
+constexpr const char* kScopesText = "[Unit]\nBefore=nomad-tasks.service\n";  // see podman-scopes.conf
 constexpr const char* kDropInPath = "/etc/systemd/system/nomad.service.d/cluster.conf";
 
 volatile std::sig_atomic_t caught_signal = 0;
@@ -52,6 +54,12 @@ core::Result<std::string> run_program(const std::vector<std::string>& command) {
   std::string reported(core::ascii::trim(output));
   if (child.wait().ok()) return reported;
   return core::Error{core::Errc::io, command[0] + " " + command[1] + ": " + reported};
+}
+
+core::Status write_drop_in(const char* path, const std::string& text) {
+  std::error_code ignored;
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+  return write_whole(path, std::string(kOwnUnitMark) + text, 0644);
 }
 
 class Foreground final : public Launcher {
@@ -132,12 +140,9 @@ class Service final : public Launcher {
     if (unit.find("LoadState=not-found") != std::string::npos) {
       TRY(write_whole(kUnitPath, std::string(kOwnUnitMark) + unit_text(command), 0644));
       TRY(write_whole(kTasksUnitPath, std::string(kOwnUnitMark).append(agent::packaged_tasks_unit()), 0644));
+      TRY(write_drop_in(kScopesPath, kScopesText));
     } else if (unit.find("argv[]=" + command + " ;") == std::string::npos) {
-      std::error_code ignored;
-      std::filesystem::create_directories(std::filesystem::path(kDropInPath).parent_path(), ignored);
-      TRY(write_whole(kDropInPath,
-                      std::string(kOwnUnitMark) + "[Service]\nExecStart=\nExecStart=" + command + "\n",
-                      0644));
+      TRY(write_drop_in(kDropInPath, "[Service]\nExecStart=\nExecStart=" + command + "\n"));
     }
     TRY(run_program({"systemctl", "daemon-reload"}));
     TRY(run_program({"systemctl", "start", "nomad"}));
@@ -153,9 +158,10 @@ class Service final : public Launcher {
     (void)run_program({"systemctl", "disable", "--now", "nomad"});
     (void)run_program({"systemctl", "stop", "nomad-tasks"});
     (void)run_program({"systemctl", "reset-failed", "nomad"});
-    for (const char* path : {kUnitPath, kTasksUnitPath, kDropInPath})
+    for (const char* path : {kUnitPath, kTasksUnitPath, kScopesPath, kDropInPath})
       if (const auto text = read_file(path); text.ok() && text->starts_with(kOwnUnitMark)) ::unlink(path);
-    ::rmdir(std::filesystem::path(kDropInPath).parent_path().c_str());
+    for (const char* path : {kScopesPath, kDropInPath})
+      ::rmdir(std::filesystem::path(path).parent_path().c_str());
     (void)run_program({"systemctl", "daemon-reload"});
   }
   core::Status keep() override {
