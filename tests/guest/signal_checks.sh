@@ -18,7 +18,7 @@ stopped_in_their_way() {  # WHEN
 run_tasks() {
   becomes "the emulated kernel has loaded the modules for nft" 0 sh -c 'nomad doctor 2>&1 | grep -c "nft timed out"'
   ok "cluster init finds nft usable" 0 "$(nomad cluster init >init.out 2>&1; echo $?; grep nft init.out)"
-  ok "Podman's containers are left to nomad-tasks" 1 "$(grep -sx Before=nomad-tasks.service {/etc,/usr/lib}/systemd/system/libpod-.scope.d/nomad.conf | wc -l)"
+  ok "Podman's containers are left to nomad-tasks" 1 "$(cat {/etc,/usr/lib}/systemd/system/libpod-.scope.d/nomad.conf 2>/dev/null | grep -cx Before=nomad-tasks.service)"
   printf 'plugin "raw_exec" {\n  config { enabled = true }\n}\n' >/etc/nomad.d/raw_exec.hcl
   systemctl restart nomad
   becomes "the node is ready" 1 sh -c 'nomad node status | grep -c ready'
