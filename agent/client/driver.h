@@ -80,6 +80,13 @@ class SetupStep {
   virtual ~SetupStep() = default;
 };
 
+// How a task is stopped. An update in place can change this while the task runs.
+struct StopRules {
+  std::string signal = {};      // its kill_signal; empty: the image's or the driver's
+  core::Duration timeout = {};  // its kill_timeout, as the node limits it
+  friend bool operator==(const StopRules&, const StopRules&) = default;
+};
+
 struct TaskSpec {
   core::client::TaskId id;
   std::uint64_t run = 0;
@@ -92,6 +99,7 @@ struct TaskSpec {
   std::vector<TaskVolume> volumes = {};
   TaskNetwork network = {};
   std::string cores = {};  // cores that the task may use, "0-3"; empty: all
+  StopRules stop = {};     // in place of those of `task`
   // The task does not start: what it needs is fetched, while the allocation's older version still runs.
   bool prefetching = false;
   std::string previous_control = {};  // of the task that it replaces, if that was on this node
@@ -183,6 +191,8 @@ class RunningTask {
   virtual void give_up_start() {}
   // The task has a lease, and no process holds it. A driver without supervisors starts one.
   virtual void guard_lease() {}
+  // Replaces TaskSpec::stop, also for a shutdown and the end of a lease. Cheap if nothing has changed.
+  virtual void stop_with(const StopRules&) {}
   // Restricts the task to these processor cores.
   virtual void confine(const std::string& /*cores*/) {}
   // Null if the task is not running.

@@ -139,6 +139,7 @@ void NodeDriver::tell(cc::Input input) {
           runner != nullptr && runner->preparing() && runner->stopping())
         setup_.tell(AllocSetup::Stopping{id, runner->hands_data_on()});
     share_cores(out.looked_at);
+    for (const auto& id : out.looked_at) pass_stop_rules(id);
     for (const auto& id : out.looked_at)
       for (const auto& follower : alloc_followers_) follower(id, client_.alloc(id));
   }
@@ -316,6 +317,7 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .volumes = {},
           .network = network == nullptr ? TaskNetwork{} : *network,
           .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task),
+          .stop = stop_rules(*alloc, *task),
           .current_lease = [this, id] { return client_.lease(id); },
           .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); },
           .image_supply = options_.depot};
@@ -428,7 +430,8 @@ void NodeDriver::tell_exit(cc::TaskExited exited) {
 
 void NodeDriver::on(cc::KillTask& action) {
   const auto it = tasks_.find(action.task);
-  if (it == tasks_.end()) return;  // the task has ended meanwhile
+  if (it == tasks_.end()) return;      // the task has ended meanwhile
+  pass_stop_rules(action.task.alloc);  // the step that stops a task may also have updated it
   it->second->kill(signal_number(action.signal).value_or(2), action.timeout);
 }
 

@@ -28,6 +28,19 @@ void NodeDriver::on(cc::ReleaseAlloc& action) {
   setup_.tell(action);
 }
 
+StopRules NodeDriver::stop_rules(const core::model::Allocation& alloc, const core::model::Task& task) const {
+  return {task.kill_signal, options_.client.allocs.kill_timeout(*alloc.job, task)};
+}
+
+void NodeDriver::pass_stop_rules(const core::AllocId& id) {
+  const auto placed = alloc(id);
+  const auto* group = placed ? cc::group_of(*placed) : nullptr;
+  if (group == nullptr) return;
+  for (const auto& task : group->tasks)
+    if (const auto it = tasks_.find({id, task.name}); it != tasks_.end())
+      it->second->stop_with(stop_rules(*placed, task));
+}
+
 std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& alloc, const std::string& task,
                                                   SetupOutlets outlets) {
   auto* driver = driver_of(alloc, task);

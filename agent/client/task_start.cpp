@@ -72,6 +72,13 @@ void TaskStart::guard_lease() {
   if (task_) task_->guard_lease();
 }
 
+void TaskStart::stop_with(const StopRules& rules) {
+  if (task_)
+    task_->stop_with(rules);
+  else
+    spec_.stop = rules;
+}
+
 void TaskStart::confine(const std::string& cores) {
   if (task_)
     task_->confine(cores);

@@ -29,6 +29,7 @@ class TaskStart final : public RunningTask {
   core::Status signal(int signal) override;
   void give_up_start() override;
   void guard_lease() override;
+  void stop_with(const StopRules& rules) override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override { return task_ ? task_->control_group() : std::string(); }

@@ -7,7 +7,6 @@
 #include <algorithm>
 
 #include "core/base/fields.h"
-#include "core/model/job/compose_project.h"
 #include "core/model/job/signals.h"
 
 namespace core::container {
@@ -66,14 +65,14 @@ void say_process(RequestObject& out, const Spec& spec, const DockerTarget& targe
   if (spec.engine.no_health_checks) out.under("Healthcheck").raw(R"({"Test":["NONE"]})");
 }
 
-// The engine lacks some names of signals. A timeout below its default is left to that default.
-void say_stop(RequestObject& out, const StopSettings& stop) {
-  constexpr std::chrono::seconds kEngineTimeout{10};
+// The engine lacks some names of signals. A timeout below Docker's default is left to that default. Podman
+// would take 0 for one that is missing, and kill at once.
+void say_stop(RequestObject& out, const StopSettings& stop, bool podman) {
   if (const auto number = model::signal_number(stop.signal))
     out.always("StopSignal", std::to_string(*number));
-  const auto timeout =
-      std::chrono::ceil<std::chrono::seconds>(std::min(stop.timeout, model::kGracePeriodMax));
-  if (timeout > kEngineTimeout) out.always("StopTimeout", timeout.count());
+  const auto timeout = std::chrono::ceil<std::chrono::seconds>(stop.timeout);
+  if (podman || timeout > kEngineStopTimeout)
+    out.always("StopTimeout", std::max(timeout, kEngineStopTimeout).count());
 }
 
 void say_limits(RequestObject& out, const Limits& limits) {
@@ -224,7 +223,7 @@ std::string docker_request(const Spec& spec, const DockerTarget& target, const S
   json::Writer w;
   {
     RequestObject out(w);
-    say_stop(out, stop);
+    say_stop(out, stop, target.podman);
     say_request(out, spec, target);
   }
   return w.take();

@@ -14,8 +14,10 @@ struct DockerTarget {
   std::string holder = {};
 };
 
-// The task's kill_signal and kill_timeout. The engine needs them when it stops the container by itself, as at
-// a shutdown of the machine.
+inline constexpr std::chrono::seconds kEngineStopTimeout{10};  // the default, and the least that is given
+
+// The task's kill_signal and kill_timeout, as the node limits it. The engine needs them when it stops the
+// container by itself, as at a shutdown of the machine.
 struct StopSettings {
   std::string signal = {};  // empty: that of the image
   Duration timeout = {};

@@ -4,7 +4,7 @@ import os
 import re
 import shutil
 import subprocess
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import host
 import programs
@@ -51,8 +51,8 @@ def plugin(name: str, settings: str) -> str:
     return f'plugin "{name}" {{\nconfig {{\n{settings}\n}}\n}}\n'
 
 
-def node(name: str, plugins: str) -> Member:
-    api = Member(name, 5000, NODE + plugins, '')
+def node(name: str, plugins: str, client: str = '') -> Member:
+    api = Member(name, 5000, NODE.replace('client {', 'client {\n' + client) + plugins, '')
     host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
     return api
 
@@ -113,29 +113,76 @@ def container_guards(results: Results, drivers: list[str]) -> None:
     judge(results, api, in_containers(drivers, IDS))
 
 
-def engine_shutdown(results: Results) -> None:
+def run_shutdown_unit(engines: dict[str, str]) -> None:
     """The last command of nomad-tasks.service, with a systemctl that says that the machine shuts down."""
-    push_tools()
-    host.start_docker()
-    start_podman()
-    engines = {'docker': host.DOCKER, 'podman': PODMAN}
-    api = node('shutdown', ''.join(plugin(name, f'endpoint = "{address}"') for name, address in engines.items()))
-    for name in engines:
-        submit(api, container(name, 'trap "exit 7" USR1; echo up; sleep 1000 & wait', 'network_mode = "none"', driver=name,
-                              task='kill_signal = "SIGUSR1"\nkill_timeout = "2m"'))
-    for name in engines:
-        started = api.wait(name, 'running')[0]
-        host.until('it has printed', lambda started=started: 'up' in api.logs(started, 't'))
-    api.stop()
     stand_ins = {'systemctl': 'echo stopping', **{name: f'exec {shutil.which("docker")} -H {address} "$@"' for name, address in engines.items()}}
     for name, script in stand_ins.items():
         host.write(f'{name}.sh', f'#!/bin/sh\n{script}\n').chmod(0o755)
         host.shell(f'mkdir -p {host.WORK}/path; ln -s ../{name}.sh {host.WORK}/path/{name}')
     unit = (programs.ROOT / 'agent/package/nomad-tasks.service').read_text().replace('\\\n', ' ').replace('$$', '$')
     host.shell(f'PATH={host.WORK}/path:$PATH ' + re.findall('^ExecStop=(.*)', unit, re.M)[-1])
-    for name, address in engines.items():
-        ended = host.shell(f"docker -H {address} inspect -f '{{{{.State.ExitCode}}}} {{{{json .Config.StopTimeout}}}}' $(docker -H {address} ps -aq)")
-        results.equal(f'the exit code and the timeout with {name}', ended.strip(), '7 120')
+
+
+def engine_shutdown(results: Results) -> None:
+    """The exit code tells which signal a task has got: 7 for SIGUSR1, and 0 for SIGTERM."""
+    push_tools()
+    host.start_docker()
+    start_podman()
+    engines = {'docker': host.DOCKER, 'podman': PODMAN}
+    api = node('shutdown', ''.join(plugin(name, f'endpoint = "{address}"') for name, address in engines.items()), 'max_kill_timeout = "90s"')
+    own = 'kill_signal = "SIGUSR1"\nkill_timeout = "2m"'
+    drivers = [*engines, 'oci']
+    first = {**{f'{engine}-{what}': own for engine in engines for what in ('created', 'loses')},
+             **{f'{engine}-{what}': '' for engine in engines for what in ('interrupted', 'finished')},
+             **{f'{driver}-{what}': '' for driver in drivers for what in ('gains', 'stopped')}}
+
+    def run(name: str, task: str) -> None:
+        submit(api, container(name, 'trap "exit 7" USR1; trap "exit 0" TERM; echo up; sleep 1000 & wait', 'network_mode = "none"',
+                              driver=name.split('-')[0], task=task, top='type = "batch"' if name.endswith(('interrupted', 'finished')) else ''))
+
+    def events_of(name: str, kind: str) -> list[Any]:
+        return [event for event in api.allocations(name)[0]['TaskStates']['t']['Events'] if event['Type'] == kind]
+
+    def exit_code(name: str) -> int:
+        return int(host.until(f'{name} has ended', lambda: events_of(name, 'Terminated'))[0]['Details']['exit_code'])
+
+    def docker(name: str, words: str) -> str:
+        return host.shell(f'docker -H {engines[name.split("-")[0]]} {words} t-{started[name]["ID"]}').strip()
+
+    for name, task in first.items():
+        run(name, task)
+    started = {name: api.wait(name, 'running')[0] for name in first}
+    for one in started.values():
+        host.until('it has printed', lambda one=one: 'up' in api.logs(one, 't'))
+    for name in [name for name in first if name.endswith(('gains', 'loses', 'stopped'))]:
+        run(name, '' if first[name] else own)
+        host.until('it is updated in place', lambda name=name: api.allocations(name)[0]['JobVersion'] == 1)
+    run('oci-later', '')  # once it runs, the node knows of the updates
+    api.wait('oci-later', 'running')
+    for driver in drivers:
+        api.ask(f'/v1/job/{driver}-stopped', method='DELETE')
+    results.equal('a stop sends a signal that was added in place', [exit_code(f'{driver}-stopped') for driver in drivers], [7, 7, 7])
+
+    api.stop()
+    for engine in engines:
+        docker(f'{engine}-finished', 'stop')
+        results.equal(f'max_kill_timeout limits the timeout with {engine}', docker(f'{engine}-created', "inspect -f '{{json .Config.StopTimeout}}'"), '90')
+    executors = host.shell('pgrep -x nomad-executor').split()
+    host.shell(f'kill {" ".join(executors)}')
+    host.until('the executors have ended', lambda: not any(is_alive(pid) for pid in executors))
+    run_shutdown_unit(engines)
+    host.shell('cat /proc/sys/kernel/random/uuid >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id')
+    api.start()
+    host.until('the agent answers', lambda: api.allocations('oci-gains'))
+    results.equal('a shutdown sends a signal that was added in place', [exit_code(f'{driver}-gains') for driver in drivers], [7, 7, 7])
+    for engine in engines:
+        results.equal(f'the exit codes with {engine}', [exit_code(f'{engine}-{what}') for what in ('created', 'loses', 'interrupted', 'finished')], [7, 0, 0, 0])
+        results.equal(f'only what the shutdown has ended runs again with {engine}',
+                      [len(events_of(f'{engine}-{what}', 'Restarting')) for what in ('interrupted', 'finished')], [1, 0])
+
+
+def is_alive(pid: str) -> bool:
+    return subprocess.run(['ps', '-o', 'stat=', '-p', pid], capture_output=True, check=False).stdout[:1] not in (b'', b'Z')
 
 
 def process_guards(results: Results) -> None:

@@ -24,6 +24,7 @@ class PowerButton final : public RunningTask {
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override { return machine_->signal(signal); }
   void give_up_start() override { machine_->give_up_start(); }
+  void stop_with(const StopRules& rules) override { machine_->stop_with(rules); }
   ReadUse use() const override { return machine_->use(); }
   std::string control_group() const override { return machine_->control_group(); }
   std::optional<TaskAddress> address() const override { return machine_->address(); }

@@ -5,10 +5,9 @@
 
 #include <csignal>
 
-#include "agent/client/drivers/signals.h"
+#include "agent/client/drivers/supervised.h"
 #include "agent/client/users.h"
 #include "core/base/text/ascii.h"
-#include "core/model/job/compose_project.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {
@@ -74,11 +73,7 @@ Launch supervision_of(const TaskSpec& spec) {
   if (logs.disabled.value_or(false)) launch.log_files_max = 0;
   launch.log_file_bytes_max = static_cast<std::uint64_t>(std::max<std::int64_t>(logs.max_file_size_mb, 1))
                               << 20;
-  launch.kill_signal = signal_number(spec.task->kill_signal).value_or(SIGINT);
-  launch.shutdown_signal = signal_number(spec.task->kill_signal).value_or(SIGTERM);
-  launch.shutdown_grace_ms = std::clamp<std::int64_t>(
-      spec.task->kill_timeout / std::chrono::milliseconds(1), launch.shutdown_grace_ms,
-      core::model::kGracePeriodMax / std::chrono::milliseconds(1));
+  launch.end_with(ending_of(spec.stop));
   if (const auto lease = spec.current_lease()) {
     launch.lease_ends_ns = static_cast<std::uint64_t>(lease->ends.time_since_epoch().count());
     launch.lease_grace_ns = static_cast<std::uint64_t>(lease->grace.count());

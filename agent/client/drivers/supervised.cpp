@@ -10,6 +10,7 @@
 
 #include "agent/client/drivers/inside_run.h"
 #include "agent/client/drivers/inside_session.h"
+#include "agent/client/drivers/signals.h"
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/orphans.h"
 #include "agent/client/posix.h"
@@ -44,6 +45,12 @@ cc::ExitResult result_of(const Ended& ended) {
 }
 
 }  // namespace
+
+Ending ending_of(const StopRules& rules) {
+  const auto own = signal_number(rules.signal);
+  return {own.value_or(SIGINT), own.value_or(SIGTERM),
+          std::max<std::int64_t>(rules.timeout / std::chrono::milliseconds(1), Ending().shutdown_grace_ms)};
+}
 
 core::json::Raw handle_of(const Begun& begun) {
   core::json::Writer w;
@@ -83,6 +90,7 @@ std::unique_ptr<Supervised> Supervised::start(net::uv::Loop& loop, Launcher& lau
   std::unique_ptr<Supervised> task(
       new Supervised(loop, std::move(id), launch.run, launch.control_dir, launch.cgroup, std::move(tell)));
   task->starting_ = true;
+  task->ending_ = launch.ending();
   task->unsent_.push_back(encode(launch));
   task->begin(launcher);
   return task;
@@ -108,7 +116,8 @@ core::Result<net::uv::Pipe> Supervised::launch_supervisor(Launcher& launcher) {
     if (lock.error().code == Errc::in_use) (void)end_supervised(control_dir_);
     return lock.error();
   }
-  for (const char* stale : {kExitFile, kBegunFile, kControlSocket}) ::unlink(control_path(stale).c_str());
+  for (const char* stale : {kExitFile, kBegunFile, kControlSocket, kStopFile})
+    ::unlink(control_path(stale).c_str());
   TRY(auto pair, net::uv::socket_pair(loop_));
   TRY(launcher.launch(pair.theirs, *lock));
   pair.theirs = Descriptor(-1);
@@ -252,6 +261,13 @@ void Supervised::kill(int signal, core::Duration grace) {
     stream_->write(std::move(order));
   else
     unsent_.push_back(std::move(order));
+}
+
+// The caller repeats this whenever the allocation changes, also when the task has started.
+void Supervised::stop_with(const StopRules& rules) {
+  const auto ending = ending_of(rules);
+  if (!running_ || over_ || ending == ending_) return;
+  if (posix::replace_file(control_dir_, kStopFile, ending_text(ending), false).ok()) ending_ = ending;
 }
 
 Status Supervised::signal(int signal) {

@@ -37,6 +37,7 @@ class Supervised final : public RunningTask {
 
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
+  void stop_with(const StopRules& rules) override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override;
@@ -73,6 +74,7 @@ class Supervised final : public RunningTask {
   bool over_ = false;      // the end was reported
   std::int32_t pid_ = 0;
   core::Result<std::optional<Identity>> user_ = std::optional<Identity>();
+  std::optional<Ending> ending_;  // that the supervisor has; unknown for one that was found again
   core::Bytes unread_;
   std::vector<core::Bytes> unsent_;  // messages sent once there is a connection
   std::unique_ptr<net::uv::Deferred> deferred_;
@@ -82,6 +84,8 @@ class Supervised final : public RunningTask {
   net::uv::Descriptor directory_{-1};
   std::optional<net::uv::Stream> stream_;
 };
+
+Ending ending_of(const StopRules& rules);
 
 // The handle describes the process for users only; the task is found by its control directory.
 core::json::Raw handle_of(const Begun& begun);

@@ -21,6 +21,7 @@
 #include "agent/client/executor/child.h"
 #include "agent/client/executor/container.h"
 #include "agent/client/executor/isolation.h"
+#include "agent/client/executor/lease/ending.h"
 #include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/executor/lease/tether.h"
 #include "agent/client/executor/rotating_log.h"
@@ -365,7 +366,7 @@ void Supervisor::keep_lease() {
   if (due == LeaseKeeper::Output::kill) return signal_task(SIGKILL);
   if (kill_at_ms_) return;  // it has got a kill signal
   lease_signaled_ = true;
-  signal_task(launch_.kill_signal);
+  signal_task(current_ending(launch_).kill_signal);
   if (stands_still_) signal_group(SIGCONT);
 }
 
@@ -396,8 +397,9 @@ void Supervisor::hear_signals() {
     if (info.ssi_signo != SIGTERM) continue;
     // The machine is shutting down.
     interrupted_ = true;
-    signal_task(launch_.shutdown_signal);
-    if (!kill_at_ms_) kill_at_ms_ = now_ms() + launch_.shutdown_grace_ms;
+    const auto ending = current_ending(launch_);
+    signal_task(ending.shutdown_signal);
+    if (!kill_at_ms_) kill_at_ms_ = now_ms() + ending.shutdown_grace_ms;
   }
 }
 

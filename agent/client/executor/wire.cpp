@@ -174,4 +174,19 @@ Result<Ended> parse_ended(std::string_view text) {
   return ended;
 }
 
+std::string ending_text(const Ending& ending) {
+  return "kill_signal=" + std::to_string(ending.kill_signal) +
+         "\nshutdown_signal=" + std::to_string(ending.shutdown_signal) +
+         "\nshutdown_grace_ms=" + std::to_string(ending.shutdown_grace_ms) + "\n";
+}
+
+Result<Ending> parse_ending(std::string_view text) {
+  const auto lines = parse_lines(text);
+  Ending ending;
+  TRY(read_number(lines, "kill_signal", ending.kill_signal));
+  TRY(read_number(lines, "shutdown_signal", ending.shutdown_signal));
+  TRY(read_number(lines, "shutdown_grace_ms", ending.shutdown_grace_ms));
+  return ending;
+}
+
 }  // namespace agent::client

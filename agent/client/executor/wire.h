@@ -23,6 +23,7 @@ inline constexpr const char* kControlSocket = "control";
 inline constexpr const char* kLockFile = "lock";    // locked while the supervisor lives
 inline constexpr const char* kBegunFile = "begun";  // written before the task's first instruction
 inline constexpr const char* kExitFile = "exit";    // written durably before the end is reported
+inline constexpr const char* kStopFile = "stop";    // an Ending that replaces that of the Launch
 
 struct Identity {  // if absent, the agent's own user
   std::uint32_t uid = 0;
@@ -126,6 +127,14 @@ struct ContainerLaunch {
   }
 };
 
+// How a supervisor ends its task without an agent.
+struct Ending {
+  std::int32_t kill_signal = 0;       // for the end of a lease
+  std::int32_t shutdown_signal = 15;  // for a shutdown of the machine
+  std::int64_t shutdown_grace_ms = 5000;
+  friend bool operator==(const Ending&, const Ending&) = default;
+};
+
 // Everything that a supervisor needs. It is sent once over the socket and never written to disk or a command
 // line, because the environment may contain secrets.
 struct Launch {
@@ -154,6 +163,13 @@ struct Launch {
   std::int32_t shutdown_signal = 15;              // for a shutdown of the machine
   std::int64_t shutdown_grace_ms = 5000;
   std::uint64_t lease_ends_ns = 0, lease_grace_ns = 0;  // as in a LeaseNote
+
+  Ending ending() const { return {kill_signal, shutdown_signal, shutdown_grace_ms}; }
+  void end_with(const Ending& ending) {
+    kill_signal = ending.kill_signal;
+    shutdown_signal = ending.shutdown_signal;
+    shutdown_grace_ms = ending.shutdown_grace_ms;
+  }
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("run", &Launch::run);
@@ -252,5 +268,7 @@ std::string begun_text(const Begun& begun, std::string_view boot_id);
 core::Result<Begun> parse_begun(std::string_view text, std::string_view boot_id);
 std::string ended_text(const Ended& ended);
 core::Result<Ended> parse_ended(std::string_view text);
+std::string ending_text(const Ending& ending);
+core::Result<Ending> parse_ending(std::string_view text);
 
 }  // namespace agent::client

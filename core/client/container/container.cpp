@@ -86,7 +86,9 @@ void Container::on(const AttachAsked& in) {
     saved_ = true;
     id_ = saved->container;
     image_ = {saved->image, saved->image_name, saved->fetched};
-    engine_was_away_ = !saved->boot.empty() && saved->boot != spec_.boot;
+    cut_off_ = !saved->boot.empty() && saved->boot != spec_.boot &&
+               in.ended_before_shutdown.find(saved->boot + " " + id_ + "\n") == std::string::npos;
+    engine_was_away_ = cut_off_;
     out_.uses_image = *saved;
   }
   enter(Inspecting{});
@@ -96,10 +98,10 @@ void Container::on(const KillAsked& in) {
   if (life_ == Life::ending) return;
   kill_ = in;
   if (life_ != Life::running) return;
-  const auto& of_image = inspection_.config.stop_signal;
-  outbox_.call(Signal{id_, spec_.own_signal   ? std::to_string(in.signal)
-                           : of_image.empty() ? "SIGTERM"
-                                              : of_image});
+  const auto& created = inspection_.config.stop_signal;
+  outbox_.call(Signal{id_, in.signal != 0    ? std::to_string(in.signal)
+                           : created.empty() ? "SIGTERM"
+                                             : created});
   force_at_ = now_.at + in.grace;
 }
 
@@ -263,7 +265,7 @@ void Container::on_inspected(const Result<Inspection>& found) {
 
 void Container::on_running(const Inspection& found) {
   inspection_ = found;
-  engine_was_away_ &= !found.state.running;
+  if (found.state.running) engine_was_away_ = cut_off_ = false;
   enter(Waiting{});
   const auto before = std::exchange(life_, Life::running);
   if (before == Life::running) return;
@@ -274,9 +276,11 @@ void Container::on_running(const Inspection& found) {
   out_.to_client.push_back(TaskAttached{spec_.task, spec_.run, saved});
 }
 
+// Many programs exit with 0 on their stop signal. But if only the engine was away, the container may have run
+// on to its end.
 void Container::on_exited(const ContainerState& exited) {
   auto result = exit_result(exited);
-  result.interrupted = engine_was_away_ && !force_at_ && result.exit_code != 0;
+  result.interrupted = !force_at_ && (cut_off_ || (engine_was_away_ && result.exit_code != 0));
   end(std::move(result));
 }
 

@@ -91,9 +91,8 @@ class Container {
     TaskId task;
     std::uint64_t run = 0;
     std::string name;
-    std::string boot;         // the id of this boot of the machine
-    bool own_signal = false;  // the task has a kill_signal; otherwise the image's stop signal is used
-    bool remove = true;       // containers that have ended
+    std::string boot;    // the id of this boot of the machine
+    bool remove = true;  // containers that have ended
     bool kept = false;
   };
   // The first input is StartAsked or AttachAsked.
@@ -102,9 +101,11 @@ class Container {
     json::Raw handle;
     // Of a kept container: the started_at that this run's Reuse has recorded; empty after its Create.
     std::optional<std::string> started_before = {};
+    // The containers that had ended when the machine's last shutdown began: lines of "BOOT ID".
+    std::string ended_before_shutdown = {};
   };
   struct KillAsked {
-    int signal = 0;
+    int signal = 0;  // 0: the stop signal that the container was created with
     Duration grace{};
   };
   struct AbortStart {};
@@ -200,6 +201,7 @@ class Container {
   Inspection inspection_;
   bool saved_ = false;            // an earlier agent has reported the start
   bool engine_was_away_ = false;  // since the container was last seen running
+  bool cut_off_ = false;          // by a reboot, as far as is known
   bool created_ = false;          // a Create was sent
   bool reused_ = false;           // the container is a kept one, and may have files of earlier runs
   std::optional<std::string> started_before_;

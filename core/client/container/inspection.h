@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "core/base/fields.h"
@@ -40,10 +41,12 @@ struct ContainerConfig {
   std::map<std::string, std::string> labels;
   oci::Healthcheck healthcheck = {};
   std::vector<std::string> shell = {};
+  std::optional<std::int64_t> stop_timeout = {};  // in seconds
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Tty", &ContainerConfig::terminal);
     visit("StopSignal", &ContainerConfig::stop_signal);
+    visit("StopTimeout", &ContainerConfig::stop_timeout);
     visit("Labels", &ContainerConfig::labels);
     visit("Healthcheck", &ContainerConfig::healthcheck);
     visit("Shell", &ContainerConfig::shell);

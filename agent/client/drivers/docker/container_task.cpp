@@ -8,9 +8,11 @@
 #include "agent/client/drivers/docker/container.h"
 #include "agent/client/drivers/docker/container_end.h"
 #include "agent/client/drivers/docker/container_session.h"
+#include "agent/client/drivers/docker/shutdown_notes.h"
 #include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
+#include "agent/client/drivers/signals.h"
 #include "agent/client/posix.h"
 #include "core/container/run_streams.h"
 #include "core/logs/cursor.h"
@@ -26,6 +28,14 @@ using core::container::Network;
 using net::http::Method;
 
 constexpr core::Duration kLogDrainTimeout = std::chrono::seconds(10);
+
+struct InspectedImage {
+  life::ContainerConfig config;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Config", &InspectedImage::config);
+  }
+};
 
 // Errors that only say that the container has ended are not logged.
 bool is_worth_logging(const Error& error) {
@@ -53,7 +63,6 @@ ContainerTask::ContainerTask(Hub& hub, TaskSpec spec, Options options, Tell tell
                           .run = spec_.run,
                           .name = name_,
                           .boot = posix::boot_id(),
-                          .own_signal = !spec_.task->kill_signal.empty(),
                           .remove = hub.settings.remove_containers,
                           .kept = kept_ != nullptr},
           hub.log) {
@@ -86,18 +95,13 @@ std::unique_ptr<RunningTask> ContainerTask::attach(Hub& hub, TaskSpec spec, Opti
   std::unique_ptr<ContainerTask> task(
       new ContainerTask(hub, std::move(spec), std::move(options), std::move(tell), std::move(kept)));
   task->attached_ = true;
-  Container::AttachAsked asked{handle};
+  Container::AttachAsked asked{.handle = handle, .ended_before_shutdown = ended_before_shutdown()};
   if (auto mark = task->kept_ ? read_mark(task->spec_) : std::nullopt) {
     asked.started_before = mark->started_before;
     task->mark_ = std::move(*mark);
   }
   task->machine_.tell(std::move(asked));
   return task;
-}
-
-void ContainerTask::kill(int signal, core::Duration grace) {
-  guard_.on_signaled();
-  machine_.tell(Container::KillAsked{signal, grace});
 }
 
 void ContainerTask::give_up_start() { machine_.tell(Container::AbortStart{}); }
@@ -109,7 +113,43 @@ void ContainerTask::guard_lease() {
                                "Killed, since nothing would enforce its lease: " + started.error().detail});
     return kill(SIGKILL, {});
   }
-  guard_.on_running(*running());
+  guard_.on_running(*running(), stop_signal());
+}
+
+// ---- stopping ------------------------------------------------------------------------------------
+
+void ContainerTask::kill(int signal, core::Duration grace) {
+  guard_.on_signaled();
+  machine_.tell(Container::KillAsked{signal == SIGKILL ? signal : stop_signal(), grace});
+}
+
+// 0: the one that the container was created with.
+int ContainerTask::stop_signal() const { return signal_number(spec_.stop.signal).value_or(image_signal_); }
+
+void ContainerTask::stop_with(const StopRules& rules) {
+  if (std::exchange(spec_.stop, rules) != rules) publish_stop();
+}
+
+// For those that stop the container without an agent.
+void ContainerTask::publish_stop() {
+  if (!running()) return;
+  guard_.on_running(*running(), stop_signal());
+  noted_ = running()->id;
+  if (const auto noted = note_stop(*running(), stop_signal(), spec_.stop.timeout); !noted.ok())
+    LOG(hub_.log, warn, "a shutdown will stop a container with its earlier signal and timeout",
+        {"container", noted_}, {"error", noted.error()});
+  if (stop_signal() == 0 && !running()->config.stop_signal.empty()) find_image_signal();
+}
+
+// The container's may be a kill_signal that the task no longer has.
+void ContainerTask::find_image_signal() {
+  hub_.engine.ask({.target = "/images/" + running()->image + "/json"},
+                  lifetime_.guard([this](const core::Result<core::Bytes>& body) {
+                    const auto image = body.ok() ? core::from_json<InspectedImage>(*body) : body.error();
+                    if (!image.ok()) return;
+                    image_signal_ = signal_number(image->config.stop_signal).value_or(SIGTERM);
+                    publish_stop();
+                  }));
 }
 
 // ---- carrying out --------------------------------------------------------------------------------
@@ -120,12 +160,13 @@ void ContainerTask::carry_out(Container::Output& out) {
   if (const auto& held = out.uses_image)
     image_ = hub_.images.hold({held->image, held->image_name, held->fetched});
   if (out.began_to_run && !logs_) follow_logs(*running());
-  if (out.began_to_run) guard_.on_running(*running());
+  if (out.began_to_run) publish_stop();
   if (out.began_to_run && kept_ && !spec_.cores.empty()) confine(spec_.cores);
   if (out.ended_unseen && !logs_) follow_logs(*out.ended_unseen);
   const bool ended = machine_.machine().finished() && !out.to_client.empty();
   if (out.began_to_run || ended) release_pins();
   if (ended) image_.reset();
+  if (ended && !noted_.empty()) remove_stop_note(noted_);
   // The next allocation may start the container before this object is destroyed.
   if (ended && kept_ && !holder_.empty()) hub_.holders.release(std::exchange(holder_, ""));
   if (ended) kept_.reset();

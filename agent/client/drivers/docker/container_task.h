@@ -51,6 +51,7 @@ class ContainerTask final : public RunningTask {
   core::Status signal(int signal) override;
   void give_up_start() override;
   void guard_lease() override;
+  void stop_with(const StopRules& rules) override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override;
@@ -98,6 +99,9 @@ class ContainerTask final : public RunningTask {
   void open_logs(const std::string& id, bool terminal,
                  std::function<void(const core::Status&)> on_attached = {});
   void release_pins();
+  int stop_signal() const;
+  void publish_stop();
+  void find_image_signal();
   void send_signal(const std::string& id, const std::string& name);
   void tell_client(core::client::Input input);
   const life::Inspection* running() const { return machine_.machine().inspection(); }
@@ -112,6 +116,8 @@ class ContainerTask final : public RunningTask {
   LeaseGuard guard_;
   std::unique_ptr<SetupStep> held_start_;
   bool attached_ = false, waited_ = false;
+  int image_signal_ = 0;  // 0: unknown
+  std::string noted_;     // the container that may have a note for the shutdown
   Images::Held image_;
   std::unique_ptr<SetupStep> pull_;
   std::optional<Engine::Call> call_;

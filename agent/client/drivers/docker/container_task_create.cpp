@@ -138,7 +138,7 @@ void ContainerTask::create(CallId call, const life::Create& request) {
          .target = "/containers/create?name=" + name_,
          .body =
              core::container::docker_request(container, {image, hub_.podman, hub_.holders.address(holder_)},
-                                             {spec_.task->kill_signal, spec_.task->kill_timeout})},
+                                             {spec_.stop.signal, spec_.stop.timeout})},
         [](const core::Bytes& answer) -> Result<life::Response> {
           TRY(const auto created, core::from_json<Created>(answer));
           return life::Response(created.id);

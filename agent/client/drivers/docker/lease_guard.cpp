@@ -17,24 +17,25 @@ core::Status LeaseGuard::start(const std::string& container) {
   TRY(posix::make_directories(spec_.dirs.control, 0700));
   TRY(const auto socket, open_lease_socket(spec_.dirs.control));
   TRY(send_lease_note(spec_.dirs.control, LeaseNote::of(lease)));
-  TRY(auto starter, net::uv::Process::spawn(loop_,
-                                            {.file = "/proc/self/exe",
-                                             .args = {"nomad", "executor", kGuard, engine_.server.host,
-                                                      std::to_string(engine_.server.port), container,
-                                                      std::to_string(stop_signal("")), mark()},
-                                             .env = loader_environment(),
-                                             .cwd = "/",
-                                             .stdio = {-1, -1, -1, socket.number()},
-                                             .detached = true},
-                                            [](net::uv::ProcessExit) {}));
+  TRY(auto starter,
+      net::uv::Process::spawn(
+          loop_,
+          {.file = "/proc/self/exe",
+           .args = {"nomad", "executor", kGuard, engine_.server.host, std::to_string(engine_.server.port),
+                    container, std::to_string(signal_number(spec_.stop.signal).value_or(SIGTERM)), mark()},
+           .env = loader_environment(),
+           .cwd = "/",
+           .stdio = {-1, -1, -1, socket.number()},
+           .detached = true},
+          [](net::uv::ProcessExit) {}));
   starter_.emplace(std::move(starter));
   return core::ok_status();
 }
 
-void LeaseGuard::on_running(const core::client::container::Inspection& found) const {
-  (void)send_lease_note(spec_.dirs.control, {.grace_ns = spec_.task->kill_timeout.count(),
-                                             .pid = found.state.pid,
-                                             .signal = stop_signal(found.config.stop_signal)});
+void LeaseGuard::on_running(const core::client::container::Inspection& found, int signal) const {
+  if (signal == 0) signal = signal_number(found.config.stop_signal).value_or(SIGTERM);
+  (void)send_lease_note(spec_.dirs.control,
+                        {.grace_ns = spec_.stop.timeout.count(), .pid = found.state.pid, .signal = signal});
 }
 
 void LeaseGuard::on_signaled() const { (void)send_lease_note(spec_.dirs.control, {.signaled = true}); }
@@ -42,11 +43,6 @@ void LeaseGuard::on_signaled() const { (void)send_lease_note(spec_.dirs.control,
 bool LeaseGuard::finish() const {
   (void)send_lease_note(spec_.dirs.control, {.over = true});
   return posix::exists(mark());
-}
-
-int LeaseGuard::stop_signal(const std::string& of_image) const {
-  return signal_number(spec_.task->kill_signal.empty() ? of_image : spec_.task->kill_signal)
-      .value_or(SIGTERM);
 }
 
 std::string LeaseGuard::mark() const {

@@ -21,13 +21,13 @@ class LeaseGuard {
   // Starts a guard if the task has a lease. It takes the place of any earlier one.
   core::Status start(const std::string& container);
   // Tells the guard, if there is one, what only the running container shows.
-  void on_running(const core::client::container::Inspection& found) const;
+  // `signal` 0: the container's own stop signal.
+  void on_running(const core::client::container::Inspection& found, int signal) const;
   void on_signaled() const;
   // Ends the guard. True if it has ended the container.
   bool finish() const;
 
  private:
-  int stop_signal(const std::string& of_image) const;
   std::string mark() const;
 
   net::uv::Loop& loop_;

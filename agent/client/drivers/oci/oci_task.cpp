@@ -59,6 +59,11 @@ void OciTask::attach(const core::json::Raw& handle) {
 
 void OciTask::kill(int signal, core::Duration grace) { machine_.tell(Run::KillAsked{signal, grace}); }
 
+void OciTask::stop_with(const StopRules& rules) {
+  spec_.stop = rules;
+  if (supervised_) supervised_->stop_with(stop_rules());
+}
+
 void OciTask::give_up_start() { machine_.tell(Run::AbortStart{}); }
 
 // ---- carrying out
@@ -74,14 +79,17 @@ void OciTask::carry_out(Run::Output& out) {
   if (out.attach)
     supervised_ = Supervised::attach(hub_.loop(), spec_.id, spec_.run, spec_.dirs.control,
                                      cgroup_name(spec_.id), handle_, to_machine());
-  if (out.kill) supervised_->kill(stop_signal(out.kill->signal), out.kill->grace);
+  if (out.kill)
+    supervised_->kill(out.kill->signal == SIGKILL ? SIGKILL : ending_of(stop_rules()).kill_signal,
+                      out.kill->grace);
   if (out.began_to_run) release_pins();
   for (auto& input : out.to_client) tell_client(std::move(input));
 }
 
-int OciTask::stop_signal(int own) const {
-  if (!spec_.task->kill_signal.empty() || own == SIGKILL) return own;
-  return (record_ ? signal_number(record_->image.config.stop_signal) : std::nullopt).value_or(SIGTERM);
+StopRules OciTask::stop_rules() const {
+  if (!spec_.stop.signal.empty()) return spec_.stop;
+  const bool of_image = record_ && signal_number(record_->image.config.stop_signal);
+  return {of_image ? record_->image.config.stop_signal : "SIGTERM", spec_.stop.timeout};
 }
 
 Tell OciTask::to_machine() {
@@ -168,8 +176,7 @@ void OciTask::launch() {
   order.container = std::exchange(prepared_, std::nullopt);
   if (!settings_.collect_logs || options_.spec.engine.logging.type == "none") order.log_files_max = 0;
   record_ = hub_.containers().record(id_);
-  order.kill_signal = stop_signal(order.kill_signal);
-  order.shutdown_signal = order.kill_signal;
+  order.end_with(ending_of(stop_rules()));
   supervised_ = Supervised::start(hub_.loop(), hub_.launcher(), spec_.id, std::move(order), to_machine());
 }
 

@@ -27,6 +27,7 @@ class OciTask final : public RunningTask {
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
   void give_up_start() override;
+  void stop_with(const StopRules& rules) override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override;
@@ -46,7 +47,7 @@ class OciTask final : public RunningTask {
   void release(core::CallId call);
   void release_pins();
   void launch();
-  int stop_signal(int own) const;
+  StopRules stop_rules() const;
   Tell to_machine();
   void tell_client(core::client::Input input);
   void remark(const std::string& text);

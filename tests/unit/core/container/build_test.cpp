@@ -172,6 +172,7 @@ TEST_CASE("the engine is told how to stop the container at a shutdown", "[contai
     return ctr::docker_request({}, {"a"}, {signal, std::chrono::milliseconds(milliseconds)});
   };
   CHECK_THAT(request("SIGINT", 60'500), Contains(R"("StopSignal":"2","StopTimeout":61,)"));
-  CHECK_THAT(request("", 3'600'000), Contains(R"("StopTimeout":600,)") && !Contains("StopSignal"));
+  CHECK_THAT(request("", 3'600'000), Contains(R"("StopTimeout":3600,)") && !Contains("StopSignal"));
   CHECK_THAT(request("", 5'000), !Contains("StopTimeout"));
+  CHECK_THAT(ctr::docker_request({}, {"a", true}), Contains(R"("StopTimeout":10,)"));
 }
