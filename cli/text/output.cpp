@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <cstdio>
 
 #include "cli/text/plain_text.h"
+#include "core/base/text/size.h"
 
 namespace cli {
 namespace {
@@ -192,15 +192,7 @@ std::string absolute_time(core::WallTime then) {
   return core::format_rfc3339({then.ns / kSecond * kSecond});
 }
 
-std::string size_text(std::uint64_t bytes) {
-  constexpr std::array<const char*, 7> kUnits{"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-  double value = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  for (; value >= 1024 && unit + 1 < kUnits.size(); ++unit) value /= 1024;
-  char text[64];
-  std::snprintf(text, sizeof text, unit > 0 && value < 10 ? "%.1f %s" : "%.0f %s", value, kUnits[unit]);
-  return text;
-}
+std::string size_text(std::uint64_t bytes) { return core::format_size(bytes); }
 
 std::string wrapped(std::string_view text, std::size_t columns) {
   std::string out;

@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <list>
 
+#include "core/base/text/size.h"
 #include "core/health/split_volumes.h"
 #include "core/model/network/cluster_network.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
+#include "core/model/volume/shrunken_backups.h"
 #include "core/model/volume/standby.h"
 #include "core/model/volume/volume_history.h"
 #include "core/procedures/locks.h"
@@ -26,6 +28,11 @@ std::string backup_label(const VolumeBackup& backup) {
   return backup.id.substr(0, 8) + " of " + format_rfc3339(backup.time.at);
 }
 
+std::string choice_label(const model::VolumeBackups& all, const VolumeBackup& backup) {
+  const auto shrink = model::shrink_before(all, backup);
+  return backup_label(backup) + " (" + (shrink ? shrink->text() : format_size(backup.bytes)) + ")";
+}
+
 // A volume that was made in the place of a lost one is soon backed up, with nothing but what its task has set
 // up. Those backups stay when it gets the earlier volume's data from the trash.
 Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model::MadeVolume& volume,
@@ -38,10 +45,14 @@ Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model:
       backups, [&](const VolumeBackup& one) { return one.volume != volume.id && one.bytes > 0; });
   if (newest.volume != volume.id || older == backups.end() ||
       (volume.filled && !volume.generation.supersedes(older->volume, {})) ||
-      now - volume.create_time > limits::kTrashKept)
-    return newest;
+      now - volume.create_time > limits::kTrashKept) {
+    const auto shrink = model::shrink_before(all, newest);
+    if (!shrink || !shrink->drastic) return newest;
+    return restore_refused("name the backup of volume " + quoted(all.name) +
+                           " by its ID, since the newest may lack the data: " + shrink->text());
+  }
   return restore_refused("volume " + quoted(all.name) + " is new: name its own backup " +
-                         backup_label(newest) + ", or the backup " + backup_label(*older) +
+                         choice_label(all, newest) + ", or the backup " + choice_label(all, *older) +
                          " of the earlier volume of that name");
 }
 
@@ -193,18 +204,32 @@ bool has_lost_copy(const model::MadeVolume& volume, const model::StateView& view
          std::min(model::cluster_level(view), model::node_level(*node)) >= kLevel5;
 }
 
-// After the loss of a node or its disk, the newest backup is not the newest data.
-Status check_no_newer_standby(const model::MadeVolume& volume, const model::VolumeBackups& all,
-                              const model::StateView& view) {
+// After the loss of a node or its disk, the newest backup is not the newest data. A standby that is down may
+// be lost too, so it only causes a warning.
+Result<std::vector<std::string>> check_no_newer_standby(const model::MadeVolume& volume,
+                                                        const model::VolumeBackups& all,
+                                                        const model::StateView& view) {
   const auto node = view.node(volume.node);
   const auto* standby =
-      !node || node->away() || has_lost_copy(volume, view) ? model::usable_standby(view, volume) : nullptr;
-  if (standby == nullptr || all.torn || all.incomplete ||
+      !node || node->away() || has_lost_copy(volume, view) ? model::standby_of(view, volume) : nullptr;
+  const auto holder = standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
+  if (!holder || all.torn || all.incomplete ||
       (!standby->status.current && standby->status.time.at < all.saved.at))
-    return ok_status();
+    return std::vector<std::string>();
+  if (holder->away())
+    return std::vector{"the standby of volume " + quoted(volume.name) + " on node " + holder->name +
+                       ", which is down, may have newer data than its backups"};
   return restore_refused("the standby of volume " + quoted(volume.name) +
                          " has newer data than its backups: run `" +
                          model::volume_command("failover", volume.ns, volume.id) + "`, or name a backup");
+}
+
+// The warnings for a restore that names no backup.
+Result<std::vector<std::string>> check_newest(BackupStep& step, const Setting& s) {
+  TRY(auto warnings, check_no_newer_standby(step.volume(), step.backups(), s.view));
+  if (const auto newest = backup_named(step, "", s.now); newest.ok())
+    if (const auto shrink = model::shrink_before(step.backups(), *newest)) warnings.push_back(shrink->text());
+  return warnings;
 }
 
 Status begin_fetching(Result<VolumeBackup> chosen, BackupStep& step, const Setting& s) {
@@ -247,7 +272,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   if (all.locked)
     return restore_refused("another cluster has made the backups of volume " + quoted(all.name) +
                            ": give its recovery key to `nomad volume restore`");
-  if (command.backup.empty()) TRY(check_no_newer_standby(volume, all, s.view));
+  TRY(auto warnings, command.backup.empty() ? check_newest(step, s) : std::vector<std::string>());
   VolumeHomes homes(s.view, volume);
   TRY(const auto node, restore_target(command.node, volume, homes, s.view));
   step.begin(command.run, BackupStage::listing, node, false);
@@ -255,7 +280,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   const bool has_none = all.backups.empty() && all.listed && all.error.empty() && all.seen_on == node;
   if (has_none || !command.backup.empty() || model::cluster_level(s.view) < kLevel5)
     TRY(begin_fetching(backup_named(step, command.backup, s.now), step, s));
-  auto warnings = homes.splits(*s.view.node(node));
+  for (auto& split : homes.splits(*s.view.node(node))) warnings.push_back(std::move(split));
   if (const auto old = s.view.node(volume.node); old && old->away() && !model::is_trial(s.view))
     warnings.push_back(
         "node " + old->name +

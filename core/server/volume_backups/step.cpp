@@ -10,6 +10,7 @@
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/shrunken_backups.h"
 #include "core/procedures/locks.h"
 #include "core/procedures/procedure.h"
 
@@ -23,8 +24,6 @@ constexpr Duration kFirstBackupWithin = 10min;
 constexpr Duration kFirstBackupRetry = 1min;
 constexpr std::uint32_t kBackupRetryDoublings = 6;
 constexpr std::size_t kOutcomesShown = 8;
-// A backup outlasts `keep` while it is more than so many times as large as each later one.
-constexpr std::uint64_t kShrinkFactor = 2;
 
 bool job_asks_for(const model::Job& job, const std::string& name) {
   return std::ranges::any_of(
@@ -287,7 +286,7 @@ void BackupStep::take_listing(model::BackupReport report) {
   auto largest = run().backup.bytes;                 // of those that stay
   const auto stays = [&](const model::VolumeBackup& one) {
     if (one.run == run().id) return true;
-    if (!counts(one) || (++kept > backups().policy.keep && one.bytes <= kShrinkFactor * largest))
+    if (!counts(one) || (++kept > backups().policy.keep && one.bytes <= model::kShrinkFactor * largest))
       return false;
     largest = std::max(largest, one.bytes);
     return true;
