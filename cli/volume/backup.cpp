@@ -13,6 +13,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/client/backups/restic.h"
+#include "core/model/volume/shrunken_backups.h"
 #include "core/procedures/adapters.h"
 #include "core/server/commands/volume_backup_api.h"
 #include "net/http/client/s3_object.h"
@@ -157,6 +158,12 @@ void warn_if_foreign(const Call& call, const ShownBackups& all) {
         core::model::volume_command("backup -take-over", all.ns, all.volume));
 }
 
+void warn_if_shrunken(const Call& call, const ShownBackups& all, const core::model::VolumeBackup& backup) {
+  if (const auto shrink = core::model::shrink_before(all, backup))
+    call.err("Warning: " + shrink->text() + ". Check that the smaller one has all data." +
+             (shrink->drastic && backup.bytes > 0 ? " A restore must name its backup." : ""));
+}
+
 void show_backup_state(const Call& call, const ShownBackups& all) {
   const auto& policy = all.policy;
   std::vector<std::pair<std::string, std::string>> lines{
@@ -203,6 +210,7 @@ core::Result<int> list_backups(Call& call) {
     rows.push_back({call.id(one.id), call.time(one.time.at), std::string(core::to_word(one.kind)),
                     size_text(one.bytes), call.id(one.volume)});
   call.out(all.backups.empty() ? "\nNo backups" : "\nBackups\n" + call.table(std::move(rows)));
+  if (!all.backups.empty()) warn_if_shrunken(call, all, all.backups.front());
   return 0;
 }
 
@@ -227,6 +235,9 @@ core::Result<int> back_up(Call& call) {
     return call.out("The backup of volume " + core::quoted(volume.name()) + " has begun"), 0;
   TRY(const auto outcome, volume.follow(kFailing, run, true));
   call.out("Saved backup " + call.id(outcome.backup) + " of volume " + core::quoted(volume.name()));
+  if (const auto all = volume.read(); all.ok())
+    for (const auto& one : all->backups)
+      if (one.id == outcome.backup) warn_if_shrunken(call, *all, one);
   return 0;
 }
 
@@ -289,6 +300,17 @@ core::Result<std::vector<HostVolumeStub>> lost_volumes(const Call& call) {
   return lost;
 }
 
+std::string way_out_without_backups(const HostVolumeStub& volume) {
+  const auto failover = core::model::volume_command("failover", volume.ns, volume.id);
+  const auto standby = volume.standby.value_or(ShownStandby{.state = "missing"});
+  const auto text = "it has no backups" + (volume.standby ? "; its standby is " + standby.description : "");
+  if (standby.state != "missing") return text + ". If the volume's node does not return, run: " + failover;
+  if (standby.has_copy) return text + ". Bring that node back, and run: " + failover;
+  return text + ". If " + (volume.standby ? "no node with a copy returns" : "its node does not return") +
+         ", its jobs start without its data after: " +
+         core::model::volume_command("delete -type host -force", volume.ns, volume.id);
+}
+
 // All begin before the first is followed: a task that is to load a dump may need the other volumes too.
 core::Result<int> restore_lost(const Call& call) {
   TRY(const auto lost, lost_volumes(call));
@@ -301,9 +323,7 @@ core::Result<int> restore_lost(const Call& call) {
   for (const auto& stub : lost) {
     const BackupsOf volume(call, stub);
     if (!stub.has_backups && !volume.read().ok()) {
-      fail(stub.name,
-           "it has no backups. If its node does not return, its jobs start without its data after: " +
-               core::model::volume_command("delete -type host -force", stub.ns, stub.id));
+      fail(stub.name, way_out_without_backups(stub));
       continue;
     }
     core::json::Writer body;

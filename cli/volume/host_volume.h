@@ -20,11 +20,15 @@ struct ShownStandby {
   std::string description = {};
   core::model::StandbyPolicy policy = {};
   std::optional<core::model::Failover> failover = {};
+  std::string state = {};
+  bool has_copy = false;  // also while its node is down; servers of 0.5 do not say
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Description", &ShownStandby::description);
     visit("Policy", &ShownStandby::policy);
     visit("LastFailover", &ShownStandby::failover);
+    visit("State", &ShownStandby::state);
+    visit("HasCopy", &ShownStandby::has_copy);
   }
 };
 

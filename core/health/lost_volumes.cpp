@@ -13,6 +13,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 #include "core/model/volume/instance_volumes.h"
+#include "core/model/volume/shrunken_backups.h"
 #include "core/model/volume/standby.h"
 
 namespace core::health {
@@ -27,12 +28,43 @@ const model::VolumeBackups* backups_of(const model::StateView& view, const model
 std::optional<SpareCopy> newest_backup(const model::StateView& view, const model::MadeVolume& volume) {
   const auto* all = backups_of(view, volume);
   if (all == nullptr) return std::nullopt;
-  const auto newest = std::ranges::find(all->backups, volume.id, &model::VolumeBackup::volume);
+  // As a restore chooses.
+  auto newest = std::ranges::find_if(
+      all->backups, [&](const auto& one) { return one.volume == volume.id && one.bytes > 0; });
+  if (newest == all->backups.end())
+    newest = std::ranges::find(all->backups, volume.id, &model::VolumeBackup::volume);
   if (newest == all->backups.end()) return std::nullopt;
   SpareCopy out{"backup " + newest->id.substr(0, 8), newest->time, kRestoreLost};
   if (all->policy.to.starts_with('/') && (all->seen_on.empty() || all->seen_on == volume.node))
     out.doubt = "lost with the node, unless other machines have its directory";
+  if (const auto shrink = model::shrink_before(*all, *newest)) {
+    out.doubt = shrink->text() + (out.doubt.empty() ? "" : "; " + out.doubt);
+    if (shrink->drastic)
+      out.command = model::volume_command("restore", volume.ns, volume.id) + " BACKUP NODE";
+  }
   return out;
+}
+
+// Null unless the standby has a copy.
+model::NodePtr standby_holder(const model::StateView& view, const model::VolumeStandby* standby) {
+  return standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
+}
+
+// A standby that was current stays so in the servers' state while its node is down.
+bool is_newer_than_standby(const SpareCopy& backup, const model::StandbyStatus& status,
+                           const model::Node& holder) {
+  if (!status.current) return backup.time.at > status.time.at;
+  return holder.away() && backup.time.at > holder.status_updated_at;
+}
+
+// A sentence about what is left if the standby's node stays down.
+std::string without_standby(const model::StateView& view, const model::MadeVolume& volume,
+                            const model::Node& holder) {
+  const auto lost = "If " + holder.name + " is lost too, ";
+  if (const auto backup = newest_backup(view, volume))
+    return lost + "there is " + backup->text() + ", which `" + backup->command + "` brings back. ";
+  if (volume.backup) return lost + "`" + kRestoreLost + "` looks for a backup. ";
+  return lost + "remove it from the cluster, and ask again. ";
 }
 
 // A sentence about the volume, and the command that lets its jobs go on.
@@ -40,8 +72,15 @@ std::pair<std::string, std::string> way_out(const model::StateView& view, const 
   const auto node = view.node(volume.node);
   const auto where =
       fmt::format("Volume {} is on {}", volume.name, node ? "node " + node->name : "a node that is gone");
-  if (const auto copy = newest_copy(view, volume))
-    return {where + ", and its newest copy is " + copy->text() + ". ", copy->command};
+  if (const auto copy = newest_copy(view, volume)) {
+    auto text = where + ", and its newest copy is " + copy->text() + ". ";
+    const auto* standby = model::standby_of(view, volume);
+    if (const auto holder = standby_holder(view, standby); holder && holder->away())
+      if (const auto backup = newest_backup(view, volume);
+          !backup || !is_newer_than_standby(*backup, standby->status, *holder))
+        text += without_standby(view, volume, *holder);
+    return {std::move(text), copy->command};
+  }
   // Restored servers do not know the latest backups.
   if (volume.backup || backups_of(view, volume) != nullptr)
     return {where + "; the servers know no backup of it, but its repository may have one. ", kRestoreLost};
@@ -52,23 +91,26 @@ std::pair<std::string, std::string> way_out(const model::StateView& view, const 
 }  // namespace
 
 std::string SpareCopy::text(WallTime now) const {
-  if (!time.at.set()) return name;
+  const auto remark = doubt.empty() ? "" : " (" + doubt + ")";
+  if (!time.at.set()) return name + remark;
   using std::chrono::floor, std::chrono::seconds;
   const auto when = now.set()
                         ? ", " + format_duration(floor<seconds>(std::max(now - time.at, Duration{}))) + " old"
                         : " of " + format_rfc3339(WallTime{} + floor<seconds>(time.at - WallTime{}));
-  return name + when + (doubt.empty() ? "" : " (" + doubt + ")");
+  return name + when + remark;
 }
 
 std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume) {
   auto backup = newest_backup(view, volume);
-  const auto* standby = model::usable_standby(view, volume);
-  if (standby == nullptr || (backup && !standby->status.current && backup->time.at > standby->status.time.at))
-    return backup;
-  SpareCopy out{"the snapshot of its standby on " + view.node(standby->node)->name, standby->status.time,
+  const auto* standby = model::standby_of(view, volume);
+  const auto holder = standby_holder(view, standby);
+  if (!holder || (backup && is_newer_than_standby(*backup, standby->status, *holder))) return backup;
+  SpareCopy out{"the snapshot of its standby on " + holder->name, standby->status.time,
                 model::volume_command("failover", volume.ns, standby->members.at(0).id)};
+  if (holder->away()) out.doubt = "that node is down: bring " + holder->name + " back first";
   if (!standby->status.current) return out;
-  out.name += ", at most " + format_duration(model::current_within(standby->policy)) + " old";
+  if (!holder->away())
+    out.name += ", at most " + format_duration(model::current_within(standby->policy)) + " old";
   out.time = {};
   return out;
 }
@@ -103,8 +145,9 @@ std::string lost_volumes_remedy(const model::StateView& view, const model::Job& 
   });
   if (count == 0) return under_way;
   if (count > limits::kLostVolumesNamedMax) out += fmt::format("There are {} such volumes. ", count);
-  return fmt::format("{}Bring the machine back. If it is lost, make sure that it is off, and run: {}", out,
-                     fmt::join(commands, "; "));
+  return fmt::format(
+      "{}Bring the volume's machine back. If it is lost, make sure that it is off, and run: {}", out,
+      fmt::join(commands, "; "));
 }
 
 }  // namespace core::health

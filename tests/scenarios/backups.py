@@ -189,6 +189,12 @@ def in_container(results: Results, engine: str) -> None:
     succeeds(api, 'volume', 'restore', 'rows')
     results.check((folder(api, 'rows') / 'fed').read_bytes() == dump, 'restore_command has not got the dump')
 
+    (folder(api, 'rows') / 'dump').write_bytes(b'hollow')
+    said = succeeds(api, 'volume', 'backup', 'rows')
+    results.check('has only 6 B, but backup' in said, f'no warning of a hollow dump in: {said}')
+    fails(results, api, 'has 4.8 MiB', 'volume', 'restore', 'rows')
+    results.check((folder(api, 'rows') / 'fed').read_bytes() == dump, 'restore_command has got the hollow dump')
+
 
 def schedule(results: Results) -> None:
     cluster = Fleet(1, 1)

@@ -129,6 +129,7 @@ def leases(results: Results) -> None:
         one for one in api.get('/v1/problems') if one['Cause'] == 'standby_lagging' and 'nomad volume failover' in one['Remedy']), None))
     results.check('was stopped' in problem['Detail'], f'the orderly stop is not the reason in: {problem["Detail"]}')
     results.equal('the failover after an orderly stop', status(api).get('LastFailover'), None)
+    fails(results, api, 'run: nomad volume failover', 'volume', 'restore', '-lost')
     said = succeeds(api, 'volume', 'failover', 'rows')
     results.check('with the copy of 2' in said and 's old' in said, f'the age of the copy is not in: {said}')
     old = lines(path)

@@ -87,6 +87,12 @@ function restore(live, volume, nodes, backup) {
 const mayFailOver = (volume) =>
     volume.Lost && volume.StandbyStatus && volume.StandbyStatus.State !== 'missing';
 
+function wayOut(volume) {
+  if (mayFailOver(volume)) return 'It can fail over to its standby.';
+  return volume.StandbyStatus?.HasCopy ? 'Its standby is down too. It can fail over once that node is back.' :
+                                         'A backup can be restored on another node.';
+}
+
 const failOver = (live, volume) => m(Action, {
   label: 'Fail over',
   class: 'danger',
@@ -153,8 +159,7 @@ function draw(live, data) {
         m('p.problem',
           [
             'Its node is down or gone. ',
-            mayFailOver(volume) ? 'It can fail over to its standby.' :
-                                  'A backup can be restored on another node.'
+            wayOut(volume)
           ]),
     volume.Failure && m('p.problem', volume.Failure),
     facts([

@@ -82,6 +82,7 @@ void add_standby_status(JsonMembers& out, const MadeVolume& volume, const model:
       .add("Description", model::standby_text(view, *standby))
       .add("Policy", standby->policy)
       .add("Volumes", standby->members);
+  if (standby->has_copy() && view.node(standby->node)) status.add("HasCopy", true);
   if (usable && !standby->status.current) status.add("CopyTime", standby->status.time);
   if (standby->failover) status.add("LastFailover", *standby->failover);
 }

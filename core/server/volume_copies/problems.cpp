@@ -69,6 +69,18 @@ std::optional<health::Suspicion> problem_of_given_up(const model::GivenUpVolume&
   return std::nullopt;
 }
 
+// The part of a remedy that names the volume's standby or backups.
+std::string use_of_spare_copy(const model::MadeVolume& volume, const model::StateView& view) {
+  const auto run = [&](const char* verb) {
+    return "run `" + model::volume_command(verb, volume.ns, volume.id) + "`, ";
+  };
+  const auto* standby = model::standby_of(view, volume);
+  const auto holder = standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
+  if (holder && !holder->away()) return "or " + run("failover");
+  return (holder ? "or bring back its standby on " + holder->name + " and " + run("failover") : "") +
+         (volume.backup ? "or " + run("restore") : "");
+}
+
 health::Problem problem_of_copies(const Survey& survey, const model::StateView& view) {
   const auto& volume = survey.volume != nullptr ? *survey.volume : survey.rivals.front().mark->volume;
   const auto command = [&](const char* verb) { return model::volume_command(verb, volume.ns, volume.id); };
@@ -91,10 +103,7 @@ health::Problem problem_of_copies(const Survey& survey, const model::StateView& 
   const auto node = view.node(volume.node)->name;
   return found(health::CauseKind::volume_missing, "its node cannot offer it",
                "on " + node + ": " + survey.own->fault,
-               "Bring back its disk or the machine that has it, " +
-                   (model::usable_standby(view, volume) != nullptr ? "or run `" + command("failover") + "`, "
-                    : volume.backup                                ? "or run `" + command("restore") + "`, "
-                                                                   : "") +
+               "Bring back its disk or the machine that has it, " + use_of_spare_copy(volume, view) +
                    (survey.own->has_writes() ? "or accept the data as it is: " + command("adopt") + " " + node
                                              : "or look for it in the trash: nomad volume trash"));
 }

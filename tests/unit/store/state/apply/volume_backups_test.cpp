@@ -7,6 +7,7 @@
 
 #include "core/client/backups/restic.h"
 #include "core/client/backups/runner.h"
+#include "core/health/lost_volumes.h"
 #include "core/model/log/event_backups.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
@@ -40,6 +41,7 @@ struct BackupScene : test::Fed {
   server::BackupSchedule schedule;
   Instant now{};
   std::vector<VolumeBackup> repository;
+  std::vector<std::string> warnings;  // of the last command
 
   explicit BackupScene(FeatureLevel level = kLevel4) {
     for (std::uint64_t n = 1; n <= 2; ++n)
@@ -76,7 +78,10 @@ struct BackupScene : test::Fed {
   Status submit(Command command) {
     auto s = setting();
     TRY(auto prepared, server::prepare(std::move(command), s));
-    if (auto* made = std::get_if<server::Write>(&prepared)) write(made->event);
+    if (auto* made = std::get_if<server::Write>(&prepared)) {
+      warnings = made->answer.warnings;
+      write(made->event);
+    }
     return ok_status();
   }
   Status ask(BackupWish wish, const std::string& node = "") {
@@ -462,6 +467,70 @@ TEST_CASE("the last backup before a great shrink stays until the backups have gr
   CHECK(kept_after({9000, 8000, 700, 701, 702}) == Sizes{702, 701, 8000});
   CHECK(kept_after({10, 11, 12}) == Sizes{12, 11, 702, 8000});
   CHECK(kept_after({4000}) == Sizes{4000, 12});
+}
+
+TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID", "[backups]") {
+  BackupScene s(kLevel5);
+  const auto save = [&](std::initializer_list<std::uint64_t> sizes) {
+    for (const auto bytes : sizes) {
+      s.pass(1h);
+      s.save(bytes);
+      if (s.stage()) s.report({});
+    }
+  };
+  // The ID of the backup that a restore chooses, or its error.
+  const auto restore = [&] {
+    REQUIRE(s.ask(BackupWish::restore).ok());
+    const auto warned = s.warnings;
+    s.report({.snapshots = s.repository});
+    s.warnings = warned;
+    return s.stage() ? s.all().run->backup.id : s.all().outcomes.back().error;
+  };
+  const auto id = [&](std::size_t n) { return s.repository.at(n).id.substr(0, 8); };
+  save({251'904});
+  const auto check_names_both = [&](const std::string& text, std::size_t hollow) {
+    CHECK_THAT(text, Catch::Contains(id(hollow) + " has only 52 B, but backup " + id(0)) &&
+                         Catch::Contains("246 KiB"));
+  };
+  SECTION("a hollow one") {
+    save({52, 52, 52, 0});
+    const auto copy = health::newest_copy(s.view(), s.volume()).value();
+    check_names_both(copy.text(), 3);
+    CHECK_THAT(copy.command, Catch::EndsWith("BACKUP NODE"));
+    check_names_both(restore(), 3);
+    CHECK(s.problem() == "");
+    REQUIRE(s.submit(server::RunVolumeBackup{BackupWish::restore, "default", s.volume().id, test::uuid(77),
+                                             id(3), ""})
+                .ok());
+    CHECK(s.all().run->backup.bytes == 52);
+  }
+  SECTION("of an earlier volume") {
+    save({52});
+    const bool has_own = GENERATE(false, true);
+    if (has_own) {
+      auto anew = s.volume();
+      anew.create_time = s.feed.time();
+      s.write(RecordsChanged{.only_if = {}, .records = {to_record(anew)}, .removed = {}});
+      save({60});
+    }
+    for (std::size_t n = 0; n < 2; ++n) s.repository[n].volume = test::uuid(88);
+    check_names_both(restore(), 1);
+  }
+  SECTION("smaller steps only warn") {
+    save({26'000, 9000, 3000});
+    CHECK_THAT(restore(), Catch::StartsWith(id(3)));
+    CHECK_THAT(s.warnings.at(0), Catch::Contains("has only 2.9 KiB, but backup " + id(2)));
+  }
+  SECTION("so does a change of the kind") {
+    save({52});
+    s.repository[0].kind = BackupKind::dump;
+    CHECK_THAT(restore(), Catch::StartsWith(id(1)));
+  }
+  SECTION("backups that have grown again") {
+    save({52, 130'000});
+    CHECK_THAT(restore(), Catch::StartsWith(id(2)));
+    CHECK(s.warnings.empty());
+  }
 }
 
 TEST_CASE("a trial cluster makes no backups", "[backups]") {
