@@ -8,6 +8,8 @@
 #include "core/base/limits.h"
 #include "core/model/cluster/cluster.h"
 #include "core/model/job/after.h"
+#include "core/model/stored_record.h"
+#include "core/model/volume/standby.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/queries/dry_run.h"
@@ -20,6 +22,21 @@ using model::AllocPtr;
 using model::ClientStatus;
 using model::JobKey;
 using model::StateView;
+
+// While a volume's node is down or gone, the loss of its standby is the loss of its data.
+void add_losses_of_standbys(const StateView& before, const StateView& after, const std::set<NodeId>& nodes,
+                            Losses& out) {
+  before.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+    const auto primary = before.node(standby.primary);
+    if (!nodes.contains(standby.node) || !standby.has_copy() || nodes.contains(standby.primary) ||
+        (primary && !primary->away()))
+      return;
+    for (const auto& member : standby.members)
+      if (const auto volume = model::find_made_volume(before, standby.ns, member.id);
+          volume && volume->node == standby.primary && volume->state != model::MadeVolumeState::deleting)
+        out.volumes.push_back({volume->ns, volume->name, health::newest_copy(after, *volume)});
+  });
+}
 
 // The state in which everything is tried. Ended allocations are mostly on the disk, so it gets those of a job
 // only when they are needed.
@@ -299,7 +316,10 @@ class Simulation {
   Simulated result() {
     Simulated out;
     const sched::Fleet fleet(copy_.view());
-    if (!removed_.empty()) out.losses = losses_of(before_, copy_.view(), removed_);
+    if (!removed_.empty()) {
+      out.losses = losses_of(before_, copy_.view(), removed_);
+      add_losses_of_standbys(before_, copy_.view(), removed_, *out.losses);
+    }
     std::size_t remedied = 0;
     for (const auto& key : touched_) compare(key, out.allocs);
     for (const auto& open : gaps_) {
