@@ -2,12 +2,17 @@
 #include "core/model/volume/standby_blocks.h"
 
 #include <algorithm>
+#include <set>
 
+#include "core/model/job/compose_project.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/backups.h"
 
 namespace core::model {
 namespace {
+
+// What is left of the longest lease when the agent has stopped: the last extension is some seconds old.
+constexpr Duration kGraceWithinLease = limits::kStandbyLease - 5s;
 
 Error no_standby_for(const MadeVolume& volume, const std::string& why) {
   return {Errc::rejected, "volume " + quoted(volume.name) + " cannot get a standby: " + why};
@@ -48,7 +53,50 @@ Status check_can_fail_over(const Job& job, const TaskGroup& group, const Volume&
   return status;
 }
 
+// The groups that use a volume with a standby. All other volumes of such a group get one too.
+std::set<const TaskGroup*> leased_groups(const Job& job, const StateView& view) {
+  std::set<std::string> sources;
+  each_creation(job, [&](const TaskGroup&, const Volume& request) {
+    if (request.create->standby) sources.insert(request.source);
+  });
+  view.each<VolumeStandby>([&](const VolumeStandby& standby) {
+    for (const auto& member : standby.members)
+      if (const auto volume = standby.ns == job.ns ? find_made_volume(view, job.ns, member.id) : std::nullopt;
+          volume && (creation_of(job, volume->name) == nullptr || !follows_job(*volume, job, view)))
+        sources.insert(volume->name);
+  });
+  std::set<const TaskGroup*> out;
+  for (bool grown = !sources.empty(); std::exchange(grown, false);)
+    for (const auto& group : job.groups) {
+      const auto uses = [&](const std::string& name) {
+        return asks_for_volume(group, name) || asks_for_volume(group, name + "[0]");
+      };
+      if (out.contains(&group) || std::ranges::none_of(sources, uses)) continue;
+      grown = out.insert(&group).second;
+      for (const auto& [label, request] : group.volumes)
+        if (asks_for_host(request)) sources.insert(request.source);
+    }
+  return out;
+}
+
 }  // namespace
+
+std::vector<std::string> graces_beyond_lease(const Job& job, const StateView& view) {
+  std::vector<std::string> out;
+  std::optional<std::set<const TaskGroup*>> leased;
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks) {
+      if (job.stop || group.volumes.empty() || task.kill_timeout <= kGraceWithinLease) continue;
+      if (!leased) leased = leased_groups(job, view);
+      if (leased->contains(&group))
+        out.push_back("At a shutdown of its machine, task " + quoted(task.name) + " gets about " +
+                      format_duration(kGraceWithinLease) + " at most of its " +
+                      (is_from_compose(job) ? "stop_grace_period" : "kill_timeout") + " of " +
+                      format_duration(task.kill_timeout) +
+                      ", because the lease of a volume with a standby ends then.");
+    }
+  return out;
+}
 
 Status check_standby_blocks(const Job& job, const StateView& view) {
   auto status = ok_status();

@@ -14,6 +14,9 @@ namespace core::model {
 Status check_standby_blocks(const Job& job, const StateView& view);
 // A warning for each volume whose block the job drops.
 std::vector<std::string> ended_standbys(const Job& job, const StateView& view);
+// A warning for each task that a shutdown would kill at the end of its volume's lease, within its grace
+// period.
+std::vector<std::string> graces_beyond_lease(const Job& job, const StateView& view);
 // The block that the volume has after a change by a volume file.
 Result<std::optional<StandbyPolicy>> changed_standby(const MadeVolume& stored,
                                                      const std::optional<StandbyPolicy>& wanted,

@@ -164,6 +164,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   for (auto& warning : model::unused_backup_blocks(job, s.view))
     answer.warnings.push_back(std::move(warning));
   for (auto& warning : model::ended_standbys(job, s.view)) answer.warnings.push_back(std::move(warning));
+  for (auto& warning : model::graces_beyond_lease(job, s.view)) answer.warnings.push_back(std::move(warning));
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
   if (!job.starts_others() && !job.stop) {
     event.evals.push_back(
