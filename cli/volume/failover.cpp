@@ -42,7 +42,7 @@ core::Status show_failed_over(const Call& call, const HostVolumeStub& before) {
       "Volume " + core::quoted(volume.name) + " is on " + last.to + ", with the copy of " +
       core::format_rfc3339(last.copy_time.at) + ", which was " +
       core::format_duration(std::chrono::floor<std::chrono::seconds>(last.changed.at - last.copy_time.at)) +
-      " old. Later writes are only on " + last.from + ", which keeps its copy in the trash.");
+      " old. Any later writes are only on " + last.from + ", which keeps its copy in the trash.");
   return core::ok_status();
 }
 

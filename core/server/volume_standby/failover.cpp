@@ -50,7 +50,7 @@ Status check_member(const VolumeStandby& standby, const model::StandbyMember& me
 std::string agent_was_stopped(const VolumeStandby& standby) {
   return std::string("the agent of ") +
          (standby.stopped_agent == model::kAgentOfStandby ? "the standby" : "the volume's node") +
-         " was stopped, and the writes since the standby's copy are only on the volume's node";
+         " was stopped, and any writes since the standby's copy are only on the volume's node";
 }
 
 std::string too_old(const VolumeStandby& standby, WallTime at) {

@@ -40,13 +40,18 @@ std::optional<health::Suspicion> trouble_of_standby(const model::VolumeStandby& 
   if (const auto why = usable && (!primary || primary->away()) ? why_not_automatic(standby, view, now) : "";
       !why.empty()) {
     auto problem = found(standby_lagging, "its node is down, and it has not failed over",
-                         "Bring the node back, or give up the writes since that copy: " +
+                         "Bring the node back, or give up any writes since that copy: " +
                              model::volume_command("failover", standby.ns, standby.members.at(0).id))
                        .problem;
     problem.severity = health::Severity::critical;
     problem.detail += ". No failover begins by itself: " + why;
     return health::Suspicion{std::move(problem)};
   }
+  // No other standby can be made without the primary.
+  if (node && node->away() && standby.has_copy() && (!primary || primary->away()))
+    return found(standby_missing, "its node and its standby are down",
+                 "Bring back the volume's node. If that is lost, bring back " + node->name +
+                     ", and run: " + model::volume_command("failover", standby.ns, standby.members.at(0).id));
   if (!node || node->away() || !standby.obstacle.empty())
     return found(standby_missing, "it has no standby that could take over",
                  "Remove that cause, or add a machine on which its jobs can run: nomad cluster ticket");
@@ -70,11 +75,11 @@ std::vector<health::Suspicion> standby_problems(const model::StateView& view, Wa
     if (const auto& last = *standby.failover;
         last.automatic && now - last.changed.at < limits::kFailoverAnnounced)
       out.push_back({standby_problem(
-          standby, health::CauseKind::failed_over, "it has failed over, and lacks its last writes",
+          standby, health::CauseKind::failed_over, "it has failed over to its standby",
           "node " + last.from + " was down, so " + last.to + " went on with the copy of " +
-              format_rfc3339(last.copy_time.at) + " of " + standby.label(),
-          "Once " + last.from +
-              " is back, its copy with the later writes is in its trash: nomad volume trash")});
+              format_rfc3339(last.copy_time.at) + " of " + standby.label() +
+              ". Later writes, if there were any, are not in that copy",
+          "Once " + last.from + " is back, its own copy is in its trash: nomad volume trash")});
   });
   return out;
 }

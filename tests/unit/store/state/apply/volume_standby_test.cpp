@@ -2,7 +2,10 @@
 // The servers' part of standbys and failovers, on the real state machine.
 #include <catch2/catch.hpp>
 
+#include "core/health/lost_volumes.h"
 #include "core/model/volume/standby_blocks.h"
+#include "core/server/queries/simulation.h"
+#include "core/server/removal/stranded.h"
 #include "core/server/volume_standby/planner.h"
 #include "core/server/volume_standby/problems.h"
 #include "tests/unit/store/state/apply/moving_shop.h"
@@ -111,7 +114,7 @@ TEST_CASE("volumes that are used together fail over together, after the servers'
     CHECK(s.volume(name).node == before.node);
     CHECK(s.volume(name).generation.id == s.standby().failover->id);
   }
-  CHECK_THAT(s.problems(), Catch::Contains("failed_over"));
+  CHECK_THAT(s.problems(), Catch::Contains("failed_over") && Catch::Contains("if there were any"));
   s.plan();
   CHECK(std::set{NodeId(), before.primary, before.node}.count(s.standby().node) == 0);
 }
@@ -137,7 +140,7 @@ TEST_CASE("only an operator fails over after the orderly stop of an agent", "[vo
   }
   s.lose_primary();
   CHECK_FALSE(s.standby().is_fenced());
-  CHECK_THAT(s.problems(), Catch::Contains("was stopped, and the writes since"));
+  CHECK_THAT(s.problems(), Catch::Contains("was stopped, and any writes since"));
   CHECK(s.fail_over() == "");
   s.lead_for(18s);
   s.report_copy(40s, {}, "first");
@@ -208,6 +211,67 @@ TEST_CASE("a standby that is down is replaced, unless it may have the last copy"
   if (both_down) s.set_status(before.primary, NodeStatus::down);
   s.plan(120s);
   CHECK((s.standby().node == before.node) == both_down);
+}
+
+TEST_CASE("a standby that is down is still named as the copy of a lost volume", "[volumes][standby]") {
+  StandbyShop s(StandbyPolicy{});
+  s.lose_primary(GENERATE(1s, 60s));
+  const auto standby = s.standby();
+  const auto holder = s.fed.view().node(standby.node)->name;
+  s.set_status(standby.node, NodeStatus::down);
+  const auto remedy = [&] { return health::lost_volumes_remedy(s.fed.view(), s.job, {&s.group("db")}); };
+  const auto check_names_standby = [&](const std::string& text) {
+    CHECK_THAT(text, Catch::Contains("its standby on " + holder) &&
+                         Catch::Contains("bring " + holder + " back") &&
+                         Catch::Contains("nomad volume failover"));
+    CHECK_THAT(text, !Catch::Contains("delete") && !Catch::Contains("only copy"));
+  };
+  check_names_standby(remedy());
+  check_names_standby(
+      server::check_nothing_lost(server::stranded_by(s.fed.view(), standby.primary)).error().detail);
+  CHECK_THAT(server::standby_problems(s.fed.view(), s.fed.feed.time()).at(0).problem.remedy,
+             Catch::Contains("bring back " + holder));
+
+  const auto backup_after = [&](Duration time) {
+    VolumeBackups all{.ns = "default", .volume = s.volume("a").id};
+    all.backups = {{.id = "0123456789", .time = {s.fed.feed.time() + time}, .volume = all.volume}};
+    s.fed.done(RecordsChanged{.only_if = {}, .records = {to_record(all)}, .removed = {}});
+  };
+  backup_after(-1h);
+  check_names_standby(remedy());
+  CHECK_THAT(remedy(), Catch::Contains("is lost too, there is backup 01234567"));
+  backup_after(1h);
+  CHECK_THAT(remedy(), Catch::Contains("newest copy is backup 01234567"));
+}
+
+TEST_CASE("the loss of a standby loses data only if the volume's node is down", "[volumes][standby]") {
+  StandbyShop s(StandbyPolicy{});
+  const auto lost = [&] {
+    return server::simulate(s.fed.view(), {.remove = {s.standby().node.text}})->losses.value().volumes;
+  };
+  s.report_copy(1s);
+  CHECK(lost().empty());
+  s.lose_primary();
+  REQUIRE(lost().size() == 2);
+  CHECK(lost().at(0).text({}) == "volume a loses all data: it has no copy");
+}
+
+TEST_CASE("a grace period that outlasts a volume's lease causes a warning", "[volumes][standby]") {
+  StandbyShop s;
+  const auto warnings = [&] { return graces_beyond_lease(s.job, s.fed.view()); };
+  auto& grace = s.group(GENERATE("db", "cache")).tasks.at(0).kill_timeout;
+  grace = 25s;
+  CHECK(warnings().empty());
+  grace = 2min;
+  REQUIRE(warnings().size() == 1);
+  auto setting = s.setting();
+  const auto registered = server::prepare(server::RegisterJob{.job = s.job}, setting);
+  CHECK_THAT(std::get<server::Write>(registered.value()).answer.warnings.at(0),
+             Catch::Contains("25s at most of its kill_timeout of 2m"));
+  s.set_block(std::nullopt);
+  CHECK(warnings().empty());
+  s.job.id = JobId{"another user of the volumes"};
+  CHECK(warnings().size() == 1);
 }
 
 TEST_CASE("a standby block that would have no effect is refused", "[volumes][standby]") {
