@@ -155,12 +155,7 @@ function draw(live, data) {
       trash.filter((one) => one.Volume.Name === volume.Name && one.Volume.Namespace === volume.Namespace);
   return [
     title(volume.Name, badge(volume.State)),
-    volume.Lost &&
-        m('p.problem',
-          [
-            'Its node is down or gone. ',
-            wayOut(volume)
-          ]),
+    volume.Lost && m('p.problem', ['Its node is down or gone. ', wayOut(volume)]),
     volume.Failure && m('p.problem', volume.Failure),
     facts([
       ['Node', nodeLink(volume.NodeID, nodes.find((node) => node.ID === volume.NodeID)?.Name)],
