@@ -97,7 +97,8 @@ struct FeatureTable {
   // Whether the leader would give the volume up once its node is gone.
   bool (*gives_up_volume)(const model::StateView&, const model::MadeVolume&) = nullptr;
   // Corrects and completes what the loss of these nodes would cost.
-  void (*add_losses)(const model::StateView&, const std::set<NodeId>&, Losses&) = nullptr;
+  void (*add_losses)(const model::StateView& before, const model::StateView& after, const std::set<NodeId>&,
+                     Losses&) = nullptr;
 
   // ---- changes of the state ----
 

@@ -87,6 +87,12 @@ function restore(live, volume, nodes, backup) {
 const mayFailOver = (volume) =>
     volume.Lost && volume.StandbyStatus && volume.StandbyStatus.State !== 'missing';
 
+function wayOut(volume) {
+  if (mayFailOver(volume)) return 'It can fail over to its standby.';
+  return volume.StandbyStatus?.HasCopy ? 'Its standby is down too. It can fail over once that node is back.' :
+                                         'A backup can be restored on another node.';
+}
+
 const failOver = (live, volume) => m(Action, {
   label: 'Fail over',
   class: 'danger',
@@ -149,13 +155,7 @@ function draw(live, data) {
       trash.filter((one) => one.Volume.Name === volume.Name && one.Volume.Namespace === volume.Namespace);
   return [
     title(volume.Name, badge(volume.State)),
-    volume.Lost &&
-        m('p.problem',
-          [
-            'Its node is down or gone. ',
-            mayFailOver(volume) ? 'It can fail over to its standby.' :
-                                  'A backup can be restored on another node.'
-          ]),
+    volume.Lost && m('p.problem', ['Its node is down or gone. ', wayOut(volume)]),
     volume.Failure && m('p.problem', volume.Failure),
     facts([
       ['Node', nodeLink(volume.NodeID, nodes.find((node) => node.ID === volume.NodeID)?.Name)],

@@ -75,7 +75,8 @@ Status check_routes_of_job(model::Job& job, bool /*as_written*/, const model::St
 }
 
 // The ingress's own jobs are reported as the loss of a proxy.
-void add_site_losses(const model::StateView& view, const std::set<NodeId>& nodes, Losses& out) {
+void add_site_losses(const model::StateView& view, const model::StateView& /*after*/,
+                     const std::set<NodeId>& nodes, Losses& out) {
   for (const auto& node : nodes)
     for (const auto& alloc : view.pick_on(node, model::is_live))
       out.proxy |= alloc->job_key() == ingress::job_key(ingress::kProxyJob);

@@ -75,6 +75,7 @@ Status warn_of_volume_blocks(model::Job& job, bool /*as_written*/, const model::
                              Answer& answer) {
   for (auto& warning : model::unused_backup_blocks(job, view)) answer.warnings.push_back(std::move(warning));
   for (auto& warning : model::ended_standbys(job, view)) answer.warnings.push_back(std::move(warning));
+  for (auto& warning : model::graces_beyond_lease(job, view)) answer.warnings.push_back(std::move(warning));
   return ok_status();
 }
 

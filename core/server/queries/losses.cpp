@@ -78,7 +78,7 @@ Losses losses_of(const model::StateView& before, const model::StateView& after,
         (replaced.contains(group) ? loss.interrupted : loss.stopped).push_back(group);
     if (!loss.interrupted.empty() || !loss.stopped.empty()) out.jobs.push_back(std::move(loss));
   }
-  call_hooks(&Feature::server, &FeatureTable::add_losses, before, nodes, out);
+  call_hooks(&Feature::server, &FeatureTable::add_losses, before, after, nodes, out);
   std::ranges::sort(out.volumes, {}, [](const VolumeLoss& one) { return std::tie(one.ns, one.name); });
   return out;
 }

@@ -24,9 +24,25 @@ bool fails_over(const model::StateView& view, const model::Job& job, const std::
   return found;
 }
 
+// While a volume's node is down or gone, the loss of its standby is the loss of its data.
+void add_losses_of_standbys(const model::StateView& before, const model::StateView& after,
+                            const std::set<NodeId>& nodes, Losses& out) {
+  before.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
+    const auto primary = before.node(standby.primary);
+    if (!nodes.contains(standby.node) || !standby.has_copy() || nodes.contains(standby.primary) ||
+        (primary && !primary->away()))
+      return;
+    for (const auto& member : standby.members)
+      if (const auto volume = model::find_made_volume(before, standby.ns, member.id);
+          volume && volume->node == standby.primary && volume->state != model::MadeVolumeState::deleting)
+        out.volumes.push_back({volume->ns, volume->name, health::newest_copy(after, *volume)});
+  });
+}
+
 }  // namespace
 
-void add_volume_losses(const model::StateView& view, const std::set<NodeId>& nodes, Losses& out) {
+void add_volume_losses(const model::StateView& view, const model::StateView& after,
+                       const std::set<NodeId>& nodes, Losses& out) {
   for (auto& loss : out.jobs) {
     const auto job = view.job(loss.job);
     for (auto& group : std::exchange(loss.stopped, {}))
@@ -36,8 +52,9 @@ void add_volume_losses(const model::StateView& view, const std::set<NodeId>& nod
   view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
     if (nodes.contains(volume.node) && !volume.host_path.empty() &&
         volume.state != model::MadeVolumeState::deleting && !health::is_unwritten_volume(view, volume))
-      out.volumes.push_back({volume.ns, volume.name, health::newest_copy(view, volume), volume.pinned});
+      out.volumes.push_back({volume.ns, volume.name, health::newest_copy(after, volume), volume.pinned});
   });
+  add_losses_of_standbys(view, after, nodes, out);
 }
 
 }  // namespace core::server
