@@ -47,7 +47,8 @@ class Rewriter {
  private:
   static bool is_flag(const std::string& word) { return word.size() > 1 && word[0] == '-' && word != "--"; }
 
-  // Without a command, only a request for help means something.
+  // Appends the flags read so far. Unless `all` is set, it appends only the help flags, since no others apply
+  // without a command.
   Words with_flags(Words out, bool all) const {
     for (const auto& flag : written_)
       if (all || flag == "-h" || flag == "--help" || flag == "-help") out.push_back(flag);

@@ -8,8 +8,8 @@
 
 namespace cli::compose {
 
-// A command line of `nomad compose` in the form of the other commands: the command, its flags with their long
-// names, "--", and its arguments. Any other command line is returned as it is.
+// Rewrites a command line of `nomad compose` into the form of the other commands: the command, its flags with
+// their long names, "--", and its arguments. Any other command line is returned unchanged.
 std::vector<std::string> usual_arguments(const std::vector<std::string>& typed);
 
 }  // namespace cli::compose

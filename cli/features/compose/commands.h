@@ -11,19 +11,19 @@ namespace cli::compose {
 const std::vector<Flag>& project_flags();
 
 struct ShortFlag {
-  std::string_view command;  // empty: all, unless the command has that letter itself
+  std::string_view command;  // empty: every command that does not define this letter itself
   char letter;
   std::string_view name;
 };
 const std::vector<ShortFlag>& short_flags();
 
-// What those flags and the environment say.
+// The options for reading the project, from project_flags() and the environment.
 core::Result<core::compose::ReadOptions> read_options(const Call& call);
 // A value of a flag, for ReadOptions::overrides.
 core::compose::Node typed_value(core::compose::Node::Kind kind, std::string text = "");
 void print_warnings(const Call& call, const std::vector<std::string>& warnings);
 
-// With those of project_flags() that it lacks.
+// Returns `own` plus those of project_flags() that it lacks.
 std::vector<Flag> with_project_flags(std::vector<Flag> own);
 Commands further_commands();
 Commands lifecycle_commands();

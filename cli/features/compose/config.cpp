@@ -53,7 +53,8 @@ std::string variables_text(const Call& call, const core::compose::Project& proje
          "\n";
 }
 
-// What a flag asks for instead of the whole project, if one does.
+// The output for flags such as -services, which print a list instead of the whole project. Unset without such
+// a flag.
 std::optional<std::string> listing(const Call& call, const core::compose::Project& project) {
   const auto& services = project.root["services"].children;
   std::vector<std::string> lines;

@@ -42,8 +42,9 @@ else
 fi
 [ "$(stat -Lc %a "$to")" = "$mode" ] || chmod -- "$mode" "$to")sh";
 
-// A download goes into a new folder first. So it follows no link that an earlier one has brought, and
-// replaces nothing if it breaks off. $1: the download; $2: the target.
+// A download is unpacked into a new folder first, and this script moves it into place. So it follows no
+// symbolic link from an earlier download, and replaces nothing if it is interrupted. $1: the download; $2:
+// the target.
 constexpr const char* kPlaceScript = R"sh(
 [ -d "$1" ] && [ -d "$2" ] && [ ! -L "$2" ] || exec mv -T "$1" "$2"
 exec find "$1" -mindepth 1 -maxdepth 1 -exec cp -a --remove-destination -t "$2" {} +)sh";
@@ -66,7 +67,7 @@ CopyEnd copy_end(const std::string& word) {
   return {word.substr(0, colon), (word[colon + 1] == '/' ? "" : "/") + word.substr(colon + 1)};
 }
 
-// The local script takes the place of this process's input or output.
+// Runs both scripts. During the copy, this process's stdin or stdout is a pipe to the local script.
 core::Status copy_with(const Call& call, const Container& container, const CopyEnd& from, const CopyEnd& to) {
   const bool uploads = from.service.empty(), owners = call.has("archive");
   const std::vector<std::string> send{"sh", "-c", kSendScript, "cp", from.path},

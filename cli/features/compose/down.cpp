@@ -67,7 +67,7 @@ core::Result<int> remove_services(const Call& call, const Stack& stack, core::mo
     TRY(remove_schedules(call, stack.name, Removal::stale));
     TRY(await_end(call, stack.name, removed));
   } else if (!call.has("dry-run")) {
-    // `nomad job stop` has left the schedules.
+    // The job is stopped already, but `nomad job stop` does not stop its periodic jobs.
     TRY(pause_schedules(call, stack, {call.words.begin(), call.words.end()}));
   }
   return delete_volumes(call, volumes, call.has("dry-run"));
@@ -95,7 +95,7 @@ Names services_but_orphans(const Stack& stack) {
   return out;
 }
 
-// The job goes on running for the doubtful orphans, and keeps its history.
+// `down` for a project with doubtful orphans. The job keeps running for them, and keeps its history.
 core::Result<int> down_beside_orphans(const Call& call, const Stack& stack,
                                       std::vector<ProjectVolume> volumes) {
   const auto& orphans = stack.checkout.doubtful_orphans;

@@ -47,7 +47,7 @@ class Follower {
     return core::compose::has_service(group, services_);
   }
 
-  // In brief, it is shown only if something could not be placed.
+  // Monitors the evaluation. With brief output, it is printed only if a placement has failed.
   int follow_evaluation(const std::string& id) const {
     ProgressUi silent(call_.context.ui, true);
     const Context unseen{.ui = silent, .env = call_.context.env, .now = call_.context.now};
@@ -62,7 +62,8 @@ class Follower {
       call_.out(fmt::format(" Service {}  {}", task.name, stage_word(stage)));
   }
 
-  // Containers that have just started get a second look.
+  // Polls until there is a verdict. If the command only waits for the start, it checks once more after a
+  // short delay, to catch containers that exit at once.
   core::Status await_verdict(bool new_version) {
     bool looks_again = new_version && how_.until_started;
     return poll_progress(kEarlyExitAwaited, [&]() -> core::Result<bool> {

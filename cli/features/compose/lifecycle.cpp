@@ -51,7 +51,7 @@ core::Status confirm_unsaved(const Call& call, const Stack& stack, const Names& 
   return core::ok_status();
 }
 
-// With the services that depend on them with `restart: true`. A dependency comes first.
+// The order of restarts, dependencies first. Adds the services that depend on `wanted` with `restart: true`.
 std::vector<std::string> restart_order(const Call& call, const Stack& stack, Names wanted) {
   if (!stack.files) return {wanted.begin(), wanted.end()};
   const auto& services = stack.files->root["services"];
@@ -157,7 +157,8 @@ core::Result<int> restart_named(const Call& call, const Stack& stack, const Name
   return start_again(call, now, idle, std::move(next));
 }
 
-// As under Docker, SIGKILL overrides the restart policy. So the stop is registered first.
+// As under Docker, a container that is killed with SIGKILL is not restarted. So the service is registered as
+// stopped before the signal is sent.
 core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& services) {
   auto signal = call.has("signal") ? call.text("signal") : "9";
   const auto word = core::ascii::lower(signal);

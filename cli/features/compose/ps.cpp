@@ -31,7 +31,7 @@ struct Publisher {
   }
 };
 
-// With the names of Docker Compose, and the node.
+// One row of `compose ps`. The fields have Docker Compose's names; Node is an addition.
 struct Listed {
   std::string id, name, image, project, service, state, health, status, ports, node;
   std::int64_t exit_code = 0;
@@ -73,7 +73,8 @@ struct ImageOption {
   }
 };
 
-// A `healthcheck` is a script check in the task. The ingress may have further checks.
+// The health of a container. Only script checks count, since they come from `healthcheck`; the others are for
+// the ingress.
 std::string health_word(const core::model::Task& task, const core::model::Allocation& alloc) {
   std::set<std::pair<std::string, std::string>> own;
   for (const auto& service : task.services)

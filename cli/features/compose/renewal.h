@@ -6,19 +6,20 @@
 
 namespace cli::compose {
 
-// Stops the services, and moves their anonymous volumes to the trash. `running` is null if the project is
-// not. Returns the exit code.
+// Stops the services, and moves their anonymous volumes to the trash. `running` is null if the project is not
+// running. Returns the exit code.
 core::Result<int> renew_anonymous_volumes(const Call& call, const core::compose::Progress* running,
                                           const Names& services);
-// Deals with one that was interrupted, before the `selected` services start. Those of them that are not
-// `resumed` are renewed anyway. Returns those that need new containers.
+// Completes or rolls back an interrupted renewal, before the `selected` services start. Selected services
+// that are not in `resumed` are skipped, since this command renews them anyway. Returns the services that
+// need new containers.
 core::Result<Names> settle_renewal(const Call& call, const core::model::Job& registered,
                                    const Names& selected, const Names& resumed, bool dry_run);
 
-// down.cpp: those of the services, and of their images.
+// down.cpp: the anonymous volumes of the services, and the volumes for the VOLUMEs of their images.
 core::Result<std::vector<project::ProjectVolume>> anonymous_volumes(const Call& call, const Stack& stack,
                                                                     const Names& services);
-// down.cpp: goes on with the others if one cannot be deleted. Returns the exit code.
+// down.cpp: deletes the volumes, and continues if one cannot be deleted. Returns the exit code.
 int delete_volumes(const Call& call, const std::vector<project::ProjectVolume>& volumes, bool dry);
 
 }  // namespace cli::compose

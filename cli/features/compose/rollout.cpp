@@ -21,7 +21,8 @@ namespace {
 using project::plan_of;
 using project::Planned;
 
-// A lack of room may pass, also through the update itself. A node that does not suit will not.
+// Refuses a service for which the constraints exclude every node. Exhausted resources are no reason: they may
+// become free, even through this update.
 core::Status refuse_unplaceable(const core::compose::Project& project, const Planned& plan) {
   std::string text;
   for (const auto& [group, metric] : plan.failed) {
@@ -40,12 +41,13 @@ core::Status refuse_unplaceable(const core::compose::Project& project, const Pla
   return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
 }
 
-// The job that a command makes of one registered version.
+// One attempt to update the project: the next version of its job, built from the files and from the
+// registered version that was read.
 class Proposal {
  public:
   Proposal(Call& call, const Rollout& how) : call_(call), how_(how) {}
 
-  // `first`: of the command's tries.
+  // Reads the files and the registered job. `first` is true in the command's first attempt.
   core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files, bool first) {
     TRY(project_, core::compose::read_project(options, files));
     update_.services = selected_ = project::selected_services(project_);
@@ -68,7 +70,7 @@ class Proposal {
       TRY(auto renewed, settle_renewal(call_, *registered_, selected_, resumed, how_.dry_run));
       update_.recreated.merge(renewed);
     }
-    // The job is one, so it has to be made with the services that run and were not selected.
+    // The project is one job, so the translation must include the running services that were not selected.
     options.services.assign(selected_.begin(), selected_.end());
     for (const auto& name : running_ ? services_of(running_->job) : Names()) {
       if (project_.inactive.find(name) != nullptr) options.services.push_back(name);
@@ -86,13 +88,14 @@ class Proposal {
   core::Status build() {
     auto builds = how_.builds;
     builds.services.assign(update_.services.begin(), update_.services.end());
-    // A push changes what an image's name means, so refusals come first.
+    // Check for errors before the build, because a push changes which image a name refers to.
     if (has_builds()) TRY(check());
     return builds.services.empty() ? core::ok_status() : project::provide_images(call_, project_, builds);
   }
 
   core::Status pin() {
-    // A pin also replaces the dependents with `restart: true`, which may be legacy ones.
+    // Pinning an image also replaces the dependents with `restart: true`. These may be legacy services, which
+    // then need pins too, so repeat.
     for (bool again = true; again;) {
       const auto before = pinning_->images();
       TRY(again, pinning_->settle(next_, update_.services));
@@ -105,7 +108,7 @@ class Proposal {
     return pinning_->confirm_losses(update_.services);
   }
 
-  // Prints those that are not in `said`, and adds them.
+  // Prints the warnings that are not in `said`, and adds them to it.
   void warn(Names& said) const {
     auto all = next_.warnings;
     if (!kept_orphans_.empty()) all.push_back(core::compose::orphans_warning(project_.name, kept_orphans_));
@@ -119,7 +122,7 @@ class Proposal {
                                        how_.dry_run ? On::tell : (how_.asks ? On::ask : On::warn));
   }
 
-  // Stops the services for that. Returns the exit code.
+  // Renews the anonymous volumes for `up -V`, which stops their services. Returns the exit code.
   core::Result<int> renew_volumes(project::Uploads& uploads) const {
     TRY(check());
     TRY(project::check_seeds(call_, file()));
@@ -128,14 +131,15 @@ class Proposal {
     return renew_anonymous_volumes(call_, running_ ? &*running_ : nullptr, update_.recreated);
   }
 
-  // All of it from the files, so that it has a text.
+  // Translates the files alone, without merging the registered job, so that the result has the text of a job
+  // file.
   core::Result<core::compose::Translation> unmerged() const {
     TRY(auto out, pinning_->translate());
     core::compose::print_kept_meta(next_.job, out.text);
     return out;
   }
 
-  // Unset: the job is no longer at the version that was read.
+  // Plans and registers the job. Returns nothing if the registered job has changed since read().
   core::Result<std::optional<RolledOut>> carry_out() {
     RolledOut out{
         .project = project_.name, .services = selected_, .index = {}, .doubtful_orphans = kept_orphans_};
@@ -149,7 +153,8 @@ class Proposal {
     TRY(schedules.prepare(call_, project_, next_.job, update_.services));
     std::string evaluation;
     if (running_ && plan.diff && plan.diff->type == core::model::DiffType::none) {
-      if (!how_.dry_run) TRY(project::Uploads(call_).send(next_.attachments));  // all copies may be lost
+      // Upload even if the job is unchanged: the cluster may have lost all copies of a large attachment.
+      if (!how_.dry_run) TRY(project::Uploads(call_).send(next_.attachments));
       if (schedules.empty())
         call_.say("==> Project " + core::quoted(out.project) + " is up to date: no changes, nothing to do");
       if (!plan.failed.empty() && !how_.dry_run) {
@@ -218,7 +223,7 @@ class Proposal {
     return now.ok() && *now && (*now)->job_modify_index != base();
   }
 
-  // Returns the evaluation.
+  // Returns the id of the evaluation.
   core::Result<std::string> register_job(core::Index& version) const {
     TRY(const auto reply, submit(call_, file(), base()));
     if (const auto found = reply.body.root().find("Warnings");

@@ -114,8 +114,8 @@ Node flags_as_service(const Call& call, const std::string& directory, const std:
   return out;
 }
 
-// A container has no way to take input, but a further command in it has. So the container only waits, and its
-// own command becomes such a further one.
+// A container's main process cannot be given stdin, but a command that is started with `exec` can. So the
+// container only sleeps, and its real command is run with `exec`.
 struct HeldCommand {
   Texts words;
   bool after_image_entrypoint = false;
@@ -130,7 +130,7 @@ HeldCommand hold_container(Node& service) {
   return out;
 }
 
-// Starts those that do not run yet. Returns the exit code.
+// Starts the service's dependencies that are not running yet. Returns the exit code.
 core::Result<int> start_dependencies(const Call& call, core::compose::ReadOptions options,
                                      const project::LocalFiles& files, Rollout how) {
   options.keep = core::compose::ReadOptions::Keep::named_and_needed;
@@ -205,7 +205,8 @@ class OneOffRun {
     });
   }
 
-  // The output of a lost node fails long before the servers know of the loss.
+  // Adds to the error that the command may still be running. The log stream of a lost node fails long before
+  // the servers mark the node as lost.
   core::Error lost_sight(core::Error error) const {
     if (container_->state() != Container::State::exited)
       error.detail +=

@@ -9,14 +9,15 @@ namespace {
 using core::compose::kScheduleMeta;
 using core::compose::schedule_job_id;
 
-// The oldest first.
+// The job ids of the schedule's runs, oldest first.
 core::Result<std::vector<std::string>> runs_of_schedule(const Call& call, const std::string& id) {
   TRY(auto ids, job_ids(call, id + "/periodic-"));
   std::ranges::sort(ids);
   return ids;
 }
 
-// The runs are listed when no further one can begin. The job goes last, since they use its attachments.
+// Stops the periodic job before listing its runs, so that no new run is missed. Purges it last, since the
+// runs use its attachments.
 core::Status remove_schedule(const Call& call, const std::string& id, bool registered) {
   if (registered) TRY(stop_job(call, id));
   TRY(const auto runs, runs_of_schedule(call, id));
@@ -68,7 +69,8 @@ core::Status ScheduleUpdate::carry_out(const Call& call, const std::string& proj
   return dry_run ? core::ok_status() : remove_schedules(call, project, Removal::stale);
 }
 
-// The project's job is read after the list, so a schedule that another user is adding is in it.
+// Reads the project's job after listing the periodic jobs. So a schedule that another user is just adding is
+// in the job, and is not removed as stale.
 core::Status remove_schedules(const Call& call, const std::string& project, Removal which) {
   TRY(const auto ids, job_ids(call, schedule_job_id(project)));
   std::optional<core::model::Job> wanted;

@@ -35,9 +35,10 @@ struct Stack {
   core::compose::CheckoutVerdict checkout = {};  // only find_own_stack() judges the files
 };
 enum class Profiles : std::uint8_t { all, selected };
-// For the commands that act on what runs. They need no files if the project is named.
+// Finds the project for a command that acts on the running job. No files are needed if the project is named.
 core::Result<Stack> find_stack(const Call& call, Profiles active = Profiles::all);
-// The same for a command that changes the project. It refuses files that are of another one.
+// The same for a command that changes the project. It refuses files that belong to another project of the
+// same name.
 core::Result<Stack> find_own_stack(const Call& call, Profiles active = Profiles::all);
 // Says which services the command leaves alone, if any.
 void warn_of_orphans(const Call& call, const Stack& stack);
@@ -57,17 +58,17 @@ struct Container {
 
   State state() const;
   bool has_started() const { return task.started_at.at.set(); }
-  // Of the last run that has ended; 128 plus the number of a signal.
+  // The exit code of the last run that has ended. For a signal, it is 128 plus the signal's number.
   std::optional<int> exit_code() const;
 };
-// The number of the containers of an allocation: 3 for the name "shop.web[2]".
+// The container number for an allocation's name: 3 for "shop.web[2]".
 std::int64_t number_in(std::string_view name);
 // Sorted by service and number. Without the allocations that others have replaced or that were stopped,
 // except those of the stopped services of `registered`.
 core::Result<std::vector<Container>> containers_of(const Call& call, const std::string& job,
                                                    const core::model::Job* registered = nullptr);
 
-// Of the service that the command's first word names; with -index, that one.
+// A running container of the service that the command's first argument names. -index selects it by number.
 core::Result<Container> running_container(const Call& call, const Stack& stack);
 // REQUIRES: the job is as it is registered.
 core::Result<core::compose::Progress> progress_of(const Call& call, core::model::Job job);
@@ -75,15 +76,16 @@ core::Result<core::compose::Progress> progress_of(const Call& call, core::model:
 // Returns the evaluation.
 core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
                                         const Names& services, core::model::Job next);
-// Waits until their containers have ended, but for those on nodes that are down.
+// Waits until the services' containers have exited, except on nodes that are down.
 core::Status await_end(const Call& call, const std::string& project, const Names& services);
-// Registers that they are stopped, unless they are. Call await_end() next.
+// Registers the services as stopped, unless they are already. Call await_end() next.
 core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);
-// down.cpp: moves their anonymous volumes and those of their images to the trash. Returns the exit code.
+// down.cpp: moves the services' anonymous volumes and image volumes to the trash. Returns the exit code.
 core::Result<int> delete_anonymous_volumes(const Call& call, const Stack& stack, const Names& services);
 // down.cpp: removes services from a project with doubtful orphans, and waits until they have ended.
 core::Status retire_services(const Call& call, const Stack& stack, const Names& services);
-// down.cpp: stops the project's job and its schedules; beside doubtful orphans, only the other services.
+// down.cpp: stops the project's job and its schedules. If there are doubtful orphans, it stops only the other
+// services.
 core::Status stop_project(const Call& call, const Stack& stack);
 // Stops the job, and waits until its containers have ended, but for those on nodes that are down.
 core::Status stop_job(const Call& call, const std::string& id);

@@ -73,7 +73,8 @@ class Attached {
     return out;
   }
 
-  // The stream goes on after the exit, until the node has sent the container's last line or seems not to.
+  // Prints a line, and returns false to end the stream. After a container's exit, the stream continues until
+  // its last line has arrived, or for at most kLastLinesAwaited.
   bool take(const core::logs::Line& line) {
     if (!printer_.take(line)) return false;
     if (line.event == core::logs::kEnded) ended_.insert(line.alloc);

@@ -14,19 +14,19 @@ struct Rollout {
   bool remove_orphans = true;
   bool checks_checkout = true;  // see CheckoutGuard
   bool dry_run = false;
-  bool until_started = false;  // and not until healthy
+  bool until_started = false;  // wait until the services have started, not until they are healthy
   std::optional<core::WallTime> deadline = {};
-  bool renew_volumes = false;  // the anonymous ones, and those of the images
-  bool asks = false;           // before files are lost
+  bool renew_volumes = false;  // renew the anonymous volumes and the image volumes
+  bool asks = false;           // ask for confirmation before files are lost
   bool quiet_pull = false, verbose = false;
-  Names warned = {};  // what the command has printed already
+  Names warned = {};  // the warnings that the command has printed already
 
   // Whether only a line for each service is printed.
   bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }
 };
 
 struct RolledOut {
-  int code = 0;  // of the command
+  int code = 0;  // the command's exit code
   std::string project;
   Names services;               // those that the options select
   core::Index index;            // of the job's version, if it is new
@@ -43,7 +43,7 @@ core::Result<core::compose::Translation> job_for_cluster(Call& call,
                                                          const core::compose::ReadOptions& options,
                                                          const project::LocalFiles& files);
 
-// What -no-build, -pull and -quiet-build say. -pull overrides the policy of the selected services.
+// Reads -no-build, -pull and -quiet-build. -pull overrides the pull policy of the selected services.
 core::Result<project::Builds> read_build_flags(const Call& call, core::compose::ReadOptions& options,
                                                const project::LocalFiles& files);
 

@@ -15,7 +15,7 @@ std::string compose_command(const char* verb, const model::Job& job, const std::
       health::as_shell_word(job.id.text), service.empty() ? "" : " " + health::as_shell_word(service));
 }
 
-// Each service is a task of its name.
+// A service's task has the service's name, so `cause.task` can be passed to `nomad compose`.
 std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
   if (!is_compose_project(job)) return {};
   using enum health::CauseKind;

@@ -23,7 +23,7 @@ constexpr const char* kCheckoutsItem = "list";
 
 std::string checkouts_path(const std::string& project) { return "compose/" + project + "/checkouts"; }
 
-// The last line of its output. Empty if git is not installed, or fails.
+// Runs git in the folder, and returns the last line of its output. Empty if git is not installed, or fails.
 std::string ask_git(const std::string& folder, std::vector<std::string> words) {
   using net::uv::Child;
   words.insert(words.begin(), {"git", "-C", folder});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keeps a command away from another project of the same name (core/features/compose/decisions/checkouts.h).
-// The checkouts of a project are in a variable.
+// Keeps a command from changing another project of the same name
+// (core/features/compose/decisions/checkouts.h). The checkouts of a project are stored in a Nomad variable.
 #pragma once
 
 #include "cli/call.h"
@@ -16,7 +16,8 @@ class CheckoutGuard {
 
   // Errc::conflict if the files are of another project.
   core::Result<core::compose::CheckoutVerdict> check(const core::model::Job* next = nullptr) const;
-  // Records this checkout as one of the project, or warns. `next` is the job that it deploys.
+  // Records this checkout for the project, and warns if that fails. `next` is the job that the command
+  // deploys.
   void remember(const core::model::Job& next, bool changes_job) const;
 
  private:

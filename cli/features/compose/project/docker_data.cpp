@@ -19,7 +19,8 @@ core::Result<core::compose::DockerData> docker_data_of(const std::string& projec
   return out;
 }
 
-// Once the project has started, its volumes exist, and have what the services have put there.
+// The commands that import Docker's data. If the project has `started`, its volumes exist and the services
+// have written to them, so the commands stop it and use -replace.
 std::string import_commands(const Call& call, const std::string& project,
                             const std::vector<core::compose::DockerImport>& imports,
                             const core::compose::DockerData& data, bool started) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keeps a project from starting on empty volumes unawares while the user's Docker has its data.
+// Keeps a project from silently starting on empty volumes while the user's Docker has its data.
 #pragma once
 
 #include "cli/call.h"
@@ -9,8 +9,8 @@ namespace cli::project {
 
 enum class OnDockerData : std::uint8_t {
   ask,   // Errc::rejected unless the user wants empty volumes
-  warn,  // the project starts
-  tell   // nothing starts
+  warn,  // print a warning; the project starts
+  tell   // only inform: a dry run starts nothing
 };
 // Prints the commands that import the data. Docker is asked only if a volume would be created. `running` may
 // be null.

@@ -34,7 +34,7 @@ struct PlannedUpdates {
 
 std::string pins_path(const std::string& project) { return "compose/" + project + "/images"; }
 
-// A token that may not read variables has only the job's pins.
+// Empty if the token may not read variables. Only the images that the job records are known then.
 core::Result<ServiceImages> read_pins(const Call& call, const std::string& project) {
   TRY(const auto items, read_variable(call, "Error reading the project's images", pins_path(project)));
   ServiceImages out;
@@ -54,7 +54,7 @@ std::pair<const core::model::TaskGroup*, const core::model::Task*> find_service(
   UNREACHABLE();
 }
 
-// Agents of release 0.4 lack the route.
+// Polls one lookup until it is done. Agents of release 0.4 lack the route; the result then names no node.
 core::Result<ImageLookupState> look_up_once(const Call& call, core::model::ImageLookup asked, bool quiet) {
   constexpr auto kFailing = "cannot look up the image";
   asked.id = net::secure::random_uuid();
@@ -223,7 +223,8 @@ core::Status Pinning::pull(const Translation& draft, const std::string& service)
   return core::ok_status();
 }
 
-// Others may have changed the pins of other services meanwhile.
+// Reads the variable again before writing, since other users may have changed the pins of other services
+// meanwhile.
 core::Status Pinning::store() const {
   ServiceImages current;
   for (const auto& [service, pin] : pins_) {

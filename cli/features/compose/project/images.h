@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Has nodes look up the images of a project, and keeps its pins (core/features/compose/job/images.h) in a
-// variable.
+// Asks nodes to look up the images of a project, and stores its pins (core/features/compose/job/images.h) in
+// a Nomad variable.
 #pragma once
 
 #include "cli/features/compose/project/project.h"
@@ -12,7 +12,7 @@ class Pinning {
   using Services = std::set<std::string>;
   struct Options {
     bool dry_run = false;  // an image that cannot be found is only a warning
-    bool asks = false;     // before a legacy container loses files
+    bool asks = false;     // ask for confirmation before a legacy container loses files
     bool quiet = false;
     std::optional<core::compose::OneOff> one_off = {};
   };
@@ -20,22 +20,23 @@ class Pinning {
   Pinning(const Call& call, const core::compose::Project& project,
           const std::optional<core::model::Job>& registered, Options options);
 
-  // With the images that are known so far.
+  // Translates the project with the images that are known so far.
   core::Result<core::compose::Translation> translate() const;
   const core::compose::ProjectImages& images() const { return images_; }
-  // Finds the images of these services. `draft` is from translate(), as it would be submitted. A legacy
-  // service stays one unless that replaces it.
-  // Returns whether that may be so for more of them now.
+  // Resolves the images of these services. `draft` comes from translate(), and is the job as it would be
+  // submitted. A legacy service stays legacy unless `draft` replaces its container or its image was pulled.
+  // Returns true if the caller should translate and call again, because the new pins may replace further
+  // legacy services.
   core::Result<bool> settle(const core::compose::Translation& draft, const Services& services);
   // Warns of the files that these services lose, or will lose, for lack of a volume.
   core::Status confirm_losses(const Services& services) const;
   // Asks the registry for the service's image, which it gets at its next `up`.
   core::Status pull(const core::compose::Translation& draft, const std::string& service);
-  // Stores the pins that these two have changed.
+  // Stores the pins that settle() and pull() have changed.
   core::Status store() const;
 
  private:
-  using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: the nodes cannot say
+  using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: no node supports lookups
   Found find(const core::compose::Translation& draft, const std::string& service, bool refresh);
   core::Status settle_one(const core::compose::Translation& draft, const std::string& service);
 

@@ -19,7 +19,8 @@ struct LocalTree {
 // Reads no data. Links in a folder stay links. Sockets, devices and files that cannot be read are refused.
 core::Result<LocalTree> scan_tree(const std::string& path);
 
-// `take` gets the configuration, the layers of the data, and last the first layer.
+// Calls `take` with the image's configuration, then with the data layers, and with the image's first layer
+// last.
 core::Result<core::model::ImageContent> pack_tree(LocalTree& tree, const net::secure::Key& key,
                                                   const std::function<void(core::ByteView)>& take);
 

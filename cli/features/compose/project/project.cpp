@@ -31,7 +31,8 @@ namespace {
 using core::compose::Node;
 using core::compose::Project;
 
-// Each node costs a request. In a larger cluster the plan tells what no node can run.
+// The most nodes whose details are read, at one request each. In a larger cluster, only the job's plan shows
+// that no node can run a service.
 constexpr std::size_t kNodesAsked = 50;
 
 struct KnownNode {
@@ -50,7 +51,7 @@ struct KnownNode {
   }
 };
 
-// What the token may not read stays unknown.
+// Adds the cluster's nodes and volumes. Either stays unset if the token may not read it.
 core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
   auto nodes = call.read<std::vector<KnownNode>>("Error querying nodes", "/v1/nodes");
   if (!nodes.ok() && nodes.error().code == core::Errc::unavailable) return nodes.error();
@@ -66,7 +67,8 @@ core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
                               node.drivers["oci"].health_description});
     }
   }
-  // Volumes that are taken for absent could be replaced by empty ones.
+  // Errors other than a denial are fatal: a volume that is wrongly assumed absent could be replaced by an
+  // empty one.
   const auto volumes = host_volumes(call);
   if (!volumes.ok() && volumes.error().code != core::Errc::denied) return volumes.error();
   if (volumes.ok()) {
@@ -140,7 +142,7 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
   const auto verdict = guard.check(&draft.job);
   if (!verdict.ok() && purpose == Purpose::run) return verdict.error();
   const auto orphans = verdict.ok() ? verdict->doubtful_orphans : core::compose::ServiceNames();
-  // A push changes what an image's name means, so refusals come first.
+  // Check for errors before the build, because a push changes which image a name refers to.
   if (auto trial = draft; !orphans.empty()) TRY(keep_doubtful_orphans(*registered, orphans, trial));
   if (purpose == Purpose::run) {
     if (orphans.empty()) guard.remember(draft.job, true);
@@ -217,7 +219,8 @@ core::Result<core::compose::Translation> job_of(const Call& call, const Project&
   facts.one_off = std::move(one_off);
   facts.images = std::move(images);
   if (asks_cluster) TRY(add_cluster_facts(call, facts));
-  // A volume that 0.4 has mounted without its large folder may be on such a node.
+  // Large attachments are not used while a node has release 0.4. That node may hold a volume which 0.4 has
+  // mounted without the files of its large folder.
   const bool has_old_node = facts.nodes && std::ranges::any_of(*facts.nodes, is_before_level5);
   for (const auto& path : core::compose::local_paths(project)) {
     auto content = has_old_node ? read_attachment(path) : read_local(path);

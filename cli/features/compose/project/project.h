@@ -9,12 +9,12 @@
 
 namespace cli::project {
 
-// Reads each file once, so that standard input and pipes can be asked for again.
+// Caches each file, so that standard input and pipes can be read more than once.
 class LocalFiles final : public core::compose::Files {
  public:
   Entry entry(const std::string& path) const override;
   core::Result<std::string> read(const std::string& path) const override;
-  // For a file that the caller has read.
+  // Adds a file that the caller has already read to the cache.
   void remember(const std::string& path, std::string text) { read_[path] = std::move(text); }
 
  private:
@@ -24,8 +24,8 @@ class LocalFiles final : public core::compose::Files {
 // The working directory and the environment of this process.
 core::Result<core::compose::ReadOptions> process_options();
 
-// Without `asks_cluster`, nothing is refused because of what the cluster lacks. The warnings include the
-// project's.
+// Translates the project. Without `asks_cluster`, the checks against the cluster's nodes and volumes are
+// skipped. The warnings include those from reading the project.
 core::Result<core::compose::Translation> job_of(const Call& call, const core::compose::Project& project,
                                                 bool asks_cluster,
                                                 std::optional<core::compose::OneOff> one_off = {},

@@ -9,7 +9,7 @@
 
 namespace cli::project {
 
-// Nothing if there is no such job. Its texts are as stored, so that it can be submitted again.
+// Unset if there is no such job. Its strings are exactly as stored, so that the job can be submitted again.
 core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
 
 struct Planned {
@@ -26,7 +26,7 @@ struct Planned {
   }
 };
 
-// The reply has a Planned.
+// Plans the job. The body of the reply decodes as Planned.
 core::Result<Reply> plan_of(const Call& call, const ReadJob& file);
 // `expected`: the modify index of the registered job, or 0 if there is none.
 core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
@@ -49,7 +49,7 @@ struct ProjectVolume {
     visit("CreatedByJob", &ProjectVolume::created_by);
   }
 };
-// Of the whole namespace.
+// All host volumes of the namespace, not only the project's.
 core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call);
 
 }  // namespace cli::project

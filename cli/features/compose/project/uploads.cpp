@@ -29,7 +29,8 @@ struct PackedTree {
   std::string image_name;
 };
 
-// By the key's purpose. A command makes its job several times, and should read the files only once.
+// A cache of packed trees, by the purpose from which their key is derived. A command translates its job
+// several times, and should read the files only once.
 std::map<std::string, PackedTree>& packed_trees() {
   static std::map<std::string, PackedTree> all;
   return all;
@@ -42,7 +43,8 @@ core::Result<PackedTree*> packed_behind(const core::model::Attachment& content) 
   return core::Error{core::Errc::conflict, "the files have changed meanwhile; try again"};
 }
 
-// For a token that may only plan, each content counts as changed anyway.
+// The secret from which the keys of large attachments are derived. A token that may only plan gets a random
+// one, since its plans show every attachment as changed anyway.
 core::Result<net::secure::Key> namespace_secret(const Call& call) {
   constexpr auto kFailing = "cannot get the key for large files";
   const auto reply = call.put(kFailing, "/v1/images/attachment-secret", "{}");
@@ -103,8 +105,8 @@ core::Status push_packed(const Call& call, const std::string& name, PackedTree& 
   return core::ok_status();
 }
 
-// Values have a limit of their own, so only their bytes take room from files. No attachment has an empty
-// name.
+// Merges the attachments that are values, not files, into one entry. Values have their own limit on count, so
+// only their bytes count against the limits for files. The entry has the empty name, which no attachment has.
 core::model::AttachmentContents with_values_as_one(const core::model::Job& job,
                                                    core::model::AttachmentContents contents) {
   std::string bytes;
@@ -129,7 +131,8 @@ core::Result<core::model::Attachment> read_local(const std::string& path) {
   TRY(const auto tree, scan_tree(path));
   std::uint64_t bytes = 0;
   for (const auto& file : tree.files) bytes += file.size;
-  // Which fault is found first in a large folder depends on the order of its entries.
+  // A large folder can fail as invalid before it fails as too large, depending on the order of its entries.
+  // So the error stands only if the folder is within the limits.
   if (content.error().code == core::Errc::invalid && bytes <= core::limits::kAttachedBytesMax &&
       tree.files.size() <= core::limits::kAttachedFilesMax)
     return content;
@@ -171,7 +174,7 @@ core::Status attach_files(Call& call, ReadJob& file, const std::string& path) {
   if (!file.job.ns.empty() && file.job.ns != "default") call.api.use_namespace(file.job.ns);
   if (!file.job.region.empty() && file.job.region != "global") call.api.use_region(file.job.region);
   TRY(refer_to_large(call, file, folder.string(), file.attached));
-  // Those with a text stay, since they keep the job file from being stored.
+  // Sources with an inline value stay in the list, since their presence keeps the job file from being stored.
   std::erase_if(file.attachments,
                 [](const auto& source) { return source.kind != AttachmentSource::Kind::value; });
   return core::ok_status();
@@ -183,7 +186,7 @@ core::Result<core::model::FileList> files_of(const core::model::Attachment& cont
   return packed->tree.files;
 }
 
-// A name that stays is moved by the next upload of its attachment.
+// Errors are ignored: the next upload of the attachment reuses a name that is left behind.
 Uploads::~Uploads() {
   for (const auto& name : names_) (void)call_.api.remove("/v1/image", {{"name", name}});
 }

@@ -15,7 +15,7 @@ namespace {
 
 using ImagesByService = std::map<std::string, std::string>;
 
-// Without the registry and the tag, which change in the life of one project.
+// The image's name without registry, path, tag and digest, which may change during the life of a project.
 std::string bare_image_name(std::string name) {
   name = name.substr(0, name.find('@'));
   name.erase(0, name.rfind('/') + 1);
@@ -45,7 +45,8 @@ ImagesByService only_in(ImagesByService services, const ImagesByService& others)
   return services;
 }
 
-// Whether a service that goes may only get another name.
+// True if a removed service may only have been renamed: an added service has its image, or its image is
+// unknown.
 bool may_be_rename(const ImagesByService& gone, const ImagesByService& added) {
   return std::ranges::any_of(gone, [&](const auto& old) {
     return old.second.empty() ||
@@ -117,11 +118,12 @@ CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const
   const auto gone = only_in(running, written), added = only_in(written, running);
   if (out.unconfirmed)
     for (const auto& [service, image] : gone) out.doubtful_orphans.insert(service);
-  // Two projects may share a domain, each with its own paths. So that confirms no removal.
+  // Two projects may share a domain, each with its own paths. So a shared domain does not clear the doubtful
+  // orphans.
   if (domains.shared) return out;
   const bool exchanges = !gone.empty() && !added.empty();
-  // Without a record this may be the project's own folder, where an owner may exchange one service of
-  // several.
+  // If no checkout is recorded, this may be the project's own folder, whose owner is replacing one of several
+  // services. Only a drastic change then counts as another project.
   const bool is_drastic =
       gone.size() == running.size() ||
       (next != nullptr && (!domains.difference.empty() || 2 * gone.size() >= running.size()));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Tells another checkout of a project from another project with the same name. By default a project is named
-// after its folder, so blog/deploy and wiki/deploy both mean the job "deploy". The cluster therefore
-// remembers the checkouts that have deployed a project, and a command from any other one must not end what
-// they started.
+// Distinguishes another checkout of a project from a different project with the same name. By default a
+// project is named after its folder, so blog/deploy and wiki/deploy both mean the job "deploy". The cluster
+// therefore records the checkouts that have deployed a project. A command from an unknown checkout must not
+// stop the services that they started.
 #pragma once
 
 #include <set>
@@ -26,32 +26,37 @@ struct Checkout {
 };
 using Checkouts = std::vector<Checkout>;  // the newest first
 
-// "ann/shop" for all spellings of a repository's URL. It never has the credentials.
+// Reduces every spelling of a repository's URL to a name such as "ann/shop". The result never contains
+// credentials.
 std::string repository_of(std::string_view url);
-// Whether they have the same folder or the same repository.
+// True if a known checkout has the same folder or the same git repository as `here`.
 bool is_among(const Checkout& here, const Checkouts& known);
 
 struct CheckoutVerdict {
-  std::string difference = {};  // why the files are those of another project; empty if nothing says so
-  // Registered services that the files lack, although nothing shows that they are of the same project.
+  std::string difference = {};  // why the files belong to another project; empty if there is no sign of that
+  // Registered services that the files lack, when it is unconfirmed that the files belong to the same
+  // project.
   std::set<std::string> doubtful_orphans = {};
-  bool unconfirmed = false;  // the project has known checkouts, and this is none of them
+  bool unconfirmed = false;  // the project has recorded checkouts, and this is not one of them
 
-  // For the jobs of `compose run`, whose service need not be in the project's job.
+  // True if the command may stop a `compose run` job of the service. Such a service need not be in the
+  // project's job.
   bool may_end(const Project& files, const std::string& service) const;
 };
-// `known` is empty if an earlier release has deployed the project, or a token that cannot store variables.
-// `registered` is null if only volumes are left of the project.
-// `next` is the job that would replace the registered one; null if the command registers none, or keeps
-// orphans.
+// Decides whether the files belong to the registered project of their name.
+// `known` is empty if the project was deployed by an earlier release, or with a token that cannot store
+// variables. `registered` is null if only the project's volumes are left. `next` is the job that would
+// replace the registered one; null if the command registers none, or keeps orphans.
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
                                const model::Job* registered, const model::Job* next);
 
-// Whether only the explicit name lets a command go on, which is how a user confirms a folder.
+// True if the command passes the check only because the user has named the project explicitly. That is how a
+// user confirms that a folder belongs to the project.
 bool confirms_folder(const Project& files, const Checkout& here, const Checkouts& known,
                      const model::Job* registered, const model::Job* next);
-// Whether to warn that a checkout was not recorded. A token without the right fails on every run, so it is
-// warned only where the record matters: if it confirms a folder, or changes a project that has no own name.
+// Whether to warn that a checkout could not be recorded. A token that may not store variables fails on every
+// run, so its user is warned only if the record matters: the command confirms a folder, or changes a project
+// that is named after its folder.
 bool warns_of_lost_record(const Project& files, Errc why, bool confirms, bool changes_job);
 
 }  // namespace core::compose

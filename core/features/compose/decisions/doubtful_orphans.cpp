@@ -32,7 +32,8 @@ Error ends_orphan(const model::Job& job, const std::string& orphan, const std::s
                   how_to_confirm(job.id.text))};
 }
 
-// The group is stopped, and no node is noted that keeps containers for it. A global service notes none.
+// True if the group is stopped and its meta names no node that keeps its containers. False for a stopped
+// global service, whose nodes are never recorded.
 bool is_retired(const model::TaskGroup& group) {
   const auto stopped = group.meta.find(model::kStoppedMeta);
   return group.count == 0 && !group.meta.contains(model::kNodesMeta) &&
@@ -98,7 +99,7 @@ Status retire_services(const Progress& now, const ServiceNames& services, model:
   for (auto& group : next.groups) {
     if (!fresh.contains(group.name)) continue;
     group.meta.erase(model::kNodesMeta);
-    // As in renew_removed(): a node may still have containers of any earlier count.
+    // As in renew_removed(): a node may still have containers with any earlier value of this counter.
     group.meta[model::kRecreatedMeta] = to_string(now.job.job_modify_index);
   }
   return ok_status();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Which nodes are asked for an image, and which answer counts. An image may be in the engine of only one
-// node.
+// Chooses the nodes that are asked to look up an image, and the response that counts. Several nodes are
+// tried, because an image may exist only in the engine of one node.
 #pragma once
 
 #include <optional>
@@ -14,8 +14,8 @@ class ImageSearch {
   explicit ImageSearch(model::ImageLookup asked) : asked_(std::move(asked)) {}
 
   const model::ImageLookup& request() const { return asked_; }
-  // Takes the finished answer to request(). Unset: send request() again. If all nodes fail, the error is the
-  // first one's.
+  // Handles the final response to request(). Returns nothing if the caller must send request() again. If all
+  // nodes fail, the result is the error of the first.
   std::optional<Result<model::ImageLookupState>> take(const Result<model::ImageLookupState>& answer);
 
  private:

@@ -6,7 +6,8 @@
 
 namespace core::compose {
 
-// Empty: the builder's own, or the first of `build.platforms`. `own` is this machine's architecture.
+// Empty means the builder's own platform, or the first of `build.platforms`. `own` is this machine's
+// architecture.
 std::string build_platform(const Node& service, const std::vector<NodeFacts>& nodes, const std::string& own);
 
 }  // namespace core::compose

@@ -46,7 +46,8 @@ Verdict judge_services(const Progress& now, const std::set<std::string>& service
   if (!now.deployment || now.deployment->active() || migrating) {
     if (auto fault = until_started || !now.deployment ? failed_start(now, services) : std::nullopt)
       return *fault;
-    // If all is ready, the deployment is about to succeed, which makes the version one to revert to.
+    // If the other groups are ready too, keep waiting: the deployment is about to succeed, which makes this
+    // version a target for reverts.
     const bool over =
         now.deployment ? arrived && (until_started || !others_ready) : !any_starting(now, services);
     if (migrating || !over) return {};

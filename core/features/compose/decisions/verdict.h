@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// When a command that starts services has waited long enough, and with what result.
+// Decides when a command that starts services stops waiting, and with what result.
 #pragma once
 
 #include "core/features/compose/job/progress.h"
@@ -15,13 +15,15 @@ struct Verdict {
     does_not_start
   };
   Kind kind = Kind::waiting;
-  std::string service = {}, cause = {};  // for the last two; only the last has a cause
+  // `service` is set for service_failed and does_not_start, `cause` only for does_not_start.
+  std::string service = {}, cause = {};
 };
 
-// `until_started`: and not until healthy.
+// With `until_started`, the services only have to start, and need not become healthy.
 Verdict judge_services(const Progress& now, const std::set<std::string>& services, bool until_started);
 
-// Why the container of `compose run` has ended, unless it has not, or has done so by itself.
+// Why the container of `compose run` was terminated from outside. Unset if it still runs, or has exited by
+// itself.
 std::optional<std::string> why_cut_short(const model::Allocation& alloc);
 
 }  // namespace core::compose

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// `x-backup` and `x-standby`.
+// Translates `x-backup` and `x-standby`.
 #include <algorithm>
 
 #include "core/features/compose/job/draft.h"

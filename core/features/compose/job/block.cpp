@@ -30,7 +30,8 @@ std::string string_source(std::string_view text) {
   return out + '"';
 }
 
-// Words in lower case are quoted too: `for`, `null` and others have a meaning.
+// Quotes a map key unless it is an upper-case identifier. Lower-case words may be HCL keywords, such as `for`
+// and `null`.
 std::string key_source(const std::string& key) {
   const bool plain = !key.empty() && key[0] >= 'A' && key[0] <= 'Z' &&
                      key.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == key.npos;
@@ -43,7 +44,7 @@ std::string literal(std::string_view text) {
   std::string out;
   for (auto at = text.find("${"); at != text.npos; at = text.find("${")) {
     const auto end = text.find_first_not_of("0123456789", at + 2);
-    const bool number = end != text.npos && text[end] == '}';  // no variable has such a name
+    const bool number = end != text.npos && text[end] == '}';  // ${1} names no variable
     out.append(text.substr(0, at)).append(number ? "$" : "${char.dollar}");
     text.remove_prefix(at + 1);
   }

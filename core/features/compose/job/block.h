@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A block of a job file that is being written.
+// Builds a block of a job file, and prints it as HCL.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,12 @@ namespace core::compose::drafting {
 using Texts = std::vector<std::string>;
 using TextMap = std::map<std::string, std::string>;
 
-// A node replaces ${NAME} in most texts of a task. The result of literal() reaches the task as `text`.
+// A node interpolates ${NAME} in most strings of a task. This escapes `text`, so that it reaches the task
+// unchanged.
 std::string literal(std::string_view text);
 
-// The setters take texts as the job is to have them, and replace an earlier value of the key. Empty texts,
-// lists and maps are left out.
+// The setters take strings as the parsed job should contain them, and replace an earlier value of the key.
+// Empty strings, lists and maps are omitted.
 class Block {
  public:
   explicit Block(std::string_view type, std::string_view label = {});
@@ -30,12 +31,12 @@ class Block {
   Block& map(std::string_view key, const TextMap& values);
   Block& number(std::string_view key, std::int64_t value);
   Block& time(std::string_view key, Duration value);
-  // Left out if false.
+  // The attribute is omitted if `value` is false.
   Block& flag(std::string_view key, bool value = true);
   // `source` is in the syntax of job files.
   Block& expression(std::string_view key, std::string source);
 
-  // The references stay valid.
+  // Adds a nested block. The returned reference stays valid when further blocks are added.
   Block& add(std::string_view type, std::string_view label = {});
   Block& add(Block block);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A service's image, command, environment, rights and logs.
+// Translates a service's image, command, environment, privileges and logging.
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
@@ -29,7 +29,7 @@ constexpr KeyNote kWarnedKeys[] = {
     {"annotations", "has no effect: they are not passed to the container's runtime"},
     {"develop", "has no effect: there is no `compose watch`; run `nomad compose up` after a change"},
     {"pull_refresh_after", "has no effect: a node keeps an image while it is in use"}};
-// The reader and the commands have dealt with these.
+// Keys that the Compose reader or the CLI has already handled.
 constexpr std::string_view kEarlierKeys[] = {"attach",  "build",      "env_file",
                                              "extends", "label_file", "profiles"};
 
@@ -145,7 +145,7 @@ void draft_rights(Draft& draft, Service& service) {
   const auto usual = container::capability_names(container::Policy().allow_caps);
   Texts added;
   for (const auto& entry : draft.take(service["cap_add"]).children) {
-    if (privileged) break;  // it has them all
+    if (privileged) break;  // a privileged container has all capabilities
     const auto name = container::capability_names({entry.text}).front();
     added.push_back(literal(name));
     if (std::ranges::count(usual, name) == 0)
@@ -194,7 +194,7 @@ void draft_namespaces(Draft& draft, Service& service) {
                                    "no node's engine has this runtime; install it, or remove `runtime`"});
 }
 
-// "10m", as Docker's log drivers take it. In MiB, rounded up; 0 if it is no size.
+// Parses a size of Docker's log drivers, such as "10m". Returns MiB, rounded up, or 0 if the text is invalid.
 std::int64_t log_size_mb(const std::string& text) {
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const std::int64_t number = parse_integer<std::int32_t>(text.substr(0, digits)).value_or(0);

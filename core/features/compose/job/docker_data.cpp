@@ -21,7 +21,8 @@ std::string compose_label(const DockerContainer& container, const std::string& k
   return found == container.labels.end() ? "" : found->second;
 }
 
-// Docker names such a volume by 64 hexadecimal digits. The numbers of containers may have gaps.
+// The anonymous Docker volume that an instance of the service mounts at `destination`; empty if there is
+// none. Docker names such a volume with 64 hexadecimal digits. Container numbers may have gaps.
 std::string anonymous_source(const DockerData& docker, const std::string& service, std::size_t instance,
                              const std::string& destination) {
   std::map<std::int64_t, const DockerContainer*> numbered;
@@ -36,7 +37,8 @@ std::string anonymous_source(const DockerData& docker, const std::string& servic
   return "";
 }
 
-// Instances that share no volume may have to run on different nodes, as with a published port.
+// Chooses the node to which an instance's volumes are imported. Instances that share no volume are spread
+// over the suitable nodes, since a published port, for example, may force them apart.
 NodeId node_for_import(const Translation& next, const model::TaskGroup& group, std::size_t instance,
                        const std::map<std::string, NodeId>& existing) {
   const auto name = instance_names(next.job, group)[instance];

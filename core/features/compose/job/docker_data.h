@@ -23,12 +23,14 @@ struct DockerData {
 
 struct DockerImport {
   std::string volume, source;
-  NodeId node;  // that suits all services that need the volume beside them; empty if none is known
+  // A node that suits all services that must run on the volume's node. Empty if none is known.
+  NodeId node;
 };
 
 // The names of the host volumes that the job's instances mount, and create if they are missing.
 std::set<std::string> created_volumes(const model::Job& job);
-// `existing`: the nodes of the namespace's host volumes, by name.
+// The volumes that `next` would create empty although Docker has data for them. `existing` maps the names of
+// the namespace's host volumes to their nodes.
 std::vector<DockerImport> docker_imports(const Translation& next,
                                          const std::map<std::string, NodeId>& existing,
                                          const DockerData& docker);

@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kLettersAndDigits =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
 
-// The variables with a value that the node's text has named, the longest values first.
+// The non-empty variables that the node's text referred to before interpolation, longest value first.
 std::vector<std::pair<std::string, std::string>> variables_in(const Node& node, const Variables& all) {
   std::vector<std::pair<std::string, std::string>> out;
   const std::string_view text = node.place.written ? std::string_view(*node.place.written) : "";
@@ -32,7 +32,8 @@ std::vector<std::pair<std::string, std::string>> variables_in(const Node& node, 
   return out;
 }
 
-// Whether `text` is in what was written for the node. Splitting a command removes quotes and backslashes.
+// True if `text` occurs in the node's text before interpolation. Ignores quotes and backslashes, which
+// splitting a command removes, and dollar signs.
 bool is_written(std::string text, const Node& node) {
   auto written = node.place.written ? *node.place.written : node.text;
   for (auto* one : {&text, &written})
@@ -40,7 +41,8 @@ bool is_written(std::string text, const Node& node) {
   return written.find(text) != std::string::npos;
 }
 
-// Other programs' extensions mean nothing here, but a typing error in one of ours would switch it off.
+// The extension of ours that `key` is probably a misspelling of, or empty. Unknown `x-` keys are ignored, so
+// a typing error would silently disable the extension.
 std::string_view misspelled_extension(std::string_view key) {
   return key.starts_with("x-")
              ? hcl::closest(key, {"x-ingress", "x-backup", "x-standby", "x-image-volumes", "x-schedule"})
@@ -166,8 +168,9 @@ Duration Draft::time(const Node& node, Duration usual) {
   return usual;
 }
 
-// The node's text in Compose's syntax, without the values of its variables. What was written may be more than
-// the node, such as a whole command. A node that has only a part of a value asks for a variable of its own.
+// The node's text in Compose syntax, with each variable's value replaced by ${NAME}. The source text cannot
+// be used, because it may cover more than this node, such as a whole command. If the node contains only part
+// of a variable's value, the result refers to a new, required variable.
 std::string Draft::with_variables(const Node& node) const {
   const auto variables = variables_in(node, project.variables);
   std::string out, plain;
@@ -202,7 +205,8 @@ void Draft::attach_value(const std::string& name, const Node& node, const std::s
     source.text("from_env", variable).list("env_files", {*node.place.written});
   else if (node.source == Source::file || node.text.empty())
     source.expression("value", "\"\"").text("value", node.text);
-  else if (!node.key.empty() && node.place.written)  // an entry of a list was written with its name
+  // The source text of a list entry begins with "NAME=", which is removed here.
+  else if (!node.key.empty() && node.place.written)
     source
         .text("expand", node.place.written->substr(
                             node.place.written->starts_with(variable + "=") ? variable.size() + 1 : 0))
@@ -227,7 +231,8 @@ std::string Draft::attach_path(const std::string& path, const Node& at) {
   const auto name = "./" + plain_name(short_path(path), "/._", limits::kAttachmentNameBytesMax - 9);
   auto unique = name.substr(2) == short_path(path) ? name : name + "-" + short_digest(short_path(path));
   sources.emplace(unique, Block("attachment", unique).text("path", path));
-  // The command uploads what does not fit into the log. Of a large one, the other entries are only names.
+  // The CLI uploads attachments that do not fit into the Raft log. Only the first entry of such a large
+  // attachment is kept, since the others have names but no data.
   const auto& content = *found->second;
   attachments.try_emplace(unique, content.begin(),
                           model::is_large(content) ? content.begin() + 1 : content.end());

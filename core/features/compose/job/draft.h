@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The job while it is being made, and the steps that make it. Each step reads some keys of a service.
+// The state of a translation in progress, and its steps. Each step translates some keys of a service.
 #pragma once
 
 #include <list>
@@ -13,7 +13,7 @@
 
 namespace core::compose::drafting {
 
-// The project, what has been read of it, and what there is to say about it.
+// Holds the project, tracks which of its keys have been translated, and collects warnings and refusals.
 class Draft {
  public:
   Draft(const Project& of, const Facts& known);
@@ -21,37 +21,40 @@ class Draft {
   const Project& project;
   const Facts& facts;
 
-  // Notes that the key and all below it is dealt with.
+  // Marks the key and all keys below it as handled.
   const Node& take(const Node& node);
-  // These take the node, too. They say nothing about a node that is not given.
+  // Both also call take(). They report nothing unless is_given(node).
   void warn(const Node& node, std::string_view what);
   void refuse(const Node& node, std::string_view what);
-  // Refuses each key below `node` that nobody has taken.
+  // Refuses each key below `node` that take() has not marked.
   void refuse_rest(const Node& node);
 
-  // Of a string or of a list's elements, each as literal().
+  // The value of a string, or the elements of a list, each escaped with literal().
   Texts texts(const Node& node);
   TextMap text_map(const Node& node);
-  // Like texts(), but a word that holds the value of a variable is an attachment of the task.
+  // Like texts(), but a word that contains the value of a variable is passed as an attachment of the task.
   Texts command_words(const Node& node, const std::string& name, Block& task);
   Duration time(const Node& node, Duration usual);
 
-  // Adds an attachment with the node's text. `variable`: its name, if it is one of `environment`.
+  // Adds an attachment that contains the node's text. If the node is an entry of `environment`, `variable` is
+  // its name.
   void attach_value(const std::string& name, const Node& node, const std::string& variable = "");
-  // Adds one with what is at the path, or refuses `at`. Returns its name; empty if it is refused.
+  // Adds an attachment with the file or folder at `path`, and returns its name. On failure it refuses `at`,
+  // and returns an empty name.
   std::string attach_path(const std::string& path, const Node& at);
-  // Below the project's directory: without that.
+  // The path relative to the project's directory.
   std::string short_path(const std::string& path) const;
 
-  // Null if it is not known.
+  // Null if the service's image has not been looked up.
   const ServiceImage* image_of(const std::string& service) const;
   bool is_legacy(const std::string& service) const { return facts.images.legacy.contains(service); }
   bool has_volume(const std::string& name) const { return facts.volumes && facts.volumes->contains(name); }
-  // One line for each text about a key, however many services have it.
+  // The same warning about the same key is reported once, however many services cause it.
   std::vector<std::string> warnings() const;
 
   std::vector<std::string> refusals;
-  std::map<std::string, std::set<std::string>> missing_grants;  // by the name of a node; they lift refusals
+  // By node name: the grants of `nomad node allow` that would resolve refusals.
+  std::map<std::string, std::set<std::string>> missing_grants;
   model::AttachmentContents attachments;
   std::map<std::string, Block> sources;  // the `attachment` blocks
 
@@ -63,23 +66,25 @@ class Draft {
 
   std::map<const Node*, std::string> paths_;
   std::set<const Node*> taken_;
-  std::vector<std::pair<std::string, std::vector<std::string>>> warnings_;  // key and text, and their lines
+  // Pairs of "KEY: warning" and the full message for each place where it occurs.
+  std::vector<std::pair<std::string, std::vector<std::string>>> warnings_;
   std::size_t attached_bytes_ = 0;
 };
 
-// Neither null nor false, nor an empty text, list or map.
+// True unless the value is null, false, or an empty string, list or map.
 bool is_given(const Node& node);
-// Letters, digits and `others` stay; the rest becomes '-'. A text over `most` bytes ends in a digest.
+// Keeps letters, digits and the characters in `others`, and replaces the rest with '-'. A text of more than
+// `most` bytes is truncated and ends in a digest.
 std::string plain_name(std::string_view text, std::string_view others, std::size_t most);
 std::string short_digest(std::string_view text);
 
-// What a node must have. "DRIVER" in `attribute` stands for the driver's name.
+// A requirement that a node must meet. "DRIVER" in `attribute` stands for the driver's name.
 struct Need {
   std::string attribute, operation, value;  // as in a constraint, without ${}
   const Node* at = nullptr;
-  std::string lack;        // the refusal if no node has it, with the way out
-  bool constrains = true;  // false: the scheduler sees to it without a constraint
-  std::string grant = {};  // the word for `nomad node allow` that meets it, if there is one
+  std::string lack;        // the error message if no node meets it, with the remedy
+  bool constrains = true;  // false: the scheduler enforces it without a constraint
+  std::string grant = {};  // the argument of `nomad node allow` that satisfies it, if any
 };
 
 struct Group;
@@ -104,21 +109,22 @@ struct Group {
 
   std::string name;
   Block block;
-  std::list<Service> services;  // the first has the network
+  std::list<Service> services;  // the first one owns the network
   std::vector<Need> needs;
-  std::vector<NodeId> nodes;  // that meet them
+  std::vector<NodeId> nodes;  // the nodes that meet `needs`
   std::map<std::string, Block> volumes;
   std::int64_t count = 1, log_mb = 0;
   bool every_node = false, own_volumes = false, on_host = false, routed = false;
-  bool scheduled = false;            // it only stands for a periodic job, and has the count 0
-  const Node* fixed_port = nullptr;  // the first that is published with a number
-  const Node* host_path = nullptr;   // the first
-  Duration start_period{};           // the longest of its checks
+  bool scheduled = false;            // a placeholder for a periodic job, with the count 0
+  const Node* fixed_port = nullptr;  // the first port that is published on a fixed number
+  const Node* host_path = nullptr;   // the first mount of a path of the node
+  Duration start_period{};           // the longest start period of its checks
 
   Service& owner() { return services.front(); }
   void need_engine(const Node& at);
   void need_volumes(const Node& at, const std::string& what);
-  // `words`: any of them in the node's attribute driver.DRIVER.allows. The first is the grant.
+  // Requires one of `words` in the node's attribute driver.DRIVER.allows. The first word is suggested as the
+  // grant.
   void need_permission(const Node& at, const std::string& words, const std::string& setting);
 };
 
@@ -128,7 +134,7 @@ using Services = std::map<std::string, Service*>;
 // network.cpp: the service whose network this one uses, itself if it has its own.
 const Node& network_owner(const Draft& draft, const Node& service);
 
-// In the order in which they run.
+// The steps of the translation, in the order in which they run.
 void draft_count(Draft& draft, Group& group);                     // rollout.cpp
 void draft_schedule(Draft& draft, Group& group);                  // schedule.cpp
 void draft_container(Draft& draft, Service& service);             // container.cpp
@@ -152,7 +158,7 @@ void draft_standby(Draft& draft, const Node& volume, Block& create);
 std::string project_path(const Project& project, const Node& mount);
 // container.cpp: the file that an entry of `security_opt` names; empty for other entries.
 std::string seccomp_path(const Project& project, const Node& option);
-// secrets.cpp: gives the files of an `attach` block to the service's user, if that is a number.
+// secrets.cpp: makes the service's user the owner of the files of an `attach` block, if `user` is numeric.
 void give_to_user(const Service& service, Block& attach);
 
 }  // namespace core::compose::drafting

@@ -10,7 +10,7 @@
 namespace core::compose::drafting {
 namespace {
 
-// Git keeps no empty folders, so people put such files into them.
+// True if there are only folders and placeholder files, which people add because Git keeps no empty folders.
 bool holds_nothing(const model::Attachment& content) {
   return std::ranges::all_of(content, [](const model::AttachedFile& file) {
     const auto name = file.path.substr(file.path.rfind('/') + 1);
@@ -72,7 +72,8 @@ std::string Folders::file_volume(const std::string& path) const {
   return folder_volume_name(draft_.project.name, draft_.short_path(path) + ".file");
 }
 
-// Another checkout of the project may lack the file.
+// If the file is missing locally, as it may be in another checkout, an existing volume shows that the path is
+// a file.
 bool Folders::is_file(const std::string& path) const {
   const auto* content = content_at(path);
   return !legacy_ && (seeds(path) || content == nullptr) &&
@@ -92,7 +93,7 @@ std::string Folders::subpath_of(const std::string& path, const std::string& root
   return path != root ? path.substr(root.size() + 1) : is_file(path) ? path.substr(path.rfind('/') + 1) : "";
 }
 
-// A volume that exists comes first, so that an edit of the project hides no data.
+// An existing volume takes precedence, so that an edit of the project never hides data.
 std::string Folders::root_of(const std::string& path) const {
   const bool written = is_written(path);
   // Nothing would create the subpath of a read-only mount that has no files.

@@ -6,10 +6,10 @@
 
 namespace core::compose::drafting {
 
-// Also true for the path itself.
+// True if `path` is `above` or lies below it.
 bool is_below(const std::string& path, const std::string& above);
 
-// Paths are absolute ones on the user's machine.
+// All paths are absolute paths on the user's machine.
 class Folders {
  public:
   // `legacy`: see ProjectImages.
@@ -19,19 +19,20 @@ class Folders {
   const Result<model::Attachment>* content_at(const std::string& path) const;
   bool is_empty(const std::string& path) const;
   bool has_entry(const std::string& folder, const std::string& path) const;
-  // Whether the files at the path are written into its volume.
+  // True if the local files at the path are copied into its volume.
   bool seeds(const std::string& path) const { return !legacy_ && uses_.contains(path); }
 
   bool is_written(const std::string& path) const { return seeds(path) && uses_.at(path).written; }
 
-  // Whether services write to a database at the path, whose log is beside it and so in no volume.
+  // True if services write to a database file that is mounted by itself. The database's log is created next
+  // to it, and so is in no volume.
   bool is_lone_database(const std::string& path) const;
 
-  // The path whose volume holds this one: the path itself, or a folder above it. Empty if it is only
-  // uploaded.
+  // The path whose volume contains `path`: `path` itself, or a folder above it. Empty if `path` is only
+  // uploaded, and has no volume.
   std::string root_of(const std::string& path) const;
   std::string volume_of(const std::string& root) const;
-  // Where the path is in that volume.
+  // The location of `path` inside the volume of `root`.
   std::string subpath_of(const std::string& path, const std::string& root) const;
   // The paths below this one that have volumes of their own, also from earlier versions of the file.
   std::vector<std::string> roots_below(const std::string& path) const;
@@ -45,7 +46,7 @@ class Folders {
 
   const Draft& draft_;
   bool legacy_;
-  std::map<std::string, Use> uses_;  // by all services
+  std::map<std::string, Use> uses_;  // how each path is mounted, over all services
 };
 
 }  // namespace core::compose::drafting

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Which image a service gets. Docker resolves a tag by its local store until the next pull. Here each version
-// of the job records its images, and the project's *pins* remember them beyond the job, with those that were
-// pulled since.
+// Decides which image a service runs. Docker resolves a tag from its local store until the next pull. Here
+// each version of the job records its images. The project's *pins* store them independently of the job,
+// together with the images that were pulled since.
 #pragma once
 
 #include <set>
@@ -12,9 +12,11 @@
 namespace core::compose {
 
 struct ServiceImage {
-  std::string name;         // as the file has it
-  std::string digest = {};  // in its registry
-  std::string pushed = {};  // the digest of a pushed image; with neither, only an engine has it
+  std::string name;         // as written in the Compose file
+  std::string digest = {};  // the image's digest in its registry
+  // The digest of an image that was pushed to the cluster. If both digests are empty, the image exists only
+  // in a node's engine.
+  std::string pushed = {};
   std::vector<std::string> volumes = {};
   bool pending = false;  // it was pulled, and the service gets it at its next `up`
   template <class Visit>
@@ -33,23 +35,23 @@ std::optional<ServiceImage> recorded_image(const model::Task& task);
 
 struct ProjectImages {
   ServiceImages known = {};
-  // These services are translated as by release 0.4: no pin, no volumes for the image and for folders with
-  // files.
+  // These services are translated as release 0.4 did: their image is not pinned, and they get no host volumes
+  // for the image's VOLUMEs or for folders that contain files.
   std::set<std::string> legacy = {};
 };
 // `registered` may be null.
 ProjectImages images_in(const model::Job* registered);
 
-// The image that the service keeps or shares with another; unset if a node must look it up. `wanted` has only
-// `name` and `pushed`.
+// The image that the service already has, or that another service has under the same name. Unset if a node
+// must look it up. Only `name` and `pushed` of `wanted` are set.
 std::optional<ServiceImage> choose_image(const std::string& service, const ServiceImage& wanted,
                                          const ServiceImages& registered, const ServiceImages& pins);
 // As in Docker, a pull moves the tag for all services that name it.
 void note_pull(const ServiceImage& image, ServiceImages& pins);
 
-// "/data" for "data/". Empty for a path that cannot have a host volume.
+// Normalizes a mount target: "data/" becomes "/data". Empty for a path that cannot have a host volume.
 std::string volume_target(std::string_view written);
-// Where a legacy task has files that end with its container.
+// The VOLUME paths of the image at which the task mounts no volume. Files there are lost with the container.
 std::vector<std::string> unsaved_paths(const model::Task& task, const ServiceImage& image);
 
 }  // namespace core::compose

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a service may use, and what is reserved for it. Compose's limits reserve nothing, so a service without
-// reservations gets small ones.
+// Translates a service's resource limits and reservations. Compose's limits reserve nothing, so a service
+// without reservations gets small ones.
 #include <algorithm>
 
 #include "core/base/limits.h"
@@ -12,7 +12,8 @@ namespace {
 constexpr std::int64_t kUsualMemoryMb = 64, kUsualMhz = 50, kMhzOfCpu = 1000;
 constexpr std::int64_t kUsualShares = 1024, kUsualPeriodUs = 100000;
 
-// Takes both spellings of a value. The reader has made sure that they agree.
+// Marks both keys for one setting as handled, and returns the one that is set. The reader has checked that
+// they agree.
 const Node& either(Draft& draft, const Node& newer, const Node& older) {
   draft.take(older);
   return draft.take(newer).number() != 0 ? newer : older;

@@ -129,7 +129,7 @@ std::optional<Published> read_port(Draft& draft, const Node& port, const std::st
   return std::nullopt;
 }
 
-// The reader has expanded ranges; they are joined again.
+// The reader has expanded port ranges into single ports. This joins consecutive ports into ranges again.
 void draft_ports(Draft& draft, Group& group, const Node& service, Block& block) {
   std::string usual_ip = "0.0.0.0";
   for (const auto& use : service["networks"].children)
@@ -167,7 +167,8 @@ void draft_ports(Draft& draft, Group& group, const Node& service, Block& block) 
   }
 }
 
-// Programs such as RabbitMQ keep their data under the host's name. It looks like one of Docker's.
+// A host name that stays the same when the container is replaced, because programs such as RabbitMQ store
+// their data under it. It looks like a host name that Docker generates.
 std::string lasting_hostname(const Draft& draft, const Group& group) {
   if (group.every_node || draft.facts.one_off || draft.is_legacy(group.name)) return "";
   return short_digest(draft.project.name).substr(1) + short_digest(group.name) + "${NOMAD_ALLOC_INDEX}";
@@ -223,7 +224,7 @@ const Node& network_owner(const Draft& draft, const Node& service) {
 }
 
 void draft_network(Draft& draft, Group& group) {
-  // Only for `compose run` this is another service than the group's first.
+  // The owner differs from the group's first service only for `compose run`.
   const auto& owner = network_owner(draft, group.owner().node);
   const auto& mode = owner["network_mode"];
   for (const auto& service : group.services) {

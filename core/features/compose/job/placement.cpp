@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Where a group may run: `deploy.placement`, and what its services need of a node. It also chooses the
-// driver.
+// Translates `deploy.placement` and the services' requirements into constraints, and chooses the driver.
 #include <algorithm>
 #include <tuple>
 
@@ -14,7 +13,8 @@
 namespace core::compose::drafting {
 namespace {
 
-// The pin of a service that the project no longer has, if the group has no pin yet. Else empty.
+// The pin volume of a service that is no longer in the project. Empty if there is none, or if one of the
+// group's own pin volumes exists already.
 std::string abandoned_pin(const Draft& draft, const Group& group) {
   auto pins = draft.facts.volumes.value_or(std::set<std::string>());
   std::erase_if(pins, [&](const std::string& name) {
@@ -28,8 +28,8 @@ std::string abandoned_pin(const Draft& draft, const Group& group) {
   return pins.empty() ? "" : *pins.begin();
 }
 
-// For a group with paths of the node that several nodes could run. After a rename, all but one lack its
-// files.
+// For a group that mounts paths of the node and fits on several nodes. Refuses it if the service may have
+// been renamed, because only one of the nodes has its files. Otherwise warns.
 void check_open_choice(Draft& draft, const Group& group) {
   const std::string how = " with the constraint node.hostname == NAME in deploy.placement";
   if (const auto pin = abandoned_pin(draft, group); !pin.empty())
@@ -44,7 +44,7 @@ void check_open_choice(Draft& draft, const Group& group) {
 
 using Nodes = std::vector<const NodeFacts*>;
 
-// Swarm's name of a property of nodes, in ours; empty if there is none.
+// Translates Swarm's name of a node property into Nomad's. Empty if there is no equivalent.
 std::string node_property(std::string_view name) {
   for (const std::string_view labels : {"node.labels.", "engine.labels."})
     if (name.starts_with(labels)) return "meta." + std::string(name.substr(labels.size()));
@@ -91,7 +91,7 @@ void read_placement(Draft& draft, Group& group, const Node& asked) {
         .text("value", std::to_string(most));
 }
 
-// The driver "oci" has the settings of the plugin "docker".
+// Replaces "DRIVER" with the driver's name. The driver "oci" is configured by the plugin "docker".
 std::string for_driver(std::string text, const std::string& driver) {
   constexpr std::string_view kMark = "DRIVER";
   for (const auto* context : {"attr.driver.DRIVER", "plugin \"DRIVER"})
@@ -128,7 +128,8 @@ Nodes meeting_all(Nodes nodes, const Group& group, const std::string& driver) {
   return nodes;
 }
 
-// Unset if no grants make the node suit the group. Only valid words are named, since root will paste them.
+// The grants that the node lacks to run the group. Unset if grants are not enough. Only valid grants are
+// returned, since the user will paste them into a root shell.
 std::optional<container::Grants> grants_for(const NodeFacts& node, const Group& group,
                                             const std::string& driver) {
   const auto level = node.attributes.find(model::kLevelAttribute);
@@ -138,7 +139,8 @@ std::optional<container::Grants> grants_for(const NodeFacts& node, const Group& 
   for (const auto& need : group.needs) {
     if (meets(node, need, driver)) continue;
     const auto grant = container::parse_grant(need.grant);
-    // A node that allows paths and offers no socket has none.
+    // If the node allows host paths already and the need is still unmet, the node has no engine socket, and
+    // no grant helps.
     if (!grant.ok() ||
         (*grant == "volumes" && node.attributes.contains("driver." + driver + ".volumes.enabled")))
       return std::nullopt;
@@ -161,7 +163,7 @@ void propose_grants(Draft& draft, const Group& group, const Nodes& nodes, const 
   if (best) draft.missing_grants[std::get<1>(*best)].merge(std::get<2>(*best));
 }
 
-// Gives one reason for each key.
+// Refuses each key whose requirement no node meets, with one reason per key.
 void refuse_unmet(Draft& draft, Group& group, const Nodes& nodes, const std::string& driver) {
   propose_grants(draft, group, nodes, driver);
   std::set<const Node*> refused;
@@ -182,8 +184,8 @@ std::string engine_advice(const std::vector<NodeFacts>& nodes) {
   return "install crun, Docker or Podman on one, and run its agent as root";
 }
 
-// The driver "docker" also runs on nodes without an engine. A node lacks it if it has just Podman, or an
-// engine that is installed but does not run.
+// Prefers the driver "docker", which also runs on nodes without an engine. A node lacks that driver if it has
+// only Podman, or an engine that is installed but not running.
 std::string choose_driver(Draft& draft, Group& group) {
   if (!draft.facts.nodes || (group.count == 0 && !group.scheduled)) return "docker";
   Texts drivers{"docker", "podman"};

@@ -10,7 +10,7 @@ namespace {
 
 using model::ClientStatus;
 
-// A lost or interrupted one is replaced.
+// Lost and interrupted allocations do not count as exited, since the scheduler replaces them.
 bool has_exited(const model::Allocation* alloc) {
   return alloc->client_status == ClientStatus::failed ||
          (alloc->client_status == ClientStatus::complete && !alloc->task_states.interrupted());
@@ -45,7 +45,8 @@ std::vector<const model::Allocation*> Progress::instances(const model::TaskGroup
   return out;
 }
 
-// Older instances run on beside one that has failed in an update.
+// Considers the allocations of all versions: when a new instance fails in an update, the older ones keep
+// running.
 bool Progress::all_ended(const model::TaskGroup& group) const {
   return any_ended(group) && std::ranges::all_of(allocs, [&](const model::Allocation& alloc) {
            return alloc.task_group != group.name || alloc.terminal();

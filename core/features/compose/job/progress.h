@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// How far each group of a project has come. One deployment covers all of them, but a command judges only its
-// own.
+// The rollout progress of each group of a project. One deployment covers all groups, but a command judges
+// only those of the services that it selects.
 #pragma once
 
 #include <set>
@@ -11,7 +11,7 @@
 namespace core::compose {
 
 enum class Stage { waiting, created, started, healthy, exited, stopped, scheduled, failed };
-// As Docker Compose says it.
+// Docker Compose's word for the stage.
 std::string_view stage_word(Stage stage);
 inline bool is_ready(Stage stage) { return stage >= Stage::healthy && stage != Stage::failed; }
 
@@ -21,9 +21,10 @@ struct Progress {
   std::optional<model::Deployment> deployment = {};  // of the job's version
 
   Stage stage(const model::TaskGroup& group) const;
-  // Whether it still runs, and one of the services waits for its completion.
+  // True if the group has not exited yet, and one of the services waits for its completion.
   bool is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const;
-  // Of the instances of the job's version, and false if there are none.
+  // Whether all, or any, of the group's instances of the current job version have exited. False if there are
+  // none.
   bool all_ended(const model::TaskGroup& group) const;
   bool any_ended(const model::TaskGroup& group) const;
 

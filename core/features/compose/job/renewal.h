@@ -9,18 +9,20 @@
 
 namespace core::compose {
 
-// A key of a group's meta, with the ids of the volumes. It goes when the group starts.
+// A key of a group's meta that lists the ids of the volumes being renewed. It is removed when the group
+// starts.
 inline constexpr const char* kRenewingMeta = "compose_renewing";
 void mark_renewing(model::TaskGroup& group, const std::set<std::string>& volumes);
 
 struct Renewal {
-  std::set<std::string> services = {}, others = {};  // that it has left stopped: selected ones, and the rest
-  // No service may start with some old and some new volumes, so a renewal that has deleted one is finished.
-  // Otherwise it is undone, and all data stays.
+  // The services that the interrupted command has left stopped: those that are selected now, and the rest.
+  std::set<std::string> services = {}, others = {};
+  // True if the renewal has deleted a volume already. It must then be completed, since no service may start
+  // with a mix of old and new volumes. Otherwise it is rolled back, and all data stays.
   bool begun = false;
   std::set<std::string> to_delete = {};
 };
-// `volumes`: the ids of all that exist.
+// Finds what an interrupted `up -V` has left undone. `volumes` has the ids of all existing volumes.
 Renewal interrupted_renewal(const model::Job& registered, const std::set<std::string>& selected,
                             const std::set<std::string>& volumes);
 

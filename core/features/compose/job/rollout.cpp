@@ -9,8 +9,8 @@
 namespace core::compose::drafting {
 namespace {
 
-// Docker restarts for ever. After so many restarts in a row, a new instance fails its deployment all the
-// same.
+// Docker restarts a container without limit. Here a new instance fails its deployment after this many
+// consecutive restarts.
 constexpr std::int64_t kQuickRestarts = 20;
 constexpr Duration kRestartDelay = 2s, kYear = 24h * 365;
 constexpr Duration kHealthyChecked = 1s, kHealthyUnchecked = 3s, kPullTime = 10min;
@@ -59,7 +59,8 @@ bool leads_to(const std::map<const Group*, std::set<const Group*>>& awaited, con
   return seen.contains(from);
 }
 
-// Its visitors would get errors between the two instances, and these would share neither data nor a port.
+// True if updates default to start-first: the group's only instance serves requests, which would fail during
+// a gap, and the old and new instance would share neither data nor a port.
 bool starts_first_unasked(const Group& group) {
   return group.routed && group.count == 1 && !group.every_node && !group.on_host && group.volumes.empty() &&
          group.host_path == nullptr && group.fixed_port == nullptr;
@@ -177,7 +178,8 @@ void draft_dependencies(Draft& draft, const Services& services) {
     std::string restarted_with;
     for (const auto& use : draft.take((*service)["depends_on"]).children) {
       const auto found = services.find(use.key);
-      if (found == services.end()) continue;  // it is optional, or the command has left it out
+      // Skip a dependency that is optional, or that the command has left out.
+      if (found == services.end()) continue;
       const auto& other = *found->second;
       const auto& condition = use["condition"].text;
       const std::string state = condition == "service_healthy"                  ? "healthy"

@@ -32,7 +32,7 @@ void check_schedule(Draft& draft, const Node& service) {
     draft.refuse(zone, "is no time zone that this machine knows; write a name such as Europe/Paris");
 }
 
-// The keys that are for containers which last.
+// Refuses or warns of the keys that only make sense for long-running containers.
 void check_scheduled_keys(Draft& draft, const Group& group, const Node& service) {
   if (group.services.size() > 1)
     draft.refuse(service["x-schedule"], "a scheduled service cannot share its network with another service");
@@ -80,7 +80,8 @@ void draft_periodic(const Node& service, Block& job, TextMap& meta) {
 
 }  // namespace drafting
 
-// An empty text counts, and is refused: a variable that is not set must not start the service at once.
+// An empty string counts as a schedule, and is refused later. Otherwise an unset variable would make the
+// service start at once.
 bool has_schedule(const Node& service) {
   const auto& schedule = service["x-schedule"];
   return !schedule.is_null() && (schedule.kind != Node::Kind::boolean || schedule.is_true());

@@ -11,20 +11,22 @@
 
 namespace core::compose {
 
-// A key of the meta of that group and of the periodic job, with the expression and its time zone.
+// A meta key of the placeholder group and of the periodic job. Its value is the cron expression and the time
+// zone.
 inline constexpr const char* kScheduleMeta = "compose_schedule";
 
 bool has_schedule(const Node& service);
 inline bool is_scheduled(const model::TaskGroup& group) { return group.meta.contains(kScheduleMeta); }
-// Of a project's job; none if it is stopped.
+// The scheduled services of a project's job. Empty if the job is stopped.
 std::set<std::string> scheduled_services(const model::Job& job);
 
-// A project's name has no dot. Without a service, this is how all the ids begin.
+// The id of a service's periodic job, or the prefix of all such ids if `service` is empty. It is unambiguous
+// because a project's name has no dot.
 inline std::string schedule_job_id(const std::string& project, const std::string& service = "") {
   return project + ".schedule." + service;
 }
-// The services that have one of these jobs, or a run of it, and that `job` does not schedule. `job` may be
-// null.
+// The services whose periodic job, or a run of it, is in `job_ids`, but which `job` does not schedule. `job`
+// may be null.
 std::set<std::string> stale_schedules(const std::string& project, const std::vector<std::string>& job_ids,
                                       const model::Job* job);
 

@@ -20,7 +20,8 @@ bool is_awaited_healthy(const Draft& draft, const Service& service) {
   });
 }
 
-// The image's own check runs only if the file says how, or if a service waits for it.
+// Translates `healthcheck`. The image's HEALTHCHECK runs only if the service has a `healthcheck` key, or if
+// another service waits for service_healthy.
 std::optional<Block> draft_check(Draft& draft, Service& service) {
   const auto& asked = service["healthcheck"];
   const auto& test = asked["test"];
@@ -55,7 +56,8 @@ std::optional<Block> draft_check(Draft& draft, Service& service) {
   const auto given_retries = draft.take(asked["retries"]).integer();
   const auto retries = given_retries > 0 ? std::min<std::int64_t>(given_retries, 100000) : 3;
   draft.take(asked["start_interval"]);  // until it passes, the check runs every second
-  // As long as Docker takes to call a container unhealthy that never passes.
+  // The start period is the time that Docker takes to declare a container unhealthy if its check never
+  // passes.
   const auto period =
       std::min<Duration>(draft.time(asked["start_period"], from_image ? kImageCheckWait : 0s) +
                              std::min<Duration>(interval, 24h) * retries,
@@ -67,7 +69,7 @@ std::optional<Block> draft_check(Draft& draft, Service& service) {
   return check;
 }
 
-// Like Traefik, takes the lowest port that is known.
+// The default port for requests: the lowest TCP port in `ports` and `expose`, as in Traefik, or else 80.
 std::int64_t usual_port(Draft& draft, Service& service, const Node& at, const char* way_out) {
   std::set<std::int64_t> ports;
   for (const auto* one : {&service, &service.group.owner()}) {
@@ -88,7 +90,7 @@ std::int64_t usual_port(Draft& draft, Service& service, const Node& at, const ch
 struct Served {
   std::vector<Block> ingresses;
   Texts tags;
-  bool routed = false;  // requests go to the port
+  bool routed = false;  // the ingress routes requests to the port
 };
 using ServedPorts = std::map<std::int64_t, Served>;
 
@@ -165,7 +167,8 @@ void draft_ingress(Draft& draft, Service& service, const Node& asked, ServedPort
   ports[port].ingresses.push_back(std::move(block));
 }
 
-// A name in DNS. It differs from the group's name, which also finds instances whose checks do not pass.
+// The name of the `service` block, which is also a DNS name. It differs from the group's name, which resolves
+// to instances with failing checks too.
 std::string registered_name(const Draft& draft, const Service& service, const std::string& suffix) {
   const auto text = draft.project.name + "-" + service.name + suffix;
   auto name = plain_name(text, "", limits::kServiceNameMax - 7);
@@ -181,7 +184,7 @@ void draft_services(Draft& draft, Service& service) {
   ServedPorts ports;
   draft_tags(draft, service, ports);
   if (!asked.is_list() && !asked.is_null()) draft_ingress(draft, service, asked, ports);
-  for (const bool redirects : {false, true})  // these need no port of their own
+  for (const bool redirects : {false, true})  // redirects come last: they need no port of their own
     for (const auto& one : asked.children)
       if (asked.is_list() && is_given(one["redirect"]) == redirects)
         draft_ingress(draft, service, one, ports);

@@ -58,7 +58,8 @@ void resume_group(model::TaskGroup& group) {
   group.migrate.reset();
 }
 
-// Nobody waits for a group with the count 0.
+// True if the group has failed and another group waits for it. Stopping it would release the other group,
+// because a dependency with the count 0 is not waited for.
 bool holds_others_back(const Progress& now, const model::TaskGroup& ended) {
   return now.stage(ended) == Stage::failed &&
          std::ranges::any_of(now.job.groups, [&](const model::TaskGroup& other) {
@@ -96,7 +97,7 @@ void start_groups(const Progress& now, const std::set<std::string>& services, mo
 void restart_group(const Progress& now, model::TaskGroup& group) {
   note_nodes(now, group);
   mark_started(group);
-  // A canary could not have the container of an instance that still runs.
+  // Restart without canaries: a canary cannot reuse the container of an instance that is still running.
   if (!group.update || now.all_ended(group)) return;
   group.update->canary = 0;
   group.update->auto_promote = false;

@@ -10,21 +10,22 @@ namespace core::compose {
 
 using model::stopped_count;
 
-// Errc::invalid if a service shares its group with one that is not named.
+// Stops the services' groups in `next`. Errc::invalid if one of the services shares its group with a service
+// that is not among them.
 Status stop_groups(const Progress& now, const std::set<std::string>& services, model::Job& next);
-// Starts those that are stopped, have ended, or were left unfinished by a failed deployment.
+// Starts those of the services that are stopped, have exited, or were left unfinished by a failed deployment.
 void start_groups(const Progress& now, const std::set<std::string>& services, model::Job& next);
-// Has the instances of the group start again, whatever their state is.
+// Makes the instances of the group start again, whatever their state is.
 void restart_group(const Progress& now, model::TaskGroup& group);
-// A warning for each instance of the services that has not found room on the node of its container.
+// A warning for each instance of the services that could not be placed on the node that has its container.
 std::vector<std::string> displaced_instances(const Progress& now, const std::set<std::string>& services);
-// Each version of a job runs its ended groups again. This stops them instead, except those of `services`.
-// Returns whether there were any.
+// A new version of a job would run its exited groups again. This stops them in `next` instead, except the
+// groups of `services`. Returns whether it stopped any.
 bool keep_ended(const Progress& now, const std::set<std::string>& services, model::Job& next);
-// A group that waits for one which `next` stops or removes would start. This stops it too. Errc::conflict if
-// an older version of it runs.
+// Stops each waiting group whose dependency `next` stops or removes, since it would otherwise start without
+// that dependency. Errc::conflict if an older version of the waiting group is running.
 Status hold_dependents(const Progress& now, model::Job& next);
-// Removes those that are stopped or have ended, and returns their names.
+// Removes from `next` those of the services that are stopped or have exited, and returns their names.
 std::set<std::string> remove_stopped(const Progress& now, const std::set<std::string>& services,
                                      model::Job& next);
 

@@ -11,7 +11,7 @@ namespace core::compose {
 namespace drafting {
 namespace {
 
-// Beyond their logs.
+// The ephemeral disk of a group, in addition to the space for its logs.
 constexpr std::int64_t kSpareDiskMb = 200;
 
 std::list<Group> form_groups(Draft& draft) {
@@ -75,7 +75,8 @@ Block job_block(Draft& draft, std::list<Group>& groups) {
   return job;
 }
 
-// What the servers would refuse is said at the service's line.
+// Validates each group as the servers would, so that errors are reported at the service's line in the Compose
+// file.
 void check_groups(Draft& draft, model::Job job, std::list<Group>& groups) {
   model::canonicalize(job, "global");
   auto made = std::move(job.groups);
@@ -135,7 +136,7 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   }
   drafting::draft_dependencies(draft, services);
   for (const auto& [name, service] : services) draft.refuse_rest(service->node);
-  // Anchors are kept under such keys too, so these are no errors.
+  // Top-level `x-` keys also hold YAML anchors, so these are only warnings.
   for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-schedule"})
     draft.warn(project.root[key], "has no effect here, but only where a service or a volume has it");
   if (!draft.refusals.empty()) return drafting::refusal(draft);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Translates a Compose project into a job. The job is made as the text of a job file and then parsed, so what
-// `compose convert` prints is what `compose up` runs, but for the facts of the cluster.
+// Translates a Compose project into a job. The job is generated as the text of a job file and then parsed. So
+// `compose convert` prints the job that `compose up` runs, except for what depends on the cluster's state.
 //
 // The job's ID is the project's name, and its meta has kProjectMeta. Each service is a task with the
 // service's name. The task is in a group of that name, unless the service uses another one's network
@@ -29,7 +29,8 @@ struct NodeFacts {
   std::map<std::string, std::string> attributes;  // as GET /v1/node/:id has them
   std::map<std::string, std::string> meta = {};
   std::string id = {};
-  std::string oci_health = {};  // what its built-in engine says, such as the package that it lacks
+  // The health description of the node's `oci` driver, which may name a missing package.
+  std::string oci_health = {};
 };
 
 // `compose run`: a batch job with only this service, in the project's networks and with its volumes. It has
@@ -45,10 +46,12 @@ struct OneOff {
 
 struct Facts {
   std::string ns;  // empty: the job file names none
-  // What is at each of local_paths(), or why it cannot be uploaded. Errc::not_found: there is nothing.
+  // The content at each of local_paths(), or why it cannot be uploaded. Errc::not_found if the path does not
+  // exist.
   std::map<std::string, Result<model::Attachment>> paths;
   std::map<std::string, std::pair<std::int64_t, std::int64_t>> owners;  // of those paths: uid and gid
-  // What the cluster has. Unset if it was not asked, as for `convert`: then nothing is refused because of it.
+  // The cluster's nodes and volumes. Unset if the cluster was not queried, as for `convert`. The checks that
+  // need them are then skipped.
   std::optional<std::vector<NodeFacts>> nodes;
   std::optional<std::set<std::string>> volumes;  // the names of the namespace's host volumes
   std::optional<OneOff> one_off;
@@ -59,11 +62,12 @@ struct Facts {
 std::set<std::string> local_paths(const Project& project);
 
 struct Translation {
-  std::string text;                                  // the job file
-  model::Job job;                                    // parsed from `text`, not canonicalized
-  model::AttachmentContents attachments;             // to be submitted with the job
-  std::vector<std::string> warnings;                 // "compose.yaml:12: services.web.mac_address: ..."
-  std::map<std::string, std::vector<NodeId>> nodes;  // that suit each group; empty if they are not known
+  std::string text;                       // the job file
+  model::Job job;                         // parsed from `text`, not canonicalized
+  model::AttachmentContents attachments;  // to be submitted with the job
+  std::vector<std::string> warnings;      // "compose.yaml:12: services.web.mac_address: ..."
+  // The nodes that suit each group. Empty if the cluster's nodes are not known.
+  std::map<std::string, std::vector<NodeId>> nodes;
 };
 
 // Errc::invalid with a line for each refusal, in the form of the warnings.

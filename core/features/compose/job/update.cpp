@@ -23,7 +23,8 @@ void mark_recreated(model::TaskGroup& group) { count_up(group.meta[model::kRecre
 
 void mark_started(model::TaskGroup& group) { count_up(group.meta[model::kStartedMeta]); }
 
-// The index has risen faster than any count that began with an earlier one.
+// The modify index is a safe new value for the counter: the counter began at an earlier index, and the index
+// has grown faster since.
 void renew_removed(const model::Job& registered, model::Job& next) {
   for (auto& group : next.groups)
     if (registered.stop || registered.group(group.name) == nullptr)
@@ -38,7 +39,7 @@ void drop_missing_dependencies(model::Job& job) {
     });
 }
 
-// Each goes to its old place, since another order would be a change of the job.
+// Each orphan keeps its position, since a different order of groups would count as a change of the job.
 Status keep_orphans(const model::Job& registered, Translation& next) {
   auto& groups = next.job.groups;
   std::set<std::string> known;

@@ -8,20 +8,22 @@
 
 namespace core::compose {
 
-// Has the group's containers replaced, also those that have ended.
+// Changes the group's meta so that its containers are replaced, including those that have exited.
 void mark_recreated(model::TaskGroup& group);
-// Has the group's allocations replaced. The new ones start the same containers.
+// Changes the group's meta so that its allocations are replaced. The new allocations reuse the same
+// containers.
 void mark_started(model::TaskGroup& group);
 // A service that `down` or `rm` has removed gets new containers, although a node may still have the old ones.
 void renew_removed(const model::Job& registered, model::Job& next);
 void drop_missing_dependencies(model::Job& job);
-// Adds the registered groups that `next` lacks, and then empties its text. Errc::conflict: as below.
+// Adds the registered groups that `next` lacks. If there are any, it clears `next.text`, which no longer
+// describes the job. Errc::conflict if data would get a second writer.
 Status keep_orphans(const model::Job& registered, Translation& next);
 
 struct Update {
-  std::set<std::string> services;  // all others stay as they are registered
+  std::set<std::string> services;  // the services to update; all others stay as they are registered
   std::set<std::string> recreated = {};
-  bool remove_orphans = true;  // the registered services that `next` lacks
+  bool remove_orphans = true;  // remove the registered services that `next` lacks
 };
 
 // `next` has the services of the update, and the registered ones that the files still have. Its text is

@@ -10,12 +10,12 @@
 namespace core::compose {
 namespace {
 
-// With room for the index of an instance.
+// Makes a valid volume name, short enough to append the index of an instance.
 std::string volume_name(const std::string& text) {
   return drafting::plain_name(text, "_.", limits::kHostVolumeNameBytesMax - 8);
 }
 
-// A name that is no other path's.
+// Flattens a path into a name. A digest is appended wherever two paths could otherwise get the same name.
 std::string name_of_path(std::string_view path) {
   while (path.starts_with('/')) path.remove_prefix(1);
   auto name = drafting::plain_name(path, "_./", path.size());
@@ -42,7 +42,7 @@ std::string folder_volume_name(const std::string& project, std::string_view fold
   return volume_name(project + "_dir_" + name_of_path(folder));
 }
 
-// Each dash may stand for a slash; the digest tells which do.
+// Each dash may stand for a slash. Tries the combinations until one gives `name`, including its digest.
 std::string folder_of_volume(const std::string& project, const std::string& name) {
   const auto prefix = project + "_dir_";
   if (!name.starts_with(prefix)) return "";

@@ -41,7 +41,8 @@ void VolumeRemoval::add_mounts(const Project& files, const Node& service, std::s
     const auto& declared = files.root["volumes"];
     const auto name = source.empty() ? anonymous_volume_name(project_, service.key, mount["target"].text)
                                      : declared[source]["name"].text;
-    // The anonymous /data of db has the name of a named volume db_data.
+    // Names can collide: the anonymous volume at /data of the service db has the same name as a named volume
+    // db_data.
     const auto has_name = [&](const Node& volume) { return volume["name"].text == name; };
     if (!source.empty() || std::ranges::none_of(declared.children, has_name)) out.insert(name);
   }

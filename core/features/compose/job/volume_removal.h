@@ -21,9 +21,9 @@ class VolumeRemoval {
 
   // Why a volume that the project has created is kept. Empty if it is deleted.
   std::string why_kept(const std::string& volume) const;
-  // Whether it is an anonymous volume of a selected service, or one for its image.
+  // True for an anonymous volume of a selected service, and for a volume for a VOLUME of its image.
   bool is_anonymous(const std::string& volume) const;
-  // The job is the only record that inactive services use a volume, so it must outlast the command too.
+  // True if the job must not be purged, because it is the only record that inactive services use a volume.
   bool keeps_job() const { return !in_use_.empty(); }
 
  private:
@@ -31,8 +31,9 @@ class VolumeRemoval {
 
   std::string project_;
   bool has_files_;
-  std::set<std::string> selected_, others_;           // the volumes of such services in the files
-  std::set<std::string> in_use_;                      // by the job's inactive services and orphans
+  // The volumes that the files give to the selected services, and to the other services.
+  std::set<std::string> selected_, others_;
+  std::set<std::string> in_use_;  // the volumes that the job's inactive services and orphans use
   std::set<std::string> anonymous_, image_prefixes_;  // of the selected services
   std::set<std::string> declared_;
 };

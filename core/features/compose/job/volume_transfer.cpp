@@ -11,8 +11,8 @@
 namespace core::compose {
 namespace {
 
-// Null if no task of the group writes to the volume, or if there is no group. All pins count as one volume,
-// since each service has its own for the same paths.
+// The task of the group that writes to the volume. Null if there is none, or if `group` is null. All pin
+// volumes count as one volume, since each service has its own pin for the same paths.
 const model::Task* writer_in(const model::TaskGroup* group, const std::string& volume) {
   if (group == nullptr || group->count == 0) return nullptr;
   const auto is_pin = [](const auto& one) { return looks_like_pin_volume(one.first); };
@@ -24,7 +24,7 @@ const model::Task* writer_in(const model::TaskGroup* group, const std::string& v
   return nullptr;
 }
 
-// An error if the giver writes to the volume, and a group of `next` begins to.
+// An error if `giver` writes to the volume, and a group of `next` becomes a new writer of it.
 Status check_takers(const model::Job& running, const model::TaskGroup& giver, const std::string& volume,
                     const model::Job& next) {
   const auto* from = writer_in(&giver, volume);
@@ -52,7 +52,8 @@ Status check_volume_transfers(const model::Job& running, const model::Job& next)
 }
 
 Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next) {
-  // A stopped service that starts again has shared its volumes with the orphan before.
+  // Count stopped services as running. One that starts again is no new writer: it has shared its volumes with
+  // the orphan before.
   auto resumed = running;
   for (auto& group : resumed.groups)
     if (const auto count = model::stopped_count(group); count > 0) group.count = count;

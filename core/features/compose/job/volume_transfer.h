@@ -6,11 +6,13 @@
 
 namespace core::compose {
 
-// A service that has left the job stops at once, and its node makes the next writer wait. One that stays is
-// updated in its own time, so both would write. Errc::conflict then, with the way out.
+// Errc::conflict, with the remedy, if a volume passes from a service that stays in the job to another
+// service. The two are updated independently, so both could write at once. A service that leaves the job is
+// safe: it stops at once, and its node makes the next writer wait.
 Status check_volume_transfers(const model::Job& running, const model::Job& next);
 
-// The same for a group that stays although the files no longer have it: a new writer is likely its new name.
+// The same check for an orphan that is kept. A new writer of its volume is probably the same service,
+// renamed.
 Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next);
 
 }  // namespace core::compose

@@ -50,7 +50,8 @@ class Mounts {
     for (const auto& text : tmpfs) targets_.insert(volume_target(text.substr(0, text.find(':'))));
     for (const auto& [entry, path] : nested_)
       if (targets_.insert(entry.target).second) add_folder_volume(entry, path, path);
-    // As in Docker, a volume of `volumes_from` hides that of the own image.
+    // As in Docker, a volume from `volumes_from` overrides a VOLUME of the service's own image at the same
+    // path.
     for (auto one = visited_.rbegin(); one != visited_.rend(); ++one)
       add_image_volumes(*one->first, one->second);
     service_.config.list("volumes", binds_).list("tmpfs", tmpfs);
@@ -59,7 +60,7 @@ class Mounts {
  private:
   struct Entry {
     const Node& mount;
-    const Node& service;  // that has written it
+    const Node& service;  // the service that declares the mount
     std::string target;
     bool read_only = false;
   };
@@ -114,7 +115,7 @@ class Mounts {
       draft_.refuse(mount, "the type " + type + " is not supported; use volume, bind or tmpfs");
   }
 
-  // Null if the group has the volume already.
+  // Adds a `volume` block to the group. Returns null if the group has the volume already.
   Block* declare(const std::string& name, const std::string& source = "") {
     const auto [at, fresh] = group_.volumes.try_emplace(name, "volume", name);
     return fresh ? &at->second.text("type", "host").text("source", source.empty() ? name : source) : nullptr;
@@ -202,7 +203,7 @@ class Mounts {
     return false;
   }
 
-  // The first instance has "NAME[0]" whatever the count is, and `volumes_from` shares that one.
+  // Mounts a per-instance volume. The first is "NAME[0]" for any count, and `volumes_from` shares it.
   void add_indexed(const Entry& entry, const std::string& name, bool populate) {
     const bool global = entry.service["deploy"]["mode"].text.starts_with("global") ||
                         (group_.every_node && &entry.service == &service_.node);
@@ -249,7 +250,7 @@ class Mounts {
       const Entry entry{service, service, volume_target(path), read_only};
       if (entry.target.empty() || !targets_.insert(entry.target).second) continue;
       const auto name = image_volume_name(draft_.project.name, service.key, entry.target);
-      // The file may have had an anonymous volume there.
+      // If an earlier version of the file had an anonymous volume at this path, keep using it.
       const auto earlier = anonymous_volume_name(draft_.project.name, service.key, entry.target);
       if (draft_.has_volume(earlier + "[0]") ||
           (draft_.has_volume(earlier) && !is_declared(earlier) && !draft_.has_volume(name + "[0]"))) {
@@ -297,7 +298,7 @@ class Mounts {
     root.empty() ? add_upload(entry, path) : add_folder_volume(entry, path, root);
     for (const auto& inner : folders_.roots_below(path)) {
       const auto shown = draft_.short_path(inner), volume = folders_.volume_of(inner);
-      // A read-only mount must have the mount point already.
+      // A volume can be mounted inside a read-only mount only if its mount point exists there.
       if (entry.read_only && !(has_upload(path) && folders_.has_entry(path, inner))) {
         draft_.warn(entry.mount, "does not show " + shown + ", which is in the volume " + volume +
                                      "; create it here, or mount it by itself");
@@ -312,7 +313,7 @@ class Mounts {
     }
   }
 
-  // Empty folders count if they are mount points.
+  // True if the path is uploaded. An empty folder is, if it has mount points for nested volumes.
   bool has_upload(const std::string& path) const {
     return !folders_.is_empty(path) || (folders_.content_at(path) != nullptr && !folders_.is_written(path) &&
                                         !folders_.roots_below(path).empty());
@@ -337,7 +338,7 @@ class Mounts {
                                    (content->ok() ? "" : "; " + content->error().detail));
     }
     if (auto* declared = declare(name)) {
-      // Users make the folder beforehand to give it to the container's user, whom only the image may know.
+      // An empty folder is meant for the container's user, whom only the image may know. So all may write.
       const bool prepared =
           folders_.content_at(root) != nullptr && (folders_.is_empty(root) || !folders_.seeds(root));
       auto& created = create(*declared, prepared ? "0777" : "0755");
@@ -383,7 +384,7 @@ class Mounts {
     need_socket(entry, path);
     group_.need_volumes(entry.mount, path + " is a path of the node");
     keep_on_node(entry, path);
-    // The driver takes these for the directories of the task.
+    // The driver would take these paths for the task's own directories. The prefix "/." prevents that.
     const bool taken = is_below(path, "/alloc") || is_below(path, "/local") || is_below(path, "/secrets");
     const auto source = literal(taken ? "/." + path : path), target = literal(entry.target);
     const auto& propagation = draft_.take(bind["propagation"]).text;
@@ -400,7 +401,7 @@ class Mounts {
     if (!propagation.empty()) mount.add("bind_options").text("propagation", propagation);
   }
 
-  // Nodes of release 0.4 take these files for any other path.
+  // True for a read-only mount of time zone files, unless a node has 0.4, which takes them for any host path.
   bool shows_time_zone(const Entry& entry, const std::string& path) const {
     const auto& bind = entry.mount["bind"];
     const auto is_old = [](const NodeFacts& node) {
@@ -431,7 +432,7 @@ class Mounts {
       declared->add("create").flag("pinned");
   }
 
-  // Inactive services count too, or the choice of services for `up` would replace the others.
+  // Includes inactive services, so that a group does not change with the services that `up` selects.
   template <class Shares>
   void pin_sharers(const Shares& shares) {
     const auto look = [&](const Node& services) {
@@ -444,7 +445,7 @@ class Mounts {
     if (!draft_.is_legacy(service_.name)) look(draft_.project.inactive);
   }
 
-  // For a volume of the engine: all services that mount it stay on one node.
+  // Keeps all services that mount the same volume of the engine on one node.
   void keep_with_users(const Entry& entry) {
     if (group_.every_node) return;
     pin_sharers([&](const Node& mount) {
@@ -452,7 +453,7 @@ class Mounts {
     });
   }
 
-  // The command of a backup runs in one service.
+  // The command of a backup runs in one service, so `task` must name it if the choice is ambiguous.
   void check_backup_task(const Entry& entry, const Node& backup) {
     std::set<std::string> users, writers;
     each_mount([&](const Node& service, const Node& mount) {
@@ -469,8 +470,8 @@ class Mounts {
                     "several services mount the volume; add `task` with the one that runs this");
   }
 
-  // An empty volume that cannot move keeps the service on the node, also after `down`. Services that share a
-  // path, which one of them may change, ask for each other's.
+  // Pins the service to its node with an empty volume that cannot move and that outlasts `down`. Services
+  // that share a path, which one of them may write to, also request each other's pin volumes.
   void keep_on_node(const Entry& entry, const std::string& path) {
     if (group_.every_node) return;
     if (group_.host_path == nullptr) group_.host_path = &entry.mount;

@@ -8,8 +8,8 @@
 namespace core::compose {
 namespace {
 
-// The entries of the list or map that the keys lead to. Entries that are still text are among them only if
-// variables are kept.
+// The entries of the list or map that the keys lead to. An entry can still be a string in short form only if
+// interpolation is off.
 std::span<Node> entries_at(Node& node, std::initializer_list<std::string_view> keys) {
   auto* at = &node;
   for (const auto key : keys)
@@ -88,7 +88,7 @@ void imply_dependency(Node& service, const Node& cause, std::string_view name, b
 }
 
 void imply_dependencies(Node& service) {
-  // Copies, because a new member moves the others.
+  // These are copies, because adding a member to `service` invalidates references to the others.
   const Node links = service["links"], sources = service["volumes_from"];
   for (const auto& link : links.children)
     imply_dependency(service, link, link.text.substr(0, link.text.find(':')), true);
@@ -159,7 +159,7 @@ Status take_from_environment(Node& model, const Variables& variables, Reading& r
   for (const auto* section : {"configs", "secrets"})
     for (auto& resource : entries_at(model, {section})) {
       if (!resource["content"].is_null() || !resource["environment"].is_string()) continue;
-      // The value has no line, which tells it from a `content` that is written in the file.
+      // The value gets no line number, which distinguishes it from a `content` that is written in the file.
       auto content = Node::of(Node::Kind::null, "", {resource.place.file});
       TRY(fill_from(content, resource["environment"].text, variables, reading));
       if (!content.is_null()) resource.set("content", std::move(content));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Writes out what a Compose file leaves unsaid. `model` is a whole file in the long form.
+// Fills in the values that a Compose file may omit. `model` is a whole file in the long form.
 #pragma once
 
 #include "core/features/compose/read/reading.h"
@@ -12,7 +12,8 @@ void add_defaults(Node& model);
 void resolve_paths(Node& model, const std::string& directory, const std::string& home);
 // Gives their values to the variables, build arguments, secrets and configs that only name a variable.
 Status take_from_environment(Node& model, const Variables& variables, Reading& reading);
-// What depends on the whole project: the default network, the names of resources, implied dependencies.
+// Adds the defaults that depend on the whole project: the default network, the names of resources, and
+// implied dependencies.
 void normalize(Node& model, const std::string& project);
 
 }  // namespace core::compose

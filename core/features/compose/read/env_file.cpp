@@ -16,7 +16,8 @@ bool fits_env_name(char c) {
          static_cast<unsigned char>(c) >= 0x80 || std::string_view("_.-[]").find(c) != std::string_view::npos;
 }
 
-// The escapes between double quotes. `\$` becomes `$$`, which interpolation turns into a dollar sign.
+// Resolves the escapes of a double-quoted value. `\$` becomes `$$`, which interpolation turns into a dollar
+// sign.
 std::string without_escapes(std::string_view text) {
   constexpr std::string_view kLetters = "abfnrtv\"\\", kMeanings = "\a\b\f\n\r\t\v\"\\";
   std::string out;

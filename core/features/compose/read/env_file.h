@@ -13,8 +13,8 @@ struct EnvFile {
   bool raw = false;  // `format: raw`: quotes and dollar signs are ordinary characters
 };
 
-// Adds the file's variables to `out`. A value may use those of `outer`, which win, and those of `out`. A name
-// without a value takes the value of `outer`, if there is one.
+// Adds the file's variables to `out`. A value may refer to variables of `outer` and of `out`; `outer` takes
+// precedence. A name without a value takes its value from `outer`, if it is set there.
 Status parse_env_file(const EnvFile& file, const Lookup& outer, Variables& out, Reading& reading);
 
 }  // namespace core::compose

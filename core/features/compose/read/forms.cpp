@@ -251,7 +251,8 @@ class LongForm {
   Reading& reading_;
 };
 
-// Calls `both` for each member that the two maps have, unless a tag decides. Adds the others.
+// Calls `both` for each member that is in both maps, unless `!reset` or `!override` makes it replace the
+// base's. Adds the members that only `over` has.
 template <class Both>
 void merge_members(Node& base, Node over, Both both) {
   if (over.is_null()) return;
@@ -280,7 +281,7 @@ void merge_extension(Node& base, Node over) {
 }
 
 Status check_object(const Node& node, const Rule& rule, const std::string& path) {
-  if (!node.is_map()) return ok_status();  // it has a variable that is kept
+  if (!node.is_map()) return ok_status();  // still a string, because interpolation is off
   for (const auto& member : rule.members) {
     if (const auto* found = node.find(member.key))
       TRY(check_complete(*found, member, member_path(path, member.key)));

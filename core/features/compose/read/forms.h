@@ -10,8 +10,8 @@ namespace core::compose {
 // since an earlier file may have a value there.
 Status to_long_form(Node& node, const Rule& rule, const std::string& path, Reading& reading);
 
-// Lays `over` on `base`; both are in the long form. The tags of `over` stay, so that the result can be laid
-// on a further tree.
+// Merges `over` into `base`; both are in the long form. The tags of `over` are kept, so that the result can
+// be merged into a further tree.
 void merge(Node& base, Node over, const Rule& rule);
 // The same for two objects with the keys of `rule.members`.
 void merge_object(Node& base, Node over, const Rule& rule);

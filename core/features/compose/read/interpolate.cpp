@@ -13,7 +13,7 @@ struct Reference {
   std::string_view name, argument;
   char operation = 0;           // '-', '+', '?' or none
   bool empty_is_unset = false;  // a colon stands before the operation
-  std::size_t size = 0;         // of all of it, with the dollar sign
+  std::size_t size = 0;         // the length of the whole reference, with the dollar sign
 };
 
 std::string_view variable_name_at(std::string_view text) {

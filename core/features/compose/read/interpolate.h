@@ -13,7 +13,7 @@ using Lookup = std::function<const Variable*(std::string_view name)>;
 // `variables` must outlive the result.
 Lookup lookup_in(const Variables& variables);
 
-// The source of the result is the highest of the variables that went into it.
+// The result's Source is the highest Source of the variables that were substituted.
 Result<Variable> interpolate_text(std::string_view text, const Lookup& lookup, const Place& place,
                                   std::string_view path, Reading& reading);
 // Interpolates every string below `node`. Keys stay as they are.

@@ -127,7 +127,7 @@ Result<Node> Loader::included(const Node& entry, const std::string& path, const 
   return out;
 }
 
-// What the including file defines is laid on what it includes.
+// Loads the files in `include`. The definitions of the including file are merged over theirs.
 Status Loader::include(Node& document, const Scope& scope) {
   const auto entries = document.take("include");
   for (std::size_t i = 0; i < entries.children.size(); ++i) {

@@ -7,7 +7,7 @@
 
 namespace core::compose {
 
-// Where a file is asked for, for the error if it cannot be read. Empty for the command line.
+// The place that refers to a file, for the error if the file cannot be read. Empty for the command line.
 struct Mention {
   Place place = {};
   std::string path = {};
@@ -30,7 +30,7 @@ class Loader {
   // Adds the variables of `.env` files, unless `variables` has them already. Later files win.
   Status add_dot_env(const std::vector<std::string>& paths, const Mention& mention, Variables& variables);
 
-  // As messages name the file.
+  // The path as messages show it.
   std::string shown(const std::string& path) const;
 
  private:

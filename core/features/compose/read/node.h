@@ -17,7 +17,8 @@ struct Place {
   std::shared_ptr<const std::string>
       file;      // as messages name it: relative to the working directory if it is below
   int line = 0;  // from 1; 0 if the value has no line
-  // The text there before interpolation, if it had variables. For a value of an `env_file`: that file's path.
+  // The source text before interpolation, if it had variables. For a value from an `env_file`: that file's
+  // path.
   std::shared_ptr<const std::string> written = {};
 
   std::string text() const;  // "compose.yaml:12"

@@ -25,7 +25,7 @@ void escape_dollars(Node& node) {
   for (auto& child : node.children) escape_dollars(child);
 }
 
-// The two forms that the tree keeps as maps of strings.
+// Turns `ssh` and a provider's `options`, which the tree keeps as maps of strings, back into lists.
 void print_as_lists(Node& node, const Rule& rule, const Rule& parent) {
   if (rule.key == "ssh" && node.is_map()) {
     node.kind = Node::Kind::list;
@@ -112,7 +112,7 @@ class JsonPrinter {
   void line(std::size_t depth) {
     if (indented_) out.append("\n").append(2 * depth, ' ');
   }
-  // Go escapes the characters of HTML too.
+  // Escapes <, > and &, as Go's JSON encoder does.
   void string(const std::string& text) {
     writer_.string(utf8::repaired(text));
     for (const char c : writer_.take()) {

@@ -6,12 +6,12 @@
 
 namespace core::compose {
 
-// `escape`: each dollar sign is doubled, so that the text can be read as a Compose file again. A project that
-// was not interpolated has no need of it.
+// With `escape`, each dollar sign is doubled, so that the text can be read as a Compose file again. That is
+// not needed for a project that was not interpolated.
 std::string config_json(const Project& project, bool escape = true);
 std::string config_yaml(const Project& project, bool escape = true);
 
-// Any value as it is, in one line.
+// Prints any node as JSON on one line.
 std::string node_json(const Node& node);
 
 }  // namespace core::compose

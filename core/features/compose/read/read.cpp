@@ -118,7 +118,7 @@ class ProjectReader {
     return loader_.add_dot_env({path}, {}, out_.variables);
   }
 
-  // Adds the first of the names that `folder` has.
+  // Adds to the project's files the first of `names` that exists in `folder`.
   bool add_first_of(const std::string& folder, std::initializer_list<std::string_view> names) {
     const auto before = out_.files.size();
     for (const auto name : names) {
@@ -147,7 +147,8 @@ class ProjectReader {
     }
   }
 
-  // A `.env` in the working directory can name the files. The one beside the first file adds to it.
+  // A `.env` in the working directory can name the Compose files. The `.env` next to the first Compose file
+  // then adds further variables.
   Status find_files() {
     for (const auto& [name, value] : options_.environment) out_.variables[name] = {value, Source::shell};
     out_.variables.try_emplace("PWD", Variable{options_.working_directory, Source::shell});
@@ -278,7 +279,8 @@ bool looks_like_compose(std::string_view text) {
     return std::any_of(documents->begin(), documents->end(), [](const Node& document) {
       return document.find("services") != nullptr || document.find("include") != nullptr;
     });
-  // A faulty Compose file should get the error of the right reader.
+  // The text is not valid YAML. Guess from its lines, so that a broken Compose file gets a YAML error and not
+  // an HCL error.
   const auto lines = ascii::split(text, '\n');
   const auto begins = [&](std::string_view word) {
     return std::any_of(lines.begin(), lines.end(),

@@ -20,7 +20,7 @@ struct ReadOptions {
   std::string working_directory;  // absolute; other paths may be relative to it
   std::map<std::string, std::string> environment = {};
 
-  // Docker Compose's flags. Where one is empty, its COMPOSE_* variable counts, and then the default.
+  // Docker Compose's flags. If one is empty, its COMPOSE_* variable applies, and then the default.
   std::vector<std::string> files = {}, env_files = {}, profiles = {};
   std::string name = {}, project_directory = {};
 
@@ -28,10 +28,12 @@ struct ReadOptions {
   std::vector<std::string> services = {};
   enum class Keep : std::uint8_t { all, named_and_needed, named } keep = Keep::all;
 
-  // Services as a file would have them, which are laid on those of the files. They are not interpolated.
+  // Service definitions in the form of a Compose file, which are merged over those of the files. They are not
+  // interpolated.
   Node overrides = {};
 
-  // Steps that `config` can leave out. Such a project is only good for printing.
+  // Steps that `compose config` can skip. A project that was read without one of them is only good for
+  // printing.
   bool interpolate = true, normalize = true, resolve_paths = true, resolve_env_files = true, check = true;
   bool all_resources = false;  // keep the networks, volumes, secrets and configs that no service uses
 };

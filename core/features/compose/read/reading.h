@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What all steps of reading one project share: the warnings, and how much of the limits is used.
+// The state that all steps of reading one project share: the warnings, and the usage that counts against the
+// limits.
 #pragma once
 
 #include <set>
@@ -13,7 +14,7 @@ namespace core::compose {
 
 class Reading {
  public:
-  // Counts values and bytes against the limits. Call it before they are made.
+  // Counts values and bytes against the limits. Call it before allocating them.
   Status spend(std::size_t values, std::size_t bytes, const Place& place, std::string_view path);
   // The same for a copy of `node`.
   Status spend_on_copy(const Node& node, const Place& place, std::string_view path);
@@ -24,7 +25,8 @@ class Reading {
 
   std::vector<std::string> warnings;
   std::vector<VariableUse> uses;
-  // Variables are left as they are written, so a text with one cannot be converted.
+  // True if interpolation is off. A string that contains a variable then cannot be converted to its long form
+  // or type.
   bool keeps_variables = false;
 
  private:

@@ -21,7 +21,7 @@ bool spelled_as(std::string_view text, std::initializer_list<std::string_view> w
   return std::find(words.begin(), words.end(), text) != words.end();
 }
 
-// With a sign, and with the prefixes 0x, 0o, 0b and 0.
+// Converts a YAML integer to decimal. It may have a sign, and the prefix 0x, 0o, 0b or 0.
 std::optional<std::string> yaml_integer(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
@@ -47,7 +47,7 @@ std::string yaml_real(double value) {
   return {buffer.data(), written.ptr};
 }
 
-// "2001-2-3", "2001-2-3 4:05:06.7" or "2001-2-3T4:05:06+01:00", in the form of RFC 3339.
+// Converts "2001-2-3", "2001-2-3 4:05:06.7" or "2001-2-3T4:05:06+01:00" to RFC 3339.
 std::optional<std::string> yaml_date(std::string_view text) {
   std::string out;
   const auto field = [&](std::string_view separators, char separator, int least, int most) {
@@ -99,7 +99,8 @@ std::optional<double> nanoseconds_of_unit(std::string_view unit) {
   return std::nullopt;
 }
 
-// Follows the quotes of a command line. Backquotes and $(...) keep blanks in a word, and stay in it.
+// Splits a command line into words. Blanks inside backquotes and $(...) do not end a word, and these
+// delimiters are kept.
 class CommandSplitter {
  public:
   std::optional<CommandWords> split(std::string_view line) {

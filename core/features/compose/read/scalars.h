@@ -8,8 +8,8 @@
 
 namespace core::compose {
 
-// What a scalar without quotes is: null, a boolean, a number or a string. The text of a number is
-// the one that a container gets from Docker Compose: "0x10" becomes "16", and "1.10" becomes "1.1".
+// Resolves the type of an unquoted YAML scalar: null, boolean, number or string. The text of a number is the
+// one that a container gets from Docker Compose: "0x10" becomes "16", and "1.10" becomes "1.1".
 Node plain_scalar(const std::string& text);
 // The text that Docker Compose makes of a date in `environment` and `labels`: "2001-02-03 00:00:00 +0000
 // UTC". REQUIRES: the text of a node with `is_date`.

@@ -30,7 +30,7 @@ struct Rule {
     kKeepsZero = 1,   // false, 0 and "" are printed too
     kAlways = 2,      // it is printed even if it is absent
     kRequired = 4,    // it must be there when all files are merged
-    kNullable = 8,    // it may be null; of `named`: each object may
+    kNullable = 8,    // it may be null; for Form::named, each object may be null
     kReplaced = 16,   // a later file replaces it, and does not add to it
     kNumbers = 32,    // a number is taken as its text
     kSingle = 64,     // one string stands for a list of one
@@ -38,7 +38,8 @@ struct Rule {
   };
   // Turns short forms into the long one. It leaves other values for the check of their form.
   using Expand = Status (*)(Node& node, const std::string& path, Reading& reading);
-  // Of the entries of a list with the same identity, the last takes the position of the first.
+  // Returns the key by which the entries of a list are deduplicated. The last entry with a key takes the
+  // position of the first.
   using Identity = std::string (*)(const Node& entry);
 
   std::string_view key;
@@ -47,7 +48,7 @@ struct Rule {
   std::vector<Rule> members = {};  // in the order of printing
   Expand expand = nullptr;
   Identity identity = nullptr;
-  std::string_view words = {};  // of a text: the values that are allowed, with blanks between them
+  std::string_view words = {};  // for Form::text: the allowed values, separated by blanks
 
   bool is(Trait trait) const { return (traits & trait) != 0; }
   const Rule* member(std::string_view name) const;

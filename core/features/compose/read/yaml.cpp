@@ -173,7 +173,8 @@ class YamlReader {
     return out;
   }
 
-  // A map's own keys win, then those of the earlier maps.
+  // Expands the merge key `<<`. The map's own keys take precedence, then those of the merged maps in their
+  // order.
   static Status merge_keys(Node& out, std::map<std::string, int>& taken, const std::string& path) {
     auto merged = out.take("<<");
     std::vector<Node> maps;
@@ -235,7 +236,7 @@ class YamlWriter {
                                       static_cast<int>(text.size()), 1, 1, style));
   }
 
-  // Readers of YAML 1.1 take `no` for a boolean and `22:22` for a number.
+  // Quotes ambiguous strings: YAML 1.1 parsers read `no` as a boolean and `22:22` as a number.
   void string(const std::string& text) {
     const bool ambiguous = !plain_scalar(text).is_string() || plain_scalar(text).is_date ||
                            parse_flag(text) || text.find_first_not_of("0123456789:") == std::string::npos;
