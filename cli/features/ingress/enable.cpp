@@ -86,7 +86,7 @@ core::Status read_settings(const Call& call, Settings& out) {
   return core::ingress::check_settings(out);
 }
 
-// Unset: the stored one stays.
+// Unset: keep the stored environment.
 core::Result<std::optional<core::model::Items>> lego_environment(const Call& call) {
   using Environment = std::optional<core::model::Items>;
   if (!call.has("lego-env")) return call.has("reset") ? Environment(std::in_place) : Environment();

@@ -10,8 +10,8 @@
 
 namespace cli {
 
-// Each with what keeps it from working, in parentheses. None if the job asks for no ingress, or the servers
-// do not say.
+// A URL that does not work is followed by the reason in parentheses. Empty if the job requests no ingress, or
+// if the servers do not report it.
 std::vector<std::string> job_urls(const Call& call, const core::model::Job& job);
 
 }  // namespace cli

@@ -17,7 +17,7 @@ namespace {
 std::string request_line(const Call& call, const core::logs::Line& line,
                          const core::ingress::LoggedRequest& request) {
   const auto path = request.path + request.path_with_query;
-  // A trusted proxy has added the last address. Visitors can write the others.
+  // Take the last address, which a trusted proxy has added. Visitors can forge the others.
   const auto visitor = request.visitor.substr(request.visitor.find_last_of(", ") + 1);
   if (!call.has("json"))
     return plain_word(fmt::format("{} {} {} {} {}{} {} {}B {}ms {}", local_time(line.time.at), line.node,
@@ -39,7 +39,7 @@ std::string request_line(const Call& call, const core::logs::Line& line,
   return plain_json(w.take(), false);
 }
 
-// `ingress status` shows URLs, so one stands for its host.
+// Extracts the host, so that a URL from `ingress status` can be given as an argument.
 std::string logged_host(std::string word) {
   if (const auto scheme = word.find("://"); scheme != word.npos) word.erase(0, scheme + 3);
   return word.substr(0, word.find_first_of(":/"));

@@ -9,7 +9,7 @@ namespace cli {
 
 inline constexpr const char* kIngressPath = "/v1/ingress";
 
-// For requests to kIngressPath itself, which only an earlier release does not find.
+// For requests to kIngressPath itself, where a 404 means that the servers have an earlier release.
 inline core::Result<Reply> ingress_reply(core::Result<Reply> reply, std::string_view failing) {
   if (reply.ok()) return reply;
   if (reply.error().code == core::Errc::not_found)

@@ -45,11 +45,11 @@ std::vector<HeldPort> ports_held(const model::Allocation& alloc) {
   return out;
 }
 
-// How the services that the instance may stem from get their address.
+// How the address of an instance was chosen, judged from all `service` blocks that may have registered it.
 struct Addressing {
-  bool named = false;    // by the job's author
-  bool labelled = true;  // the port is one of the allocation's, and no number of the author's choice
-  bool own = true;       // all ports there are the allocation's
+  bool named = false;    // the job sets `address` explicitly
+  bool labelled = true;  // the port is a label of the allocation, not a number chosen by the job
+  bool own = true;       // the address is the allocation's own, and so are all its ports
 };
 Addressing addressing_of(const Instance& instance, const model::TaskGroup& group) {
   using model::AddressMode;
@@ -118,7 +118,8 @@ Proxies proxies_of(const model::StateView& view) {
   return out;
 }
 
-// lego listens on all addresses of its node. Behind NAT, only that in the cluster network is of use.
+// lego listens on all addresses of its node. If the node is behind NAT, only its address in the cluster
+// network is reachable.
 std::vector<std::string> challenge_addresses(const model::StateView& view, const JobId& order) {
   std::vector<std::string> out;
   const auto is_connected = [&](const NodeId& id) {

@@ -16,12 +16,13 @@ struct Instance {
   bool ready = false;  // it runs, and its checks pass
 };
 
-// The registered instances of the job that are not to stop, the least recently changed first.
+// The job's registered instances that are not being stopped, least recently changed first.
 std::vector<Instance> instances_of(const model::StateView& view, const model::JobKey& job);
-// Whether the instance is one of this service of the group.
+// True if the instance was registered by this service of the group.
 bool is_instance_of(const Instance& instance, const model::TaskGroup& group, const model::Service& service);
-// "IP:PORT". `port`: the one that a tag names, or 0. Unset if the job has named an address or a port that is
-// not the allocation's own: the proxy is in the node's network, and would expose whatever listens there.
+// The instance's "IP:PORT". `port` is the port that a tag names, or 0. Unset if the job has named an address
+// or a port that does not belong to the allocation: the proxy runs in the node's network, and would expose
+// whatever listens there.
 std::optional<std::string> address_of(const Instance& instance, std::int64_t port = 0);
 
 // The proxies for HTTP and HTTPS.
@@ -30,7 +31,7 @@ struct Proxies {
   std::size_t starting = 0;
 };
 Proxies proxies_of(const model::StateView& view);
-// Where the proxies reach the lego of an order; none before it is placed.
+// The addresses at which the proxies reach lego for an order's HTTP challenge. Empty until lego is placed.
 std::vector<std::string> challenge_addresses(const model::StateView& view, const JobId& order);
 
 }  // namespace core::ingress

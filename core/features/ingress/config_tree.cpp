@@ -50,7 +50,7 @@ std::string ConfigTree::text() const {
     w.raw(value);
   }
   for (std::size_t i = 0; i <= open.size(); ++i) w.end_object();
-  // Two braces follow each other only within a text.
+  // "{{" can occur only inside a JSON string, where the second brace can be escaped.
   std::string out;
   for (const char c : w.view())
     out += c == '{' && out.ends_with('{') ? std::string("\\u007b") : std::string(1, c);

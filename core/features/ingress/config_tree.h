@@ -13,7 +13,8 @@ namespace core::ingress {
 class ConfigTree {
  public:
   void set(const std::string& key, const std::string& text);
-  void set(const std::string& key, const std::vector<std::string>& texts);  // nothing if it is empty
+  // Sets nothing if the list is empty.
+  void set(const std::string& key, const std::vector<std::string>& texts);
   // A list of objects with one member each.
   void set_each(const std::string& key, const char* member, const std::vector<std::string>& texts);
   // An object whose members are empty texts. Their names may have dots.

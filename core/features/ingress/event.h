@@ -9,8 +9,8 @@
 
 namespace core::model {
 
-// Changes records and variables of the ingress together, so that no certificate is stored without its key.
-// The conditions of `records` decide whether anything happens.
+// Changes records and variables of the ingress atomically, so that no certificate is stored without its key.
+// If a condition of `records` fails, nothing changes.
 struct IngressChanged {
   static constexpr std::uint16_t kType = 170;
   static constexpr FeatureLevel kSince = kLevel4;

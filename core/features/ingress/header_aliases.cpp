@@ -13,14 +13,15 @@
 namespace core::ingress {
 namespace {
 
-// WSGI and PHP confuse only the usual marks. Some CGI servers confuse all that HTTP allows in a name.
+// WSGI and PHP treat only kUsualMarks as equal. Some CGI servers do so with all punctuation that HTTP allows
+// in a header name.
 constexpr std::string_view kUsualMarks = "-_.", kAllMarks = "-_.!#$%&'*+^`|~";
 constexpr const char *kAnyMark = "[^A-Za-z0-9]", *kAnyMarkButDash = "[^A-Za-z0-9-]";
 
 bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 bool is_mark(char c) { return !is_lower(ascii::lower(c)) && (c < '0' || c > '9'); }
 
-// As Go spells a name. It deletes such a one without making a copy.
+// The name in Go's canonical form, which Go can delete from a request without allocating a copy.
 std::string canonical(std::string_view header) {
   auto out = ascii::lower(header);
   for (std::size_t i = 0; i < out.size(); ++i)
@@ -28,7 +29,8 @@ std::string canonical(std::string_view header) {
   return out;
 }
 
-// Adds the other spellings with each mix of `marks`, or none if they are too many.
+// Adds the header's other spellings, with each combination of `marks` as punctuation. If there are too many,
+// it adds none and returns false.
 bool add_spellings(std::string_view header, std::string_view marks, std::set<std::string>& out) {
   if (header.size() > limits::kHeaderAliasBytesMax) return false;
   std::vector<std::string> spellings{std::string(header)};
@@ -49,7 +51,8 @@ std::string pattern_of_name(std::string_view header) {
   return "(?i:^" + out + "$)";
 }
 
-// `members`: what is between the brackets. Unset unless they are plain characters, ranges, \w and \d.
+// Widens a character class so that it matches aliases too. `members` is the text between the brackets. Unset
+// unless it has only plain characters, ranges, \w and \d.
 std::optional<std::string> widened_class(std::string_view members) {
   if (members.empty() || members.starts_with('^')) return std::nullopt;
   bool has_dash = false;
@@ -67,8 +70,9 @@ std::optional<std::string> widened_class(std::string_view members) {
   return fmt::format("(?i:[{}]{}{})", members, has_dash ? "|" : "", has_dash ? kAnyMarkButDash : "");
 }
 
-// A pattern for the aliases of the names that `pattern` matches. Unset if it has rarer syntax.
-// Traefik matches canonical names, in which only "-" is followed by a capital: X_auth_user for X-Auth-User.
+// A pattern for the aliases of the names that `pattern` matches. Unset if `pattern` uses unsupported syntax.
+// Traefik matches canonical names, in which a capital follows only "-": an alias of X-Auth-User is
+// X_auth_user.
 std::optional<std::string> widened_pattern(std::string_view pattern) {
   std::string out;
   while (!pattern.empty()) {
@@ -104,7 +108,8 @@ std::optional<std::string> widened_pattern(std::string_view pattern) {
 // of the login service's answer.
 void add_login_pattern(const Options& middleware, Aliases& out) {
   std::vector<std::string> patterns;
-  // By itself Traefik only logs the headerfield of the answer, and passes the visitor's on.
+  // Traefik only logs the `headerfield` of the login service's response, and would pass on a header of that
+  // name that the visitor has sent.
   for (const char* key : {"forwardauth.authresponseheaders", "forwardauth.headerfield"})
     if (const auto listed = middleware.find(key); listed != middleware.end())
       for (const auto& header : listed->second.values)
@@ -146,7 +151,7 @@ Aliases aliases_of(const Options& middleware) {
                              " with \"_\" in place of \"-\", because its aliases are too many to remove");
   };
   for (const auto& [key, option] : middleware) {
-    // One with "_" is an alias itself, mostly of a header that must stay.
+    // Skip names with "_": such a name is an alias itself, usually of a header that must be kept.
     if (key.starts_with(kCustom) && key.find('_') == key.npos) add(key.substr(kCustom.size()));
     if (key != "basicauth.headerfield" && key != "digestauth.headerfield") continue;
     if (!add_spellings(option.values.front(), kAllMarks, out.names)) add(option.values.front());

@@ -13,18 +13,19 @@
 
 namespace core::ingress {
 
-// Of X-Forwarded-For and the like. Traefik deletes only those with "_", and none from a trusted proxy.
+// The aliases of X-Forwarded-For and similar headers. Traefik itself deletes only those with "_", and none
+// from a trusted proxy.
 const std::set<std::string>& aliases_of_proxy_headers();
 
 struct Aliases {
   std::set<std::string> names;        // to be deleted before any middleware sets a header
-  std::string login_pattern;          // for kLoginPattern; empty if it needs none
-  std::vector<std::string> warnings;  // where aliases stay, or other headers go with them
+  std::string login_pattern;          // the value for the option kLoginPattern; empty if none is needed
+  std::vector<std::string> warnings;  // about aliases that are not removed, or other headers that are
 };
 
 inline constexpr const char* kLoginPattern = "forwardauth.authresponseheadersregex";
 
-// Of the headers that the middleware sets.
+// The aliases of the headers that the middleware sets.
 Aliases aliases_of(const Options& middleware);
 
 }  // namespace core::ingress

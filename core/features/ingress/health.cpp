@@ -20,7 +20,8 @@ std::int64_t shared_static_port(const model::TaskGroup& a, const model::TaskGrou
   return 0;
 }
 
-// The proxies run on every node, so no further node helps. Only they may name a job of another namespace.
+// Names the port on which the group collides with a proxy, or a proxy with a job. The proxies run on every
+// node, so adding a node does not help. Only the text for a proxy may name a job of another namespace.
 std::string ingress_collision(const model::StateView& view, const model::Job& job,
                               const model::TaskGroup& group) {
   const bool is_proxy = job.ns == model::kIngressNamespace;

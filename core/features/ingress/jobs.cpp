@@ -107,7 +107,7 @@ std::string certificates_template() {
 )";
 }
 
-// As lego names the folder of a server's accounts.
+// The name of the folder in which lego keeps the accounts for an ACME directory URL.
 std::string account_folder(const std::string& directory) {
   const auto begin = directory.find("//") + 2;
   auto host = directory.substr(begin, directory.find('/', begin) - begin);
@@ -198,7 +198,7 @@ model::Job order_job(const Settings& settings, const std::string& host, const Jo
   arguments.emplace_back("run");
   auto task = task_of(kLegoTask, settings.lego, kLegoImage, arguments, 128);
   const auto environment = quoted(environment_variable().path);
-  // lego writes beside its key, as whatever user it runs.
+  // lego writes files next to its account key, and may run as any user. Hence the wide permissions.
   task.templates = {
       task_file("secrets/accounts/" + account_folder(settings.directory) + "/" + settings.email + "/keys/" +
                     settings.email + ".key",
@@ -213,7 +213,8 @@ model::Job order_job(const Settings& settings, const std::string& host, const Jo
     task.env["LEGO_CA_CERTIFICATES"] = "${NOMAD_TASK_DIR}/ca.pem";
   }
   group.tasks.push_back(std::move(task));
-  // Each run counts at the CA, so only the leader repeats one.
+  // Each run counts against the CA's rate limits, so the job never retries by itself. Only the leader orders
+  // again.
   group.restart_policy = model::RestartPolicy{0, 1h, 15s, model::RestartMode::fail};
   group.reschedule_policy.emplace();
   group.reschedule_policy->attempts = 0;

@@ -19,7 +19,7 @@ inline constexpr const char *kTraefikImage = "traefik:v3.7.13", *kLegoImage = "g
 inline constexpr const char *kProxyJob = "proxy", *kProxyService = "proxy", *kLegoTask = "lego";
 inline constexpr const char *kProxyTask = "traefik", *kRoutesFile = "secrets/dynamic/routes.yml";
 inline constexpr std::string_view kTcpJobs = "tcp-", kOrderJobs = "certificate-";
-// Keys of a job's metadata: a digest of the job as the leader has made it, and the host of an order.
+// Keys of a job's meta: a digest of the job as the leader generated it, and the host that an order is for.
 inline constexpr const char *kDigestMeta = "ingress_digest", *kHostMeta = "ingress_host";
 // A key in the metadata of a proxy's job: a drain leaves its allocations running.
 inline constexpr const char* kOutlastsDrainMeta = "ingress_outlasts_drain";
@@ -36,8 +36,9 @@ inline model::JobKey job_key(std::string id) {
   return {std::string(model::kIngressNamespace), {std::move(id)}};
 }
 
-// A key in the metadata of the proxies' service, whose change restarts no proxy: the image that their nodes
-// keep for orders. The attribute of a node lists the images that it keeps, with commas.
+// kLegoImageMeta names the lego image that the proxies' nodes keep for orders. It is in the meta of the
+// proxies' service, so that a change restarts no proxy. kImagesAttribute is the node attribute that lists the
+// images that a node keeps, separated by commas.
 inline constexpr const char *kLegoImageMeta = "lego_image", *kImagesAttribute = "unique.ingress.images";
 // Empty if lego is a local program, or is not used.
 std::string lego_image(const Settings& settings);
@@ -51,7 +52,7 @@ std::string ordered_host(const model::Job& job);
 // Where lego leaves the chain (".crt") or the key (".key"), in the allocation's directory.
 std::string lego_file(const std::string& host, std::string_view ending);
 
-// Errc::invalid names the setting with which no job can be made.
+// Errc::invalid, naming the setting, if the jobs cannot be generated from the settings.
 Status check_settings(const Settings& settings);
 
 }  // namespace core::ingress

@@ -25,7 +25,7 @@ enum class OptionType {
   path,         // of a URL
   middlewares,  // a list of their names
   service,      // its name
-  address       // a URL that the proxy asks
+  address       // a URL to which the proxy sends requests
 };
 
 struct Option {
@@ -38,10 +38,11 @@ using Options = std::map<std::string, Option>;  // by key, such as "stripprefix.
 Status add_middleware_option(Protocol protocol, std::string_view key, std::string_view value, Options& out);
 Status add_service_option(std::string_view key, std::string_view value, Options& out);
 
-// The name of a router, service or middleware in lower case. A provider that means "from tags or labels", as
-// in "auth@docker", is removed; others are refused.
+// Normalizes the name of a router, service or middleware to lower case. A provider suffix that means "from
+// tags or labels", as in "auth@docker", is removed. Other providers are refused.
 Result<std::string> object_name(std::string_view text);
-// Of a list with commas. The proxies add "retry@file" by themselves, so it is left out.
+// Parses a comma-separated list of names. "retry@file" is left out, because the proxies add retries
+// themselves.
 Result<std::vector<std::string>> middleware_names(std::string_view list);
 Result<bool> boolean_of(std::string_view value);
 

@@ -11,10 +11,11 @@
 namespace core::ingress {
 namespace {
 
-// After the first, second, ... failure in a row.
+// The delay after the first, second, ... consecutive failure.
 constexpr Duration kOrderPauses[] = {1min, 5min, 15min, 45min, 2h, 4h};
 constexpr Duration kOrderWindow = 3h, kFailureWindow = 1h;
-// Against a CA whose certificates are due for renewal at once.
+// The delay after a successful order. It prevents a tight loop with a CA whose certificates are due for
+// renewal at once.
 constexpr Duration kOrdersApart = 10s;
 constexpr std::size_t kRecentTimes = 16, kCauseShown = 600;
 
@@ -68,8 +69,9 @@ bool is_address_of(const model::Node& node, const std::string& ip) {
   return false;
 }
 
-// `connected`: the CA has got an answer. Behind NAT a node does not know its public address, and may not
-// reach it.
+// Explains a failed challenge by where the host's DNS records point. `connected`: the CA has received a
+// response. A node behind NAT does not know its public address and may not reach it, so an unknown address
+// may still lead to a node.
 std::string where_it_points(const model::StateView& view, const Settings& settings, const std::string& host,
                             const std::vector<std::string>& addresses,
                             const std::vector<std::string>& reaching_proxy, bool connected) {
@@ -91,7 +93,7 @@ std::string where_it_points(const model::StateView& view, const Settings& settin
                                   " is closed: open it in the firewalls of the machine and of its provider");
 }
 
-// "retry after 2025-01-31 12:00:00 UTC", or with a time of RFC 3339.
+// Parses the time in "retry after 2025-01-31 12:00:00 UTC", which may also be in RFC 3339.
 WallTime asked_time(std::string_view detail) {
   constexpr std::size_t kLength = 19, kDateLength = 10;
   std::string text(text_after(detail, "retry after ", "\n").substr(0, kLength));

@@ -136,7 +136,7 @@ Claim Owners::grant(const model::JobKey& job, const Wishes& wishes) {
     out.tcp_ports.push_back(port);
     ports_.emplace(port, job.ns);
   }
-  // The record stays small, whatever the job says.
+  // Truncate the lists, so that no job can make the record large.
   const auto first_of = [](const auto& all, std::size_t count) {
     return std::vector(all.begin(), std::next(all.begin(), static_cast<long>(std::min(all.size(), count))));
   };
@@ -160,7 +160,8 @@ std::optional<Wishes> present_wishes(const model::StateView& view, const model::
     for (const auto& service : view.services_of(alloc->id))
       if (model::enables_traefik(service->tags)) registered.emplace(service->service_name, service->tags);
   for (const auto& [name, tags] : registered) add_tag_wishes(name, tags, out);
-  // No other namespace gets a host with a variable in it while the job happens to have no instance.
+  // A host whose tag has a variable is known only from running instances. While the job has none, it keeps
+  // the hosts of its stored claim, so that no other namespace takes them.
   if (const auto before = out.incomplete && registered.empty() ? find_claim(view, key) : std::nullopt) {
     out.hosts.insert(before->hosts.begin(), before->hosts.end());
     out.entries.insert(before->entries.begin(), before->entries.end());

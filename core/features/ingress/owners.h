@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// A host or a TCP port belongs to the namespace that has asked for it first, until none of its jobs that are
-// not stopped asks for it. A wildcard and the hosts that it matches belong to the same namespace.
+// Decides which namespace owns each host and TCP port. It is the first namespace that requests it, for as
+// long as one of its jobs that is not stopped requests it. A wildcard and the hosts that it matches have the
+// same owner.
 #pragma once
 
 #include <map>
@@ -15,7 +16,8 @@ namespace core::ingress {
 class Owners {
  public:
   explicit Owners(const Book& book);
-  // Gives the job what no other namespace has. Later calls know of it.
+  // Grants the job the requested hosts and ports that no other namespace owns. Later calls take this grant
+  // into account.
   Claim grant(const model::JobKey& job, const Wishes& wishes);
 
  private:
@@ -29,8 +31,8 @@ class Owners {
   std::map<std::int64_t, std::string> ports_;
 };
 
-// What the job and its registered instances ask for now. Tags count only while the ingress is enabled, since
-// they may be meant for another proxy. Unset: the job needs no claim.
+// The hosts and ports that the job and its registered instances request now. Tags count only while the
+// ingress is enabled, since they may be meant for another proxy. Unset if the job needs no claim.
 std::optional<Wishes> present_wishes(const model::StateView& view, const model::JobKey& job, bool enabled);
 
 // For a job that is being registered: Errc::rejected if it cannot get a host or a port, else its warnings.

@@ -13,10 +13,11 @@
 namespace core::ingress {
 namespace {
 
-// Blocks with a wildcard come after all routers whose priority is not negative.
+// The base priority of `ingress` blocks with a wildcard host. They come after all routers whose priority is
+// not negative.
 constexpr std::int64_t kOfWildcards = -999;
 
-// A namespace has no "_", so no two of these names are equal.
+// Qualifies a name with its kind and namespace. The result is unique, because a namespace's name has no "_".
 std::string scoped(const char* kind, const std::string& ns, const std::string& name) {
   return kind + ("_" + ns) + "_" + name;
 }
@@ -25,7 +26,8 @@ bool logs_paths(const Settings& settings) {
   return settings.proxy && settings.proxy->access_log == AccessLog::paths;
 }
 
-// Visitors of a load balancer do not see the proxies' ports.
+// The ports in URLs for visitors. Behind a load balancer these are the default ports, not those of the
+// proxies.
 ProxyPorts public_ports(const Settings& settings) {
   const auto proxy = settings.proxy_in_force();
   return proxy.trusted.empty() && proxy.proxy_protocol.empty() ? settings.ports() : ProxyPorts{};
@@ -136,7 +138,8 @@ class NamespaceWriter {
                  .guarded = block.is_guarded(),
                  .service = name,
                  .has_fallback = block.is_guarded()};
-    // As if the rule were written with PathPrefix alone, so that tags for longer paths come first.
+    // The priority is the length that the rule would have with PathPrefix alone, so that routers from tags
+    // with longer paths come first.
     const auto length = std::ssize(block.path);
     row.priority = block.host.starts_with('*') ? std::min<std::int64_t>(kOfWildcards + length, 0)
                                                : std::ssize(row.rule.text) + (length > 0 ? length + 18 : 0);
@@ -245,7 +248,8 @@ class NamespaceWriter {
     option.type == OptionType::list ? tree_.set(key, option.values) : tree_.set(key, option.values.front());
   }
 
-  // The URL of a service of the namespace, or one whose certificate the proxy verifies. Else empty.
+  // The URL as the proxy may call it: that of a service in the namespace, or an https URL, whose certificate
+  // the proxy verifies. Empty for any other URL.
   std::string reachable_url(const Objects& objects, const std::string& url) const {
     constexpr std::string_view kPlain = "http://", kDomain = ".service.nomad";
     if (url.starts_with("https://")) return url;
@@ -274,7 +278,8 @@ class NamespaceWriter {
     return true;
   }
 
-  // The remover comes first, so that it deletes nothing that another middleware has set.
+  // Adds a middleware that removes aliases of the headers that `name` sets. It goes first in the chain, so
+  // that it deletes nothing that another middleware has set.
   void remove_aliases(const std::string& name, const Options& options, Chain& out) {
     const auto aliases = aliases_of(options);
     if (!aliases.login_pattern.empty())
@@ -320,7 +325,8 @@ class NamespaceWriter {
   std::optional<std::string> not_foreign_;
 };
 
-// A request whose connection is refused, or not accepted in time, goes to the next instance.
+// Writes the middlewares and transports that all routes share. With them, a request whose connection is
+// refused or times out is retried on the next instance.
 void write_shared(ConfigTree& tree, const Settings& settings) {
   tree.set("http.middlewares._retry.retry.attempts", "5");
   tree.set("http.middlewares._retry.retry.initialinterval", "50ms");
@@ -331,14 +337,15 @@ void write_shared(ConfigTree& tree, const Settings& settings) {
   tree.set("http.middlewares._https.redirectscheme.scheme", "https");
   tree.set("http.middlewares._https.redirectscheme.port", std::to_string(public_ports(settings).https));
   tree.set("http.middlewares._https.redirectscheme.permanent", "true");
-  // Traefik logs a path only with its query. This changes nothing, and puts the path alone into
-  // X-Replaced-Path.
+  // Traefik logs a path only together with its query. This middleware leaves the path unchanged, but copies
+  // it without the query into X-Replaced-Path, which can be logged.
   if (!logs_paths(settings)) return;
   tree.set("http.middlewares._path.replacepathregex.regex", "^/");
   tree.set("http.middlewares._path.replacepathregex.replacement", "/");
 }
 
-// Whichever proxy gets the CA's request passes it to the one lego. A CDN may have redirected it to HTTPS.
+// Routes each ACME challenge from every proxy to the lego that runs the order. This includes HTTPS, since a
+// CDN may have redirected the CA's request.
 void write_challenges(ConfigTree& tree, const model::StateView& view, const Book& book) {
   if (!book.settings.dns_provider.empty()) return;
   for (const auto& [host, certificate] : book.ordered) {
@@ -374,7 +381,7 @@ Routing routing_of(const model::StateView& view, const Book& book) {
   return out;
 }
 
-// In base64, because Traefik executes the file as a template.
+// The index is in base64, because Traefik executes the file as a template.
 std::string routes_file(const Routing& routing) {
   RouterIndex index;
   for (const auto& [key, route] : routing.routes)

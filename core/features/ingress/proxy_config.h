@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The dynamic configuration of Traefik, as a function of the state. A router is written only for hosts that
-// its job has got, and a rule for any host is closed for the hosts of other namespaces. The names of routers,
-// services and middlewares are valid within one namespace.
+// its job was granted. A rule that matches any host does not apply to the hosts of other namespaces. The
+// names of routers, services and middlewares are scoped to their namespace.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct Route {
   std::vector<std::string> routers = {};
   std::map<std::string, model::AllocPtr> instances = {};  // the ready ones, by address
   std::string closed = {};                                // why it answers 503
-  bool redirects = false;                                 // so it needs no instance
+  bool redirects = false;                                 // it only redirects, and so needs no instance
 };
 struct Routing {
   std::string config;  // for HTTP and HTTPS
@@ -26,7 +26,8 @@ struct Routing {
 };
 Routing routing_of(const model::StateView& view, const Book& book);
 
-// The first line of a proxy's file of routes is a comment for its agent, with the route of each router.
+// The route of each router, by the router's name. The first line of a proxy's routes file carries it as a
+// comment, for the proxy's agent.
 using RouterIndex = std::map<std::string, usage::RouteKey>;
 std::string routes_file(const Routing& routing);
 Result<RouterIndex> read_router_index(std::string_view file);

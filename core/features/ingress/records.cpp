@@ -63,7 +63,8 @@ bool is_ingress_record(const model::Record& record) {
   return record.kind == model::RecordKind::cluster && record.name.starts_with(kRecords);
 }
 
-// A path has no dots, and is shorter than a host may be.
+// The path has a digest of the name, because a variable's path allows no dots and is shorter than a host name
+// may be.
 model::VariableKey certificate_variable(const std::string& name, bool own) {
   return variable_at((own ? "certificates/own-" : "certificates/") + to_hex(digest({name})));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the state holds of the ingress, from kLevel4 on: records of the kind `cluster`. Private keys are in
-// variables of the namespace model::kIngressNamespace, so they are encrypted, and part of every backup.
+// The records of the ingress in the state, from kLevel4 on. They are of the kind `cluster`. Private keys are
+// in variables of the namespace model::kIngressNamespace, so they are encrypted, and part of every backup.
 #pragma once
 
 #include <any>
@@ -19,8 +19,9 @@ inline constexpr std::string_view kRecords = "ingress/", kOrderedRecords = "ingr
 inline constexpr std::string_view kClaimRecords = "ingress/job/", kOwnRecords = "ingress/own/";
 inline constexpr std::string_view kSettingsName = "ingress/settings";
 inline const model::RecordKey kSettingsRecord{model::RecordKind::cluster, std::string(kSettingsName)};
-// Each write of the leader's duty changes this record, on condition that no other has since it looked. So
-// does each removal of a record, which leaves no other index behind.
+// A revision for optimistic locking. Each write of the leader's duty updates this record, on condition that
+// it is unchanged since the duty read it. Each removal of a record updates it too, since a removed record
+// leaves no modify index.
 inline const model::RecordKey kRevisionRecord{model::RecordKind::cluster, "ingress/revision"};
 
 // How Traefik or lego is run.
@@ -67,10 +68,12 @@ struct Settings {
   Program traefik = {}, lego = {};
   std::string email = {};  // empty: no certificate is ordered
   std::string directory = "https://acme-v02.api.letsencrypt.org/directory";
-  std::string authority = {};     // PEM: who signs the certificate of the directory; empty: the usual CAs
+  // In PEM: the CA of the ACME server's TLS certificate. Empty: the system's CAs.
+  std::string authority = {};
   std::string dns_provider = {};  // empty: HTTP challenges
   std::vector<std::string> lego_arguments = {};
-  // Unset in the state: the ingress was last enabled below kLevel5. Unset in a request: it stays.
+  // In the state, unset means that the ingress was last enabled below kLevel5. In a request, unset keeps the
+  // stored value.
   std::optional<ProxySettings> proxy = {};
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -92,11 +95,11 @@ struct Settings {
   ProxySettings proxy_in_force() const { return proxy.value_or(ProxySettings{.outlasts_drain = false}); }
 };
 
-// A change of the settings that is being tried on one proxy, or was taken back.
+// A change of the settings that is being tried on one proxy, or that was reverted.
 struct SettingsTrial {
   static constexpr model::RecordPlace kPlace{.prefix = "ingress/trial"};
   Settings before = {};
-  model::Job proxy = {};  // as it was
+  model::Job proxy = {};  // the proxies' job before the change
   Timestamp began = {};
   std::string failure = {};  // empty: the trial is under way
   template <class Visit>
@@ -108,12 +111,13 @@ struct SettingsTrial {
   }
 };
 
-// The hosts and ports that one job has got. Each belongs to one namespace (owners.h).
+// The hosts and ports that one job was granted. Each belongs to one namespace (owners.h).
 struct Claim {
   model::JobKey job = {};
-  std::map<std::string, bool> hosts = {};  // as in Wishes
+  std::map<std::string, bool> hosts = {};  // each with whether the proxies need a certificate for it
   std::vector<std::int64_t> tcp_ports = {};
-  std::map<std::string, std::string> withheld = {};  // hosts and port_name()s, each with the reason
+  // The hosts and port_name()s that were requested but not granted, each with the reason.
+  std::map<std::string, std::string> withheld = {};
   std::vector<Entry> entries = {};
   std::vector<std::string> faults = {};
   template <class Visit>
@@ -160,14 +164,14 @@ struct Order {
 };
 
 struct Certificate {
-  std::string name = {};  // the host; of the operator's own certificate, its first name
+  std::string name = {};  // the host; for an operator's own certificate, its first name
   bool own = false;
   std::optional<Issued> issued = {};
-  std::string directory = {};  // that has issued it
+  std::string directory = {};  // the ACME directory that issued it
   std::optional<Order> order = {};
   std::vector<Timestamp> ordered = {}, failed = {};  // the last few times, oldest first
-  std::uint64_t failures = 0;                        // in a row
-  std::string failure = {};                          // the cause of the last
+  std::uint64_t failures = 0;                        // the number of consecutive failures
+  std::string failure = {};                          // the cause of the last failure
   Timestamp retry_at = {};
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -194,8 +198,8 @@ model::Record record_of(const Certificate& certificate);
 model::Record next_revision(const model::StateView& view);
 bool is_ingress_record(const model::Record& record);
 
-// The items of a certificate's variable are kChainItem and kKeyItem. The account's has only a key. The
-// items of the third are lego's environment.
+// A certificate's variable has the items kChainItem and kKeyItem. The ACME account's variable has only
+// kKeyItem. The items of environment_variable() are lego's environment.
 model::VariableKey certificate_variable(const std::string& name, bool own);
 model::VariableKey account_variable();
 model::VariableKey environment_variable();
@@ -208,7 +212,7 @@ ProxySettings next_proxy_settings(const model::StateView& view);
 std::optional<Claim> find_claim(const model::StateView& view, const model::JobKey& job);
 std::optional<Certificate> find_certificate(const model::StateView& view, const std::string& name, bool own);
 
-// All records at once.
+// All records of the ingress, decoded from one view of the state.
 struct Book {
   Settings settings;
   std::map<model::JobKey, Claim> claims;
@@ -217,7 +221,7 @@ struct Book {
   Index index = {};  // of the last change
 
   static Book of(const model::StateView& view);
-  // Of the operator's certificates for the host, the one that lasts longest; null if there is none.
+  // The operator's own certificate for the host that expires last. Null if there is none.
   const Certificate* own_for(const std::string& host) const;
   // The hosts that need a certificate from the CA, each with its namespace.
   std::map<std::string, std::string> wanted() const;

@@ -69,7 +69,8 @@ bool has_proxy(const model::StateView& view, const Entry& entry) {
   return runs;
 }
 
-// `routing`: null leaves out what is usual for a job that is starting.
+// With a null `routing`, missing proxies and instances are not reported, since they are normal while a job
+// starts.
 JobReport job_report(const model::StateView& view, const Book& book, const Routing* routing,
                      const Claim& claim, WallTime now) {
   JobReport out{.ns = claim.job.ns, .job = claim.job.id.text, .faults = claim.faults};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What people are told of the ingress: the answer of /v1/ingress, and the problems.
+// The status of the ingress for users: the response of /v1/ingress, and its problems.
 #pragma once
 
 #include <optional>
@@ -65,8 +65,8 @@ struct Report {
   std::uint64_t proxies_ready = 0, proxies_starting = 0;
   std::vector<JobReport> jobs = {};
   std::vector<CertificateReport> certificates = {};
-  bool trying = false;        // a change of the settings, on one node
-  std::string reverted = {};  // why the last one was taken back
+  bool trying = false;        // a change of the settings is being tried on one node
+  std::string reverted = {};  // why the last change of the settings was reverted
   bool measured = false;      // the proxies count and log their requests
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -83,7 +83,7 @@ struct Report {
 };
 
 Report report_of(const model::StateView& view, WallTime now);
-// Also of a job that has only just been registered.
+// Works also for a job that was just registered, and whose claim is not stored yet.
 JobReport report_of(const model::StateView& view, const model::JobKey& job, WallTime now);
 
 std::vector<health::Suspicion> problems_of(const model::StateView& view, WallTime now);

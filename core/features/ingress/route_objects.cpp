@@ -21,9 +21,10 @@ bool has_its_hosts(const Router& router, const Claim& claim) {
   return std::ranges::all_of(router.rule.hosts, [&](const auto& host) { return claim.hosts.contains(host); });
 }
 
-// A router comes with the instances that have its tags. One with middlewares must outlast them, or its
-// requests would reach a router without its guards. Only the kinds of its middlewares count: their values may
-// have variables.
+// Adds the job's routers that no instance has registered. A router normally exists only while an instance has
+// its tags. One with guarding middlewares must exist without instances too, or its requests would reach
+// another router that lacks the guards. Only the kinds of its middlewares are considered, since their values
+// may contain variables.
 void add_absent(TaggedObjects tagged, bool has_instances, const Claim& claim, Objects& out) {
   for (auto& [name, router] : tagged.routers) {
     const bool serves_other = !router.service.empty() && !tagged.services.contains(router.service);

@@ -18,21 +18,23 @@ struct Pool {
   }
 };
 
-// The objects of one job and protocol. Jobs with the same URLs count as one, and share the requests. Of two
-// definitions, the later one counts.
+// The routers, middlewares and services of one job and protocol. Jobs with the same URLs share one such set,
+// and the requests. If a name is defined twice, the later definition wins.
 struct Objects {
   std::string scope;
-  JobId job;  // the first
+  JobId job;  // the first of these jobs
   std::map<std::string, Router> routers;
   std::set<std::string> absent;  // the routers that no instance has
   std::map<std::string, Options> middlewares;
   std::map<std::string, Pool> services, router_pools, registered;
 };
 
-// Whether a middleware may refuse a visitor. One whose tags are not accepted is empty, and may.
+// True if the middleware may reject a visitor. A middleware with invalid tags has no options, and counts as
+// one that may.
 bool may_guard(const Options& middleware);
 
-// Of the blocks with one host and path, or one TCP port, the first with a guard counts, or else the first.
+// The route of `ingress` blocks. If several have the same host and path, or the same TCP port, the first with
+// a guard is used, or else the first of all.
 struct BlockRoute {
   JobId job = {};
   model::Ingress block = {};

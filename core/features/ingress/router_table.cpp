@@ -15,13 +15,15 @@ constexpr std::int64_t kLowestAsked = -999, kHighestAsked = 1'000'000, kAbovePla
 constexpr const char* kCameOverHttps =
     "HeaderRegexp(`X-Forwarded-Proto`, `(?i)^(https|wss)(, *(https|wss))*$`)";
 
-// Leaves room for the fallback below it, and the twin above.
+// The priority that is written for the row. The gaps leave room for its closed fallback router below it, and
+// its variant for trusted proxies above it.
 std::int64_t rank_of(const TableRow& row) {
   return 12 * (std::clamp(row.priority, kLowestAsked, kHighestAsked) - kLowestAsked + 1) +
          (row.guarded ? 6 : 0) + (row.of_block ? 3 : 0);
 }
 
-// A rule for any host and path is a last resort, and guards only what no other router takes.
+// True if the guarded rule must be excluded from `other`, because both may match a request. A guarded rule
+// for any host and any path is a catch-all, and guards only the requests that no other router takes.
 bool may_share_requests(const Rule& guard, const Rule& other) {
   if (!guard.bounded || !other.bounded) return guard.bounded || !guard.path.empty();
   return std::ranges::any_of(guard.hosts, [&](const std::string& host) {
@@ -40,7 +42,8 @@ std::string rule_beside_guards(const TableRow& row, const std::vector<TableRow>&
   return guards.empty() ? row.rule.text : "(" + row.rule.text + ")" + guards;
 }
 
-// Services differ in what they take for a slash, and in whether they mind case.
+// A rule for paths with dot segments, and for other spellings of `path`. Services differ in what they accept
+// as a slash, and in case sensitivity.
 std::string disguised_paths(std::string_view path) {
   const std::string slash = R"((/|%2f|%5c|\x5c))", end = "(" + slash + "|;|%3b|$)";
   auto out = "PathRegexp(`(?i)" + slash + "([.]|%2e){1,2}" + end + "`)";
@@ -75,7 +78,8 @@ std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
       if (tls) tree.switch_on(key + ".tls");
       if (row.passthrough) tree.set(key + ".tls.passthrough", "true");
     };
-    // Without it the requests would reach a router with a shorter rule, which lacks the guards.
+    // Without this closed router, the requests would reach a router with a shorter rule, which lacks the
+    // guards.
     if (row.service.empty() || row.has_fallback) write("closed", rule, rank - 1, kClosedService, {});
     if (row.service.empty()) return;
     write("", rule, rank, row.service, row.middlewares);
@@ -88,9 +92,9 @@ std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
   };
   const auto rule = rule_beside_guards(row, all);
   write_on((row.secure ? "secure" : "plain") + row.name, row.secure, rule, rank_of(row));
-  // Also without trusted proxies, since a proxy trusts the last ones until it is replaced.
-  // Traefik does not redirect such a request, so a plain router would serve it without the guards of the
-  // secure one.
+  // Serve requests whose TLS a trusted proxy has terminated. Traefik does not redirect these, so a plain
+  // router would otherwise serve them without the guards of the secure one. This router is written even if
+  // the settings trust no proxy, since a running Traefik keeps its previous settings until it is replaced.
   if (row.secure && row.protocol == Protocol::http)
     write_on("offloaded" + row.name, false, "(" + rule + ") && " + kCameOverHttps,
              kAbovePlain + rank_of(row));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Decides which of the routers of a namespace gets a request, and writes them.
 //
-// Of a block and a router from tags that both match, one with a guard wins over one without. Otherwise the
-// higher priority wins, then the guard, then the block.
+// If an `ingress` block and a router from tags both match a request, a guarded one wins over an unguarded
+// one. Otherwise the higher priority wins. At equal priority the guarded one wins, and then the block.
 #pragma once
 
 #include "core/features/ingress/config_tree.h"
@@ -11,11 +11,11 @@
 
 namespace core::ingress {
 
-// Above all routers of jobs.
+// The priority of the ingress's own routers, which is above that of all routers of jobs.
 inline constexpr std::int64_t kOwnPriority = 100'000'000;
-// Without instances, so it answers 503.
+// A service without instances, so that Traefik answers 503.
 inline constexpr const char* kClosedService = "_closed";
-// The ending of a middleware's twin for requests from a trusted proxy.
+// The name suffix of an allow list's variant for requests that come through a trusted proxy.
 inline constexpr const char* kFrontedEnding = "_fronted";
 
 // A router on one entry point.
@@ -28,16 +28,16 @@ struct TableRow {
   bool of_block = false, guarded = false;
   std::string service = {};  // empty: it is closed
   std::vector<std::string> middlewares = {};
-  std::string allow_list = {};  // the one of them that has such a twin
-  bool has_fallback = false;    // Traefik may reject one of its values
+  std::string allow_list = {};  // the middleware that has a kFrontedEnding variant
+  bool has_fallback = false;    // add a closed router below it, in case Traefik rejects one of its values
 };
 
 // Returns the names of the routers that it has written for `row`, which is one of `all`.
 std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
                                        const std::vector<TableRow>& all, const ProxySettings& settings);
 
-// Answers 403 to the paths that pass a guarded `row` by, but that a service may read as one of its paths.
-// Needs kClosedService.
+// Answers 403 to paths that do not match the guarded `row`, but that a service may normalize to one of its
+// paths. Needs kClosedService.
 void refuse_disguised_paths(ConfigTree& tree, const TableRow& row);
 
 }  // namespace core::ingress

@@ -15,9 +15,9 @@ enum class Protocol : bool { http, tcp };
 
 struct Rule {
   std::string text;             // in the syntax of Traefik 3
-  std::set<std::string> hosts;  // that it asks for
+  std::set<std::string> hosts;  // the hosts that the rule names
   bool bounded = false;         // it matches no other host
-  std::string path = {};        // a path that it asks for; only for people
+  std::string path = {};        // a path that the rule names; only for display
   std::string fault = {};       // a value that Traefik would reject; the rule then matches all of its hosts
 };
 

@@ -15,7 +15,7 @@ constexpr sched::PrivilegedJobs kIngressJobs[] = {
                     .owns_static_ports = true,
                     .oversubscribes_memory = true,
                     .keeps_outdated = true}},
-    // The order of a certificate is short, and must not wait for room.
+    // A certificate order is a short job, and must not wait for free resources.
     {.ns = model::kIngressNamespace,
      .type = model::JobType::batch,
      .id_prefix = ingress::kOrderJobs,

@@ -74,7 +74,8 @@ Status check_routes_of_job(model::Job& job, bool /*as_written*/, const model::St
   return ok_status();
 }
 
-// The ingress's own jobs are reported as the loss of a proxy.
+// Adds the loss of a proxy, and the URLs of the lost jobs. The ingress's own jobs are not listed as lost
+// jobs.
 void add_site_losses(const model::StateView& view, const std::set<NodeId>& nodes, Losses& out) {
   for (const auto& node : nodes)
     for (const auto& alloc : view.pick_on(node, model::is_live))
@@ -105,7 +106,8 @@ void add_ingress_watch(const model::Change& change, const Topics& watched, std::
   if (is_watched(watched, Topic::ingress) && concerns_routes(change)) out.push_back({Topic::ingress, {}});
 }
 
-// A proxy's job withholds its ports also on nodes where no allocation of it ends.
+// A proxy's job reserves its ports even on nodes where it has no allocation. A change of the job can thus
+// free ports without any allocation ending, so blocked evaluations are retried.
 void unblock_proxy_ports(State& s, const model::Change& change) {
   const auto is_proxy = [](const std::string& ns, const JobId& id) {
     return ns == model::kIngressNamespace && !id.text.starts_with(ingress::kOrderJobs);

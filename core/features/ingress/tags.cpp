@@ -31,7 +31,7 @@ std::string shown_key(std::string_view key) {
   return utf8::repaired(key.substr(0, kShown));
 }
 
-// Unset: the name does not say which port is meant.
+// Guesses from an entry point's name whether it means HTTPS. Unset if the name does not tell.
 std::optional<bool> is_secure_entry_point(std::string_view name) {
   const auto word = ascii::lower(name);
   if (word == "web" || word == "http" || word.find("insecure") != word.npos) return false;
@@ -122,7 +122,8 @@ class ObjectReader {
       const auto add = [&](const std::string& key, const std::string& value) {
         return add_middleware_option(protocol_, key, value, options);
       };
-      // A faulty one stays, without options, so that no namesake of another job takes its place.
+      // An invalid middleware is kept, without options, so that another job's middleware of the same name is
+      // not used in its place.
       out.middlewares[name] = each_tag("middlewares." + name, settings, add) ? std::move(options) : Options();
     }
     for (const auto& [name, settings] : all.services) {
@@ -130,7 +131,7 @@ class ObjectReader {
       const auto add = [&](const std::string& key, const std::string& value) {
         return read_service_tag(protocol_, key, value, balancer);
       };
-      if (!each_tag("services." + name, settings, add)) balancer.port = -1;  // likewise
+      if (!each_tag("services." + name, settings, add)) balancer.port = -1;  // likewise kept, but unusable
       out.services[name] = std::move(balancer);
     }
     for (const auto& [name, settings] : all.routers)
@@ -170,7 +171,7 @@ class ObjectReader {
       close("the tags define several services, so the router must name one");
     if (tags.router.service.empty() && all.services.size() == 1)
       tags.router.service = all.services.begin()->first;
-    // Such a name may stand for a port that only insiders reach.
+    // An unknown entry point may stand for an internal port, so the router must not become public.
     for (const auto entry : ascii::fields(tags.entry_points, ", "))
       if (!is_secure_entry_point(entry))
         close("entrypoints: there are only web and websecure, not " + quoted(entry));

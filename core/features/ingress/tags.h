@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Reads the Traefik tags of a service. A service or middleware with a tag that is not accepted is left out
-// whole. A router with such a tag is closed, unless its rule or all of its entry points are unknown.
+// Reads the Traefik tags of a service. A service or middleware with an invalid tag is left out entirely. A
+// router with an invalid tag is closed, which means that it refuses its requests. It is left out only if its
+// rule or all of its entry points are unknown.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +16,8 @@ namespace core::ingress {
 
 struct Router {
   Rule rule = {};
-  bool plain = false, secure = false;  // it is on the port of HTTP, of HTTPS
-  bool passthrough = false;            // of TCP: the service has its own certificate
+  bool plain = false, secure = false;  // whether it is on the HTTP port, and on the HTTPS port
+  bool passthrough = false;            // for TCP: the service terminates TLS itself
   bool closed = false;                 // it refuses its requests
   std::int64_t priority = 0;
   std::vector<std::string> middlewares = {};

@@ -35,7 +35,7 @@ std::string static_config(const ProxySettings& settings, const std::map<std::str
     out += fmt::format(
         "  {}:\n    address: ':{}'\n    transport: {{ respondingTimeouts: {{ readTimeout: {} }} }}\n", name,
         port, format_duration(settings.read_timeout));
-    // Traefik would await a PROXY header on a TCP port whose server speaks first.
+    // Not for TCP ports: Traefik would wait for a PROXY header even if the protocol's server speaks first.
     for (const auto& [key, ranges] :
          {std::pair{"forwardedHeaders", settings.trusted}, {"proxyProtocol", settings.proxy_protocol}})
       if (!ranges.empty() && name != "tcp")
@@ -66,7 +66,8 @@ metrics:
                     : "    headers: { names: { X-Replaced-Path: keep } }\n");
 }
 
-// The rest of Traefik's API would show the hashes of passwords to every user of the node.
+// Exposes only the list of routers. The rest of Traefik's API would show password hashes to every user of the
+// node.
 std::string own_routes() {
   ConfigTree tree;
   const auto add = [&](const std::string& entry, const std::string& rule, const char* service) {

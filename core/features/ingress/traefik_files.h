@@ -6,7 +6,7 @@
 
 namespace core::ingress {
 
-// Every proxy answers it with 200, for any host, and with 503 while it stops.
+// Every proxy answers this path for any host: with 200, or with 503 while it is stopping.
 inline constexpr const char* kHealthPath = "/.well-known/nomad/health";
 // The label of the port at which a proxy answers its agent, on 127.0.0.1.
 inline constexpr const char* kMetricsPort = "metrics";
@@ -15,7 +15,8 @@ inline constexpr const char *kMetricsTarget = "/metrics",
 
 // `ports`: by the names of Traefik's entry points.
 std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports);
-// What the proxy for HTTP adds to that, and the routers that it needs for it.
+// The metrics and access log that the HTTP proxy adds to static_config(), and the routers for its health
+// check and API.
 std::string observing_config(const ProxySettings& settings);
 std::string own_routes();
 

@@ -45,7 +45,7 @@ void add_tag_wishes(const std::string& service, const std::vector<std::string>& 
     for (const auto& [name, router] : objects->routers)
       for (const auto& host : router.rule.hosts) {
         out.hosts[host] |= router.secure && !router.passthrough;
-        // A router for HTTP beside one for HTTPS mostly redirects.
+        // List only the HTTPS URL if there are both, since the HTTP router usually just redirects.
         if (router.secure) out.entries.erase({host, router.rule.path, false});
         if (!out.entries.contains({host, router.rule.path, true}))
           out.entries.insert({host, router.rule.path, router.secure});

@@ -45,7 +45,7 @@ std::optional<core::client::ProxyListener> listener_of_proxy(const core::client:
   return runs && out.http_port != 0 && out.https_port != 0 ? std::optional(out) : std::nullopt;
 }
 
-// Drivers fetch the image of a task, so this is the proxy as if it ran from that image.
+// A copy of the proxy's allocation whose task runs `image`. Drivers can fetch an image only for a task.
 core::model::AllocPtr proxy_with_image(core::model::Allocation alloc, const std::string& image) {
   auto job = *alloc.job;
   for (auto& group : job.groups)
@@ -98,7 +98,8 @@ void ProxyCareDriver::carry_out(Care::Output& out) {
   }));
 }
 
-// The reply comes in the next turn of the loop, because it may destroy the work that calls this.
+// The reply is deferred to the next turn of the loop, because handling it may destroy the SetupStep that
+// calls `done`.
 void ProxyCareDriver::start(core::CallId call, const Care::HoldImage& request) {
   const auto done = [this, call](const std::optional<SetupFailure>& failure) {
     if (!failure) return care_.tell_soon(Care::Replied{call, {core::Unit{}}});

@@ -17,7 +17,8 @@
 namespace agent::client {
 namespace {
 
-// Offsets in the kernel's tcp_info. That of glibc ends before them, and the two headers exclude each other.
+// Offsets in the kernel's tcp_info. glibc's tcp_info ends before these fields, and its header conflicts with
+// the kernel's.
 constexpr std::size_t kTcpBytesReceivedAt = 128, kTcpDataSegmentsOutAt = 156;
 
 std::optional<core::client::TcpCounters> tcp_counters(const inet_diag_sockid& id, std::string_view info) {
@@ -43,7 +44,7 @@ core::Result<std::vector<inet_diag_sockid>> find_silent(netlink::Socket& socket,
     if (counters && is_silent(*counters, proxy, now)) out.push_back(one.id);
   };
   std::string header(netlink::bytes_of(asked));
-  header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
+  header.resize(sizeof(inet_diag_msg));  // the size of the replies' header
   netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
   TRY(socket.ask(request, "list the proxy's connections", 0, note));
   return out;
@@ -63,7 +64,7 @@ core::Status close_silent_connections(const core::client::ProxyListener& proxy, 
       asked.id.idiag_sport = htons(static_cast<std::uint16_t>(port));
       TRY(const auto silent, find_silent(socket, asked, proxy, now));
       for (const auto& id : silent) {
-        asked.id = id;  // with the socket's cookie, which neither the listener nor a later connection has
+        asked.id = id;  // has the socket's cookie, so it cannot match the listener or a later connection
         netlink::Request request(SOCK_DESTROY, 0, netlink::bytes_of(asked));
         TRY(socket.ask(request, "close a silent connection", ENOENT));
       }

@@ -120,7 +120,7 @@ std::vector<core::metrics::Counter> TrafficReporter::counters_for(const core::us
   return out;
 }
 
-// A sample that the leader does not get is not repeated: the next one says more.
+// Samples that do not reach the leader are not sent again, since the next ones are more current.
 void TrafficReporter::publish(std::vector<core::usage::RouteSample> samples) {
   auto before = std::exchange(counters_, {});
   for (const auto& sample : samples) {

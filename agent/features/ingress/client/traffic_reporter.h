@@ -36,7 +36,7 @@ class TrafficReporter {
   NodeWatch& history_;
   core::metrics::Registry& metrics_;
   std::map<core::usage::RouteKey, std::vector<core::metrics::Counter>> counters_;
-  std::shared_ptr<LogPlace> log_ = std::make_shared<LogPlace>();  // only the worker looks into it
+  std::shared_ptr<LogPlace> log_ = std::make_shared<LogPlace>();  // accessed only by the worker
   bool sending_ = false;
   net::http::Client client_;
   net::uv::StepDriver<Meter> meter_;

@@ -38,7 +38,8 @@ std::string ingress_index(const cs::Answer& answer) {
 
 void change_ingress(const Call& call, cs::Command command) { call.write(std::move(command), ingress_index); }
 
-// No one trusts it, and the key of its CA is dropped.
+// Makes the self-signed certificate for hosts that have none. No client trusts it, and the key of its CA is
+// discarded.
 core::Result<cs::SetVariable> fallback_certificate() {
   constexpr int kDays = 3650;
   TRY(const auto authority, net::tls::make_authority({.name = "Nomad ingress, self-signed", .days = kDays}));
@@ -52,7 +53,8 @@ core::Result<cs::SetVariable> fallback_certificate() {
       .check_index = core::Index{}};
 }
 
-// The arguments of lego may hold credentials.
+// Filters the report by the caller's rights. The settings need a management token, because lego's arguments
+// may contain credentials.
 core::Status answer_ingress(const Call& call, cs::QueryAnswer found) {
   TRY(auto report, core::from_json<core::ingress::Report>(*found.json, {.bytes = found.json->size()}));
   const auto& asker = call.asker();
@@ -93,7 +95,8 @@ core::Status enable_ingress(const Call& call) {
   call.submit(cs::ConfigureIngress{std::move(body.settings), std::move(body.environment), clears},
               [call, fallback](const core::Result<cs::Answer>& answer) {
                 if (!answer.ok()) return call.fail(answer.error());
-                // It is refused if there is one already, and the proxies also work without.
+                // The result is ignored: the write is refused if a fallback certificate exists, and the
+                // proxies also work without one.
                 call.submit(fallback, [call, enabled = *answer](const core::Result<cs::Answer>&) {
                   call.ok(ingress_index(enabled), enabled.index);
                 });

@@ -22,7 +22,8 @@ core::Result<core::model::SealedItems> sealed_items(const core::model::VariableK
   return seal(key, core::to_json(items));
 }
 
-// Returns the items of its variable. Both texts are written anew, so the proxies get nothing but PEM.
+// Checks the certificate and its key, and returns the items of its variable. Both are encoded anew, so the
+// proxies get nothing but PEM.
 core::Result<Items> examine_files(CertificateFiles& files) {
   const auto chain = std::exchange(files.chain, {}), keys = std::exchange(files.key, {});
   files = {};
@@ -86,7 +87,7 @@ bool has_ingress_secrets(const core::server::Command& command) {
   return command.is<core::server::ReportOrder>();
 }
 
-// Whatever the sender has put into the members that are filled here is dropped.
+// The sealed and derived fields are filled in here. Values that the sender has put into them are discarded.
 core::Result<core::server::Command> with_sealed_secrets(core::server::Command command,
                                                         const SealItems& seal) {
   if (auto* configure = command.get_if<core::server::ConfigureIngress>()) TRY(seal_secrets(*configure, seal));

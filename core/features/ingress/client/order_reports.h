@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The step function that gets the outcome of each run of lego to the servers. A certificate that is lost on
-// the way counts against the CA's limit on duplicates, so a report is repeated until the servers have it, or
-// have given the order up. After a restart of the agent it is sent again, which does no harm.
+// The step function that reports the outcome of each run of lego to the servers. A certificate that is lost
+// on the way counts against the CA's limit on duplicates, so a report is retried until the servers have it or
+// have abandoned the order. After a restart of the agent it is sent again, which is harmless.
 #pragma once
 
 #include <set>
@@ -45,7 +45,7 @@ class OrderReports {
  private:
   Outbox<Request> outbox_;
   OrderChannel<Request> channel_{outbox_, {{1s, 30s}, [](Errc) { return true; }}};
-  std::set<AllocId> ended_;  // also those that were sent
+  std::set<AllocId> ended_;  // including those whose report was sent
 };
 
 }  // namespace core::client

@@ -5,19 +5,21 @@ namespace core::client {
 namespace {
 
 constexpr Duration kSilenceTimeout = 50s, kSilenceSweepsApart = 10s;
-// `docker image prune` may remove an image that is held.
+// A held image is checked again at this interval, because `docker image prune` may remove it.
 constexpr Duration kProxyImageLooksApart = 10min;
-// For the replacement of a proxy, and for settings that are tried and reverted.
+// How long an unused image is kept. This covers the replacement of a proxy, and settings that are tried and
+// reverted.
 constexpr Duration kProxyImageLingers = 1h;
 constexpr std::string_view kShortestRequest = "A / HTTP/1.0\n\n";
 
 }  // namespace
 
-// The proxy answers a whole TLS greeting at once. Beyond that, and beyond the shortest request, the counters
-// of an unfinished head look like those of a slow upload or a slow answer.
+// The proxy answers a complete TLS ClientHello at once, so an HTTPS connection on which it has sent nothing
+// has carried no request. An HTTP connection counts only if it has received less than the shortest request.
+// Beyond these cases, the counters cannot tell unfinished headers from a slow upload or a slow response.
 bool is_silent(const TcpCounters& connection, const ProxyListener& proxy, WallTime now) {
   if (connection.data_segments_sent > 0 || connection.since_last_sent < kSilenceTimeout) return false;
-  if (connection.since_last_sent > now - proxy.since) return false;  // another program has accepted it
+  if (connection.since_last_sent > now - proxy.since) return false;  // older than the proxy's process
   return connection.local_port == proxy.https_port ||
          (connection.local_port == proxy.http_port && connection.bytes_received < kShortestRequest.size());
 }
@@ -63,7 +65,7 @@ void ProxyCare::on(const Seen& in) {
   }
 }
 
-// An earlier hold outlasts a failure, which may be that of the engine.
+// After a failure the earlier hold is kept, since the failure may be a temporary one of the engine.
 void ProxyCare::on(const Replied& in) {
   sweeps_.erase(in.call);
   for (auto& [name, image] : images_) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The step function for what a node does for its proxies: it keeps the images of the ingress, and closes
-// silent connections. Traefik has one timeout for a whole request, which uploads need to be long.
+// The step function for a node's upkeep of its proxies: it keeps the images of the ingress available, and
+// closes connections that never send a request. Traefik cannot close those early: it has a single timeout for
+// a whole request, which must be long for uploads.
 //
 // Guarantees: an image is held without a gap from its arrival until an hour after the last proxy that needs
 // it has ended. No task waits for any of this.
@@ -24,7 +25,7 @@ struct ProxyListener {
 struct TcpCounters {
   std::int64_t local_port = 0;
   std::uint64_t bytes_received = 0, data_segments_sent = 0;
-  Duration since_last_sent{};  // or since it was opened
+  Duration since_last_sent{};  // counted from the connection's start if nothing was sent
 };
 // True only for a connection of this proxy that cannot have carried a request.
 bool is_silent(const TcpCounters& connection, const ProxyListener& proxy, WallTime now);
@@ -33,7 +34,7 @@ class ProxyCare {
  public:
   struct Seen {  // an allocation of a proxy
     AllocId alloc;
-    std::set<std::string> images = {};  // none once it has ended
+    std::set<std::string> images = {};  // the images it needs; empty once it has ended
     std::optional<ProxyListener> listener = {};
   };
   // Pulls the image if the node lacks it, and holds it until the call is dropped.
@@ -41,7 +42,7 @@ class ProxyCare {
     AllocId alloc;
     std::string image;
   };
-  struct CloseSilent {  // all connections for which is_silent() holds
+  struct CloseSilent {  // closes all connections for which is_silent() holds
     ProxyListener proxy;
   };
   using Request = std::variant<HoldImage, CloseSilent>;
@@ -60,8 +61,8 @@ class ProxyCare {
  private:
   struct Image {
     std::set<AllocId> users;
-    CallId holding = 0, asking = 0;  // 0: none
-    Instant due = {};                // of the next HoldImage; without users, of the release
+    CallId holding = 0, asking = 0;  // the HoldImage that has succeeded, and the one in flight; 0: none
+    Instant due = {};                // time of the next HoldImage; without users, time of the release
     Backoff retry{5s, 5min};
   };
 

@@ -11,8 +11,9 @@
 namespace core::server {
 namespace {
 
-// Of the last change that the routes may depend on. The removal of an instance leaves no index of its own, so
-// all services count; but only the changes of Topic::ingress wake a query that waits.
+// The index of the last change that the routes may depend on. The removal of an instance leaves no index of
+// its own, so the index of all services is included. Still, only changes of Topic::ingress wake a blocking
+// query.
 Index routes_index(const model::StateView& view, const ingress::Book& book) {
   auto out = std::max(book.index, view.services_index());
   const auto add = [&](const model::JobKey& key) {

@@ -27,7 +27,8 @@ void add_namespace(const model::StateView& view, model::IngressChanged& event) {
     event.records.records.push_back(model::to_record(std::move(ns)));
 }
 
-// On condition that the leader's duty has not changed it meanwhile.
+// Adds the certificate's record to the event, on condition that the leader's duty has not changed it
+// meanwhile.
 void add_certificate(const model::StateView& view, const ingress::Certificate& next,
                      model::IngressChanged& event) {
   auto record = ingress::record_of(next);
@@ -71,7 +72,8 @@ Status check_ingress_ports(const ingress::Book& book, const ingress::Settings& s
   return Unit{};
 }
 
-// All proxies outside the pool stop at once, so no trial could protect them.
+// Refuses a new node pool without an eligible node. All proxies outside the pool stop at once, so a trial of
+// the settings would not prevent the outage.
 Status check_pool_has_nodes(const model::StateView& view, const std::string& pool) {
   bool found = pool == ingress::settings_of(view).node_pool || pool == "all" ||
                ingress::proxies_of(view).ready.empty();

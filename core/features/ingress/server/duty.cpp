@@ -19,9 +19,10 @@ namespace {
 using ingress::Certificate;
 
 constexpr Duration kIngressGathered = 200ms, kTrialLooksApart = 1s;
-// An operator may have told the servers to reject all jobs.
+// The delay before a refused job is registered again. An operator may have configured the servers to reject
+// all jobs.
 constexpr Duration kRefusedJobPause = 5s;
-// Times of the wall clock are looked at again this often, since that clock may be set.
+// The longest wait for a wall-clock time before it is checked again, since that clock may be adjusted.
 constexpr Duration kIngressLooksApart = 10min;
 constexpr std::size_t kClaimsPerEvent = 200;
 
@@ -35,7 +36,8 @@ bool is_tcp_job(const JobId& id) {
          parse_integer<int>(id.text.substr(ingress::kTcpJobs.size()));
 }
 
-// An operator may change or stop a proxy's job. That lasts until the ingress is configured again.
+// True if the leader must register the proxy's job again. If an operator changes or stops that job, it stays
+// so until the ingress is configured again.
 bool is_outdated(const model::Job& stored, const model::Job& wanted, Index configured) {
   const auto digest = stored.meta.find(ingress::kDigestMeta);
   return stored.job_modify_index < configured && (stored.stop || digest == stored.meta.end() ||
@@ -58,7 +60,7 @@ struct IngressDuty::Round {
   Instant instant_of(WallTime time) const {
     return now + std::clamp(time - s.now, Duration::zero(), kIngressLooksApart);
   }
-  // Commands write these records too.
+  // Makes the write conditional on the record being unchanged, since commands write these records too.
   void guard(const model::RecordKey& key) {
     write.records.only_if.push_back({key, modify_index_of(s.view, key)});
   }
@@ -130,8 +132,8 @@ bool IngressDuty::on_change(const model::Change& change, Instant now) {
   return true;
 }
 
-// A job stays in changed_ until its stored claim is the right one. Of two jobs that ask for a free host at
-// once, the older gets it.
+// A job stays in changed_ until its stored claim is up to date. If two jobs request a free host at the same
+// time, the older job gets it.
 void IngressDuty::settle_claims(Round& round) {
   const auto& view = round.s.view;
   for (const auto& [job, claim] : round.book.claims)
@@ -169,14 +171,14 @@ void IngressDuty::begin_orders(Round& round) {
   // Without a proxy no challenge is answered, and the CA would count a failure.
   if (book.settings.dns_provider.empty() && round.proxies.ready.empty()) return;
   std::size_t running = 0;
-  bool has_account = false;  // two first runs would race to register it
+  bool has_account = false;  // until then run one order at a time, or two would race to register it
   for (const auto& [host, one] : book.ordered) {
     running += one.order ? 1 : 0;
     has_account |= one.issued || one.failures > 0;
   }
   if (running >= (has_account ? limits::kOrdersAtOnceMax : 1)) return;
-  // Renewals come first, then the hosts that have failed least. One namespace does not get all the orders
-  // that the cluster may make.
+  // Renewals come first, then the hosts with the fewest failures. Recent orders are counted by namespace, so
+  // that one namespace cannot use up the cluster's rate limit.
   std::map<std::string, std::size_t> recent;
   for (const auto& [host, one] : book.ordered)
     if (const auto wanted = round.wanted.find(host); wanted != round.wanted.end())
@@ -244,7 +246,8 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
   round.wanted = round.book.wanted();
   settle_claims(round);
   auto& records = round.write.records;
-  // After `enable`, the claims of tags come first: until then their hosts only seem unwanted.
+  // Forget hosts only once all claims are stored. Right after `enable`, the hosts from tags have no claim
+  // yet, and only seem unwanted.
   const bool settled = records.records.empty() && records.removed.empty();
   for (const auto& [host, one] : round.book.ordered) {
     if (!one.order && settled && !round.wanted.contains(host)) {
@@ -257,7 +260,8 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
       round.write.removed_variables.push_back(ingress::certificate_variable(host, false));
     }
   }
-  // A trial would use up production's rate limits, and write to its DNS zones.
+  // A trial restore of a backup would use up the production cluster's rate limits, and write to its DNS
+  // zones.
   if (!model::is_trial(s.view)) begin_orders(round);
   keep_jobs(round);
   if (!records.records.empty() || !records.removed.empty()) {

@@ -2,7 +2,7 @@
 // The leader's duty for the ingress. It gives jobs their hosts and ports, keeps the proxies' jobs registered,
 // and begins the orders of certificates (order_steps.h).
 //
-// Each step follows from the state, so a new leader goes on wherever the last one has stopped.
+// Each step is derived from the state, so a new leader continues where the previous one stopped.
 #pragma once
 
 #include <map>
@@ -23,7 +23,7 @@ class IngressDuty {
   void rebuild(const model::StateView& view, Instant now);
   // True if the change may begin or end a problem.
   bool on_change(const model::Change& change, Instant now);
-  // The events to propose. What has no effect is proposed again.
+  // The events to propose. An event that has had no effect is proposed again.
   std::vector<model::Event> advance(Setting& s, const Logger& log, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 

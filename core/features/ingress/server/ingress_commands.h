@@ -21,7 +21,7 @@ struct ConfigureIngress {
   static constexpr std::uint16_t kMethod = 170;
   static constexpr FeatureLevel kSince = kLevel4;
   ingress::Settings settings;
-  std::optional<model::Items> environment = {};  // of lego; unset: it stays
+  std::optional<model::Items> environment = {};  // lego's environment; unset: keep the stored one
   bool clears_environment = false;
   model::SealedItems sealed_environment = {};
   model::SealedItems sealed_account = {};  // a new key, which is used if there is none yet
@@ -67,7 +67,7 @@ struct ChangeCertificate {
   }
 };
 
-// From the node on which lego has ended. Has no effect if that order is over.
+// Sent by the node on which lego has exited. Has no effect if that order is already over.
 struct ReportOrder {
   static constexpr const char* kName = "Ingress.ReportOrder";
   static constexpr std::uint16_t kMethod = 172;
@@ -94,7 +94,7 @@ struct ReportOrder {
   }
 };
 
-// From the node of a proxy that has had requests. The leader keeps it in memory only.
+// Sent by the node of a proxy that has served requests. The leader keeps the samples in memory only.
 struct ReportTraffic {
   static constexpr const char* kName = "Ingress.ReportTraffic";
   static constexpr std::uint16_t kMethod = 173;

@@ -16,9 +16,11 @@
 namespace core::server {
 namespace {
 
-// The proxies learn of a route well within the first time. One that starts is awaited for the second.
+// How long lego is held back after its placement, so that the proxies learn the route of the challenge:
+// kChallengeSpreads if all proxies are ready, and kProxyAwaited while one is starting.
 constexpr Duration kChallengeSpreads = 5s, kProxyAwaited = 1min;
-// After lego has ended. A node that has not reported by then has lost the files, or is gone.
+// How long to wait for the report after lego has exited. A node that has not reported by then has lost the
+// files, or is gone.
 constexpr Duration kReportAwaited = 3min;
 
 WallTime last_time_of(const model::StateView& view, const ingress::Order& order) {
@@ -43,7 +45,8 @@ std::string why_abandoned(const model::StateView& view, const ingress::Order& or
                         : "lego has not ended within " + format_duration(limits::kOrderTimeMax);
 }
 
-// The registry may be away. Only if no node has the image may any node try to pull it.
+// Constrains the job to the nodes that have lego's image, since the registry may be unreachable. If no node
+// has it, any node may try to pull it.
 model::Job near_its_image(model::Job job, const std::string& image, const model::StateView& view) {
   if (image.empty()) return job;
   const model::Constraint constraint{std::string("${attr.") + ingress::kImagesAttribute + "}", image,
@@ -58,7 +61,7 @@ model::Job near_its_image(model::Job job, const std::string& image, const model:
   return job;
 }
 
-// Commands write the record too.
+// Stores the record on condition that it is unchanged, since commands write it too.
 NextStep storing_order(const ingress::Certificate& next, const Turn& turn) {
   model::IngressChanged event;
   event.records.only_if = {{key(turn.record), turn.record.modify_index}};

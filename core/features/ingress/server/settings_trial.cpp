@@ -19,7 +19,7 @@ bool is_made_from(const model::Job& job, const ingress::Settings& settings) {
          digest->second == ingress::proxy_job(settings).meta.at(ingress::kDigestMeta);
 }
 
-// Unset: it is not known yet. Empty: the job works.
+// Why the proxy's new job has failed. Empty if it works, and unset if that is not known yet.
 std::optional<std::string> failure_of_proxy(const model::Job& job, Duration tried, const Setting& s) {
   bool failed = tried >= kTrialEnded, placed = false;
   for (const auto& alloc : s.view.allocs_of(key(job))) {
@@ -55,7 +55,7 @@ const ingress::SettingsTrial* running_settings_trial(const model::StateView& vie
   return trial != nullptr && trial->failure.empty() ? trial : nullptr;
 }
 
-// A change during a trial goes back to what has worked before that.
+// If the settings change again during a trial, a failure reverts to the settings from before that trial.
 void begin_settings_trial(const ingress::Settings& next, const Setting& s, model::RecordsChanged& event) {
   const auto* running = running_settings_trial(s.view);
   const auto job = s.view.job(ingress::job_key(ingress::kProxyJob));

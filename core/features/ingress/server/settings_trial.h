@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A change of the proxies is tried on one node. If it fails there, the settings and the job go back.
+// A change of the proxies' settings is tried on one node first. If it fails there, the settings and the job
+// are reverted.
 #pragma once
 
 #include "core/features/ingress/records.h"
@@ -7,13 +8,14 @@
 
 namespace core::server {
 
-// Adds to the event that stores `next` what is needed to take it back.
+// Adds the record that is needed for a revert to the event that stores `next`.
 void begin_settings_trial(const ingress::Settings& next, const Setting& s, model::RecordsChanged& event);
 // Null if none is under way.
 const ingress::SettingsTrial* running_settings_trial(const model::StateView& view);
-// The events that end it; none while its outcome is open.
+// The events that end the trial. Empty while its outcome is not known.
 std::vector<model::Event> judge_settings_trial(const ingress::SettingsTrial& trial, Setting& s);
-// After a failed trial the one from before it, which an earlier release or an operator may have made.
+// The job that the proxies should have. After a failed trial, this is the stored job from before the trial,
+// which an earlier release may have generated or an operator may have changed.
 model::Job wanted_proxy_job(const model::StateView& view);
 
 }  // namespace core::server

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides from the samples of all proxies whether the visitors of a route are hurt.
+// Decides from the samples of all proxies whether the requests of a route are failing.
 //
-// It looks at the last half minute with requests, and further back until it has five of them. Answers of 4xx
-// do not count. A fault begins when failures have gone on for most of that time, and ends when their share
-// has halved.
+// It considers the last half minute that had requests, and goes further back until it has five requests.
+// Responses with 4xx do not count. A problem begins when failures have lasted for most of that time, and ends
+// when their share falls below half the threshold.
 #pragma once
 
 #include <deque>
@@ -17,18 +17,19 @@ namespace core::ingress {
 class TrafficJudge {
  public:
   struct Facts {
-    std::set<std::string> instances = {};  // the ready allocations; what their predecessors did is forgotten
-    bool first_start = false;              // it may be unavailable until its first good answer
-    health::CauseKind listed = {};         // its present problem
+    // The ready allocations; failures of their predecessors are forgotten.
+    std::set<std::string> instances = {};
+    bool first_start = false;       // the route may be unavailable until its first successful response
+    health::CauseKind listed = {};  // the route's current problem
   };
   struct Verdict {
     health::CauseKind cause = {};
-    bool most = false;         // of the requests are hit
-    bool unavailable = false;  // as in Traffic, most of the errors
+    bool most = false;         // most requests are affected
+    bool unavailable = false;  // most errors are 502 or 503 (Traffic::unavailable)
     std::string subject = {};  // the address of a failing replica, or a proxy's rejection
   };
 
-  // Ignores routes that were not judged yet.
+  // Records a sample. Ignores routes for which judge() has not been called yet.
   void note(const usage::RouteSample& sample, Instant now);
   // Unset: no request has been seen yet, so the present problem stays.
   std::optional<Verdict> judge(const usage::RouteKey& route, const Facts& facts, Instant now);

@@ -14,7 +14,8 @@ inline constexpr Duration kReadingsApart = 5s;
 
 class TrafficMeter {
  public:
-  // One process of Traefik. As a request it is answered by a ProxyReading.
+  // One process of Traefik. It also serves as the request to read that process, whose reply is a
+  // ProxyReading.
   struct Run {
     AllocId alloc = {};  // empty: none runs
     WallTime started = {};
@@ -25,7 +26,7 @@ class TrafficMeter {
   using Input = std::variant<Run, Replied, Wake>;
   struct Output {
     Calls<Run> calls = {};
-    // Of all routes, after a reading.
+    // The samples of all routes. Set after each reading.
     std::optional<std::vector<usage::RouteSample>> samples = {};
   };
   struct Now {
@@ -33,7 +34,8 @@ class TrafficMeter {
     WallTime wall;
   };
 
-  // An earlier agent has counted the past of a run that began before `began`.
+  // `began` is the agent's start. For a proxy that is older, the first reading is only a baseline, since an
+  // earlier agent has counted those requests.
   explicit TrafficMeter(WallTime began) : began_(began) {}
 
   [[nodiscard]] Output step(const Input& input, Now now);

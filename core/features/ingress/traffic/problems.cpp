@@ -68,7 +68,7 @@ health::Problem problem_of(const usage::RouteKey& key, const Route& route,
       "`nomad ingress logs -errors` shows which. Look for the cause in its output: " + logs);
 }
 
-// The job's own problem says why it lacks instances.
+// False while the job is deploying or has a problem of its own, which then explains why it lacks instances.
 bool is_settled(const model::StateView& view, const usage::RouteKey& key) {
   const auto* stored = model::stored_health(view, {key.ns, {key.job}});
   return (stored == nullptr || stored->health != model::Health::deploying) &&
@@ -90,7 +90,7 @@ std::string ended_group(const model::StateView& view, const model::JobKey& key) 
   return found == ended.end() ? "" : found->first;
 }
 
-// Jobs of a namespace may share a URL.
+// Falls back to the route of another job, since jobs of a namespace may share a URL.
 const std::pair<const usage::RouteKey, Route>* find_route(const Routing& routing,
                                                           const usage::RouteKey& url) {
   if (const auto own = routing.routes.find(url); own != routing.routes.end()) return &*own;

@@ -34,7 +34,7 @@ double number_in(std::string_view text, double otherwise) {
   return otherwise;
 }
 
-// Scanners get 501 for their odd methods.
+// 501 does not count as an error of the service, because scanners cause it with unusual methods.
 void count_requests(usage::Traffic& traffic, std::int64_t status, double seconds, std::uint64_t count) {
   traffic.requests += count;
   if (status == kVisitorLeft && seconds > 1)
@@ -51,7 +51,7 @@ usage::RouteSample* sample_of(ProxyReading& reading, std::string_view router) {
   return found == reading.end() ? nullptr : &found->second;
 }
 
-// The buckets of a series follow each other, and each includes those before it.
+// Reads Traefik's duration histogram. The buckets of a series are on consecutive lines, and are cumulative.
 void add_metrics(std::string_view text, ProxyReading& out) {
   constexpr double kBeyond = 1e18;
   const auto& bounds = usage::kLatencyBounds;

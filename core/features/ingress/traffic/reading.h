@@ -9,7 +9,7 @@ namespace core::ingress {
 // A line of the access log.
 struct LoggedRequest {
   std::string visitor, method, host;
-  std::string path, path_with_query;  // one of them
+  std::string path, path_with_query;  // only one of the two is set
   std::int64_t status = 0, bytes = 0;
   Duration duration{};
   std::string router, instance;
@@ -32,7 +32,7 @@ std::optional<LoggedRequest> read_logged_request(std::string_view line);
 struct ProxyTexts {
   std::string metrics = {}, rejected = {};  // the answers to kMetricsTarget and kRejectedTarget
   std::string routes = {};
-  std::string log = {};  // the last of the lines since the reading before
+  std::string log = {};  // the end of the access log since the previous reading
 };
 // By router. RouteSample::traffic has the totals since the proxy's start.
 using ProxyReading = std::map<std::string, usage::RouteSample>;
