@@ -16,9 +16,9 @@
 namespace cli::enroll {
 
 struct Backup {
-  core::server::BackupPlan place;  // in which it is; without a schedule
-  bool is_named_file = false;      // then its directory need not be where backups belong
-  std::string where, path;         // as it is shown, and on this machine
+  core::server::BackupPlan place;  // where the backup is stored; has no schedule
+  bool is_named_file = false;      // the user named a file, which may be outside the backup location
+  std::string where, path;         // its location for messages, and its path on this machine
   std::shared_ptr<image::Scratch> download;
   std::uint64_t bytes = 0;
   agent::SnapshotState state;

@@ -29,7 +29,8 @@ void remember_servers(const Call& call, const std::vector<core::server::ClusterM
       servers.push_back("https://" + member.address);
   if (call.api.context_name().empty() || servers.empty() || call.api.names_region()) return;
   const auto stored = change_used_context(call, [&](StoredContext& context) {
-    // Who reaches the cluster by a name or a public address may not reach the addresses inside it.
+    // A user who reaches the cluster by a DNS name or a public address may be unable to reach the members'
+    // internal addresses.
     const bool inside =
         context.fallbacks.empty() && std::ranges::find(servers, context.address) != servers.end();
     if (!context.follows_members && !inside) return;

@@ -11,8 +11,8 @@
 
 namespace cli::enroll {
 
-// Stores the servers' addresses in the context, if the command uses one that asks a member directly. A
-// failure is a warning.
+// Stores the servers' addresses in the command's context, if that context connects directly to a member. A
+// failure only prints a warning.
 void remember_servers(const Call& call, const std::vector<core::server::ClusterMember>& members);
 // Gives the context the CA certificates of the rotation's phase, and keeps its others. False if the command
 // uses no context, or one that has neither CA: a restored state may have a rotation that is long over.

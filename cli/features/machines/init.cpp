@@ -59,7 +59,8 @@ core::Status make_keys(const Call& call, const Backup* backup, Machine& machine)
   return core::ok_status();
 }
 
-// A restored cluster has had its first token. The index in the refusal allows another.
+// Bootstraps the ACL system. A restored cluster is bootstrapped already; the reset index in its refusal
+// allows a second bootstrap.
 core::Status make_first_token(const Machine& machine, const Installation& installation,
                               const std::string& token) {
   constexpr std::string_view kIndex = "reset index: ";
@@ -86,7 +87,8 @@ struct SchedulerReply {
   }
 };
 
-// Further machines are added so that one may fail. Bin packing would leave them empty.
+// Sets the scheduler algorithm to "spread". Users add machines to survive a failure, and bin packing would
+// leave them empty.
 core::Status choose_spreading(const Api& api) {
   constexpr const char* kPath = "/v1/operator/scheduler/configuration";
   TRY(auto reply, decoded<SchedulerReply>(api.get(kPath)));

@@ -57,7 +57,7 @@ std::pair<fs::path, fs::path> machine_directories(const Call& call) {
   if (!call.has("dir")) return {"/etc/nomad.d", "/var/lib/nomad"};
   std::error_code ignored;
   const auto directory = fs::absolute(call.text("dir"), ignored).lexically_normal();
-  return {directory / "config", directory / "data"};  // apart, since the agent reads every .hcl file
+  return {directory / "config", directory / "data"};  // separate, since the agent reads every .hcl file
 }
 
 Installation::Installation(const Call& call) : call_(call) {
@@ -173,11 +173,12 @@ core::Status Installation::check_restart() const {
   return launcher_->runs() ? core::ok_status() : launcher_->check();
 }
 
-// If this is interrupted, the cluster still refuses the files, so that the next `cluster join` does it again.
+// If this is interrupted, the cluster still refuses the old certificate, so the next `cluster join` repeats
+// it.
 core::Status Installation::replace_identity(const Machine& machine, const std::string& node_pool,
                                             const std::string& data_dir) {
   TRY(stop_agent(settings_, false));
-  // A command that ran the agent in the foreground ends with it.
+  // Wait for the lock. A command that ran the agent in the foreground holds it, and exits with the agent.
   const auto end = call_.context.now() + kReadyWithin;
   TRY(poll_progress(kReadyPollInterval, [&]() -> core::Result<bool> {
     if (lock_ < 0) lock_ = lock_directory(settings_);

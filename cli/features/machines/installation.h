@@ -25,10 +25,10 @@ class Installation {
   Installation(const Installation&) = delete;
   ~Installation();
 
-  // An earlier run has succeeded.
+  // True if an earlier run has completed the installation.
   bool complete() const;
   core::Result<std::string> authority() const;
-  // Starts the agent of that run if it is stopped; returns as follow().
+  // Starts the agent of a completed installation if it is stopped. Returns as follow() does.
   core::Result<int> resume();
   bool agent_is_running() const { return agent_runs(settings_); }
   // Stops that agent, gives the machine a new certificate, and starts the agent again. The configuration and

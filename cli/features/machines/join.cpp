@@ -151,7 +151,8 @@ void warn_of_unused_flags(const Call& call, const Installation& installation, co
           fmt::format("Warning: -{} has no effect, since {} is kept", flag, installation.configuration()));
 }
 
-// The cluster has refused the machine's certificate, for `why`.
+// Joins again with a new key, after the cluster has refused the machine's certificate. `why` is the reason
+// for that refusal.
 core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, const Contact& found,
                                     Installation& installation, const std::string& why) {
   TRY(const auto setup, agent::read_setup(installation.settings()));

@@ -39,7 +39,8 @@ std::string own_program() {
   return std::filesystem::read_symlink("/proc/self/exe", ignored);
 }
 
-// A process in a group of its own, so that a terminal's signal reaches it only through this one.
+// Starts a process in its own process group, so that signals from the terminal reach it only through this
+// process.
 core::Result<net::uv::Child> start_apart(const std::vector<std::string>& command) {
   using net::uv::Child;
   return Child::start(
@@ -95,7 +96,7 @@ class Foreground final : public Launcher {
   }
 
  private:
-  // `patience` is for the first byte.
+  // Reads the agent's new output. Waits up to `patience` for the first byte.
   std::string new_log(core::Duration patience) {
     std::string out;
     for (auto piece = agent_.read(patience); piece.ok() && !piece->empty();

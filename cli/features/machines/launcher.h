@@ -22,15 +22,16 @@ class Launcher {
   virtual void undo() = 0;
   // Makes the start permanent.
   virtual core::Status keep() = 0;
-  // The command's exit code; in the foreground the agent's, once that has ended.
+  // Returns the command's exit code. In the foreground, it waits for the agent to exit and returns the
+  // agent's code.
   virtual int follow() = 0;
 };
 
 // `call` must outlive the object.
 std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration);
 
-// Stops the agent that reads the configuration in this directory, whoever has started it, and waits for its
-// end. Its tasks go on. `for_good`: its systemd service is disabled too.
+// Stops the agent that reads the configuration in this directory, whoever started it, and waits until it has
+// exited. Its tasks keep running. With `for_good`, its systemd service is disabled too.
 core::Status stop_agent(const std::string& configuration, bool for_good);
 bool agent_runs(const std::string& configuration);
 

@@ -12,7 +12,7 @@
 namespace cli::enroll {
 namespace {
 
-// A server that was removed has no leader.
+// True if this machine's server is still part of a cluster. A server that was removed has no leader.
 bool is_working_server(const agent::MachineSetup& setup) {
   auto api = Api::direct("https://" + setup.http_address, "", {.skip_verify = true});
   if (!setup.server || !api.ok()) return false;

@@ -270,7 +270,7 @@ core::Result<std::string> context_name(const std::string& authority) {
   return "cluster-" + core::hex(facts.fingerprint.substr(0, 3));
 }
 
-// cloud-init sets no $HOME, and `sudo -E` keeps its caller's.
+// $HOME is not always usable: cloud-init sets none, and `sudo -E` keeps that of the calling user.
 std::string own_contexts(const Call& call) {
   const auto path = contexts_path(call.context);
   const auto* caller = ::getpwnam(call.context.env("SUDO_USER").c_str());

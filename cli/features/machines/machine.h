@@ -25,14 +25,15 @@ struct Machine {
   std::vector<std::string> alt_names;    // for the certificate of a server
 
   std::string address() const { return core::join_host_port(ip, port); }
-  // 4653. Consul has the default, 8600, and `nomad login` listens on 4649.
+  // 4653 with the default HTTP port. Consul uses the usual DNS port 8600, and `nomad login` listens on 4649.
   int dns_port() const { return port + 7; }
 };
 
 // The flags of both commands, after `others`.
 std::vector<Flag> with_machine_flags(std::vector<Flag> others);
-// Name, datacenter, address and ports, which must be free. `toward`: the IP address of a server, whose route
-// decides among several addresses; empty: there is none yet.
+// Chooses the name, datacenter, address and ports; the ports must be free. If the machine has several
+// addresses, it takes the one that routes to `toward`, the IP address of a server. `toward` is empty if there
+// is no server yet.
 core::Result<Machine> choose_machine(const Call& call, bool server, const std::string& toward);
 
 std::string configuration_text(const Machine& machine, const std::string& data_dir,

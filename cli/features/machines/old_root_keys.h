@@ -6,7 +6,7 @@
 
 namespace cli::enroll {
 
-// Says nothing if the servers do not know the route, or the token may not read it.
+// Prints nothing if the servers lack the route for CA rotations, or if the token may not read it.
 void warn_of_old_root_keys(const Call& call, const std::string& path);
 
 }  // namespace cli::enroll

@@ -22,7 +22,7 @@ using core::model::RemovalStage;
 using core::server::RemovalPlan;
 
 constexpr core::Duration kRemovalPollInterval = std::chrono::milliseconds(200);
-// Long enough for an election.
+// How long the command keeps polling while requests fail. It is long enough for an election.
 constexpr core::Duration kRemovalUnseenFor = std::chrono::minutes(1);
 
 // Unset: the agent has release 0.3, or the token is not a management token.
@@ -50,7 +50,8 @@ core::Status check_stranded(const Call& call, const RemovalPlan& plan) {
       "data could be lost, as listed above. Move the data, or add -force to remove the machine anyway"};
 }
 
-// The rest of this command, and later ones, ask a server that stays.
+// If the command talks to the server that is being removed, this switches it and the stored contexts to a
+// server that stays.
 core::Status ask_another(Call& call, const RemovalPlan& plan) {
   const auto leaving = "https://" + plan.address;
   if (plan.other_server.empty() || call.api.address() != leaving) return core::ok_status();

@@ -16,7 +16,7 @@ using core::server::RemovalStep;
 constexpr core::Duration kRouteStepInterval = std::chrono::milliseconds(200);
 // Servers of 0.3 look for revocations once a second. Until then a running machine can add itself again.
 constexpr int kRoundsUntilRefused = 8;
-// A leader gives up a transfer when its successor is a second late.
+// Leadership transfers are retried, because a leader aborts one if its successor is a second late.
 constexpr int kTransfersTried = 5;
 
 // The status is 429 while a server is unhealthy.
@@ -104,7 +104,7 @@ core::Status remove_by_routes(const Api& api, const core::model::MachineIds& mac
         break;
       case RemovalStep::cancel:
       case RemovalStep::abandon:
-      case RemovalStep::refuse:  // the facts above lead only to the first
+      case RemovalStep::refuse:  // of these three, only `cancel` can occur here
         return core::Error{core::Errc::conflict, core::server::kRemovalCancelled};
       case RemovalStep::detach: {
         TRY(may_detach());

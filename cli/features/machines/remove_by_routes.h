@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Removes a machine with the routes of release 0.3: for a cluster that still has such servers, whose leader
-// may not have the duty, and for tokens that are not management tokens. Nobody resumes an interrupted run.
+// Removes a machine from the CLI, with the HTTP routes of release 0.3. This is for clusters that still have
+// such servers, whose leader may not run removals, and for tokens that are not management tokens. An
+// interrupted run is not resumed automatically.
 #pragma once
 
 #include <functional>

@@ -25,7 +25,7 @@ struct IssuedTicket : core::server::JoinTicket {
 // An empty `ttl` is the role's default.
 core::Result<IssuedTicket> issue_ticket(const Api& api, core::server::MemberRole role, const std::string& ttl,
                                         std::uint64_t uses, const std::string& node_pool = "");
-// Makes a key, gives its public half to the cluster, and returns it.
+// Generates a recovery key, sends its public half to the cluster, and returns the private key.
 core::Result<std::string> new_recovery_key(const Api& api);
 core::Result<std::vector<core::server::ClusterMember>> cluster_members(const Api& api);
 

@@ -52,7 +52,7 @@ core::Result<std::vector<std::string>> send_hints(const std::vector<core::server
 
 core::Result<Backup> open_backup(const Call& call) {
   TRY(auto out, find_backup(call));
-  // A snapshot that an operator saved before the first backup has the keys of the cluster's first moment.
+  // A snapshot that an operator saved before the first backup has only the keys from the cluster's creation.
   const auto unreadable = agent::unreadable_variables(*out.state.view, out.kit.wrapping_keys);
   out.without_keys = unreadable > 0;
   if (out.without_keys && !call.has("without-keys"))

@@ -18,7 +18,8 @@ namespace saved = core::server::backup;
 constexpr core::Duration kNodeRegistersWithin = std::chrono::minutes(1);
 constexpr int kPieceTries = 3;
 
-// A file may have been copied out of the place in which its cluster saved the images.
+// The images are normally next to the backup. If the backup is a file that was copied elsewhere, they are at
+// the cluster's original backup location.
 core::server::BackupPlan place_of_images(const Backup& backup) {
   auto beside = saved::images_place(backup.place);
   const auto& original = backup.kit.secrets.backups;
@@ -83,7 +84,8 @@ core::Result<SentImages> send_images(const Call& call, const Api& api, const Bac
   SentImages out;
   const auto images = saved::images_in_use(*backup.state.view);
   if (images.empty()) return out;
-  // Before the restore, the nodes of the old cluster refuse this server.
+  // Only this machine's node can be listed: until the restore, the nodes of the old cluster refuse this
+  // server.
   TRY(const auto nodes, decoded<std::vector<NodeStub>>(api.get("/v1/nodes")));
   if (nodes.empty()) {
     for (const auto& image : images)
@@ -97,7 +99,8 @@ core::Result<SentImages> send_images(const Call& call, const Api& api, const Bac
     const auto sent = send_image(api, backup, place, image);
     if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
     sent.ok() ? out.images.push_back(image) : warn_of_image(call, image, sent.error());
-    // The node deletes the blobs of a namespace whose push seems abandoned.
+    // Keep the pushes of the other namespaces alive: the node deletes the blobs of a push that seems
+    // abandoned.
     auto asking = api;
     for (const auto& earlier : out.images)
       if (earlier.key.ns != image.key.ns) {

@@ -14,9 +14,9 @@ struct SentImages {
   core::NodeId node;
   std::vector<core::model::PushedImage> images;
 };
-// Comes before the state is restored, so that no task finds its image missing.
+// Call it before the state is restored, so that no task finds its image missing.
 core::Result<SentImages> send_images(const Call& call, const Api& api, const Backup& backup);
-// Tells the restored state that the node has them.
+// Records in the restored state that the node has the images.
 void announce_images(const Call& call, const Api& api, const SentImages& sent);
 
 }  // namespace cli::enroll

@@ -16,9 +16,11 @@ using core::server::CaRotationStatus;
 
 constexpr const char* kRotationPath = "/v1/cluster/ca-rotation";
 constexpr core::Duration kRotationPoll = std::chrono::milliseconds(250);
-// Working machines of a small cluster have answered by then.
+// When the command names the machines that it waits for. The working machines of a small cluster have
+// answered by then.
 constexpr core::Duration kStragglersNamedAfter = std::chrono::seconds(8);
-// Each phase closes the connections between the servers, which may then elect another leader.
+// How long requests may fail. Each phase closes the connections between the servers, which may then elect
+// another leader.
 constexpr core::Duration kRotationSilence = std::chrono::seconds(45);
 constexpr std::size_t kStragglersShown = 20;
 

@@ -32,7 +32,8 @@ core::Status greet_as_client(const core::HostPort& server, const std::string& re
   net::rpc::ClientPool pool(loop, std::move(options), core::Rng(1));
   std::optional<core::Status> outcome;
   const auto end = [&](const core::Status& status) {
-    // The request fails first, and only the end of the connection has the reason's code.
+    // The request fails first with a generic error. Only the connection's error, which follows, has
+    // Errc::denied.
     if (!outcome || (!status.ok() && status.error().code == core::Errc::denied)) outcome = status;
     loop.stop();
   };
@@ -57,8 +58,8 @@ core::Result<net::tls::ContextPtr> context_with(const std::string& certificate, 
                                        .ca_pem = server.authority});
 }
 
-// A server signs itself a new certificate when it starts, so it stays a member unless its key is revoked.
-// This certificate only serves to ask that, and is not stored.
+// A server signs itself a new certificate when it starts, so it stays a member after expiry unless its key is
+// revoked. This temporary certificate only tests for that revocation, and is not stored.
 core::Result<net::tls::ContextPtr> self_signed_context(const std::string& tls_dir, const std::string& host,
                                                        const core::server::ClusterInfo& server) {
   TRY(const auto authority_key, net::tls::read_pem(tls_dir + "/ca-key.pem"));

@@ -10,8 +10,8 @@
 
 namespace cli::enroll {
 
-// Why the certificate in `tls_dir` is of no use, as a sentence without its full stop; unset if the server at
-// `host` accepts it. An error means that the answer is not known.
+// Why the certificate in `tls_dir` is unusable, as a sentence without its full stop. Unset if the server at
+// `host` accepts it. An error means that this could not be determined.
 core::Result<std::optional<std::string>> certificate_refusal(const Call& call, const std::string& tls_dir,
                                                              const std::string& host,
                                                              const core::server::ClusterInfo& server);

@@ -20,7 +20,7 @@ core::Result<std::string> own_member(const config::Config& config);
 core::Result<std::string> sign_own_certificate(const config::Config& config);
 core::Status store_certificate(const config::Config& config, const std::string& certificate,
                                const core::Logger& log);
-// For a server that is about to listen: signs a certificate if the present one would not do.
+// For a server that is about to listen: signs a new certificate if the current one is unusable.
 core::Status repair_certificate(const config::Config& config, core::WallTime now, const core::Logger& log);
 
 }  // namespace agent

@@ -62,7 +62,7 @@ void Renewal::start(core::CallId call, const Machine::Sign&) {
   machine_.reply_to<Machine::Replied>(call)(install(sign_own_certificate(config_)));
 }
 
-// A server signs here even then, since only it knows its `tls.subject_alt_names`.
+// A server signs its certificate itself here too, since only it knows its `tls.subject_alt_names`.
 void Renewal::start(core::CallId call, const Machine::Ask&) {
   const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
   const auto public_key = own_public_key(config_);

@@ -23,7 +23,7 @@ class ServerRole;
 
 class Renewal {
  public:
-  struct Roles {  // one at least is there, and outlives the object
+  struct Roles {  // at least one is not null; they must outlive the object
     server::ServerRole* server;
     client::ClientRole* client;
   };

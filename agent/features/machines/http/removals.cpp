@@ -55,7 +55,7 @@ void add_stranded(const Call& call, cs::RemovalPlan plan,
   });
 }
 
-// Answers the call itself if there is no plan.
+// Calls `then` with the plan. If there is none, it fails the HTTP call instead.
 void with_removal_plan(const Call& call, const std::string& machine, const OnRemovalPlan& then) {
   call.api().self.autopilot(false, [=](const core::Result<cs::AutopilotReport>& report) {
     if (!report.ok()) return call.fail(report.error());

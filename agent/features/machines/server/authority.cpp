@@ -170,7 +170,7 @@ core::Result<core::server::Admission> Authority::admission(const core::model::St
   return out;
 }
 
-// Anybody can ask, so only a request with a good ticket gets a place among the writes.
+// The request is not authenticated, so its ticket is checked before it may enter the queue of writes.
 void Authority::admit(const core::server::AskCertificate& ask, const std::string& from,
                       net::uv::Done<core::server::Admission> done) {
   const auto requested = member_for(ask);

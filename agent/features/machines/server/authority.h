@@ -28,7 +28,7 @@ class Authority {
     Queries& queries;
     GossipHost& gossip;
   };
-  // Errors name the file. Without `tls.ca_key_file` it only lists and removes.
+  // Errors name the file. Without `tls.ca_key_file`, the object can only list and remove members.
   static core::Result<std::unique_ptr<Authority>> open(Dependencies deps, const config::Config& config,
                                                        core::Logger logger);
 
@@ -68,7 +68,7 @@ class Authority {
 
   Authority(Dependencies deps, const config::Config& config, core::Logger logger);
   // Writes run one at a time. Below kLevel4 they are conditional, and machines that share a ticket would
-  // overrule each other's count of its uses.
+  // conflict on its count of uses.
   void write(core::server::Command command, net::uv::Done<core::Unit> done);
   void write_next();
   void written(const core::Status& status);

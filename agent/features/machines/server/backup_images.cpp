@@ -19,8 +19,8 @@ namespace backup = core::server::backup;
 
 namespace {
 
-// `files` were listed before the backups are, and a backup is stored before its list. So nothing that another
-// server is saving right now counts as surplus.
+// `files` was listed before the backups are listed here, and a backup is stored before its blob list. So
+// nothing that another server is saving right now counts as surplus.
 core::Status prune_images(BackupPlace& backups, BackupPlace& images, const std::vector<std::string>& files) {
   if (files.empty()) return core::ok_status();
   TRY(const auto stored, backups.list(std::string(core::server::kBackupNames)));
@@ -42,7 +42,7 @@ core::Status prune_images(BackupPlace& backups, BackupPlace& images, const std::
 
 }  // namespace
 
-// The loop and the worker use it in turns.
+// The state of one blob's copy. The loop and the worker access it alternately, never at the same time.
 struct Backups::BlobCopy {
   backup::SaveBlob work;
   std::vector<std::string> pieces;
@@ -54,7 +54,8 @@ struct Backups::BlobCopy {
   }
 
   core::Result<backup::Done> store(BackupPlace& place, core::ByteView piece) {
-    // A last piece from earlier would vouch for pieces that are not verified yet.
+    // The last piece marks a blob as verified. Remove one from an earlier attempt before writing unverified
+    // pieces.
     if (next == 0 && pieces.size() > 1) (void)place.remove(pieces.back());
     hash.add(piece);
     if (next + 1 == pieces.size() && "sha256:" + core::hex(hash.take()) != work.blob.digest)
@@ -63,7 +64,7 @@ struct Backups::BlobCopy {
     auto content = BackupContent::of(sealed);
     content.reserve = core::limits::kImageDiskReserveBytes;  // the disk may be that of the Raft log
     if (const auto stored = place.put(pieces[next], content); !stored.ok()) {
-      (void)place.remove(pieces[next]);  // it may be there, and differ
+      (void)place.remove(pieces[next]);  // the failed write may have left a wrong piece
       return core::Error{core::Errc::io, stored.error().detail};
     }
     ++next;

@@ -75,7 +75,8 @@ void Backups::carry_out(backup::Output& out) {
   }
 }
 
-// The wrapping key is made with the first root key, which must not happen between the seal and the snapshot.
+// Listing the public keys creates the first root key, and with it the wrapping key. That must happen now, and
+// not between sealing the kit and taking the snapshot.
 void Backups::start(const backup::GatherKeys&) {
   deps_.queries.ask({core::server::ListPublicKeys{}}, lifetime_.guard([this](const auto& keys) {
     if (!keys.ok()) return answer({keys.error()});

@@ -37,7 +37,7 @@ class Backups {
   core::server::BackupStatus status() const {
     return deps_.driver.features().get<core::server::ServerBackups>().duty.status(*deps_.driver.view());
   }
-  // Follows a backup that is in progress. Errc::unsupported without a schedule.
+  // Makes a backup, after any that is in progress. Errc::unsupported without a schedule.
   void save(net::uv::Done<core::server::BackupStatus> done);
   // Later backups have the keys, sealed for the holder of this key. `public_key`: in base64.
   void seal_for(const std::string& public_key, net::uv::Done<core::Unit> done);
@@ -67,7 +67,8 @@ class Backups {
   void answer(core::server::backup::Done done) {
     deps_.driver.tell_feature(core::server::backup::Input{std::move(done)});
   }
-  // Answers with the result, unless it is good and there is a `then`.
+  // Runs `work` on the worker, and passes its result to answer(). If it succeeds and `then` is set, calls
+  // `then` instead.
   void on_worker(std::function<core::Result<core::server::backup::Done>()> work,
                  std::function<void()> then = {});
   void write_kit(const std::string& public_key, core::Index renews, net::uv::Done<core::Unit> done);

@@ -66,7 +66,8 @@ void CaRotation::begin(bool force, Report done) {
     if (!command.ok()) return done(command.error());
     submit(*command, [this, next = command->next, done](const core::Status& begun) {
       if (begun.ok()) return status(done);
-      // After any other error the command may still be in the log.
+      // Delete the new key only if the command was rejected. After any other error the command may still be
+      // in the log.
       if (const auto key = key_of(next); key.ok() && begun.error().code == core::Errc::rejected)
         if (const auto dropped = drop_key(*key); !dropped.ok())
           LOG(log_, warn, "cannot delete an unused CA key", {"error", dropped.error()});
@@ -184,8 +185,8 @@ void CaRotation::adopt(const core::server::CertificateRenewal::Adopt& adopt, con
       return deps_.backups.seal_keys(done);
     case Step::replace_root_key:
       return submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}}, done);
-    // A failed backup is noted in the state, where the command finds it. One that was already in progress has
-    // the old keys, and gives an error.
+    // A failed backup is recorded in the state, where `cluster rotate-ca` finds it. A backup that was already
+    // in progress has the old keys, and gives an error.
     case Step::back_up:
       return deps_.backups.save([done](const auto& saved) {
         done(saved.ok() || saved.error().code == core::Errc::unsupported ? core::ok_status() : saved.error());

@@ -14,7 +14,8 @@
 namespace core::server {
 namespace {
 
-// The schedule follows the wall clock and the state, and both may jump.
+// How often the duty checks whether a backup is due. That depends on the wall clock and the state, and both
+// may jump.
 constexpr Duration kBackupLooksApart = std::chrono::seconds(1);
 constexpr int kBackupRounds = 3;
 constexpr const char* kSealingFailed = "encrypting the keys for the backup: ";
@@ -115,7 +116,8 @@ void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& ou
       return enter(Stage::saving, backup::SaveState{}, out);
     case Stage::saving:
       if (!ok) return note(error, at, out);
-      // A new recovery key or a restore came between: the snapshot may have a kit that lacks its keys.
+      // The recovery key was replaced, or a restore ran, while the state was saved. The snapshot's kit may
+      // then lack keys that the snapshot needs.
       if (kit_index(at.view) != run.kit) return enter(Stage::dropping, backup::DropState{}, out);
       run.attempt.attempted = {at.wall};
       return enter(Stage::storing, backup::Store{at.wall}, out);
@@ -129,7 +131,7 @@ void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& ou
       run.attempt.bytes = in.bytes;
       run.attempt.beside_state = in.beside_state;
       run.attempt.remote = in.remote;
-      add_images(at.view);  // the snapshot is from between the two calls
+      add_images(at.view);  // again: the snapshot was taken between this call and the earlier one
       run.attempt.has_keys = run.kit != Index{};
       return enter(Stage::pruning, backup::Prune{run.attempt.saved.at, schedule_.keep}, out);
     case Stage::pruning:
@@ -211,7 +213,8 @@ void BackupDuty::copy_next(const Moment& at, backup::Output& out) {
   while (!run.copies.empty() && !run.copies.back().work.node)
     end_copy(Error{Errc::unavailable, "no node that is up has a copy; push it again"});
   if (!run.copies.empty()) return enter(Stage::copying, run.copies.back().work, out);
-  // The next snapshot is due by the time of this one, and the next try by the time of the failure.
+  // After a success, the next backup is scheduled from the time of the snapshot. After a failure, the retry
+  // is scheduled from now.
   run.attempt.attempted = run.image_error.empty() ? run.attempt.saved : Timestamp{at.wall};
   if (run.image_error.empty()) return note(run.prune_error, at, out);
   lacks_images_ = run;

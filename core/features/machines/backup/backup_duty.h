@@ -5,11 +5,12 @@
 //        ^                                          │ the kit was replaced meanwhile
 //        └──────────────────────────────────────────┘
 //
-// A backup counts only once it is noted in the state, and older ones are deleted only after it was read back.
-// So an interrupted one leaves at most a surplus file, and the next leader finds a backup due.
+// A backup counts only once it is recorded in the state, and older backups are deleted only after it was read
+// back. So an interrupted backup leaves at most a surplus file, and the next leader finds that a backup is
+// due.
 //
-// If only the pushed images fail, only they are tried again. A new snapshot each minute would soon push all
-// older backups out.
+// If only saving the pushed images fails, only that step is retried. A new snapshot for each retry would soon
+// displace all older backups.
 #pragma once
 
 #include <map>
@@ -37,7 +38,7 @@ class BackupDuty {
   // Begins a backup if one is due.
   void advance(const Moment& at, backup::Output& out);
   std::optional<Instant> next_deadline() const;
-  // As in the state, with this server's last attempt if the state could not take it.
+  // The status in the state, plus this server's last attempt if that could not be written to the state.
   model::BackupStatus status(const model::StateView& view) const;
 
  private:
@@ -55,7 +56,7 @@ class BackupDuty {
   };
   struct Copy {
     std::string image;      // its name, for messages
-    backup::SaveBlob work;  // without a node if none has the image
+    backup::SaveBlob work;  // has no node if no node has the image
   };
   struct Run {
     std::vector<Ticket> tickets;
@@ -65,7 +66,7 @@ class BackupDuty {
     Index kit = {};  // the modify index of the kit that the snapshot must have; 0: there is none
     model::BackupStatus attempt = {};
     std::map<model::ImageKey, model::PushedImage> images = {};
-    std::vector<Copy> copies = {};  // each missing blob from each node that has it; the last is under way
+    std::vector<Copy> copies = {};  // one per missing blob and node that has it; the last is in progress
     std::string prune_error = {}, image_error = {};
   };
   struct Leading {
@@ -89,7 +90,9 @@ class BackupDuty {
   backup::Schedule schedule_;
   std::optional<Leading> leading_;
   std::optional<Run> run_;
-  std::vector<Ticket> queued_;       // they share the next run, since this one may lack their last writes
+  // Requests that arrived during a run. They share the next run, since the current one may lack their latest
+  // writes.
+  std::vector<Ticket> queued_;
   std::optional<Run> lacks_images_;  // the last run, if it has stored the state but not all images
   std::optional<model::BackupStatus> unnoted_;
 };
@@ -100,7 +103,7 @@ Command sealing_command(const model::StateView& view, model::RecoveryKitSealed s
 // What a server keeps of its backups in State::features. Any server makes one on request.
 struct ServerBackups {
   BackupDuty duty;
-  backup::Output requests;  // of this step
+  backup::Output requests;  // the output of the current step
 };
 
 }  // namespace core::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a server's backups ask of its driver, and what they are told (backup_duty.h).
+// The requests of BackupDuty (backup_duty.h) to the server's driver, and its inputs.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace core::server::backup {
 
 using Schedule = SnapshotSchedule;
 
-// ---- out: each is answered by one Done, and none is asked before the last is answered ----
+// ---- out: each request is answered by one Done, and only one is in flight at a time ----
 
 // Make sure that there is a root key, and get the wrapping keys that other servers have.
 struct GatherKeys {};
@@ -32,8 +32,8 @@ struct Submit {
 struct SaveState {};
 // Drop what SaveState has kept.
 struct DropState {};
-// Store it under the cluster's name for this time, read it back and compare. Done::text says where it is,
-// and Done::bytes how large.
+// Store the saved state under the cluster's backup name for this time, read it back and compare. Done::text
+// is its location, and Done::bytes its size.
 struct Store {
   WallTime at;
 };
@@ -49,8 +49,8 @@ struct ListBlobs {
   WallTime backup;
   std::vector<std::string> names;
 };
-// Read the blob from the node, and store its pieces. Errc::unavailable is the node's fault, and any other
-// error the place's.
+// Read the blob from the node, and store its pieces. Errc::unavailable means that the node has failed. Any
+// other error comes from the backup location.
 struct SaveBlob {
   std::string public_key, ns;
   model::ImageBlob blob;
@@ -59,7 +59,7 @@ struct SaveBlob {
 using Work =
     std::variant<GatherKeys, SealKit, Submit, SaveState, DropState, Store, Prune, ListBlobs, SaveBlob>;
 
-// An attempt is over. `ticket`: of who asked for it; 0 for the schedule.
+// A backup attempt has ended. `ticket` identifies the request, and is 0 for a scheduled backup.
 struct Ended {
   Ticket ticket = 0;
   Result<model::BackupStatus> status;  // an error if none was made

@@ -40,7 +40,8 @@ std::vector<model::PushedImage> images_in_use(const model::StateView& view) {
   return images;
 }
 
-// With the size, an image that claims a wrong one cannot replace the pieces of another image.
+// The name depends on the size too, so that an image which claims a wrong size cannot replace the pieces of
+// another image.
 std::string saved_blob_name(std::string_view public_key, const model::ImageBlob& blob) {
   return kSavedBlobs +
          hex(sha256(std::string(public_key) + " " + blob.digest + " " + std::to_string(blob.size)));

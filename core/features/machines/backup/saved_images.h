@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The pushed images in the place of the backups (docs/internals/formats/images.md).
+// How pushed images are saved at the backup location (docs/internals/formats/images.md).
 //
 // A blob is saved as pieces, each sealed for the recovery key. Its last piece is written last, and only if
 // the blob has matched its digest. Each backup has a list of the blobs that it needs, which is written before
@@ -21,7 +21,7 @@ inline constexpr std::uint64_t kSavedPieceBytes = 3 << 20;  // part of the forma
 // The folder of the images, below the place of these backups.
 BackupPlan images_place(BackupPlan backups);
 
-// Those of the current version of a job, also of a stopped one, and those of live allocations.
+// The images of each job's current version, even if the job is stopped, and those of live allocations.
 std::vector<model::PushedImage> images_in_use(const model::StateView& view);
 
 // `public_key`: of the recovery key, as in RecoveryRecord.
@@ -30,10 +30,11 @@ std::vector<std::string> saved_pieces(std::string_view public_key, const model::
 bool is_saved(std::string_view public_key, const model::ImageBlob& blob, const std::set<std::string>& files);
 
 std::string image_list_name(const std::string& backup);
-// The lists among the files whose backup is still there.
+// The blob lists among `files` whose backup still exists.
 std::vector<std::string> kept_image_lists(const std::vector<std::string>& files,
                                           const std::vector<std::string>& backups);
-// The other lists, and the pieces of the blobs that are not `needed`. Unknown files stay.
+// The files to delete: the lists that are not kept, and the pieces of blobs that are not `needed`. Unknown
+// files stay.
 std::vector<std::string> surplus_image_files(std::vector<std::string> files,
                                              const std::vector<std::string>& kept_lists,
                                              const std::set<std::string>& needed);

@@ -2,7 +2,8 @@
 // The steps in which an agent follows one phase of a rotation of the CA. Each can be repeated, so an agent
 // that is interrupted begins the phase again.
 //
-// The new gossip key and the new wrapping key are derived from the new CA's key, so one secret has to spread.
+// The new gossip key and the new wrapping key are derived from the new CA's key, so only one secret has to be
+// distributed.
 #pragma once
 
 #include <vector>
@@ -14,12 +15,12 @@ namespace core::server {
 enum class AdoptionStep {
   fetch_key,             // gets the new CA's key from another server, unless it is here
   install_gossip_key,    // accepts the new gossip key
-  use_gossip_key,        // sends with it
-  drop_old_gossip_keys,  // accepts no other
+  use_gossip_key,        // encrypts gossip with the new key
+  drop_old_gossip_keys,  // accepts only the new gossip key
   use_wrapping_key,      // wraps root keys with the new key
   trust,                 // replaces the trusted CAs; the first of them signs
   drop_old_ca_key,
-  load_authority,  // signs with what the files now say
+  load_authority,  // reloads the signing CA from the files
   seal_kit,        // puts the new keys into the recovery kit
   replace_root_key,
   back_up,

@@ -17,7 +17,7 @@ struct RotateCa {
   static constexpr std::uint16_t kMethod = 132;
   static constexpr FeatureLevel kSince = kLevel4;
   std::string present;  // the certificate of the CA that signs now, in PEM
-  std::string next;     // that of its successor, whose key the sender has stored; empty: begin none
+  std::string next;     // the new CA's certificate, whose key the sender has stored; empty: begin no rotation
   bool force = false;   // the present phase may end without the machines that do not answer
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -36,7 +36,8 @@ struct CancelCaRotation {
   static void fields(Visit&&) {}
 };
 
-// A server sends it for itself, or for the client whose certificate has named the member.
+// Reports that a member has completed a phase. A server sends it for itself, or for a client, which is
+// identified by its certificate.
 struct CompleteCaStep {
   static constexpr const char* kName = "Cluster.CompleteCAStep";
   static constexpr std::uint16_t kMethod = 134;

@@ -13,13 +13,14 @@ namespace {
 
 using model::CaPhase;
 
-// All agents together ask 50 times a second at most, and 200 times during a rotation.
+// How often an agent polls its standing. All agents together poll at most 50 times a second, or 200 times
+// during a rotation.
 Duration standing_interval(const model::StateView& view, bool rotating) {
   const auto nodes = static_cast<std::int64_t>(view.node_count());
   return rotating ? std::max<Duration>(500ms, nodes * 5ms) : std::max<Duration>(5s, nodes * 20ms);
 }
 
-// Every machine that works has asked twice by then.
+// How long a forced phase waits. Every working machine has polled twice by then.
 Duration forced_patience(const model::StateView& view) { return 2 * standing_interval(view, false) + 5s; }
 
 bool has_completed(const model::StateView& view, std::string_view member, std::uint64_t step) {
@@ -100,7 +101,8 @@ model::CaRotationChanged entering_phase(const model::StateView& view, model::CaR
   rotation.forced = false;
   ++rotation.step;
   auto event = changing_rotation(view, std::move(rotation));
-  // A ticket names the CA that signs. And until the old CA is retired, its holder may have seen or made one.
+  // Revoke all join tickets. At `issue`, because a ticket has the fingerprint of the signing CA. At `seal`,
+  // because until then a holder of the old CA's key may have seen or issued a ticket.
   if (phase == CaPhase::issue || phase == CaPhase::seal)
     for (const auto& ticket : tickets_of(view)) event.removed.push_back(ticket_key(ticket.id));
   if (!under_way(phase))
@@ -127,7 +129,8 @@ CaRotationStatus ca_rotation_status(const model::StateView& view) {
       out.waiting.push_back({member.id, member.name, out.phase});
   }
   out.servers_suffice = out.phase == CaPhase::seal ? servers_ready > 0 : 2 * servers_ready > servers;
-  // A node with a certificate that was made by hand would be cut off as well.
+  // Also wait for nodes that are not members. Their certificates were made by hand, and the rotation would
+  // cut them off.
   if (out.phase == CaPhase::trust)
     view.each_node([&](const model::NodePtr& node) {
       if (node->status != model::NodeStatus::down && !known.contains(node->id.text) &&

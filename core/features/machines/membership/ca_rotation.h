@@ -20,25 +20,26 @@ namespace core::server {
 
 // Its phase is `none` if there has been no rotation.
 model::CaRotation ca_rotation_of(const model::StateView& view);
-// Whether a rotation is under way for a cluster whose CA is `present`. A restored state may have one that the
-// machines have long left behind.
+// True if a rotation is under way that starts from the cluster's CA `present`. A restored state may contain a
+// rotation that the machines finished long ago.
 bool rotates_from(const model::CaRotation& rotation, std::string_view present);
 // `leads`: the member is the leader's machine, which alone has work in the phase `seal`.
 Standing standing_of(const model::StateView& view, std::string_view member, bool leads);
 
-// Whether the server may answer with what it has itself. Otherwise it first records the completed step, if
-// any, and reads a state that a leader has confirmed.
+// True if the server may answer from its local state. Otherwise it first records the completed step, if any,
+// and then reads a state that a leader has confirmed.
 bool answers_locally(const AskStanding& ask, const Standing& local);
 // Errc::denied unless the member is a listed server.
 Status check_key_recipient(const model::StateView& view, std::string_view member);
 
-// What a server that is asked to replace the CA knows of itself.
+// The facts about the server that is asked to replace the CA.
 struct RotationRequest {
-  bool signs = false, renews = false;  // it has tls.ca_key_file; tls.auto_renew
+  bool signs = false, renews = false;  // whether tls.ca_key_file and tls.auto_renew are set
   std::string present;                 // its CA
-  std::string other_region;            // one that it is federated with
+  std::string other_region;            // a region that it is federated with, if any
 };
-// Whether it has to make a new CA; not if a rotation is under way. Errc::invalid: it cannot replace the CA.
+// True if the server has to generate a new CA, false if a rotation is under way already. Errc::invalid if it
+// cannot replace the CA.
 Result<bool> needs_new_authority(const model::StateView& view, const RotationRequest& request);
 
 model::CaRotationChanged changing_rotation(const model::StateView& view, model::CaRotation rotation);
@@ -47,7 +48,7 @@ model::CaRotationChanged entering_phase(const model::StateView& view, model::CaR
 
 struct CaRotationStatus : model::CaRotation {
   std::vector<model::CaStraggler> waiting;  // the machines that have not completed the present phase
-  bool servers_suffice = true;              // most servers have; if not, even a forced phase does not end
+  bool servers_suffice = true;  // a majority of servers has completed it; even a forced phase needs that
   template <class Visit>
   static void fields(Visit&& visit) {
     CaRotation::fields(visit);

@@ -43,7 +43,7 @@ Result<TicketText> parse_ticket(std::string_view text);
 // The public facts about a cluster, which a joining machine checks before it shows its ticket.
 struct ClusterInfo {
   std::string region;
-  std::string authority;  // in PEM; empty unless this agent admits machines
+  std::string authority;  // the CA certificate in PEM; empty unless this agent admits machines
   Timestamp time;
   bool ready = false;  // its server has a leader, and its client is registered
   std::uint64_t rpc_port = 0, gossip_port = 0;
@@ -88,7 +88,7 @@ struct Admission {
   std::string name, certificate;
   std::vector<std::string> rpc, gossip;  // addresses of the servers
   std::optional<ServerSecrets> secrets;  // only for a server's ticket
-  std::string node_pool = {};            // that the ticket fixes; empty: none
+  std::string node_pool = {};            // the node pool that the ticket prescribes; empty: none
   std::string network_range = {};        // empty: the cluster network is off
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -102,7 +102,8 @@ struct Admission {
   }
 };
 
-// Encrypted with the operator's recovery key, it is part of the state, and so of every backup.
+// The cluster's secrets. They are stored in the state, and so in every backup, encrypted with the operator's
+// recovery key.
 struct RecoveryKit {
   std::string authority;
   ServerSecrets secrets;

@@ -11,8 +11,8 @@
 
 namespace core::server {
 
-// Answered once the removal is stored; model::find_removal() shows its progress. For a removal that is under
-// way it changes only what is given. Errc::conflict: data would be lost, and `force` is not set.
+// Answered once the removal is stored; model::find_removal() shows its progress. If the removal is under way
+// already, only the given options change. Errc::conflict if data would be lost and `force` is not set.
 struct RemoveMachine {
   static constexpr const char* kName = "Cluster.RemoveMachine";
   static constexpr std::uint16_t kMethod = 110;

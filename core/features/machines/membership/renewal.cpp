@@ -9,18 +9,19 @@ namespace {
 using model::CaPhase;
 
 constexpr Duration kRenewalFirstPause = 20ms;
-// Shorter failures are usual while a cluster starts.
+// Failures are not logged for this long, since short ones are normal while a cluster starts.
 constexpr Duration kRenewalQuiet = 2s;
-// The wall clock may jump, and the files may be replaced.
+// The interval of a periodic review, since the wall clock may jump and the files may be replaced.
 constexpr Duration kRenewalReview = 1min;
 // The longest pause after a failure while the cluster may be waiting for this agent.
 constexpr Duration kRotationRetry = 3s;
-// Servers of release 0.3 do not know the question.
+// The retry interval if the servers have release 0.3, which does not support AskStanding.
 constexpr Duration kStandingUnsupportedRetry = 10s;
-// The listed expiry comes from another clock and moment than the certificate's.
+// The tolerance when comparing the expiry in the member's record with the certificate's. They come from
+// different clocks and moments.
 constexpr Duration kListedExpirySlack = 10min;
 
-// Half of a certificate's life leaves as much time to notice that renewals fail.
+// Renewal is requested at half of the certificate's lifetime, which leaves the other half to notice failures.
 WallTime asks_at(const HeldCertificate& held) { return held.issued + (held.expires - held.issued) / 2; }
 WallTime signs_at(const HeldCertificate& held) { return held.issued + (held.expires - held.issued) / 4 * 3; }
 
@@ -87,7 +88,7 @@ void CertificateRenewal::on_reply(const Replied& reply, Now now) {
   }
 }
 
-// Whether another step has begun. After a failure the phase begins again.
+// Starts the next adoption step, and returns whether there was one. After a failure the phase starts over.
 bool CertificateRenewal::adopt_next(const Replied& reply) {
   if (!reply.result.ok()) ++adopt_.failures;
   if (!reply.result.ok() || to_adopt_.empty()) return false;
@@ -110,7 +111,8 @@ void CertificateRenewal::on_standing(Result<Standing> standing, Now now) {
     ask_pause_ = adopt_pause_ = {};
     if (!waits_.in_call(Duty::ask)) waits_.clear(Duty::ask);
   }
-  // A report that the cluster has not taken is not repeated at once.
+  // If the cluster still awaits the step that was just reported, report it again only at the next regular
+  // poll.
   if (reported && standing->awaited && standing->step == adopted_) reported_ = adopted_;
   waits_.until(Duty::standing, now.at + std::max(standing->ask_again, kRenewalFirstPause));
   standing_ = std::move(*standing);

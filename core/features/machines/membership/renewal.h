@@ -16,22 +16,23 @@
 
 namespace core::server {
 
-// What an agent's files and settings say.
+// An agent's certificate, as read from its files and settings.
 struct HeldCertificate {
   WallTime valid_from, issued, expires;  // all unset if the file cannot be read
   bool signs = false;                    // the agent has the CA's key
-  bool names_fit = true;                 // it has exactly the names and addresses that the agent should have
+  bool names_fit = true;                 // the certificate has exactly the names and addresses that it should
   bool by_signer = true;                 // the first of `authorities` has signed it
   std::vector<std::string> authorities;  // the trusted CAs in PEM; the first signs
   std::string address;                   // of the agent's HTTP port
   bool server = false;
 };
 
-// Why the agent signs a certificate for itself at once, without asking anybody; null if it does not. A server
-// also asks this before it listens. The certificate names the same member, so a removed server stays revoked.
+// Why the agent must sign a new certificate for itself at once, without asking the cluster; null if it need
+// not. A server also calls this before it listens. The new certificate names the same member, so a removed
+// server stays revoked.
 const char* reason_to_sign(const HeldCertificate& held, WallTime now);
-// The CAs that an agent is to trust in the standing's phase. CAs that the rotation does not concern stay. A
-// rotation whose signing CA the agent does not trust, such as one in a restored state, gives nullopt.
+// The CAs that an agent must trust in the standing's phase. CAs that the rotation does not concern are kept.
+// Unset if the agent does not trust the rotation's signing CA, as with a rotation in a restored state.
 std::optional<std::vector<std::string>> authorities_for(const Standing& standing,
                                                         const std::vector<std::string>& held);
 
@@ -72,7 +73,7 @@ class CertificateRenewal {
   std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
 
  private:
-  // Each of the first four waits for a call, or pauses after one.
+  // Each duty but `review` either waits for a reply, or pauses after one.
   enum class Duty { sign, ask, standing, adopt, review };
 
   void on_reply(const Replied& reply, Now now);
@@ -96,10 +97,11 @@ class CertificateRenewal {
   Logger log_;
   Outbox<Request> outbox_;
   Waits<Duty, Request> waits_;
-  std::optional<Standing> standing_;                         // unset while it is unknown or outdated
-  std::uint64_t adopting_ = 0, adopted_ = 0, reported_ = 0;  // steps of a rotation
-  Adopt adopt_;                                              // the last such call
-  std::vector<AdoptionStep> to_adopt_;                       // the steps after it
+  std::optional<Standing> standing_;  // unset while it is unknown or outdated
+  // Steps of a rotation: the one being adopted, the last one adopted, and the one reported.
+  std::uint64_t adopting_ = 0, adopted_ = 0, reported_ = 0;
+  Adopt adopt_;                         // the last Adopt request
+  std::vector<AdoptionStep> to_adopt_;  // the adoption steps that follow it
   Pause sign_pause_, ask_pause_, standing_pause_, adopt_pause_;
   Duration longest_pause_ = 1min;
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What an agent regularly asks the servers about its certificate: how the cluster lists it, and which CAs it
-// is to trust.
+// An agent's *standing*, which it polls from the servers: how the cluster lists its certificate, and which
+// CAs it must trust.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@ namespace core::server {
 
 struct AskStanding {
   std::uint64_t completed = 0;  // the step of the CA's rotation that the agent has completed; 0: none
-  // The digest of the previous answer. Any other answer comes from a state that a leader has confirmed, so a
-  // server that lags cannot take an agent back.
+  // The digest of the previous response. A response that differs from it always comes from a state that a
+  // leader has confirmed, so a lagging server cannot move an agent back to an earlier phase.
   std::string known;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -26,7 +26,7 @@ struct AskStanding {
 
 struct Standing {
   bool listed = false, removed = false;
-  std::string address;  // this and the next as the cluster lists them
+  std::string address;  // `address` and `expires` are those of the member's record
   Timestamp expires;
   model::CaPhase phase = model::CaPhase::none;
   std::uint64_t step = 0;

@@ -28,7 +28,7 @@ struct CaRotationChanged {
   }
 };
 
-// A member has completed a phase. Nothing is stored if the rotation has gone on meanwhile.
+// A member has completed a phase. Nothing is stored if the rotation has moved to another phase meanwhile.
 struct CaStepCompleted {
   static constexpr std::uint16_t kType = 131;
   static constexpr FeatureLevel kSince = kLevel4;

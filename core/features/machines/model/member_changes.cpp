@@ -23,8 +23,9 @@ Result<JoinTicket> valid_ticket(const MemberState& state, const std::string& dig
   return *ticket;
 }
 
-// A machine that joined again after the backup has an earlier member in the restored state, which would keep
-// its node from it. If that member is another machine after all, its next heartbeat binds it again.
+// A machine that joined again after the backup was made has an earlier member in the restored state. That
+// member is still bound to the node, and would lock the new member out, so it is unbound. If it is another
+// machine after all, its next heartbeat binds it again.
 void unbind_predecessors(const ClusterMember& member, const MemberState& state, RecordsChanged& change) {
   const auto precedes = [&](const ClusterMember& other) {
     return !other.node.empty() && (other.address == member.address || other.name == member.name);
@@ -101,7 +102,8 @@ Result<RecordsChanged> changes_of(const MemberRenewed& event, const MemberState&
     TRY(known, decode_record<ClusterMember>(*stored));
     if (known.removed) return kMemberWasRemoved;
     if (member.name != known.name && !is_free_name(member.name, state)) member.name = known.name;
-    // The request may be a clone's. A client that has really moved registers first, and then asks again.
+    // The request may come from a clone of the machine, so keep the address while the node is alive there. A
+    // client that has really moved registers first, and then renews again.
     const auto node = known.role == MemberRole::client ? state.node(known.node) : nullptr;
     if (node && !node->away() && node->http_addr == known.address && member.address != known.address) {
       member.name = known.name;

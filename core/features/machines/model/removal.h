@@ -22,8 +22,8 @@ inline constexpr std::string_view kRemovalRecords = "removal/";
 
 // The identities of one machine. Those that it does not have are empty.
 struct MachineIds {
-  std::string name;    // only a label
-  std::string member;  // of its certificate
+  std::string name;    // only for display
+  std::string member;  // the member id in its certificate
   NodeId node;
   ServerId server;
   template <class Visit>
@@ -33,7 +33,7 @@ struct MachineIds {
     visit("NodeID", &MachineIds::node);
     visit("ServerID", &MachineIds::server);
   }
-  // Also the id of its removal.
+  // The machine's id, which is also the id of its removal.
   const std::string& id() const { return !member.empty() ? member : !node.empty() ? node.text : server.text; }
 };
 

@@ -39,7 +39,8 @@ HostPort endpoint_of(const std::string& address) {
   return parsed.ok() ? *parsed : HostPort{address, 1};
 }
 
-// Gives each of `parts` to the first machine without such a part that `fits`, and keeps the others.
+// Attaches each of `parts` to the first machine that lacks such a part and for which `fits` holds. The other
+// parts stay in `parts`.
 template <class Part, class Fits>
 void attach_parts(std::vector<const Part*>& parts, std::vector<MachineParts>& machines,
                   const Part* MachineParts::*slot, Fits fits) {
@@ -51,8 +52,8 @@ void attach_parts(std::vector<const Part*>& parts, std::vector<MachineParts>& ma
   });
 }
 
-// A member names its node. One that has not been heard since release 0.3 does not, and gets the newest free
-// node with its address, or else with its name.
+// A member's record normally names its node. That of a member which has not been in contact since release 0.3
+// does not. It gets the newest unattached node with its address, or else with its name.
 void attach_nodes(const Inventory& inventory, std::vector<MachineParts>& machines) {
   std::map<NodeId, MachineParts*> bound;
   for (auto& machine : machines) bound.try_emplace(machine.member->node, &machine);
@@ -74,7 +75,8 @@ void attach_nodes(const Inventory& inventory, std::vector<MachineParts>& machine
   for (const auto* node : nodes) machines.push_back({.node = node});
 }
 
-// `cluster join` puts the RPC port after the HTTP port. A client's name must not lead to a server.
+// Matches servers to machines by address first: `cluster join` sets the RPC port to the HTTP port plus one.
+// Then it matches by name, but never to a client, which could have taken a server's name.
 void attach_servers(const Inventory& inventory, std::vector<MachineParts>& machines) {
   std::vector<const ServerHealth*> servers;
   for (const auto& server : inventory.servers) servers.push_back(&server);
@@ -112,7 +114,7 @@ bool has_machine_id(const model::MachineIds& machine, std::string_view text, boo
                              });
 }
 
-// A whole id comes first, since a machine may take any name.
+// The machines that `text` refers to. A full id takes precedence, since a machine can choose any name.
 std::vector<MachineParts> machines_meant(const std::vector<MachineParts>& machines, std::string_view text) {
   std::vector<MachineParts> exact, others;
   for (const auto& machine : machines) {
@@ -121,7 +123,8 @@ std::vector<MachineParts> machines_meant(const std::vector<MachineParts>& machin
     if (machine.is_named(text) || has_machine_id(ids, text, false)) others.push_back(machine);
   }
   if (!exact.empty()) return exact;
-  // A machine that was set up again has a revoked member too. Autopilot drops the server that is left of it.
+  // A machine that was set up again also has a revoked member, which is ignored here. Autopilot removes that
+  // member's old server.
   std::set<std::string> in_use;
   for (const auto& machine : others)
     if (machine.member && !machine.member->removed) in_use.insert(machine.member->address);
@@ -145,7 +148,8 @@ Error ambiguous_machine(const std::vector<MachineParts>& machines) {
   return invalid(std::move(text));
 }
 
-// A machine of which only the removal is left; the latest, if the name was used again.
+// The plan for a machine that is known only from the record of its removal. If the name was reused, the
+// latest removal counts.
 Result<RemovalPlan> plan_of_removed(const Inventory& inventory, std::string_view text) {
   const model::Removal* found = nullptr;
   for (const auto& removal : inventory.removals)

@@ -58,9 +58,9 @@ struct RemovalPlan {
   }
 };
 
-// `text` is a name, or the id of a member, node or server, or eight or more characters of its beginning.
-// Sets all but the plan's last two members. Errc::invalid: no machine or several match, or the other servers
-// would have no healthy majority.
+// `text` is a name, the id of a member, node or server, or a prefix of at least eight characters of such an
+// id. The plan's `stranded` and `by_leader` are left for the caller to set. Errc::invalid if no machine or
+// several match, or if the other servers would have no healthy majority.
 Result<RemovalPlan> plan_removal(const Inventory& inventory, std::string_view text);
 
 }  // namespace core::server

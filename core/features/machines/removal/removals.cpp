@@ -20,15 +20,16 @@ namespace {
 using model::Removal;
 using model::RemovalStage;
 
-// Neither the end of a drain nor a change of Raft's configuration wakes this duty.
+// The polling interval. Neither the end of a drain nor a change of Raft's configuration wakes this duty.
 constexpr Duration kRemovalLookEvery = 250ms;
-// Raft has changed its configuration or its leader by then, or is asked again.
+// How long to wait for a change of Raft's configuration or leader before requesting it again.
 constexpr Duration kRaftChangeTakes = 1s;
-// Servers look for revocations once a second. A removal is not done while they accept the certificate.
+// How long until all servers refuse a revoked certificate; they check once a second. A removal is not done
+// before that.
 constexpr Duration kRefusedByAllWithin = 1250ms;
 // A voter that has been silent for longer does not count towards the majority that must stay.
 constexpr Duration kVoterHeardWithin = 3s;
-// An operator who repeats the command within this time learns that the removal is done.
+// How long the record of an ended removal is kept, so that a repeated command can report that it is done.
 constexpr Duration kEndedRemovalKept = 7 * 24h;
 
 // Whether other nodes are still to copy a pushed image of which this node has a complete copy.

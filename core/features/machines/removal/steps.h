@@ -7,22 +7,22 @@
 
 namespace core::server {
 
-// What is left of the machine.
+// The current state of the machine's node, server and certificate.
 struct RemovalFacts {
   enum class Node {
-    gone,      // or the machine never had one
-    rejoined,  // it belongs to a new certificate
+    gone,      // purged, or the machine never had a node
+    rejoined,  // the node now belongs to a new certificate
     eligible,  // an operator has ended the drain
     busy,      // it has work, and no drain
     draining,
-    drained  // or it is down, so that nothing can move
+    drained  // drained, or down, so that nothing can move
   };
   enum class Server {
     gone,        // it is not in the Raft configuration
     last,        // the only voter
     needed,      // without it, the voters that answer would be no majority
-    leader,      // the others do not need it
-    dispensable  // likewise
+    leader,      // it is the leader, and the others have a majority without it
+    dispensable  // it is not the leader, and the others have a majority without it
   };
   Node node = Node::gone;
   Server server = Server::gone;
@@ -43,7 +43,8 @@ inline RemovalStep next_removal_step(model::RemovalStage stage, const RemovalFac
     if (facts.node == Node::busy) return RemovalStep::drain;
     return facts.node == Node::draining ? RemovalStep::wait : RemovalStep::detach;
   }
-  // The vote goes first: without its certificate, one of two voters could not commit its own removal.
+  // Remove the server from Raft before revoking its certificate: without that, one of two voters could not
+  // commit its own removal.
   if (facts.server == Server::needed) return RemovalStep::wait;
   if (facts.server == Server::leader) return RemovalStep::hand_over;
   if (facts.server == Server::dispensable) return RemovalStep::take_vote;

@@ -22,7 +22,7 @@
 namespace core::server {
 namespace {
 
-// The text is stored with a removal that has stopped.
+// The most losses that the error names. Its text is stored with a removal that has stopped.
 constexpr std::size_t kLossesNamed = 10;
 
 std::string job_label(const model::Allocation& alloc) {
@@ -81,7 +81,8 @@ void add_host_volumes(const model::StateView& view, const NodeId& id,
       add("", name, volume.path, std::nullopt);
 }
 
-// What restored servers have not adopted yet, and the sides of a fork.
+// Adds the node's copies that may have the newest data of a volume: those that restored servers have not
+// adopted yet, and the sides of a fork.
 void add_rival_copies(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
   for (const auto& [key, survey] : survey_copies(view))
     for (const auto& rival : survey.rivals)
@@ -106,7 +107,8 @@ void add_standbys(const model::StateView& view, const NodeId& node, std::vector<
   });
 }
 
-// These need no force: the volumes themselves are elsewhere, or are named on their own.
+// Adds the backups and the trash on the node. They need no force: the volumes themselves are elsewhere, or
+// are listed separately.
 void add_earlier_data(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
   view.each<model::VolumeBackups>([&](const model::VolumeBackups& all) {
     if (all.seen_on == node && all.policy.to.starts_with('/') && !all.backups.empty())
@@ -168,7 +170,8 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
     const bool no_room =
         unplaced.contains({job, group->name}) &&
         std::ranges::none_of(moving.moves, [&](const auto& move) { return move.is_used_by(*alloc); });
-    // The replacement waits for the end of the lease only while the node is known.
+    // The replacement waits for stop_on_client_after only while the node is registered. The removal would end
+    // that wait early.
     if (silent && !alloc->client_terminal() && model::time_to_end_unheard(*alloc))
       out.push_back({StrandedKind::writer, job.ns, job.id.text,
                      alloc->name + " (" + job_label(*alloc) +
