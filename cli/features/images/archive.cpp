@@ -65,7 +65,8 @@ class ArchiveMembers {
     return found->second;
   }
 
-  // Files in blobs/sha256 and Docker's configurations are named by their digests.
+  // Reads a blob, and checks its digest if its file name has one, as in blobs/sha256 and for Docker's
+  // configurations.
   Result<core::model::ImageBlob> blob(const std::string& name, ArchivedImage& image) {
     TRY(const auto bytes, file(name));
     auto& digest = digests_[bytes.data()];
@@ -102,7 +103,7 @@ Result<ArchivedImage> archived_image(ArchiveMembers& members, const core::oci::S
     const auto bytes = out.blobs.at(layer.digest);
     if (bytes.starts_with(kZstdBegins))
       return core::invalid("its layers are compressed with zstd; save the image with plain or gzip layers");
-    const bool compressed = bytes.starts_with(kGzipBegins);  // the nodes check those
+    const bool compressed = bytes.starts_with(kGzipBegins);  // the nodes verify compressed layers
     if (!listed.empty() && !compressed && listed[i] != layer.digest)
       return core::invalid("layer " + core::quoted(saved.layers[i]) + " does not match its digest");
     out.content.layers.push_back(layer);
@@ -115,7 +116,8 @@ core::Error archive_failure(const std::string& what) {
   return {core::Errc::io, "cannot " + what + ": " + std::strerror(errno)};
 }
 
-// The copy has no name, so nothing is left of it.
+// Copies the archive to a temporary file, and decompresses it if needed. The file is unlinked at once, so it
+// is never left behind.
 Result<net::uv::Descriptor> plain_copy(int from, const std::string& scratch) {
   auto name = scratch + "/nomad-image-XXXXXX";
   net::uv::Descriptor to(::mkostemp(name.data(), O_CLOEXEC));

@@ -23,7 +23,8 @@ std::string build_member(Value object, std::string_view name) {
   return found.present ? build_scalar(found.value) : "";
 }
 
-// A list as it is, and a map as "key=value". An argument without a value is left to the Dockerfile.
+// Returns the elements of a list, or the entries of a map as "key=value". An argument without a value is
+// omitted, so the Dockerfile's default applies.
 Words build_entries(Value value) {
   Words out;
   if (value.kind() != Kind::array && value.kind() != Kind::object) return {build_scalar(value)};
@@ -74,7 +75,7 @@ class BuildCommand {
     out.insert(out.end(), {"-t", local_name(), context_});
     return out;
   }
-  // With its tag, since `docker save` takes all tags otherwise.
+  // The image's name with an explicit tag. Without one, `docker save` would save all tags.
   std::string local_name() const {
     const auto& name = build_.name;
     return name.find(':', name.rfind('/') + 1) == name.npos ? name + ":latest" : name;

@@ -2,9 +2,9 @@
 // Builds the image of a Compose service with the user's docker, podman or buildah, and pushes it to the
 // cluster.
 //
-// A task refers to a pushed image by its plain name. The servers tie that name to the pushed content when
-// the job is planned or registered, so a job's text does not change with a build, and can be made without
-// one. A build with another result still leads to an update.
+// A task refers to a pushed image by its plain name. The servers resolve that name to the pushed content when
+// the job is planned or registered. So a job's text does not change with a build, and can be generated
+// without one. A build that produces a different image still causes an update.
 #pragma once
 
 #include <map>
@@ -32,7 +32,7 @@ struct BuildFault {
   std::string text;
   bool refuses = true;  // otherwise a warning
 };
-// What stands in the way of the build, including a missing builder. It changes nothing.
+// The errors and warnings that the build would have, including a missing builder. Changes nothing.
 std::vector<BuildFault> check_build(const Call& call, const Build& build);
 
 // Builds the image, and pushes it to the namespace of `call.api`. Prints the builder's output and one line

@@ -67,7 +67,7 @@ core::Result<Builder> builder_with(const Context& context, const std::string& im
                        core::quoted(image) + " is neither a file nor an image of docker, podman or buildah:");
 }
 
-// The older builder refuses the flag.
+// Docker's legacy builder rejects --load.
 bool builds_with_buildx(const Context& context, const Builder& builder) {
   return builder.kind == Builder::Kind::docker &&
          run_builder(context, {builder.program, "build", "--load", "--help"}, true).ok();

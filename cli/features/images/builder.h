@@ -23,14 +23,14 @@ struct Builder {
 core::Result<Builder> find_builder(const Context& context);
 // The first one that has the image.
 core::Result<Builder> builder_with(const Context& context, const std::string& image);
-// Whether `docker build` is buildx, whose builder may keep the image to itself without --load.
+// True if `docker build` is buildx, which may leave the image in its build cache unless --load is given.
 bool builds_with_buildx(const Context& context, const Builder& builder);
 // Runs the program. Its output goes to stderr; with `quiet` only into the error, if it fails.
 core::Status run_builder(const Context& context, const Words& words, bool quiet);
 
 // TMPDIR, or else /var/tmp: images are too large for a /tmp in memory.
 std::string scratch_root(const Context& context);
-// A directory that only the user can read, and that goes with the object.
+// A temporary directory that only the user can read. The destructor deletes it.
 class Scratch {
  public:
   Scratch() = default;
@@ -46,8 +46,8 @@ class Scratch {
   std::string path_;
 };
 
-// Writes settings for podman and buildah that take a short name as Docker Hub's, and returns their path.
-// Empty if the user's settings say where to search.
+// Writes a registries.conf that makes podman and buildah resolve short image names at Docker Hub, and returns
+// its path. Empty if the user's own configuration names search registries.
 core::Result<std::string> search_docker_hub(const Context& context, const Scratch& scratch);
 
 }  // namespace cli::image

@@ -41,7 +41,7 @@ core::Result<image::OpenArchive> archive_to_push(const Call& call, const std::st
   if (by_digest && !call.has("name")) return call.misused("an image that is given by its digest needs -name");
   if (!by_digest) TRY(core::model::pushed_name(source));
   TRY(const auto builder, image::builder_with(call.context, source));
-  // `docker save` takes all tags of a name that has none.
+  // Given a name without a tag, `docker save` would save all its tags.
   const bool tagged = source.find(':', source.rfind('/') + 1) != source.npos;
   const bool is_id = source.size() >= 12 && source.find_first_not_of("0123456789abcdef") == source.npos;
   TRY(auto archive, image::saved_by(call, builder, tagged || is_id ? source : source + ":latest"));

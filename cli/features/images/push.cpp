@@ -15,7 +15,7 @@ namespace cli::image {
 namespace {
 
 constexpr const char* kPushFails = "Error pushing the image";
-// Another push of the same layer may make the node go back.
+// How often the node's offset may fail to advance. A concurrent push of the same layer can reset it.
 constexpr int kPushSetbacks = 3;
 constexpr std::uint64_t kAnnouncedLayerBytes = 16 << 20;
 
@@ -25,7 +25,7 @@ core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node
   std::uint64_t sent = 0;
   const bool compressible = !bytes.starts_with("\x1f\x8b");
   bool worth_it = compressible;
-  core::Duration packing{};  // of the last part that was compressed
+  core::Duration packing{};  // the time that the last compression took
   int setbacks = 0;
   const auto digest = at.digest;
   do {
@@ -48,14 +48,15 @@ core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node
     TRY(at, call.shown<core::model::BlobProgress>(kPushFails, reply.body.root()));
     if (at.offset <= before) ++setbacks;
     sent += part.size();
-    // A fast network takes a part in less time than its compression does.
+    // Compress the next part only if sending takes longer than compressing, which is not so on a fast
+    // network.
     if (worth_it) packing = ready - began;
     worth_it = compressible && call.context.now() - ready > packing;
   } while (at.offset != bytes.size());
   return sent;
 }
 
-// Returns the words for what was sent.
+// Sends the blobs that the node lacks, and returns a summary for the user.
 core::Result<std::string> send_missing(const Call& call, const ArchivedImage& image,
                                        const core::NodeId& node) {
   TRY(const auto reply, call.put(kPushFails, "/v1/client/images/missing", core::to_json(image.content),
@@ -124,7 +125,7 @@ core::Result<OpenArchive> open_archive(const Call& call, const std::string& path
   return archive.ok() ? archive : core::within("Error reading the image archive " + path, archive.error());
 }
 
-// The mapping keeps the file after its directory is gone.
+// The memory mapping keeps the archive readable after the scratch directory is deleted.
 core::Result<OpenArchive> saved_by(const Call& call, const Builder& builder, const std::string& image) {
   Scratch scratch;
   TRY(scratch.make(call.context));

@@ -29,7 +29,7 @@ core::Result<OpenArchive> open_archive(const Call& call, const std::string& path
 // Has the builder save its image of that name. The result has one image.
 core::Result<OpenArchive> saved_by(const Call& call, const Builder& builder, const std::string& image);
 
-// As images name it: "amd64".
+// This machine's architecture as OCI images name it, such as "amd64".
 std::string this_architecture();
 
 }  // namespace cli::image

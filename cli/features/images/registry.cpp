@@ -27,7 +27,7 @@ std::string ask_registry_password(const Call& call) {
   return password;
 }
 
-// The key of a service account has several lines.
+// Reads all of stdin, since the password may be a service account's key with several lines.
 std::string read_registry_password(const Call& call) {
   std::string out;
   while (const auto line = call.context.ui.ask("")) out += *line + "\n";

@@ -19,7 +19,7 @@ void put_image_record(const model::RecordKey& key, const T& value, Draft& draft)
                           .modify_index = {}});
 }
 
-// `state` unset: the node keeps no copy any more.
+// Updates the node's list of images. An unset `state` means that the node no longer keeps a copy.
 void note_copy_on_node(const core::NodeId& node, const model::ImageKey& image, std::optional<CopyState> state,
                        Draft& draft) {
   const auto stored = draft.record(model::node_images_key(node));
@@ -70,7 +70,7 @@ Status apply(model::ImagePushed event, Draft& draft, Applied&) {
   image.pushed_as = event.name;
   image.pushed = {draft.time()};
   if (std::ranges::count(image.names, event.name) == 0) image.names.push_back(event.name);
-  // Those that have failed for lack of a source try again.
+  // Retry the failed copies, which may have failed for lack of a source.
   for (const auto& copy : std::vector(image.copies))
     if (copy.state == CopyState::failed) set_image_copy(image, {copy.node}, draft);
   if (image.copy_on(event.node) == nullptr) set_image_copy(image, {event.node}, draft);

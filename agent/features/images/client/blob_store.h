@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// The blobs of pushed images on disk; docs/internals/formats/images.md. A file gets its name when it has
-// matched its digest and is synced. Each namespace has a directory, so knowing a digest gives no other
-// namespace the blob. Blocking; all but read() must be called on one thread. Digests must be checked by the
-// caller.
+// The blobs of pushed images on disk; docs/internals/formats/images.md. A file gets its final name only after
+// it has matched its digest and is synced. Each namespace has its own directory, so knowing a digest does not
+// give another namespace access to the blob. All functions block, and all but read() must be called on one
+// thread. The caller must validate digests.
 #pragma once
 
 #include "core/features/images/client/depot_io.h"
@@ -21,11 +21,11 @@ class BlobStore {
   core::Result<core::client::depot::Missing> missing(const std::string& ns,
                                                      const core::client::depot::Blobs& blobs,
                                                      bool verify) const;
-  // Returns the bytes that the store has of the blob now, from which the writer goes on. Errc::corrupt if the
-  // blob is whole and does not match its digest; it is gone then.
+  // Returns how many bytes of the blob the store has now, which is the offset for the next write.
+  // Errc::corrupt if the blob is complete and does not match its digest; it is then deleted.
   core::Result<std::uint64_t> write(const std::string& ns, const core::model::ImageBlob& blob,
                                     std::uint64_t offset, core::ByteView part) const;
-  // Fewer bytes at the end. Errc::not_found unless the blob is whole.
+  // Returns fewer than `length` bytes at the end of the blob. Errc::not_found unless the blob is complete.
   core::Result<core::Bytes> read(const std::string& ns, const std::string& digest, std::uint64_t offset,
                                  std::size_t length) const;
   core::Result<core::client::depot::Swept> sweep(const std::set<core::client::depot::BlobKey>& kept) const;

@@ -13,7 +13,8 @@ namespace agent::client::images {
 namespace {
 
 constexpr core::Duration kDepotAnswerTime = std::chrono::seconds(30);
-// A pull goes on without the login, so that tasks restart while the servers are down.
+// After this timeout a pull continues without the login, so that tasks can restart while the servers are
+// down.
 constexpr core::Duration kLoginAnswerTime = std::chrono::seconds(3);
 
 struct SupplyWait final : SetupStep {
@@ -166,7 +167,7 @@ void DepotRole::begin(core::CallId call, const depot::Copy& request) {
   outgoing.timeout = request.timeout;
   outgoing.body_bytes_max = core::limits::kImagePieceBytesMax;
   address_to(*peer, link_, request.through_servers, outgoing);
-  // Nodes behind different NATs may have one address.
+  // Nodes behind different NATs may have the same address, so a tunneled connection is never reused.
   outgoing.only_detour = outgoing.connect_anew = request.through_servers;
   (request.through_servers ? tunneled_ : direct_)
       .send(peer->url.server, std::move(outgoing),
@@ -175,7 +176,8 @@ void DepotRole::begin(core::CallId call, const depot::Copy& request) {
             });
 }
 
-// The other node is not trusted, so none of its errors stands for one of this node's disk.
+// The other node is not trusted, so all its failures become Errc::unavailable. They must not be mistaken for
+// errors of this node's disk.
 void DepotRole::store_part(core::CallId call, const depot::Copy& request,
                            const core::Result<net::http::Response>& answer) {
   auto part = answer.ok() ? answer->body.text() : answer.error().detail;

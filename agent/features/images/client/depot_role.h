@@ -22,7 +22,8 @@ namespace depot = core::client::depot;
 
 class DepotRole final : public Supply {
  public:
-  // `link` must outlive the object. `other_agents`: for requests to those that speak https; may be unset.
+  // `link` must outlive the object. `other_agents` gives the TLS context for requests to agents that use
+  // https, and may be unset.
   DepotRole(net::uv::Loop& loop, std::string directory, ServerLink& link,
             std::function<net::tls::ContextPtr()> other_agents, core::Logger logger);
 

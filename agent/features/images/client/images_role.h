@@ -22,7 +22,8 @@ class ImagesRole final : public FeatureRole {
  private:
   DepotRole depot_;
   NodeDriver* node_ = nullptr;
-  std::optional<ImageLookups> lookups_;  // they hold images of the node's drivers
+  // Destroyed in detach(), since they hold images of the node's drivers.
+  std::optional<ImageLookups> lookups_;
 };
 
 }  // namespace agent::client::images

@@ -13,7 +13,7 @@ namespace {
 
 using core::model::ImageFacts;
 
-// For each namespace. Askers that go away leave their lookups behind.
+// The most lookups kept per namespace. A caller that stops polling leaves its lookup behind.
 constexpr std::ptrdiff_t kLookupsKept = 64;
 
 core::Result<ImageFacts> facts_of_pushed(const Supplied& image) {
@@ -50,7 +50,7 @@ LookupOutlets ImageLookups::outlets_of(Lookup& lookup) {
               lookup.state.facts = *facts;
             else
               lookup.state.error = facts.error().detail;
-            // The work holds the image, and is still executing this call.
+            // Destroy the SetupStep, which holds the image, only later: this callback is running inside it.
             loop_.defer([work = std::shared_ptr<SetupStep>(std::move(lookup.work))] {});
           }};
 }

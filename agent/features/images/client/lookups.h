@@ -14,8 +14,8 @@ class ImageLookups {
  public:
   explicit ImageLookups(net::uv::Loop& loop) : loop_(loop) {}
 
-  // The first call for an id begins the lookup, and the one that gets its result forgets it. The pointers may
-  // be null.
+  // The first call for an id starts the lookup. The call that returns its result also deletes it. The
+  // pointers may be null.
   core::model::ImageLookupState poll(const std::string& ns, const core::model::ImageLookup& asked,
                                      Driver* driver, Supply* pushed);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/images/attachment-secret. With it, the same files are encrypted to the same image on any machine. Who
-// lacks it cannot confirm a guess of the files by the image's digest.
+// /v1/images/attachment-secret. With this secret, the same files are encrypted to the same image on any
+// machine. Without it, the image's digest cannot be used to confirm a guess of the files' contents.
 #include "agent/features/images/http/images.h"
 #include "agent/server/local_gateway.h"
 #include "core/base/text/base64.h"

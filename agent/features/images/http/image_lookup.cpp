@@ -33,7 +33,7 @@ void pass_lookup_on(const Call& call, const core::NodeId& node, const ImageLooku
             answer_lookup);
 }
 
-// The node gets the namespace's login, as it would for a job of the asker.
+// Passes the namespace's registry login to the node, as for a job that the caller submits.
 void pass_lookup_with_login(const Call& call, const core::NodeId& node, ImageLookup asked) {
   const auto path = core::model::registry_login_path(core::model::registry_of_image(asked.image));
   call.gateway().query(
@@ -63,8 +63,8 @@ core::Status look_up_image(const Call& call) {
   return core::ok_status();
 }
 
-// Only the servers know whether the namespace may use this node. Their requests have a proof, unless they are
-// anonymous.
+// Only the servers know whether the namespace may use this node, so direct requests with an ordinary token
+// are refused. Requests that a server forwards carry a proof, unless they are anonymous.
 void look_up_node_image(const Call& call) {
   const auto& asker = call.asker();
   if (!asker.free() && !asker.identity->proof && !asker.token.empty())
