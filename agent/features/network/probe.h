@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What commands ask about this machine's part in the cluster network.
+// Checks of this machine that CLI commands make for the cluster network.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@ namespace agent {
 
 // Empty if this machine has WireGuard; else a clause that names the package.
 std::string missing_wireguard();
-// `given`, or if that is empty a usual range for the cluster network, provided that no route of this machine
-// overlaps it.
+// Returns `given`, or a default range for the cluster network if that is empty. Fails if a route of this
+// machine overlaps the range.
 core::Result<std::string> free_network_range(const std::string& given);
 // Removes the WireGuard device that a stopped client has left.
 core::Status remove_tunnels(const std::string& state_dir);

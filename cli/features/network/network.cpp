@@ -16,7 +16,8 @@ using core::server::NetworkStatus;
 constexpr const char* kNetworkPath = "/v1/cluster/network";
 constexpr core::Duration kNetworkPoll = std::chrono::milliseconds(25),
                          kNodesJoinWithin = std::chrono::seconds(10);
-// A node that has not even made an offer by then cannot.
+// A node that has not offered to join the network within this time is taken to be unable to, and is not
+// waited for.
 constexpr core::Duration kNodesOfferWithin = std::chrono::seconds(1);
 constexpr std::size_t kOutsidersShown = 20;
 

@@ -29,7 +29,7 @@
 namespace agent::client {
 namespace {
 
-// A connection whose last answer is older than this waits in a pool.
+// A connection whose last response is older than this counts as idle, as in a connection pool.
 constexpr std::uint32_t kQuietMilliseconds = 2000;
 
 core::Status make_routed_pair(netlink::Socket& host, const ClusterJoin& how, const std::string& outside,
@@ -81,7 +81,8 @@ struct TcpActivity {
   std::uint32_t before[11], last_data_sent, last_ack_sent, last_data_recv, between[16];  // times: ms ago
   std::uint64_t bytes_acked, bytes_received;
 
-  // A first request comes in the same tick of the kernel's clock as the handshake, which counts as sending.
+  // True if a request has arrived since the last response. The first request needs its own test: it can
+  // arrive in the same kernel tick as the handshake, which counts as sending.
   bool owes_answer() const {
     return last_data_recv < last_data_sent || (bytes_acked == 0 && bytes_received > 1);
   }
@@ -106,7 +107,7 @@ core::Status each_tcp_socket(const std::string& name_space, std::uint32_t states
     asked.idiag_ext = 1 << (INET_DIAG_INFO - 1);
     asked.idiag_states = states;
     std::string header(netlink::bytes_of(asked));
-    header.resize(sizeof(inet_diag_msg));  // as long as those of the replies
+    header.resize(sizeof(inet_diag_msg));  // the size of the replies' header
     netlink::Request request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, header);
     TRY(socket.ask(request, "list the sockets", 0, note));
   }
@@ -161,7 +162,8 @@ const core::AllocId* alloc_of_process(const std::string& pid,
   return nullptr;
 }
 
-// `sought`: by what the link of a descriptor in /proc says.
+// Finds the allocation that owns each socket. The keys of `sought` are the targets of the sockets' links in
+// /proc/PID/fd.
 void find_socket_owners(std::map<std::string, core::AllocId*> sought,
                         const std::map<std::string, core::AllocId>& tasks) {
   if (sought.empty() || tasks.empty()) return;

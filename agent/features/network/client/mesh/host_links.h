@@ -28,7 +28,7 @@ struct HostLink {
 using HostLinks = std::map<std::uint32_t, HostLink>;  // by index
 
 core::Result<HostLinks> read_links(netlink::Socket& socket);
-// Without Host::wireguard. The routes are those of all tables.
+// Leaves Host::wireguard unset. Reads the routes of all routing tables.
 core::Result<core::client::mesh::Host> read_host(netlink::Socket& socket, const HostLinks& links);
 core::Result<core::model::HostRoutes> host_routes();
 

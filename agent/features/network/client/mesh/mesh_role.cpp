@@ -27,7 +27,8 @@ std::string advertised_ip(const config::Config& config) {
   return address.ok() ? address->host : "";
 }
 
-// What its server is about to store, so that the node is in the network from its first registration.
+// The network settings that a development agent's server is about to store. With them, the node is in the
+// network from its first registration.
 cm::Saved development_network(const config::Config& config, const core::NodeId& node) {
   const auto range = core::model::network_range(config.first_network_range);
   if (!range.ok()) return {};
@@ -172,7 +173,8 @@ void MeshRole::begin(ChangeNode change_node) {
 void MeshRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
   if (!running_ || running_->ending) return;
-  // A clone has the key of its original, whose traffic it would draw to itself.
+  // A removed machine leaves the network, and so does a clone: it has the original's WireGuard key, and would
+  // divert the original's traffic.
   const auto* refused = std::get_if<cc::RegisterFailed>(&input);
   if (std::holds_alternative<cc::MachineRemoved>(input) ||
       (refused != nullptr && refused->error.code == core::Errc::in_use))

@@ -37,7 +37,7 @@ class MeshRole {
   // `changed` is called at once, and whenever the link has changed.
   void follow(std::function<void(const Link&)> changed);
   void begin(ChangeNode change_node);
-  // Takes every input that the servers give to the client.
+  // Call it with every input that the client receives from the servers.
   void hear(const core::client::Input& input);
   void move(const config::Config& config);
   // Removes the device.

@@ -22,7 +22,7 @@ posix::Descriptor open_probe_socket(std::uint32_t link) {
   };
   set(SOL_SOCKET, SO_RCVBUFFORCE, 2U << 20U);
   set(SOL_SOCKET, SO_SNDBUFFORCE, 2U << 20U);
-  // No fragments, and no heed to the MTU of the route, which the probes are to find.
+  // Forbid fragmentation, and ignore the route's MTU, since the probes are meant to measure it.
   const bool fit =
       set(SOL_SOCKET, SO_BINDTOIFINDEX, link) && set(IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_PROBE);
   return fit ? std::move(socket) : posix::Descriptor(-1);
@@ -59,7 +59,7 @@ void Prober::send(std::uint32_t link, const std::vector<core::client::mesh::Prob
 std::vector<core::client::mesh::Probe> Prober::take_echoes() {
   std::vector<core::client::mesh::Probe> out;
   std::array<char, 128> buffer{};
-  // A peer that floods the socket must not keep this thread.
+  // Limit the reads, so that a peer that floods the socket cannot block this thread.
   for (int left = 8192; left > 0; --left) {
     const auto n = ::recv(socket_.number(), buffer.data(), buffer.size(), 0);
     if (n < static_cast<ssize_t>(sizeof(iphdr))) break;

@@ -16,7 +16,7 @@ namespace {
 
 namespace cm = core::client::mesh;
 
-// In the state directory. The first has the name of the device and the private key.
+// Files in the state directory. kTunnelKeyFile has the name of the device and the private key.
 constexpr const char *kTunnelKeyFile = "wireguard.key", *kPeersFile = "peers.json";
 // Each search for a missing module makes the kernel run modprobe.
 constexpr auto kModuleSearchEvery = std::chrono::minutes(1);
@@ -54,7 +54,8 @@ core::Status remove_tunnels(const std::string& state_dir) {
   return remove_link(socket, device);
 }
 
-// A key belongs to one node id, from which the device has its name.
+// A stored key is used only if it was stored for this device. The device's name is derived from the node id,
+// so a new node id gets a new key.
 TunnelHost::TunnelHost(std::string state_dir, std::string device, std::uint16_t port, bool durable)
     : state_dir_(std::move(state_dir)), device_(std::move(device)), port_(port), durable_(durable) {
   auto [owner, key] = read_key_file(state_dir_);
@@ -159,7 +160,8 @@ core::Status TunnelHost::carry_out(const cm::SetUp& wanted) {
   index_ = own->first;
   in_kernel_ = is_kernel_device(own->second);
   (void)posix::write_file("/proc/sys/net/ipv6/conf/" + device_ + "/disable_ipv6", "1");  // IPv6 may be off
-  // The port is bound only while the device is up, so this order reports one that is taken.
+  // The port is bound only while the device is up. Raising the device first makes a port conflict fail the
+  // next call.
   TRY(raise_link(socket, device_, wanted.mtu));
   const DeviceChange identity{private_key_, port_};
   if (const auto set = in_kernel_ ? kernel::change(device_, identity) : userspace::change(device_, identity);

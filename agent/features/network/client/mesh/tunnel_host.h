@@ -22,7 +22,7 @@ class TunnelHost {
   // Whether an agent has stored a key or peers here, readable or not.
   bool has_files() const;
   bool has_device() const;
-  // Unset if there is none, or it is damaged or of another node.
+  // The saved state. Unset if there is none, or if it is damaged or belongs to another node.
   std::optional<core::client::mesh::Saved> saved() const;
 
   core::Result<core::client::mesh::Looked> look();

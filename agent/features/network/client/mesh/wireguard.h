@@ -12,7 +12,7 @@
 namespace agent::client::mesh {
 
 struct DeviceChange {
-  std::string private_key = {};  // empty: it and the port stay
+  std::string private_key = {};  // empty: keep the current key and port
   std::uint16_t port = 0;
   std::vector<core::client::mesh::PeerChange> peers = {};
 };

@@ -65,7 +65,8 @@ std::string endpoint_text(std::string_view address) {
   return core::model::UdpEndpoint{text.data(), ntohs(v4.sin_port)}.text();
 }
 
-// A peer whose subnets do not fit into one message comes again, with nothing else.
+// If a peer's subnets do not fit into one netlink message, the peer is repeated in the next, with only the
+// remaining subnets.
 void read_peer(const netlink::Attributes& one, cm::Device& device) {
   auto& peer = device.peers[core::to_base64(one.bytes(WGPEER_A_PUBLIC_KEY))];
   if (const auto time = one.bytes(WGPEER_A_LAST_HANDSHAKE_TIME); !time.empty()) {

@@ -99,8 +99,8 @@ void read_peer_line(std::string_view name, std::string_view value, cm::DevicePee
 
 bool available() { return !find_system_program(kUserspaceProgram).empty(); }
 
-// The program makes the device and the socket, starts a copy of itself that serves them, and exits. That copy
-// must have no descriptor and no session of the agent.
+// wireguard-go creates the device and the socket, starts a daemon that serves them, and exits. That daemon
+// must not inherit descriptors or the session of the agent.
 core::Status start(const std::string& device) {
   using net::uv::Child;
   const posix::Descriptor said(::memfd_create(kUserspaceProgram, MFD_CLOEXEC));
@@ -110,7 +110,8 @@ core::Status start(const std::string& device) {
                                 {Child::kNull, said.number(), said.number()},
                                 Child::Own::session}));
   if (child.wait().ok()) return core::ok_status();
-  // Its last line has the cause, after a time that would make each failure look new.
+  // The last line of the output has the cause. Strip its timestamp, which would make each failure look like a
+  // new one.
   const auto text = posix::read_file("/proc/self/fd/" + std::to_string(said.number()));
   const auto all = text.ok() ? *text : std::string();
   const auto lines = core::ascii::fields(all, "\n");

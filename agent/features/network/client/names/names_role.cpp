@@ -16,7 +16,7 @@ constexpr const char* kNamesFile = "cluster_names";  // in the state directory
 constexpr core::Duration kNamesAnswerTimeout = core::model::kNamesWait + std::chrono::seconds(15);
 constexpr std::size_t kNamesJobsMax = 65536;
 
-// Without it the names are fetched anew.
+// If the file is missing or damaged, the result is empty, and the names are fetched again.
 core::client::names::Saved saved_names(const std::string& state_dir) {
   const auto text = posix::read_file(state_dir + "/" + kNamesFile);
   if (!text.ok()) return {};
@@ -102,7 +102,7 @@ void NamesRole::carry_out(Names::Output& out) {
     open_dns();
   }
   for (const auto& [id, lines] : out.hosts) write_hosts(id, lines);
-  // Later, so that the rules which open_dns() causes come first.
+  // Deferred, so that the firewall rules that open_dns() causes are applied first.
   for (auto& answer : out.answers)
     loop_.defer(
         lifetime_.guard([done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] {
@@ -182,7 +182,8 @@ void NamesRole::serve_dns_with(OpenDns open) {
   open_dns();
 }
 
-// The address exists only while a group does, or the tunnels' device. The socket outlasts it.
+// Opens the DNS socket on the gateway address. That address exists only while a group or the tunnel device
+// does, but the socket stays open without it.
 void NamesRole::open_dns() {
   if (!open_dns_ || gateway_.empty() || gateway_ == dns_address_) return;
   const auto port = open_dns_(gateway_);

@@ -20,7 +20,7 @@ class NamesRole final : public GroupResolver {
     std::string state_dir;
     std::shared_ptr<const GroupNetworks> networks;  // with a firewall
     core::client::mesh::Link link;
-    // The /etc/hosts that the task has if it is a container. They need not exist.
+    // The paths of the files that a container task may have as /etc/hosts. They need not exist.
     std::function<std::vector<std::string>(const core::client::TaskId&)> hosts_files;
   };
   // Make it before the firewall and the node begin. `node` and `servers` must outlive it.
@@ -51,7 +51,7 @@ class NamesRole final : public GroupResolver {
   ServerLink& servers_;
   core::Logger log_;
   OpenDns open_dns_;
-  std::string gateway_, dns_address_;  // of the groups; on which DNS listens
+  std::string gateway_, dns_address_;  // the groups' gateway address, and the address on which DNS listens
   std::map<Names::Ticket, NetworkManager::ClusterGate::Done> waiting_;
   Names::Ticket tickets_ = 0;
   net::uv::StepDriver<Names> machine_;
