@@ -25,7 +25,8 @@ bool is_plain_link(std::string_view link) {
          link.find_first_not_of('/', link.find(':') + 1) != link.npos;
 }
 
-// Without "/ui/".
+// The base URL of the web UI for links in alerts, without "/ui/". Empty if the UI is disabled and no `link`
+// is set.
 std::string pages_of(const Alert& alert, const Config& config) {
   if (alert.link.empty())
     return config.ui.enabled.value_or(true)
@@ -84,7 +85,8 @@ AlertFormat format_of(const Alert& alert) {
   return core::from_word<AlertFormat>(alert.format).value_or(AlertFormat::json);
 }
 
-// A node's heartbeats are between one and two times `heartbeat_ttl` apart.
+// `gather` covers nodes that fail together: their heartbeats are between one and two times
+// `min_heartbeat_ttl` apart.
 core::server::alert::Rule rule_of(const Alert& alert, const Config& config) {
   core::server::alert::Rule out{.sender = {config.region, alert.name, config.ui.label.text},
                                 .format = format_of(alert),

@@ -27,7 +27,8 @@ auto answer_empty(const Call& call) {
   return [call](const auto& done) { done.ok() ? call.ok("{}") : call.fail(done.error()); };
 }
 
-// A silence without a namespace is an operator's word about the whole cluster, and all operators see it.
+// Filters the status by the caller's rights. A silence without a namespace applies to the whole cluster, and
+// all operators see it.
 core::health::AlertsStatus readable_by(const Asker& asker, core::health::AlertsStatus status) {
   const auto hides = [&](const std::string& ns) {
     return !ns.empty() && !may(asker, Right::read_job, ns) && !may(asker, Right::list_jobs, ns);

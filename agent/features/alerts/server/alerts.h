@@ -24,7 +24,7 @@ class Alerts final : public FeatureRole {
   void test(const std::string& name, net::uv::Done<core::Unit> done);
   // Returns the silence with an id and an end time.
   core::health::Silence new_silence(core::health::Silence silence, core::Duration duration);
-  // A command about silences in the form that the leader knows.
+  // Converts a command about silences into the form that the leader's release supports.
   core::Result<core::server::Command> for_leader(core::server::Command command) const;
 
  private:

@@ -11,8 +11,8 @@ class Webhooks {
   using Done = std::function<void(core::server::alert::Posted)>;
   explicit Webhooks(net::uv::Loop& loop) : loop_(loop), client_(loop) {}
 
-  // `done` may be called before this returns, and is not called after this object's end. Its argument has no
-  // ticket. REQUIRES: the block was validated.
+  // `done` may be called before this returns, and is never called after this object is destroyed. The ticket
+  // in its argument is not set. REQUIRES: the block was validated.
   void post(const config::Alert& block, core::health::Post post, Done done);
   // CA files are read again.
   void reload() { tls_.clear(); }
