@@ -141,7 +141,8 @@ class UserEnd {
   std::uint64_t listed_ = 0;
 };
 
-// Before the data is fetched, and not after it.
+// Fails if the files' owners cannot be kept without root. It is called before the batch's data is fetched, to
+// fail early.
 core::Status check_owners(const copy::Batch& batch) {
   for (const auto& part : batch.parts)
     if (::geteuid() != 0 && part.entry.uid != ::geteuid())
@@ -183,7 +184,8 @@ core::Result<Imported> import_archive(int file, const Transfer& transfer) {
     return answer;
   }));
   if (before != stamp()) return client::transfer::changed_meanwhile();
-  // The node's comparison would take another order of hard links for a difference.
+  // The node verifies the import only if the archive has hard links in the order of the tree. It would report
+  // any other order as a difference.
   return end.finish_import(source.has_order_of_tree());
 }
 

@@ -15,7 +15,7 @@ namespace cli::docker {
 using Words = std::vector<std::string>;
 using Container = core::model::DockerContainer;
 
-// Starts no program.
+// Guesses from the environment, the socket and the contexts whether Docker is available, without running it.
 bool may_be_there(const Context& context);
 
 // One run of `docker`. Its destruction kills it.
@@ -35,7 +35,7 @@ class Run {
 // The lines that a short command prints.
 core::Result<Words> ask(Words words, int input = -1);
 
-// Also those that have ended. `filter`: as for `docker ps`.
+// Lists containers, including stopped ones. `filter`: as for `docker ps`.
 core::Result<std::vector<Container>> containers(const std::string& filter);
 
 // A container that never runs, and has the volume at kMountPoint. `docker cp` needs one.

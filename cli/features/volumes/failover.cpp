@@ -28,7 +28,7 @@ core::Result<std::optional<core::model::Failover>> last_failover(const HostVolum
   return std::optional(std::move(*last));
 }
 
-// The id of the one that is under way, or else of a new one.
+// The id of the failover that is in progress. If there is none, it begins one.
 core::Result<std::string> failover_to_follow(const Call& call, const HostVolumeStub& volume) {
   TRY(const auto last, last_failover(volume));
   if (last && last->stage < core::model::FailoverStage::done) return last->id;

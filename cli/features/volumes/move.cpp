@@ -76,7 +76,8 @@ core::Result<int> follow_move(const Call& call, const std::string& ns, const std
   return 0;
 }
 
-// Of several volumes with the name, the one that allocations use.
+// Resolves the command's argument. Among several volumes with that name, it takes the one that is in use or
+// being moved.
 core::Result<HostVolumeStub> volume_to_move(const Call& call) {
   TRY(auto named, host_volumes(call, call.word(0)));
   std::erase_if(named, [&](const HostVolumeStub& volume) { return volume.name != call.word(0); });

@@ -71,7 +71,8 @@ std::string project_in(const std::string& volume) {
   return volume.find('_') == std::string::npos ? "" : volume.substr(0, volume.find('_'));
 }
 
-// Always the same one, so that an import can be continued, and that a service finds all its volumes there.
+// Chooses the node for a new volume deterministically, so that an interrupted import can be continued, and
+// all volumes of a project are on one node.
 core::Result<std::string> node_for_new_volume(const Call& call) {
   if (const auto project = project_in(call.word(0)); !project.empty()) {
     TRY(const auto others, host_volumes(call, project + "_"));
@@ -302,7 +303,8 @@ class PartialExport {
     ::rmdir(path_.c_str());
   }
 
-  // Nobody else can have put anything there.
+  // Creates and locks the directory. Fails if it belongs to another user, who could have put files there, or
+  // if another export has locked it.
   core::Status claim() {
     if (::mkdir(path_.c_str(), 0700) != 0 && errno != EEXIST) return file_failure(path_);
     net::uv::Descriptor folder(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));

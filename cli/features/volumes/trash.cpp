@@ -19,7 +19,8 @@ constexpr std::string_view kTrashFailing = "Error querying the trash";
 constexpr core::Duration kNodeLooksApart = std::chrono::milliseconds(200),
                          kNodeAwaited = std::chrono::minutes(1);
 
-// By the volume's name, or by the beginning of the id of the volume or of the entry. Nothing typed: all.
+// The trash entries that match the argument: a volume's name, or a prefix of the id of a volume or an entry.
+// Without an argument, all entries.
 core::Result<std::vector<ListedTrash>> trash_named(const Call& call) {
   TRY(auto all, call.read<std::vector<ListedTrash>>(kTrashFailing, "/v1/volumes/trash"));
   if (call.words.empty()) return all;
@@ -105,7 +106,8 @@ core::Result<int> show_trash(Call& call) {
   return 0;
 }
 
-// Earlier moves and restores have left older data than a deletion.
+// If all matching entries are of one volume and the newest is its deletion, that entry is taken: the others
+// are older data from moves and restores.
 core::Result<int> undelete_volume(Call& call) {
   TRY(const auto entries, trash_named(call));
   if (entries.empty())

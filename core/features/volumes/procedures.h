@@ -11,7 +11,7 @@
 namespace core::procedures {
 
 Procedure procedure_of(const model::VolumeMove& move);
-// Those that have ended and are still known, and last the one that is under way, if any.
+// The finished runs that the record still lists, followed by the current run, if any.
 std::vector<Procedure> procedures_in(const model::VolumeBackups& backups);
 
 }  // namespace core::procedures

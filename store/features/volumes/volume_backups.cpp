@@ -8,8 +8,8 @@
 namespace store::state {
 namespace {
 
-// A plan may just have made an empty volume in the place of the forgotten one, and the job would stay on
-// that.
+// Refuses to adopt a forgotten volume if its job has just created an empty replacement, since the job would
+// keep using the empty one.
 Status check_adopted_volume(const model::MadeVolume& volume, const Draft& draft) {
   const auto job = draft.job({volume.ns, volume.created_by});
   const auto is_stand_in = [&](const model::Record& record) {
@@ -22,7 +22,8 @@ Status check_adopted_volume(const model::MadeVolume& volume, const Draft& draft)
   return check_volume_name_is_free(volume, draft);
 }
 
-// The change of its report tells the node of its new orders, also if it did not offer the volume.
+// Withdraws the volume from its old node, and marks that node's NodeCopies as outdated. That change makes the
+// node fetch new orders, even if it did not offer the volume.
 void take_volume_from_node(const model::MadeVolume& volume, Draft& draft) {
   withdraw_host_volume(volume, draft);
   const auto record = draft.record(model::NodeCopies::kPlace.key(volume.node.text));

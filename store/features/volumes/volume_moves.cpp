@@ -20,7 +20,7 @@ std::optional<model::MadeVolume> current_volume(const model::MadeVolume& earlier
   return record ? std::optional(model::volume_or_failed<model::MadeVolume>(*record)) : std::nullopt;
 }
 
-// Those that the move still has.
+// The current records of the volumes that still belong to the move.
 std::vector<model::MadeVolume> volumes_in_move(const VolumeMove& move, const Draft& draft) {
   std::vector<model::MadeVolume> out;
   for (const auto& earlier : move.volumes)
@@ -61,8 +61,8 @@ Status check_move_step(const VolumeMove& move, const model::VolumeMoveAdvanced& 
   return core::ok_status();
 }
 
-// Without a shutdown_delay of its own, nothing is gained by draining connections: no other instance takes
-// them.
+// Marks the allocations for migration. Those without a configured shutdown_delay skip the draining of
+// connections, since no other instance could take the traffic.
 void stop_for_move(VolumeMove& move, const std::vector<core::AllocId>& allocs, Draft& draft) {
   std::map<core::AllocId, model::DesiredTransition> marks;
   for (const auto& id : allocs) {

@@ -7,7 +7,8 @@
 namespace agent {
 namespace {
 
-// The pool is always nearly full, and grows into the disk around it.
+// For a volume in the Btrfs pool, the free space that counts is that of the disk around the pool. The pool
+// itself is always nearly full, and grows on demand.
 void find_disk_of_pool(std::string& path) {
   if (const auto [folder, name] = client::paths::split_last(path); client::pool::target_of(folder, name))
     path = folder;

@@ -85,7 +85,8 @@ void HostVolumeRole::serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes bo
       [end = transfers_, wish, place = node_->find_volume(wish.ns, wish.name).value_or(paths::Place{}),
        body = std::move(body), now = tools_.loop.wall()] { return end->answer(wish, place, body, now); },
       [this, step, imports = wish.imports, done = std::move(done)](core::Result<core::Bytes> answer) {
-        // From the first pass on, passes repeat, and remove the data of an import that is given up.
+        // At `begin`, this starts the periodic passes, which remove the data of an abandoned import. At
+        // `finish`, it reports the new trash entry.
         if (imports && (step == transfer::Step::begin || step == transfer::Step::finish))
           keeper_->tell(Keeper::Imported{});
         done(std::move(answer));

@@ -56,7 +56,7 @@ void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
       });
 }
 
-// The pass is still executing its callback.
+// The pass is destroyed later, since it is still executing its callback.
 void MoveRole::end_pass(core::CallId call) {
   if (auto pass = passes_.extract(call)) tools_.loop.defer([over = std::move(pass.mapped())] {});
 }

@@ -9,7 +9,8 @@ namespace agent::client {
 namespace {
 
 constexpr const char* kLeasedFile = "leased.json";
-// A server that has vanished must not use up the lease.
+// The timeout of a lease request. It is short, so that the lease does not expire during the wait for an
+// unreachable server.
 constexpr core::Duration kLeaseAnswerTime = std::chrono::seconds(3);
 
 }  // namespace

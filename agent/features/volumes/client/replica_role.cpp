@@ -50,7 +50,7 @@ void ReplicaRole::announce_stop(std::function<void()> done) {
   replica_.tell(Replica::Stopping{});
 }
 
-// What a cancelled pull has received goes before the next one begins.
+// Cancellations come first, so that the data of a cancelled pull is removed before the next pull begins.
 void ReplicaRole::carry_out(Replica::Output& out) {
   for (const auto call : out.calls.cancelled) end(call);
   for (const auto& call : out.calls.started)
@@ -59,14 +59,14 @@ void ReplicaRole::carry_out(Replica::Output& out) {
   if (out.may_stop && on_announced_) std::exchange(on_announced_, nullptr)();
 }
 
-// Its port may still be executing a callback.
+// The exchange is destroyed later, since its port may still be executing a callback.
 void ReplicaRole::end(core::CallId call) {
   const auto over = exchanges_.extract(call);
   if (!over) return;
   if (over.mapped()->pull)
     tools_.worker.submit([disk = tools_.disk,
                           pairing = over.mapped()->pairing] { return disk->pool().end_receiving(pairing); },
-                         [](const core::Status&) {});  // the next pull begins with the same
+                         [](const core::Status&) {});  // the next pull repeats this cleanup
   tools_.loop.defer([exchange = over.mapped()] {});
 }
 

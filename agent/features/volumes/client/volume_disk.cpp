@@ -40,7 +40,7 @@ std::optional<VolumeDisk::Mark> mark_of_move_note(const std::string& file) {
   return mark;
 }
 
-// The time of its birth; empty if the file system does not keep that.
+// Identifies a directory by its birth time. Empty if the file system does not record that.
 std::string identity_of_directory(const std::string& path) {
   const auto directory = posix::open_directory(path);
   struct statx info {};
@@ -193,7 +193,8 @@ void VolumeDisk::forget(const MadeVolume& volume) {
 core::Result<core::client::volumes::Directory> VolumeDisk::look(const MadeVolume& volume) {
   TRY(check_volume_id(volume.id));
   core::client::volumes::Directory out{volume.is_mkdir() ? volumes_ + "/" + volume.id : volume.host_path};
-  // Its data is not known to be gone, so the link can go to the trash.
+  // A dangling link into the pool counts as an existing, faulty directory. Its data may still exist, and the
+  // link can be moved to the trash.
   if (pool::target_of(volumes_, volume.id) && !paths::open_root(out.path).ok())
     return core::client::volumes::Directory{
         .path = out.path,

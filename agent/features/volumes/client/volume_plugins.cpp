@@ -87,7 +87,8 @@ struct FolderRules {
   std::optional<unsigned> mode, uid, gid;
 };
 
-// Of a volume that is being changed, only the parameters that change.
+// Parses the parameters of "mkdir". For a volume that is being changed, only the changed parameters are
+// returned.
 Result<FolderRules> folder_rules(const MadeVolume& volume) {
   FolderRules out;
   auto before = volume.before.given() ? core::from_json<MadeVolume>(volume.before.text) : MadeVolume{};

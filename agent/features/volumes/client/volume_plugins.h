@@ -17,7 +17,7 @@
 
 namespace agent::client {
 
-// Among the volumes: their marks, links by name, and the trash.
+// The folder, beside the volumes, that contains their marks, the links by name, and the trash.
 inline constexpr const char* kHiddenVolumeFolder = ".nomad";
 
 struct VolumePlaces {
@@ -38,7 +38,8 @@ class VolumePlugins {
   core::Result<Made> make(const core::model::MadeVolume& volume) const;
   // For the volume of a program. The directory of a registered volume stays.
   core::Status ask_to_delete(const core::model::MadeVolume& volume) const;
-  // The agent stops: whoever waits for a program, also one of a copy of this object, soon waits no longer.
+  // Called when the agent stops. Ends all waits for plugin programs soon, including those in copies of this
+  // object.
   void leave() const;
 
  private:

@@ -18,13 +18,14 @@ namespace agent::client {
 
 namespace {
 
-// A file system that keeps whole seconds has rounded down.
+// The latest time that a file's timestamp can stand for. A file system that keeps only whole seconds has
+// rounded it down.
 core::WallTime latest_meant_by(const timespec& time) {
   constexpr std::int64_t kNsPerSecond = 1'000'000'000;
   return {(time.tv_sec * kNsPerSecond) + (time.tv_nsec == 0 ? kNsPerSecond : time.tv_nsec)};
 }
 
-// A task can set a file's time of modification, but not that of its last change.
+// Collects the entries of a tree with their ctimes. A task can set a file's mtime, but not its ctime.
 struct TreeScan {
   std::vector<std::string> entries;
   core::WallTime changed;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the roles for volumes, moves and backups share: the disk with its one thread, and the way of reports.
+// Shared by the roles for volumes, moves and backups: the disk with its worker thread, and the requests to
+// the servers.
 #pragma once
 
 #include <memory>

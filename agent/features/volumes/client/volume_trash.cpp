@@ -92,7 +92,8 @@ core::Status VolumeDisk::move_to_trash(core::model::TrashEntry entry) {
   return sync_directory(volumes_);
 }
 
-// Here the directory comes before its file, since trash() removes a file that has none.
+// Unlike elsewhere, the directory is put in place before its JSON file, since trash() removes a file that has
+// no directory.
 core::Status VolumeDisk::add_to_trash(core::model::TrashEntry entry,
                                       const std::function<core::Status(int)>& fill) const {
   TRY(make_folder("/trash"));

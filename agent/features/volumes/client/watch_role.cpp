@@ -14,7 +14,8 @@ namespace agent::client {
 
 namespace {
 
-// Rounded down to a tick. A container ends with its first process, so that is the oldest of its group.
+// The start time of a container, rounded down to a clock tick. A container ends with its first process, so
+// that process is the oldest in its control group.
 std::optional<core::WallTime> start_of_container(const std::string& control_group) {
   if (control_group.empty()) return std::nullopt;
   std::optional<std::uint64_t> oldest;

@@ -97,7 +97,8 @@ void cancel_volume_backup(const Call& call) {
   begin_backup_run(call, backup_command(call, cs::BackupWish::cancel));
 }
 
-// Who knows a repository's password can put any files into it, which a restore writes as root.
+// Supplying a password needs host-volume-register: anyone who knows a repository's password can put files
+// into it, which a restore writes as root.
 core::Status refresh_volume_backups(const Call& call) {
   TRY(const auto body,
       call.request().body.empty() ? RefreshBackupsBody{} : body_as<RefreshBackupsBody>(call));

@@ -22,7 +22,7 @@ using core::Error;
 using core::server::HostVolumeOperation;
 using core::server::QueryAnswer;
 
-// A plugin has a minute.
+// kNodeWait exceeds the timeout of a volume plugin, which is one minute.
 constexpr core::Duration kNodeWait = std::chrono::minutes(2), kLookAgain = std::chrono::seconds(30);
 
 // The members of a volume that an API client may set.
@@ -102,8 +102,9 @@ void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen)
   });
 }
 
-// Runs the command, and waits for the node. An error of the command itself is answered at once. But if
-// another new volume got the node, which had the same name, there may be more nodes: `tries` more times.
+// Submits the command, and waits for the node. An error of the command itself is answered at once. If a
+// concurrent creation of a volume with the same name took the chosen node, the command is retried up to
+// `tries` times, since another node may fit.
 using NodeDone = std::function<void(const core::server::Answer&, const core::Result<QueryAnswer>&)>;
 void ask_node(const Call& call, core::server::ChangeHostVolume request, NodeDone then, unsigned tries = 5) {
   auto command = request;
@@ -166,7 +167,7 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
                                   ",\"Index\":" + core::to_string(index) + "}",
                               index);
              if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
-             // It was never there: nothing is to be left of it.
+             // The node could not create the new volume, so its record is removed.
              call.submit(
                  host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
                  [call, name = request.volume.name,

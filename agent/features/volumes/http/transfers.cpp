@@ -33,8 +33,9 @@ core::Status transfer_on_node(const Call& asked, core::client::volumes::Transfer
 
 }  // namespace
 
-// The undeletion that ends an import needs the right to delete, and should not be the first to say so. A
-// set-user-id program would give rights on the node.
+// An import ends with an undeletion, which needs the right to delete volumes. That right is checked here
+// already, before any data is sent. `setuid` needs node:write, since a set-user-id program gives privileges
+// on the node.
 core::Status import_host_volume(const Call& call) {
   core::client::volumes::TransferWish wish{.imports = true};
   TRY(wish.replace, bool_parameter(call.request(), "replace", false));

@@ -52,7 +52,8 @@ void note_read_back(std::uint32_t parts, model::VolumeBackups& all, WallTime now
   all.read_back = {now};
 }
 
-// A restore gives way only to another one, and only if it is stuck.
+// Ends the current run if the request may preempt it, and fails otherwise. A restore is preempted only by a
+// cancellation, or by another restore while it is stuck.
 Status make_way(BackupWish wish, BackupStep& step, const Setting& s) {
   const auto& run = step.backups().run;
   if (!run)
@@ -75,7 +76,8 @@ bool is_snapshot_id(const std::string& id) {
   return id.size() >= 8 && id.size() <= 64 && id.find_first_not_of("0123456789abcdef") == id.npos;
 }
 
-// The node is not trusted with the size of the state, nor with the arguments of another node's restic.
+// Truncates and filters a report. A node must not be able to inflate the state, or to inject arguments into
+// restic on another node.
 void restrain(model::BackupReport& report) {
   for (auto* text :
        {&report.error, &report.sealed_password, &report.host_path, &report.replaced, &report.repository})

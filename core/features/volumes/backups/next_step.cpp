@@ -11,7 +11,8 @@ namespace {
 
 constexpr Duration kFeedingFaultPatience = 10s;
 
-// No task starts on such a copy, so none can load a dump.
+// True if the volume is held as a fork, or its node has reported a fault of the copy. No task starts on such
+// a volume, so no dump can be loaded.
 bool has_faulty_copy(const model::MadeVolume& volume, const model::StateView& view) {
   if (volume.hold == model::VolumeHold::fork) return true;
   const auto* report = view.get<model::NodeCopies>(volume.node.text);
@@ -22,7 +23,8 @@ bool has_faulty_copy(const model::MadeVolume& volume, const model::StateView& vi
 
 }  // namespace
 
-// Once files are being switched in the volume's own directory, only its node can say what is there.
+// A restore that is switching files in the volume's own directory does not time out, since only its node
+// knows the state of the directory.
 NextStep next_in_run(Turn& turn) {
   using model::BackupStage;
   auto& s = turn.s;
@@ -42,7 +44,8 @@ NextStep next_in_run(Turn& turn) {
   } else if (run.stage == BackupStage::stopping) {
     const auto old = s.view.node(run.from);
     const bool gone = run.elsewhere() && (!old || old->away());
-    if (step->stop_users()) return {std::move(*step).take()};  // its plan was checked before the hold
+    // An allocation may be new here, if its plan was checked before the volume was held.
+    if (step->stop_users()) return {std::move(*step).take()};
     if (!gone && !step->users().empty()) return {.awaits_allocs = true};
     step->begin_switch();
   } else if (run.stage == BackupStage::feeding && has_faulty_copy(volume, s.view) &&

@@ -12,7 +12,8 @@ namespace {
 
 constexpr Duration kVolumeProblemsLook = 10min;
 
-// A backup may take a while, and wait for others on its node.
+// The time from which a backup counts as overdue. It allows for the backup's duration, and for its wait
+// behind other backups on the node.
 WallTime missing_from(const model::VolumeBackups& backups) {
   const auto every = backups.policy.every;
   return std::max(backups.saved.at, backups.since.at) + every + std::clamp<Duration>(every, 1min, 6h);

@@ -18,7 +18,7 @@ using model::BackupStage;
 using model::MadeVolumeState;
 
 constexpr Duration kTurnAwaited = 2s, kNextSlice = 200ms;
-// The wall clock may jump while a backup is not due.
+// The longest wait for a backup that is not due yet, since the wall clock may jump meanwhile.
 constexpr Duration kIdleLookEvery = 5min;
 constexpr std::size_t kVolumesPerStep = 100;
 
@@ -137,7 +137,7 @@ BackupSchedule::Next BackupSchedule::begin_due(const std::string& name, BackupSt
     return {};
   auto at = backups.listed ? next_backup_at(backups, recovery_key_of(s.view), s.now) : s.now;
   if (!at || (backups.listed && model::is_trial(s.view))) return {};
-  // The backups may have stayed behind on the volume's last node.
+  // A local repository may have stayed on the volume's previous node, so a run is due at once.
   if (backups.policy.to.starts_with('/') && !backups.seen_on.empty() && backups.seen_on != volume.node &&
       backups.error.empty())
     at = s.now;

@@ -28,7 +28,8 @@ class BackupSchedule {
   leader::Agenda<model::RecordKey> agenda;
 
  private:
-  // An event, or when to look again; neither: when something changes.
+  // The event to propose, or the delay until the next check. If both are unset, the next change of a record
+  // triggers the check.
   struct Next {
     std::optional<model::VolumeBackupsChanged> event = {};
     std::optional<Duration> wait = {};
@@ -46,7 +47,7 @@ class BackupSchedule {
   }
 
   // Volumes are named as their records are: "NAMESPACE/ID".
-  std::set<std::string> known_;                             // those with a record of backups
+  std::set<std::string> known_;                             // volumes that have a VolumeBackups record
   std::map<std::string, Running> running_;                  // also runs that are only proposed
   std::map<model::JobKey, std::set<std::string>> created_;  // by the job whose `create` block has the policy
 };

@@ -18,12 +18,12 @@ namespace {
 
 using model::BackupStage;
 
-// A new volume is empty, and its task has yet to start.
+// The first backup is delayed by up to this long, since a new volume is empty until its task has started.
 constexpr Duration kFirstBackupWithin = 10min;
 constexpr Duration kFirstBackupRetry = 1min;
 constexpr std::uint32_t kBackupRetryDoublings = 6;
 constexpr std::size_t kOutcomesShown = 8;
-// A backup outlasts `keep` while it is more than so many times as large as each later one.
+// A backup is retained beyond `keep` while it is more than this many times as large as every later backup.
 constexpr std::uint64_t kShrinkFactor = 2;
 
 bool job_asks_for(const model::Job& job, const std::string& name) {
@@ -31,7 +31,8 @@ bool job_asks_for(const model::Job& job, const std::string& name) {
       job.groups, [&](const model::TaskGroup& group) { return model::asks_for_volume(group, name); });
 }
 
-// All members of these types that have a feature level have kLevel5.
+// Resets the members that have a feature level. In the types that this is used for, that level is always
+// kLevel5.
 template <class T>
 void clear_new_members(T& object) {
   static const T kUsual;
@@ -217,7 +218,7 @@ void BackupStep::switched(const model::BackupReport& report) {
     run().replaced = where(run().node, report.replaced);
     return end("");
   }
-  // In a trial that directory is in use by the real cluster.
+  // A trial cluster does not report the old directory as replaced, since the real cluster still uses it.
   if (run().node != run().from && !model::is_trial(s_->view))
     run().replaced = where(run().from, volume_.host_path);
   if (!report.replaced.empty())
@@ -238,7 +239,8 @@ void BackupStep::begin_feeding() {
   backups().incomplete = true;
 }
 
-// Nothing else wakes the jobs that have waited for the volume.
+// Lifts the restore's hold on the volume, and creates evaluations for the jobs that ask for it. Nothing else
+// would reschedule them.
 void BackupStep::release() {
   if (backups().torn || (event_.volume ? event_.volume->hold : volume_.hold) != model::VolumeHold::restore)
     return;
@@ -259,9 +261,10 @@ bool BackupStep::misses_newest(const std::vector<model::VolumeBackup>& snapshots
       snapshots, [&](const auto& one) { return one.complete && one.time.at >= all.backups.front().time.at; });
 }
 
-// Twins share a repository. Each looks after its own snapshots, and all show those of volumes that are gone.
-// A backup without any data pushes out no other, and lasts only until the next one. The last backup before a
-// great shrink stays too, since the later ones may be dumps of the wrong database, or of an emptied volume.
+// Volumes with the same namespace and name share a repository. Each expires only its own snapshots, and each
+// also lists the snapshots of deleted volumes. An empty backup does not count towards `keep`, and is retained
+// only until the next backup. The last backup before a large drop in size is retained too, since the later
+// ones may be dumps of the wrong database, or of an emptied volume.
 void BackupStep::take_listing(model::BackupReport report) {
   auto& snapshots = report.snapshots;
   if (run().stage == BackupStage::listing && misses_newest(snapshots)) {  // they can be restored by their ids
@@ -284,7 +287,7 @@ void BackupStep::take_listing(model::BackupReport report) {
   auto& shown = backups().backups;
   shown.clear();
   std::int64_t kept = counts(run().backup) ? 1 : 0;  // the one that this run has made, whatever its time
-  auto largest = run().backup.bytes;                 // of those that stay
+  auto largest = run().backup.bytes;                 // among the retained backups
   const auto stays = [&](const model::VolumeBackup& one) {
     if (one.run == run().id) return true;
     if (!counts(one) || (++kept > backups().policy.keep && one.bytes <= kShrinkFactor * largest))

@@ -15,7 +15,7 @@ std::optional<WallTime> next_backup_at(const model::VolumeBackups& backups, cons
                                        WallTime now);
 // The public half of the cluster's recovery key; empty if it has none.
 std::string recovery_key_of(const model::StateView& view);
-// The record as it is under the volume's present policy. Unset: the volume has no backups.
+// The volume's VolumeBackups record, updated for its current policy. Unset if the volume has no backups.
 std::optional<model::VolumeBackups> backups_of(const model::StateView& view, const model::MadeVolume& volume,
                                                WallTime now);
 
@@ -26,7 +26,7 @@ class BackupStep {
 
   const model::MadeVolume& volume() const { return volume_; }
   model::VolumeBackups& backups() { return *event_.backups; }
-  // REQUIRES: there is one.
+  // REQUIRES: a run is in progress.
   model::BackupRun& run() { return *backups().run; }
   // The allocations that may have the volume open.
   std::vector<model::AllocPtr> users() const { return model::volume_users(s_->view, volume_); }
@@ -48,7 +48,7 @@ class BackupStep {
   // Ends the run, and does not count it as a failed attempt.
   void drop(const std::string& why);
 
-  // Without what the cluster's feature level does not have.
+  // Returns the event, with the members cleared that the cluster's feature level does not support.
   model::VolumeBackupsChanged take() &&;
 
  private:
@@ -61,7 +61,7 @@ class BackupStep {
   model::VolumeBackupsChanged event_;
 };
 
-// Why the step's run must not go on, through no fault of its own; empty if it may.
+// Why an outside change, such as a move or a deletion, forces the run to end. Empty if the run may continue.
 std::string why_run_is_over(BackupStep& step, const model::StateView& view);
 // Why the node cannot work on backups now; empty if it can.
 std::string unfit_for_backups(const model::StateView& view, const NodeId& node);

@@ -20,7 +20,7 @@ enum class BackupWish {
   restore,
   cancel,
   take_over,  // a backup that accepts the repository as it is
-  forget      // that the backups have ended
+  forget      // confirms that the backups have ended
 };
 constexpr std::array<std::string_view, 6> words(BackupWish) {
   return {"list", "backup", "restore", "cancel", "take-over", "forget"};
@@ -28,8 +28,8 @@ constexpr std::array<std::string_view, 6> words(BackupWish) {
 
 inline constexpr const char* kAnyNode = "*";
 
-// Begins a run, and ends a scheduled one for it. The answer does not wait: VolumeBackups::outcomes will say
-// how it went.
+// Begins a run, preempting a scheduled one. The answer does not wait for the run; its result appears in
+// VolumeBackups::outcomes.
 struct RunVolumeBackup {
   static constexpr const char* kName = "HostVolume.Backup";
   static constexpr std::uint16_t kMethod = 193;

@@ -14,7 +14,8 @@ using model::VolumeMark;
 
 Error forbidden(std::string why) { return {Errc::conflict, std::move(why)}; }
 
-// Without what changes while the data stays the same.
+// Builds a mark for the volume. Fields that change independently of the data are reset, so that they cause no
+// rewrite of the mark.
 VolumeMark mark_for(MadeVolume volume, MarkState state, Index epoch, std::string procedure = {}) {
   volume.state = model::MadeVolumeState::ready;
   volume.hold = model::VolumeHold::none;
@@ -27,8 +28,9 @@ VolumeMark mark_for(MadeVolume volume, MarkState state, Index epoch, std::string
 
 Error other_generation() { return forbidden("its copy is of another generation than the servers mean"); }
 
-// The servers name the volume on the source of a move again if they have undone the move, or if they were
-// restored and have forgotten it.
+// Checks that the marked copy is the volume's current data. A `leaving` copy is ordered again if the servers
+// have undone the move, and then it is current. It is also ordered again if they were restored and have
+// forgotten the move, and then the target may have newer data.
 Status check_current(const VolumeMark& mark, const MadeVolume& volume, const model::NodeOrders* orders) {
   if (mark.is_tombstone()) return forbidden("its data has left this node, or was deleted");
   if (mark.generation().id != volume.generation.id) return other_generation();
@@ -36,7 +38,7 @@ Status check_current(const VolumeMark& mark, const MadeVolume& volume, const mod
     return forbidden("its copy may be incomplete");
   if (mark.dropped && (orders == nullptr || mark.epoch != orders->epoch))
     return forbidden("it had been replaced or deleted before the servers were restored");
-  // Release 0.4 has kept its note, which has no target, after it had undone a move.
+  // Release 0.4 left its move note behind after undoing a move. Such a note has no target.
   if (mark.state == MarkState::leaving && mark.target.empty() && mark.procedure != volume.move)
     return ok_status();
   if (mark.state == MarkState::live) return ok_status();
@@ -47,7 +49,9 @@ Status check_current(const VolumeMark& mark, const MadeVolume& volume, const mod
   return ok_status();
 }
 
-// Both ids change when an operator copies all volumes to another disk.
+// True if an empty directory has taken the place of the volume's, as when its disk is not mounted. If the
+// folder of the marks has a new identity too, an operator has copied all volumes to another disk, which is
+// fine.
 bool is_stand_in(const Directory& directory, const std::optional<VolumeMark>& mark, bool was_marked) {
   if (!directory.exists || !directory.empty) return false;
   return mark ? !mark->directory_id.empty() && mark->directory_id != directory.id &&
@@ -139,7 +143,8 @@ Result<Made> Copies::offer(const MadeVolume& volume, const Circumstances& at) {
     next.folder_id = directory.folder_id;
   }
   if (mark && at.was_marked && to_json(*mark) == to_json(next)) return made;
-  // A full disk does not take a volume of release 0.4 from its tasks.
+  // A failure to write the mark is fatal only if it changes the state or epoch of an existing mark. So a
+  // volume of release 0.4, which has no mark, stays available on a full disk.
   const auto marked = disk_.put_mark(next);
   if (mark && (mark->state != next.state || mark->epoch != next.epoch)) TRY(Status(marked));
   const auto remembered = disk_.remember({next.volume, mark || marked.ok()});
@@ -168,7 +173,8 @@ Status Copies::remove(const MadeVolume& volume) {
                "it cannot go to the trash, but -purge deletes it at once: " + trashed.error().detail};
 }
 
-// What a restore has rewritten may be the only directory that a plugin has for the volume.
+// A complete copy of a plugin other than "mkdir" is not deleted: a restore may have rewritten the only
+// directory that the plugin has for the volume.
 Status Copies::abandon(const VolumeMark& copy) {
   ASSERT(!copy.was_live());
   if (copy.state == MarkState::partial) return trash_.erase(copy);

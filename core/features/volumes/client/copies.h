@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What may be done to this node's copy of a volume. Each function reads the copy's mark first, and is safe to
-// repeat. Errc::conflict: the mark forbids it.
+// The operations on this node's copy of a volume. Each function reads the copy's mark first, and is
+// idempotent. Errc::conflict: the mark forbids the operation.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ struct Switched {
   std::string host_path, replaced;
 };
 
-// What the node knows when it offers a volume.
+// The context of Copies::offer().
 struct Circumstances {
   const model::NodeOrders* orders = nullptr;  // null: no server has been heard yet
   const Made* offered = nullptr;              // it is offered already, so its plugin is not asked
@@ -30,13 +30,14 @@ class Copies {
   // Makes the volume ready for tasks, if the copy is of its generation. A directory without a mark is
   // adopted. Errc::in_use: its data is to be replaced, and a task still has it.
   Result<Made> offer(const model::MadeVolume& volume, const Circumstances& at);
-  // The mark, or one for a copy that has none. A directory that is missing counts as gone.
+  // Returns the copy's mark, or a `live` mark if it has none. The state is `gone` if the directory is
+  // missing.
   Result<model::VolumeMark> found(const model::MadeVolume& volume);
-  // Whether the copy is the volume, so that a backup may be made of it.
+  // Succeeds if this node's copy is the current one, so that it may be backed up.
   Status confirm(const model::MadeVolume& volume);
   // REQUIRES for these: the volume is neither offered nor in use.
   Status remove(const model::MadeVolume& volume);
-  // For a copy that no procedure works on any more, and that no task has had.
+  // Discards a copy that no task has ever used, and whose move or restore has ended.
   Status abandon(const model::VolumeMark& copy);
 
   // ---- moves; `volume` is as the source has it ----
@@ -55,7 +56,8 @@ class Copies {
   // empty one is made.
   Result<Switched> replace(const model::BackupOrder& order,
                            const std::function<Status(const std::string&)>& fill);
-  // For a directory that cannot be renamed. Errc::rejected from `exchange`: it has changed nothing.
+  // Restores in place, into a directory that cannot be renamed. If `exchange` returns Errc::rejected, it has
+  // changed nothing.
   Result<Switched> rewrite(const model::BackupOrder& order,
                            const std::function<Result<Switched>()>& exchange);
 

@@ -29,7 +29,8 @@ struct ScannedTree {
   WallTime changed = {};        // the last change
 };
 
-// In the agent's state, which may be on another disk than the volume and its mark.
+// The record of a volume in the agent's state directory, which may be on another disk than the volume and its
+// mark.
 struct KnownVolume : model::MadeVolume {
   bool marked = false;
   template <class Visit>
@@ -49,7 +50,7 @@ class Disk {
   virtual Status put_mark(const model::VolumeMark& mark) = 0;
   virtual void remove_mark(const std::string& id) = 0;
 
-  // With these an agent that starts offers its volumes before it hears from a server.
+  // The stored records let a starting agent offer its volumes before it has reached a server.
   virtual std::vector<KnownVolume> known() = 0;
   virtual Status remember(const KnownVolume& volume) = 0;
   virtual void forget(const model::MadeVolume& volume) = 0;

@@ -8,9 +8,11 @@ namespace core::client::volumes {
 namespace {
 
 constexpr Duration kTasksAwaited = 200ms, kDiskLooksApart = 1min;
-// The stamp of the assignments may come from a server that lags behind, and skip the one that was fetched.
+// If the fetched stamp differs from that of the assignments, the orders are fetched again after this delay.
+// The assignments may come from a lagging server, and never show the fetched stamp.
 constexpr Duration kStampAwaited = 2s;
-// The stamp does not cover the volumes of other nodes, nor the time.
+// A node with stray copies or trash also fetches periodically, since the stamp covers neither the volumes of
+// other nodes nor the servers' time.
 constexpr Duration kStrayFetchesApart = 20s, kTrashFetchesApart = 1h;
 
 }  // namespace
@@ -67,7 +69,7 @@ void Keeper::on(const Replied& in) {
     answered_.erase(sent->order);
 }
 
-// The volumes do not wait for backups whose secrets cannot be had.
+// If FetchBackups fails, for example for a missing secret, the other orders are followed anyway.
 void Keeper::on_fetched(const Replied& in) {
   if (auto orders = std::exchange(without_backups_, std::nullopt)) {
     orders->has_all_backups = in.result.ok();

@@ -21,8 +21,8 @@ namespace core::client::volumes {
 
 class Keeper {
  public:
-  // Answered by NodeOrders; by its `backups`, if it may lack some. A Pass is answered by Passed, a report by
-  // Unit.
+  // Fetch is answered by NodeOrders. FetchBackups follows if NodeOrders::backups may be incomplete, and is
+  // answered by that list. A Pass is answered by Passed, a report by Unit.
   struct Fetch {};
   struct FetchBackups {};
   using Request = std::variant<Fetch, FetchBackups, Pass, model::OrderReport>;

@@ -25,7 +25,7 @@ bool is_being_switched(const model::NodeOrders& orders, const std::string& id) {
   });
 }
 
-// Whoever creates a volume chooses the size of its record.
+// Limits a reported list in length and bytes, since users control the size of a volume's record.
 template <class T>
 void cut_to_limits(std::vector<T>& listed) {
   listed.resize(std::min(listed.size(), limits::kCopiesListedMax));
@@ -130,7 +130,8 @@ class Reconciler {
     if (error.code == Errc::in_use && volume.origin) return out_.awaits_tasks = true, ok_status();
     const bool refused = error.code == Errc::conflict;
     if (!refused) keep_offer(volume.id);
-    // A job replaces a volume that has failed by an empty one, so one that has had data never fails.
+    // A volume that has had data is never reported as failed, since its job would replace it with an empty
+    // one.
     if (pending && (volume.before.given() || (!refused && volume.generation.id.empty())))
       out_.results.push_back({volume.ns, volume.id, listed.change, error.detail});
     else if (!out_.offers.contains(volume.id))
@@ -160,7 +161,8 @@ class Reconciler {
            (mark.epoch == orders_.epoch && id != current.id && !current.supersedes(id, {}));
   }
 
-  // What was replaced stays in the trash until an operator removes it. An image's files need not.
+  // An outdated copy stays in the trash until an operator removes it. A copy that has only the files of its
+  // image may expire.
   model::TrashReason reason_for_outdated(const model::MadeVolume& volume) const {
     return !is_in_use(volume) && inspect(disk_, volume, std::nullopt) == Contents::unwritten
                ? model::TrashReason::deleted
@@ -208,7 +210,8 @@ class Reconciler {
     std::ranges::stable_sort(report.copies, std::greater{}, [](const model::VolumeMark& one) {
       return std::tuple(!one.fault.empty(), one.has_writes(), one.removed.at);
     });
-    // Each deployment can add an entry, and those must not hide whole volumes.
+    // Entries with files superseded by a seeding go last. Each deployment can add one, and they must not push
+    // whole volumes out of the report.
     std::ranges::stable_sort(report.trash, std::greater{}, [](const model::TrashEntry& one) {
       return std::pair(!one.volume.name.ends_with(model::kSupersededEnding), one.time.at);
     });
@@ -222,7 +225,7 @@ class Reconciler {
   const Pass& pass_;
   const model::NodeOrders& orders_;
   const Names& in_use_;
-  WallTime own_now_, now_;  // the latter is not behind the servers' clock
+  WallTime own_now_, now_;  // now_ is never behind the servers' clock
   Copies copies_;
   std::set<std::string> marked_;
   Passed out_;

@@ -24,7 +24,7 @@ struct Pass {
   NodeId self;
   Orders orders;
   Offers offers;                          // only those that may_offer() allows
-  std::map<std::string, Index> answered;  // by id: the changes that need no second result
+  std::map<std::string, Index> answered;  // by volume id: the change whose result was already reported
 };
 
 struct Passed {
@@ -35,14 +35,16 @@ struct Passed {
   std::map<std::string, std::string> at_rest = {};  // paths for the last pass, by "MOVE.VOLUME"
   Names superseded = {};                            // their tasks must stop
   bool awaits_tasks = false;
-  std::vector<std::string> errors = {};  // of what is tried again
+  std::vector<std::string> errors = {};  // of operations that a later pass retries
 };
 
 // Whether the orders let tasks have this copy. Its mark may still forbid it.
 bool may_offer(const model::NodeOrders& orders, const model::MadeVolume& copy);
-// `in_use`: by allocations that had not ended when Pass::offers was all that the node offered.
+// `in_use`: the volumes of allocations that had not ended. It must be computed while the node offers no more
+// than Pass::offers.
 Result<Passed> reconcile(Disk& disk, const Pass& pass, const Names& in_use, WallTime now);
-// For an agent that starts. The volumes are made again, since a plugin may have to mount them.
+// The volumes that a starting agent offers before it has orders. Their plugins are called again, since they
+// may have to mount them.
 Offers first_offers(Disk& disk, const Logger& log);
 
 }  // namespace core::client::volumes

@@ -27,7 +27,7 @@ Status check_transfer(Disk& disk, const TransferWish& wish) {
   return refused("is not empty; with -replace its present data goes to the trash");
 }
 
-// As a `create` block would make it.
+// Builds the volume as a job's `create` block would.
 model::MadeVolume imported_volume(const TransferWish& wish, std::string id) {
   model::Job job;
   job.ns = wish.ns;
@@ -52,7 +52,8 @@ model::TrashEntry superseded_entry(const std::string& ns, const std::string& vol
           .expires = {now + limits::kTrashKept}};
 }
 
-// If the agent ends in between, the next pass finds a verified copy without a procedure, and does the same.
+// If the agent dies before the data is in the trash, the next pass finds a verified copy without a procedure,
+// and moves it there.
 Result<std::string> shelve_import(Disk& disk, model::MadeVolume volume, WallTime now,
                                   const std::function<Status(const std::string&)>& fill) {
   TRY(const auto directory, disk.look(volume));

@@ -17,7 +17,7 @@ struct TransferWish {
   std::string ns = {}, name = {};
   bool imports = false;
   bool replace = false;  // import: also if the volume has data
-  bool setuid = false;   // import: files keep what gives rights to those who run them
+  bool setuid = false;   // import: keep set-user-id and set-group-id bits and capabilities
   bool live = false;     // export: also while tasks use it
   JobId job = {};        // import: MadeVolume::created_by of a new volume
 
@@ -26,7 +26,8 @@ struct TransferWish {
   bool in_use = false;
 };
 
-// For each request, since a task may start or a procedure begin at any time.
+// Checks that the transfer may continue. It is called for each request, since a task may start or a procedure
+// begin at any time.
 Status check_transfer(Disk& disk, const TransferWish& wish);
 // The volume under which the trash lists an import.
 model::MadeVolume imported_volume(const TransferWish& wish, std::string id);

@@ -36,7 +36,8 @@ Status Trash::put(const model::VolumeMark& copy, model::TrashReason reason, std:
 
 Status Trash::erase(const model::VolumeMark& copy) {
   ASSERT(copy.volume.purge || copy.state == model::MarkState::partial);
-  // Through the trash, so that no part of it stays as the volume. A full disk has no room for the entry.
+  // The directory is renamed into the trash first, so that a partly erased one never passes for the volume.
+  // On a full disk, which has no room for the entry, it is erased in place.
   if (copy.has_writes() && copy.volume.is_mkdir()) {
     const auto id = entry_id(copy.volume, std::to_string(now_.ns));
     const auto moved =
@@ -49,7 +50,8 @@ Status Trash::erase(const model::VolumeMark& copy) {
   return leave_tombstone(copy);
 }
 
-// One clock that is ahead empties no trash.
+// Expiry uses the earlier of the node's and the servers' time, so that a single clock that is ahead cannot
+// empty the trash.
 Status Trash::tidy(const model::NodeOrders& orders) {
   const auto now = orders.time.at.set() ? std::min(now_, orders.time.at) : now_;
   TRY(auto entries, disk_.trash());

@@ -17,9 +17,11 @@ class Trash {
   // Moves a copy of "mkdir" to the trash, and leaves a tombstone. Another plugin deletes its copy, unless
   // that was replaced: then it stays. `cause`: see entry_id(); by default the time.
   Status put(const model::VolumeMark& copy, model::TrashReason reason, std::string_view cause = {});
-  // The same without the trash. REQUIRES: an operator has asked for that, or the copy was never complete.
+  // Deletes the copy for good, and leaves a tombstone. REQUIRES: an operator has asked for that, or the copy
+  // was never complete.
   Status erase(const model::VolumeMark& copy);
-  // Erases what has expired, what an operator has removed, and on a short disk the sources of moves.
+  // Erases the entries that have expired or that an operator has removed. If disk space is low, it also
+  // erases the sources of moves.
   Status tidy(const model::NodeOrders& orders);
 
   static std::string entry_id(const model::MadeVolume& volume, std::string_view cause);

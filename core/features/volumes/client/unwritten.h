@@ -14,7 +14,7 @@ inline constexpr const char* kWritten = "written";
 // A task has begun to start on the empty volume, so its engine may fill that from the image.
 struct Filling {
   bool over = false;
-  // Of the container's first process, which starts after the filling. Unset: not known.
+  // The start time of the container's first process, which starts after the filling. Unset if it is unknown.
   std::optional<WallTime> started = {};
   friend bool operator==(const Filling&, const Filling&) = default;
 };

@@ -15,17 +15,20 @@ using Runners = std::map<AllocId, AllocRunner>;
 
 // Returns whether the node has changed. A volume of its configuration, which has no id, keeps its name.
 bool put_offers(const Offers& offers, model::Node& node);
-// For each start of a task, since a disk may have been unmounted since the last pass. Changes nothing.
+// Checks the copies of the allocation's volumes, and changes nothing. It is called at each start of a task,
+// since a disk may have been unmounted since the last pass.
 Status check_copies(Disk& disk, const Offers& offers, const model::Allocation& alloc);
-// By the allocations that have not ended.
+// The volumes that are used by allocations that have not ended.
 Names names_in_use(const Runners& runners);
-// Their tasks cannot start again, since the node does not offer the volumes.
+// Restart requests for the allocations that use superseded volumes. These stop the tasks for good, since the
+// node no longer offers the volumes.
 std::vector<RestartAsked> stops_for(const Names& superseded, const Runners& runners);
 // The volumes whose tasks get no traffic, because a dump is not loaded yet; and the ids of their allocations.
 Names awaiting_dumps(const model::NodeOrders& orders);
 Names awaiting_dumps(Disk& disk);
 std::set<std::string> users_of(const Names& names, const Runners& runners);
-// What closes such an allocation if it is in the network of its node. Unset if it has no port there.
+// The firewall endpoint that closes the ports of such an allocation in the host network. Unset if it has no
+// port there.
 std::optional<firewall::Endpoint> closed_ports(const model::Allocation& alloc);
 inline std::string closed_ports_id(const std::string& alloc) { return "ports-" + alloc; }
 

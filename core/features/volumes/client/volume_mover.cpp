@@ -10,13 +10,15 @@ namespace {
 
 using model::MoveStage;
 
-// So long a copy may fail in a row before the move is undone. During the last pass the jobs are down.
+// How long a copy may keep failing before the move is undone. The last pass gets less time, since the jobs
+// are down.
 constexpr Duration kLivePassPatience = 5min, kLastPassPatience = 1min;
-// The jobs are stopped after a pass that took no longer.
+// A live pass that takes at most this long is not repeated, and the move goes on to stop the jobs.
 constexpr Duration kQuickPass = 1s;
 constexpr std::ptrdiff_t kMovesCopyingAtOnce = 4;
 constexpr Duration kTurnLookAgain = 1s;
-// If the stage is still the same by then, a restore has taken the result back.
+// If the stage is unchanged this long after a successful report, the work is repeated: the servers were
+// restored, and have lost the result.
 constexpr Duration kToldWorkAgain = 30s;
 
 bool is_lasting_fault(const Error& error) {
@@ -83,7 +85,8 @@ void VolumeMover::on(const Replied& in) {
   auto& entry = moves_.at(*id);
   if (auto* working = std::get_if<Working>(&entry.state))
     return in.result.ok() ? on_worked(entry, *working, in) : on_failed(entry, in.result.error());
-  // The word that the copy is verified must be fresh: the source may have been used again meanwhile.
+  // If the report of a verified copy fails, the last pass is repeated and not just the report: the source may
+  // have been used again meanwhile.
   const auto& result = std::get<Telling>(entry.state).result;
   const bool perishes = result.stage == MoveStage::finishing && result.error.empty();
   if (in.result.ok() || perishes) entry.state = Idle{};
@@ -121,7 +124,8 @@ bool VolumeMover::pays_to_repeat(const Entry& entry, const Working& pass) const 
   return entry.passes == 1 || pass.bytes < entry.bytes_of_last_pass / 4 * 3;
 }
 
-// At the source's address there may be nothing, or some other program, so the two ways are tried in turn.
+// The direct connection and the one through the servers are tried in turn, since the source's address may be
+// unreachable, or belong to another program.
 void VolumeMover::on_failed(Entry& entry, const Error& error) {
   const auto& move = entry.order.move;
   const bool first = !entry.failing_since;
@@ -137,7 +141,8 @@ void VolumeMover::on_failed(Entry& entry, const Error& error) {
   if (error.code == Errc::unavailable) entry.through_servers = !entry.through_servers;
   if (error.code != Errc::busy && !first)
     LOG(log_, warn, "a step of a move has failed, and is repeated", {"move_id", move.id}, {"error", error});
-  // The pause comes before the port is tried, so that a source that has restarted is found there first.
+  // The retry through the servers is immediate. The backoff precedes the direct attempt, so that a restarted
+  // source is reached directly first.
   const bool at_once = error.code == Errc::unavailable && entry.through_servers;
   waits_.until(move.id, at_once ? now_ : now_ + std::min<Duration>(entry.retry.next(), patience / 30));
 }

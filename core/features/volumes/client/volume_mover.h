@@ -85,7 +85,7 @@ class VolumeMover {
   struct Entry {
     model::MoveOrder order;
     std::variant<Idle, Working, Telling> state = Idle{};
-    std::vector<model::MovedVolume> made = {};  // the first of the move's volumes
+    std::vector<model::MovedVolume> made = {};  // those of the move's volumes that are prepared, in order
     unsigned passes = 0;
     std::uint64_t bytes = 0, bytes_of_last_pass = 0;
     bool through_servers = false;

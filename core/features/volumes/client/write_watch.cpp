@@ -39,7 +39,8 @@ void WriteWatch::on(const Offered& in) {
   offers_ = std::move(offers);
 }
 
-// What appears while two tasks have the volume may be from either.
+// If another task has the volume too, new files may be its writes, so they do not count as the filling from
+// the image.
 void WriteWatch::on(const Starting& in) {
   const auto offered = offers_.find(in.volume);
   if (offered == offers_.end()) return;

@@ -8,10 +8,11 @@ namespace core::server {
 
 namespace {
 
-// The subject that stands for all reports.
+// The agenda key for a check of all reports.
 const model::RecordKey kAllReports = model::NodeCopies::kPlace.key("");
 constexpr Duration kReportsGathered = 100ms, kLockAwaited = 1s;
-// A node of release 0.4 reports nothing, and only stops offering the volume.
+// Volumes with rival copies are checked periodically, since a node of release 0.4 sends no reports, and only
+// stops offering the volume.
 constexpr Duration kForkLooksApart = 5s;
 
 bool needs_decision(const Survey& survey) {
@@ -19,13 +20,15 @@ bool needs_decision(const Survey& survey) {
   return (survey.volume->hold == model::VolumeHold::fork) == survey.rivals.empty();
 }
 
-// Unset: a procedure has to end first.
+// The event that adopts the heir, or that sets or lifts the `fork` hold. Unset if a procedure has to end
+// first.
 std::optional<model::VolumeBackupsChanged> decision_about(const Survey& survey, Setting& s) {
   using enum model::VolumeHold;
   if (survey.heir) {
     auto data = survey.heir->mark->volume;
     data.backup.reset();
-    // No operator has given up what other copies have got since this one has replaced them.
+    // An automatic adoption must not discard writes that other copies have received since the heir replaced
+    // them. So the new generation, set below, supersedes only the heir's own ancestry.
     auto event = adoption({survey.volume}, survey.heir->report->node, data,
                           {data.generation.id, survey.heir_entry}, s);
     if (!event.ok()) return std::nullopt;

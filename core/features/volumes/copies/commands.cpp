@@ -87,7 +87,8 @@ void add_copy_orders(const model::StateView& view, const NodeId& node, model::No
     const auto* volume = view.get<model::MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
     if (volume != nullptr && volume->node != node && mark.has_writes())
       out.elsewhere[volume->id] = volume->generation;
-    // The new volume of its instance has another id, so a generation stands for it.
+    // The replacement of a given-up volume has another id. A made-up successor generation tells the node that
+    // its copy is outdated.
     if (const auto* given_up = view.get<model::GivenUpVolume>(mark.volume.id);
         given_up != nullptr && given_up->node == node && volume == nullptr && mark.has_writes())
       out.elsewhere[given_up->id] = model::Generation{}.successor(given_up->id, given_up->epoch);

@@ -15,9 +15,10 @@ namespace core::server {
 
 namespace {
 
-// The subject that stands for the records of all volumes that were given up.
+// The agenda key for a check of all GivenUpVolume records.
 const NodeId kAllGivenUp{};
-// Another node may come to fit, or a job may be started.
+// A node that is down is checked periodically, since another node may become feasible, or a job may be
+// started.
 constexpr Duration kFailoverLooksApart = 10s, kReturnsGathered = 100ms;
 
 bool is_down_with_unwritten(const model::Node& node) {
@@ -81,7 +82,8 @@ const model::TrashEntry* trashed_copy(const model::StateView& view, const model:
   return found == report->trash.end() ? nullptr : &*found;
 }
 
-// A machine that reboots is back in time. Its tasks may have saved their data after its agent had ended.
+// Schedules giving up the node's unwritten volumes. The delay lets a rebooting machine return: its tasks may
+// have written data after its agent's last report.
 void VolumeFailover::note(const model::Node& node, Instant now) {
   if (!is_down_with_unwritten(node))
     agenda.erase(node.id);

@@ -11,7 +11,8 @@ namespace core::server {
 
 namespace {
 
-// The other nodes have reported by then, and the leader has adopted what it can.
+// A problem is raised only after this delay, in which the other nodes report and the leader adopts what it
+// can.
 constexpr Duration kCopiesSettle = 5s;
 constexpr Duration kOldTasksEnd = 2min;
 

@@ -55,8 +55,8 @@ class Surveyor {
     return copy.mark->rivals(volume, copy.report->node, epoch_);
   }
 
-  // A move had switched to this copy, and its node had not heard of that before the servers were restored. So
-  // both ends are in the trash.
+  // Makes an abandoned copy the heir if a move had switched to it, but its node had not learned of that
+  // before the servers were restored. The source and the target of that move are then both in the trash.
   void consider_abandoned(const FoundCopy& copy, Survey& survey) const {
     const auto& generation = copy.mark->generation();
     if (copy.mark->state != MarkState::abandoned || copy.report->epoch != epoch_ || !descends(copy, survey))
@@ -78,15 +78,15 @@ class Surveyor {
       }
   }
 
-  // Whether it is complete, has replaced all other rivals, and no node knows of a later generation.
+  // True if the copy is complete, supersedes all other rivals, and no node knows of a later generation.
   bool is_newest(const FoundCopy& copy, const Survey& survey) const {
     const auto& mark = *copy.mark;
     const bool leaving = mark.state == MarkState::leaving;
     if (copy.report->epoch != epoch_ || mark.unfilled || mark.dropped || mark.state == MarkState::torn ||
         (leaving && !has_reported(mark.target)))
       return false;
-    // The target of a further move knows that this one had switched. That does not count if no task has had
-    // its copy.
+    // A later generation that descends from this copy's move proves that the move had switched. That is
+    // ignored if the move's target has abandoned its copy, since no task has then used it.
     const bool unused = std::ranges::any_of(survey.copies, [&](const FoundCopy& other) {
       return other.report->node == mark.target && other.mark->state == MarkState::abandoned &&
              other.mark->generation().id == mark.procedure;
@@ -103,7 +103,8 @@ class Surveyor {
            std::ranges::all_of(survey.rivals, is_replaced);
   }
 
-  // Not if the volume's node has offered it since the restore.
+  // True if the copy's generation supersedes the one in the state. False if the volume's node has offered the
+  // volume since the servers were restored, as it may then have new writes.
   bool descends(const FoundCopy& copy, const Survey& survey) const {
     const auto& current = survey.volume->generation.id;
     const auto node = view_.node(survey.volume->node);
@@ -114,8 +115,9 @@ class Surveyor {
     return copy.mark->generation().supersedes(current, has_current ? survey.own->epoch : Index{});
   }
 
-  // A volume that was made after the snapshot. A node's word sets no policy for backups, since it would get
-  // their keys; a job sets its own again.
+  // True if a volume that the restored servers do not know, since it was created after the snapshot, may be
+  // adopted automatically. A node's report must not set a backup policy, since the node would then get the
+  // repository's keys. So a volume with backups qualifies only if its job sets the policy again.
   bool is_welcome(const FoundCopy& copy) const {
     const auto& volume = copy.mark->volume;
     const auto node = view_.node(copy.report->node);

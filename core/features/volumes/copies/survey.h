@@ -20,11 +20,12 @@ struct FoundCopy {
 struct Survey {
   const model::MadeVolume* volume = nullptr;  // null: the state does not have it
   std::vector<FoundCopy> copies = {};
-  const model::VolumeMark* own = nullptr;  // what its node has in its place, if that is not the volume
-  std::vector<FoundCopy> rivals = {};  // they may have writes that the volume lacks, and that nobody gave up
-  std::optional<FoundCopy> heir = {};  // it has all writes, so the servers adopt it by themselves
-  std::string heir_entry = {};         // of the trash, if its data is there
-  const model::MadeVolume* namesake = nullptr;  // it has taken the name on the node of the heir, which waits
+  const model::VolumeMark* own = nullptr;  // the faulty copy that the volume's own node reports, if any
+  std::vector<FoundCopy> rivals = {};      // copies that may have writes which the volume lacks
+  std::optional<FoundCopy> heir = {};      // the copy with all writes, which the leader adopts automatically
+  std::string heir_entry = {};             // the trash entry with the heir's data, if it is in the trash
+  // Another volume with the same name on the heir's node. It blocks the adoption.
+  const model::MadeVolume* namesake = nullptr;
 };
 
 // By the key of the volume's record. Only volumes that some report names, or that are held as a fork.

@@ -63,9 +63,10 @@ struct FetchOrders {
     visit("SecretID", &FetchOrders::secret_id);
   }
 };
-// Without the backups (core/features/volumes/backups/orders.h), the cluster's id and the time.
+// The node's orders, except for the backups (core/features/volumes/backups/orders.h), the cluster's id and
+// the time.
 model::NodeOrders orders_for(const model::StateView& view, const NodeId& node);
-// Its parts in core/features/volumes/moves, volume_copies and volume_standby.
+// The parts of orders_for(), defined in moves/, copies/ and standby/.
 void add_move_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);
 void add_standby_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out);

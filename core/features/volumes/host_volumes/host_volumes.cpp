@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Host volumes that are made by command: chooses their nodes, and takes the reports of these.
+// Dynamic host volumes: chooses their nodes, and processes the reports of the nodes.
 #include <algorithm>
 #include <map>
 
@@ -126,7 +126,8 @@ std::string twin_warning(const MadeVolume& twin, const Setting& s) {
 
 Result<Prepared> create(MadeVolume volume, Setting& s) {
   set_default_capability(volume);
-  volume.host_path.clear();  // only its node says it: plugins delete what is there
+  // Only the node may set the path, since a plugin later deletes whatever is there.
+  volume.host_path.clear();
   volume.capacity = 0;
   TRY(model::validate(volume, false));
   TRY(check_namespace(volume, s));

@@ -9,7 +9,8 @@
 namespace core::server {
 namespace {
 
-// A standby is only on a node that can run the groups.
+// True if the group fails over automatically when `nodes` are lost. Feasibility is not checked again: a
+// standby without an obstacle can run its groups.
 bool fails_over(const model::StateView& view, const model::Job& job, const std::string& name,
                 const std::set<NodeId>& nodes) {
   const auto* group = job.group(name);

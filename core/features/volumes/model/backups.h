@@ -29,11 +29,11 @@ constexpr std::array<std::string_view, 2> words(BackupKind) { return {"files", "
 // A snapshot in the volume's repository.
 struct VolumeBackup {
   std::string id = {};
-  Timestamp time = {};  // at which its run began, by the leader's clock
+  Timestamp time = {};  // the start of its run, by the leader's clock
   BackupKind kind = BackupKind::files;
   std::uint64_t bytes = 0;
   std::string volume = {}, run = {};  // ids
-  bool complete = false;              // others are first passes, and what failed runs have left
+  bool complete = false;              // false for first passes and for leftovers of failed runs
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeBackup::id);
@@ -65,18 +65,20 @@ constexpr std::array<std::string_view, 9> words(BackupStage) {
 struct BackupRun {
   std::string id = {};
   BackupStage stage = BackupStage::listing;
-  bool scheduled = false;       // no user waits for it
-  NodeId node = {}, from = {};  // that works; that had the volume when the run began
+  bool scheduled = false;  // no user waits for it
+  // `node` does the work of the run. `from` had the volume when the run began.
+  NodeId node = {}, from = {};
   Timestamp started = {};
-  Index epoch = {};           // a run that a restored snapshot of the cluster has is not resumed
+  // The epoch in which the run began. Servers that were restored from a snapshot do not resume the run.
+  Index epoch = {};
   std::string recovery = {};  // the public half of the recovery key, in base64; empty: there is none
-  VolumeBackup backup = {};   // that was saved, or is restored
+  VolumeBackup backup = {};   // the backup that was saved, or is being restored
   std::vector<std::string> expired = {};      // ids, for `tidying`
   bool was_torn = false;                      // VolumeBackups::torn when it began
   std::string replaced = {};                  // see BackupOutcome
   std::string trouble = {};                   // why `switching` is tried again
   Timestamp changed = {};                     // when it reached its stage
-  std::optional<Generation> generation = {};  // that a restore begins
+  std::optional<Generation> generation = {};  // the volume's generation after a restore
   bool chooses = false;                       // a restore that takes the newest backup from its listing
   bool anew = false;        // the node has lost its copy, so a dump is restored as on another node
   bool takes_over = false;  // an operator accepts the repository as it is
@@ -106,7 +108,7 @@ struct BackupRun {
   bool is_nodes_turn() const { return stage != BackupStage::stopping && stage != BackupStage::placing; }
 };
 
-// How a run ended that a user asked for.
+// The result of a run that a user has requested.
 struct BackupOutcome {
   std::string run = {}, error = {}, backup = {};
   // Where the data is that a restore has replaced: "NODE:PATH". If the new node had an earlier copy, " and
@@ -129,15 +131,15 @@ struct VolumeBackups {
   static constexpr RecordPlace kPlace{RecordKind::volume_backups};
   std::string ns = {}, volume = {}, name = {};
   BackupPolicy policy = {};
-  // Newest first: the complete ones of this volume, and of earlier volumes of its name.
+  // The complete backups of this volume and of earlier volumes with its name, newest first.
   std::vector<VolumeBackup> backups = {};
-  bool listed = false;  // the repository was asked under this policy, and in this epoch
+  bool listed = false;  // the repository was listed under this policy and in this epoch
   Index epoch = {};
-  Timestamp since = {};  // the schedule has begun
+  Timestamp since = {};  // the start of the schedule
   Timestamp saved = {};  // the newest good backup of this volume
   Timestamp attempted = {};
-  std::string error = {};      // of that attempt
-  std::uint32_t failures = 0;  // backups in a row
+  std::string error = {};      // of the last attempt
+  std::uint32_t failures = 0;  // consecutive failed backups
   std::string tidy_error = {};
   // The repository has the password of another cluster. `sealed_password` is its key file, if it has one.
   bool locked = false;
@@ -147,15 +149,15 @@ struct VolumeBackups {
   // push out good ones. While it is `torn`, the files may be a mix, and the volume stays held.
   bool incomplete = false, torn = false;
   std::optional<BackupRun> run = {};
-  std::vector<NodeId> nodes = {};            // whose orders the last change concerns
+  std::vector<NodeId> nodes = {};            // nodes whose orders the last change has affected
   std::vector<BackupOutcome> outcomes = {};  // the last few, oldest first
   std::string repository = {};               // RepositoryOwner::id
   NodeId seen_on = {};           // the node that has made the list; others may not reach the same directory
   bool foreign = false;          // another cluster writes to the repository
   bool interrupted = false;      // a lost machine may have left a lock
   bool unfilled = false;         // the volume was made empty for a dump, which is not loaded
-  std::uint32_t parts_read = 0;  // of the stored data, in the present round of reading it back
-  Timestamp read_back = {};      // the end of the last round
+  std::uint32_t parts_read = 0;  // parts of the repository verified in the current round
+  Timestamp read_back = {};      // the end of the last complete round of verification
   bool ended = false;            // the volume's job has lost the `backup` block
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -194,9 +196,9 @@ struct VolumeBackups {
 // The contents of kOwnerFile: the repository's identity, and the one cluster that writes to it.
 struct RepositoryOwner {
   std::string id = {};
-  std::string cluster =
-      {};            // follows from the cluster's secret for backups, so a restored cluster has the same
-  Index epoch = {};  // of two such clusters, the one that was restored later owns the repository
+  // Derived from the cluster's secret for backups, so a restored cluster has the same value.
+  std::string cluster = {};
+  Index epoch = {};  // among clusters with the same `cluster`, the highest epoch owns the repository
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &RepositoryOwner::id);
@@ -205,16 +207,17 @@ struct RepositoryOwner {
   }
 };
 
-// What the working node is told of a run. It has secrets, and is never stored.
+// The order for the node that does the work of a run. It contains secrets, and is never stored.
 struct BackupOrder {
   BackupRun run = {};
   MadeVolume volume = {};  // with the run's policy
-  // The first is the cluster's, for a new repository. An operator may have given one of a lost cluster.
+  // Repository passwords. The first is this cluster's, and is used for a new repository. A second one is the
+  // password of a lost cluster, supplied by an operator.
   std::vector<std::string> passwords = {};
   Items credentials = {};
   std::string refusal = {};    // why the secrets are missing
   RepositoryOwner owner = {};  // as the servers expect it; `cluster` is empty before kLevel5
-  bool has_backups = false;    // the servers know of some in the repository that this node reaches
+  bool has_backups = false;    // the servers know of backups in the repository that this node reaches
   bool interrupted = false;    // these two: see VolumeBackups
   std::uint32_t parts_read = 0;
   template <class Visit>
@@ -267,7 +270,7 @@ struct BackupReport {
 // The file in a repository that has its password, sealed for the recovery key, in base64.
 inline constexpr const char* kRecoveryKeyFile = "nomad-recovery";
 inline constexpr const char* kOwnerFile = "nomad-owner";
-// In NodeOrders::stamp, the beginning of the words that are about runs.
+// The prefix of those parts of NodeOrders::stamp that describe backup runs.
 inline constexpr std::string_view kBackupStamp = "backup:";
 
 // "NAMESPACE/NAME" below the policy's place. Characters that a path or a URL would misread are "~XX".
@@ -282,10 +285,12 @@ std::string backup_stamp(const StateView& view, const NodeId& node);
 
 // Whether the request has a `create` block for a volume of this name.
 bool creates_volume(const Volume& request, const std::string& name);
-// The job's `create` block for it, if possible one with a `backup` block; null if there is none.
+// The job's `create` block for the volume `name`, preferably one with a `backup` block. Null if there is
+// none.
 const VolumeCreation* creation_of(const Job& job, const std::string& name);
-// Whether a volume leaves the job that has created it for `job`, if that has a `create` block for it: a
-// one-off task may have been the first to use it.
+// True if `job` takes over the volume from the job that created it, given that `job` has a `create` block for
+// it. A one-off task may have been the volume's first user. So a job that is no batch job takes over an
+// unpinned volume if its creator is gone, or is a batch job and has set no backups.
 bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view);
 // Warnings for a job whose `backup` blocks have no effect, or that ends the backups of a volume.
 std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& view);

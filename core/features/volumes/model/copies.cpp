@@ -12,8 +12,8 @@ FIELDS_HERE(model::NodeCopies)
 
 namespace core::model {
 
-// The mark of another node is in a directory that both share, or on a disk that has changed its machine.
-// Only a restore of the servers makes them forget a generation on another node.
+// A mark that names another node is ignored: it is in a shared directory, or on a disk that was moved between
+// machines. The servers forget a generation on another node only when they are restored from a snapshot.
 bool VolumeMark::rivals(const MadeVolume* current, const NodeId& on, Index now) const {
   if (!has_writes() || volume.node != on) return false;
   if (current == nullptr) return epoch < now && !dropped;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a node notes on its disk about its copies of host volumes (docs/internals/formats/volume-marks.md),
-// and what it reports of them.
+// The marks that a node stores on disk for its copies of host volumes
+// (docs/internals/formats/volume-marks.md), and its reports about these copies.
 //
 //   partial ─> verified ─> live <─> leaving ─> gone
 //      └──────────┴─> abandoned
@@ -31,16 +31,19 @@ struct VolumeMark {
   MadeVolume volume = {};  // with the node, path and generation of this copy
   MarkState state = MarkState::live;
   std::string cluster = {};
-  Index epoch = {};            // the last in which the servers gave this copy to tasks
+  Index epoch = {};            // the last epoch in which the servers let tasks use this copy
   std::string procedure = {};  // the move or restore that works on it
-  NodeId target = {};          // of that move, if it is leaving
+  NodeId target = {};          // the target of that move, in the state `leaving`
   bool unfilled = false;       // VolumeBackups::unfilled
-  // These change when the volume's directory, and the folder of the marks, is made again.
+  // Identities of the volume's directory and of the folder of the marks. Each changes when its directory is
+  // recreated.
   std::string directory_id = {}, folder_id = {};
   Timestamp removed = {};
   std::string fault =
-      {};                // only in reports: why the node does not offer a volume that the servers list for it
-  bool dropped = false;  // the servers of its own epoch have stopped listing it, so no restore has lost it
+      {};  // only in reports: why the node does not offer a volume that the servers list for it
+  // The servers removed this copy from the node's orders within `epoch`. So they gave it up on purpose, and
+  // did not forget it in a restore.
+  bool dropped = false;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Volume", &VolumeMark::volume);
@@ -63,8 +66,9 @@ struct VolumeMark {
   bool was_live() const { return state >= MarkState::live; }
   bool has_writes() const { return was_live() && !is_tombstone(); }
   bool is_superseded_by(const Generation& other) const { return other.supersedes(generation().id, epoch); }
-  // Whether the copy, which the node `on` has reported, may have writes that `current` lacks and that nobody
-  // gave up. `current` is null if the state of the epoch `now` has no such volume.
+  // True if this copy, reported by the node `on`, may contain writes that the volume `current` lacks and that
+  // were not discarded on purpose. `now` is the current epoch. `current` is null if the state has no such
+  // volume.
   bool rivals(const MadeVolume* current, const NodeId& on, Index now) const;
 };
 
@@ -84,10 +88,10 @@ struct TrashEntry {
   std::string id = {};
   MadeVolume volume = {};
   TrashReason reason = TrashReason::deleted;
-  Timestamp time = {}, expires = {};  // the latter may be unset
+  Timestamp time = {}, expires = {};  // `expires` is unset if the entry never expires
   std::string path = {};
   std::uint64_t bytes = 0;
-  std::string error = {};  // why the rest of it cannot be erased
+  std::string error = {};  // why a partly erased entry cannot be erased completely
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &TrashEntry::id);
@@ -105,13 +109,14 @@ struct TrashEntry {
 struct NodeCopies {
   static constexpr RecordPlace kPlace{.prefix = "volume-copies/"};
   NodeId node = {};
-  std::string cluster = {};  // these two: of the orders that it had
+  std::string cluster = {};  // `cluster` and `epoch` are from the orders that the node had
   Index epoch = {};
-  // Only those that differ from the orders. So a listed volume that is not here is live in its generation.
+  // Only the copies that differ from the node's orders. A volume that is in the orders and not in this list
+  // is live, in the ordered generation.
   std::vector<VolumeMark> copies = {};
   std::vector<TrashEntry> trash = {};
   std::vector<std::string> erasing = {};  // the entries that an operator has removed; set by the servers
-  std::string digest = {};                // of what the node has reported
+  std::string digest = {};                // of the report as the node sent it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &NodeCopies::node);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What is left of a host volume without its node. `why`, `doctor`, `simulate` and `cluster remove` all ask
-// newest_copy().
+// The copies of a host volume that remain when its node is lost. `why`, `doctor`, `simulate` and `cluster
+// remove` all use newest_copy().
 #pragma once
 
 #include <optional>
@@ -15,10 +15,12 @@ namespace core::health {
 // The newest copy of the volume off its node that the servers know.
 std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume);
 
-// Whether its node has reported that it has only the files of its image, so that a new one will do.
+// True if the volume's node has reported that it contains only the files of its image. A new volume can then
+// replace it.
 bool is_unwritten_volume(const model::StateView& view, const model::MadeVolume& volume);
 
-// What to do if these groups of the job have data on nodes that are down or gone. Empty if they have none.
+// The remedy for groups of the job whose data is on nodes that are down or gone. Empty if no group has such
+// data.
 std::string lost_volumes_remedy(const model::StateView& view, const model::Job& job,
                                 const std::vector<const model::TaskGroup*>& groups);
 

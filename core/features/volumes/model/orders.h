@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// All that the servers want of a node's host volumes. Servers never call a node: its assignments have the
-// stamp of its orders, and it fetches them when that changes. So outstanding work is part of the replicated
-// state, and goes on after a change of leader or a restart of the agent.
+// The orders of the servers for a node's host volumes. Servers never call a node: its assignments carry a
+// stamp of its orders, and it fetches the orders when the stamp changes. So outstanding work is part of the
+// replicated state, and survives a change of leader or a restart of the agent.
 #pragma once
 
 #include <map>
@@ -29,10 +29,11 @@ struct NodeVolume {
 
 struct NodeOrders {
   std::string stamp = {};                // empty: there are none
-  std::vector<NodeVolume> volumes = {};  // all of the node
-  std::vector<MoveOrder> moves = {};     // that have not ended, from or to the node
+  std::vector<NodeVolume> volumes = {};  // all volumes of the node
+  std::vector<MoveOrder> moves = {};     // active moves from or to the node
   std::vector<BackupOrder> backups = {};
-  // False: `backups` may lack some. Servers of release 0.4 have another method for them.
+  // If false, `backups` may be incomplete, and the node sends FetchBackupOrders, as it must to servers of
+  // release 0.4.
   bool has_all_backups = false;
 
   // The rest is from kLevel5 on.
@@ -41,8 +42,8 @@ struct NodeOrders {
   Index epoch = {};
   Timestamp time = {};
   std::string reported = {};  // NodeCopies::digest of the node's last report
-  std::map<std::string, Generation> elsewhere =
-      {};                                  // by id: the volumes of that report that other nodes have
+  // By volume id: the current generation of each volume in that report that now belongs to another node.
+  std::map<std::string, Generation> elsewhere = {};
   std::vector<std::string> erasing = {};   // NodeCopies::erasing
   std::vector<std::string> unfilled = {};  // ids; see VolumeBackups::unfilled
   std::vector<StandbyOrder> standbys = {};

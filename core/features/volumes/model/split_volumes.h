@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A group runs only where all of its host volumes are. A restore, an undelete or a revert can part them.
+// A group runs only on a node that has all of its host volumes. A restore, an undelete or a revert can leave
+// them on different nodes.
 #pragma once
 
 #include <string>
@@ -17,7 +18,8 @@ bool has_data_in(const model::StateView& view, const model::Job& job, const mode
 std::string split_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
                        const model::MadeVolume& volume, const model::Node& node);
 
-// The same for the first of these groups whose volumes are apart now. The one that has changed last stays.
+// split_text() for the first of these groups whose volumes are on different nodes. It advises moving the
+// others to the most recently modified volume.
 std::string split_volumes_remedy(const model::StateView& view, const model::Job& job,
                                  const std::vector<const model::TaskGroup*>& groups);
 

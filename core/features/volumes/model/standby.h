@@ -18,11 +18,13 @@
 
 namespace core::model {
 
-// After the end of a lease: its grace, and time for the kill and for clocks that run at different speeds.
+// How long a failover waits after a lease has expired: the grace period, plus time for the kill and for clock
+// drift.
 inline constexpr Duration kLeaseMargin = limits::kVolumeLeaseGrace + 1s;
 
-// As VolumeStandby::stopped_agent: the standby's own agent was stopped, and has not heard the primary since.
-// In a shutdown of the whole cluster, the primary may have had nobody left to tell of its stop.
+// A value of VolumeStandby::stopped_agent: the standby's own agent was stopped, and has had no contact with
+// the primary since. In a shutdown of the whole cluster, the primary may have been unable to report its own
+// stop.
 inline constexpr const char* kAgentOfStandby = "standby";
 
 struct StandbyMember {
@@ -44,10 +46,10 @@ bool has_all(const StandbyMembers& copied, const StandbyMembers& wanted);
 // The standby's last report. It reports only changes, and not each copy that arrives in time.
 struct StandbyStatus {
   StandbyMembers copied = {};
-  bool current = false;  // so the copy may be newer than `time`
+  bool current = false;  // if true, the copy may be newer than `time`
   Timestamp time = {};
   std::string error = {};
-  Index epoch = {};  // the last in which the copy was current
+  Index epoch = {};  // the last epoch in which the copy was current
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Copied", &StandbyStatus::copied);
@@ -58,12 +60,12 @@ struct StandbyStatus {
   }
 };
 
-// By the ids of volumes: the entries of a node's trash that have their data.
+// Maps the id of a volume to the id of the trash entry that contains its data.
 using TrashIds = std::map<std::string, std::string>;
 
 enum class FailoverStage {
-  fencing,    // no lease is extended any more, and the leader waits out that of the servers
-  promoting,  // the standby waits out its own, and puts a writable copy into its trash
+  fencing,    // leases are no longer extended; the leader waits for the servers' lease to expire
+  promoting,  // the standby waits for its lease to expire, then puts a writable copy into its trash
   switching,  // the volumes adopt those entries
   done,
   failed
@@ -73,7 +75,7 @@ constexpr std::array<std::string_view, 5> words(FailoverStage) {
 }
 
 struct Failover {
-  std::string id = {};  // also of the generation that it begins
+  std::string id = {};  // also the id of the generation that the failover begins
   FailoverStage stage = FailoverStage::fencing;
   Timestamp started = {}, changed = {};
   bool automatic = false;
@@ -104,11 +106,11 @@ struct VolumeStandby {
   StandbyMembers members = {};      // the first has a `standby` block
   StandbyPolicy policy = {};        // the strictest of their blocks
   NodeId primary = {};              // the node that has the volumes
-  std::string address = {};         // of its agent
-  bool pooled = false;              // they belong in its Btrfs pool
+  std::string address = {};         // of the primary's agent
+  bool pooled = false;              // the volumes belong in the primary's Btrfs pool
   NodeId node = {};                 // the standby; may be empty
   std::string pairing = {};         // a UUID that changes with either node; leases and copies belong to it
-  std::vector<NodeId> former = {};  // of the last pairing, which must learn of its end
+  std::vector<NodeId> former = {};  // the nodes of the previous pairing, which must learn of its end
   std::string obstacle = {};        // why there is no standby, or why its node could not run the jobs
   StandbyStatus status = {};
   bool suspended = false;  // an operator has canceled a failover, so none begins until the primary is back
@@ -143,7 +145,7 @@ struct VolumeStandby {
   std::string label() const;
 };
 
-// What both nodes are told.
+// The order for both the primary and the standby.
 struct StandbyOrder {
   VolumeStandby standby = {};
   Index epoch = {};
@@ -163,8 +165,8 @@ struct StandbyReport {
   std::string id = {}, pairing = {};
   StandbyStatus status = {};       // without its time
   Duration age = {};               // of the copy
-  std::string failover = {};       // the id of the one whose stage `promoting` has ended
-  TrashIds entries = {};           // none: that has failed
+  std::string failover = {};       // the id of the failover whose stage `promoting` has ended
+  TrashIds entries = {};           // empty if the promotion has failed
   std::string stopped_agent = {};  // see VolumeStandby
   bool resumed = false;            // a later run of that agent sends copies again
   template <class Visit>
@@ -186,7 +188,7 @@ inline Duration current_within(const StandbyPolicy& policy) { return 2 * policy.
 Record to_record(const VolumeStandby& standby);
 // Null if there is none.
 const VolumeStandby* standby_of(const StateView& view, const MadeVolume& volume);
-// The same, but null unless its node is up and has a copy.
+// Like standby_of(), but null unless the standby's node is up and has a copy.
 const VolumeStandby* usable_standby(const StateView& view, const MadeVolume& volume);
 bool is_usable(const StateView& view, const VolumeStandby& standby);
 // One line for people: "on node b, with a copy that is at most 30s old".

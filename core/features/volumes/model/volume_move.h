@@ -45,7 +45,7 @@ struct VolumeMove {
   std::uint64_t bytes = 0;       // sent while the jobs ran
   std::uint64_t last_bytes = 0;  // sent while they were stopped
   Timestamp started, changed;
-  std::optional<Index> epoch = {};  // in which it began; unset: it begins no generation
+  std::optional<Index> epoch = {};  // in which the move began; if unset, it begins no new generation
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeMove::id);
@@ -74,7 +74,7 @@ struct VolumeMove {
   std::string label() const;
 };
 
-// What a node is told of a move in which it takes part.
+// The order for the source or the target of a move.
 struct MoveOrder {
   VolumeMove move;
   std::string address = {}, token = {};  // of the source's agent; only the target gets them

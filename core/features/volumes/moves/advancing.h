@@ -12,13 +12,14 @@ namespace core::server {
 
 // The allocations on the source whose end is not reported yet.
 std::vector<model::AllocPtr> users_of_move(const model::StateView& view, const model::VolumeMove& move);
-// Whether it runs on without an order to stop.
+// True if the allocation is not terminal, and is not marked for migration yet.
 bool is_unmarked_user(const model::Allocation& alloc);
 
 model::VolumeMoveAdvanced advance_move(const model::VolumeMove& move, model::MoveStage to, Setting& s,
                                        std::string reason = {});
 
-// Such a move may have ended since the snapshot was saved, so it is undone instead of resumed.
+// True if the move has not switched, and began before the servers were restored from a snapshot. It may have
+// ended after the snapshot was saved, so it is undone instead of resumed.
 bool is_from_snapshot(const model::VolumeMove& move, const model::StateView& view);
 // next_step.cpp
 NextStep next_in_move(Turn& turn);

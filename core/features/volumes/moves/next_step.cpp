@@ -10,11 +10,14 @@
 namespace core::server {
 namespace {
 
-// A node may restart during a long copy. Nobody waits for the target once the jobs are down.
+// How long a move tolerates a node that is down, and a faulty source copy. A node may restart during a long
+// copy. Once the jobs are stopped, a target that is down undoes the move at once.
 constexpr Duration kMoveAwayPatience = 2min, kMoveFaultPatience = 10s;
-// The verified copy is the volume in any case, so a job that does not start only delays the end.
+// How long a move waits for the jobs to start on the target before it cleans up. The verified copy is the
+// volume whether they start or not.
 constexpr Duration kMovedStartPatience = 1min;
-// One task that does not end keeps all other groups of the move down.
+// How long a move waits for its allocations to stop. A single task that does not stop keeps all other groups
+// of the move down.
 constexpr Duration kMoveStopPatience = 15min;
 
 bool has_restarted(const AllocId& id, const model::StateView& view) {
@@ -28,7 +31,8 @@ bool has_restarted(const AllocId& id, const model::StateView& view) {
   });
 }
 
-// Whether a restore has made the directory that the move would delete the volume again.
+// True if a restore has put a volume back on the node whose copy the move is about to discard. The move must
+// then not delete that directory.
 bool has_come_back(const model::VolumeMove& move, const model::StateView& view) {
   return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& earlier_volume) {
     const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
@@ -87,7 +91,7 @@ std::optional<model::VolumeMoveAdvanced> next_move_event(const model::VolumeMove
     if (users.empty()) return advance_move(move, finishing, s);
     if (turn.in_stage >= kMoveStopPatience)
       return advance_move(move, undoing, s, "allocation " + users.front()->id.text + " does not stop");
-    // Its plan was checked before the volumes were held.
+    // Stop the allocations that were placed late, by a plan that was checked before the volumes were held.
     if (std::ranges::any_of(users, [](const model::AllocPtr& alloc) { return is_unmarked_user(*alloc); }))
       return advance_move(move, stopping, s);
   }

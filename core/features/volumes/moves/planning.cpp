@@ -42,7 +42,7 @@ VolumeUser volume_user(const model::JobPtr& job, const model::TaskGroup& group, 
   return user;
 }
 
-// What must move together.
+// The volumes that must move together, and the groups that use them.
 struct MoveLoad {
   VolumeMove move;
   std::vector<VolumeUser> users;
@@ -124,8 +124,8 @@ class MovePlanner {
     return std::move(load.move);
   }
 
-  // Of the nodes that fit, the standby; else the one with the fewest volumes, and then with the most free
-  // disk.
+  // Chooses the target among the nodes that fit. It prefers the standby, then the node with the fewest
+  // volumes, then the one with the most free disk.
   Result<model::NodePtr> choose(const MoveLoad& load, const NodeId& wanted) {
     const auto* standby = model::standby_of(view_, load.move.volumes.at(0));
     std::vector<std::tuple<bool, std::size_t, std::int64_t, sched::HostIndex>> order;
@@ -158,7 +158,7 @@ class MovePlanner {
   }
 
  private:
-  // A job as if it did not need the volumes that move.
+  // A copy of a job without its requests for the moving volumes, to check its feasibility on a target.
   struct Guest {
     model::Job job;
     std::map<std::string, sched::Feasibility> groups = {};
@@ -180,7 +180,8 @@ class MovePlanner {
     }
   }
 
-  // Whether the source has all its volumes, and it does not have its data in twins of them.
+  // True if the source has all volumes of the user, and the job's data is not in other volumes with the same
+  // names.
   bool may_run_here(const VolumeUser& user) const {
     return std::ranges::all_of(user.volumes, [&](const auto& one) {
       const auto made = here_.find(one.first);
@@ -315,12 +316,13 @@ class MovePlanner {
   std::vector<VolumeUser> users_;
   std::multimap<std::string, std::size_t> users_of_;  // by the name of a volume
   std::map<NodeId, std::set<std::string>> names_;     // of the volumes that a node has, or will get
-  std::map<NodeId, model::Amount> promised_;          // to the allocations of other moves
+  std::map<NodeId, model::Amount> promised_;          // resources reserved for the allocations of other moves
   std::set<std::pair<NodeId, std::string>>
       leftovers_;  // copies that are still to be deleted, by the volume's id
 };
 
-// The volume of an instance that a lower count has ended has no user.
+// True if all volumes of the load belong to single instances. After a scale-down such a volume has no user,
+// so the job that created it is consulted.
 bool is_of_instances(const MoveLoad& load, const model::StateView& view) {
   if (!load.users.empty())
     return std::ranges::all_of(load.users, [](const VolumeUser& user) {

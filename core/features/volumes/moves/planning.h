@@ -24,7 +24,8 @@ struct NodeMoves {
 };
 // The moves that take all volumes off a node.
 NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng& rng);
-// The same for the volumes of instances (core/model/volume/instance_volumes.h) that no other volume holds.
+// Like plan_node_moves(), but only for the volumes of instances (core/model/volume/instance_volumes.h), and
+// only if no group uses them together with other volumes.
 NodeMoves plan_instance_moves(const model::StateView& view, const NodeId& node, Rng& rng);
 // The sets of such volumes that are all `dispensable`, and whose running jobs another node could take.
 std::vector<std::vector<model::MadeVolume>> replaceable_volumes(
@@ -34,10 +35,11 @@ std::vector<std::vector<model::MadeVolume>> replaceable_volumes(
 struct StandbyPlan {
   std::vector<model::MadeVolume> volumes;  // with all that a group uses together with them
   bool possible = false;                   // these volumes can have a standby at all
-  NodeId node = {};                        // that could take them; may be empty
+  NodeId node = {};                        // a node that could take the volumes; may be empty
   std::string obstacle = {};               // why the present standby could not, or why there is none
 };
-// A standby is where the volumes could move. REQUIRES: they are on one node, which exists.
+// Chooses a standby among the nodes to which the volumes could move, preferring `present`. REQUIRES: the
+// volumes are on one node, which exists.
 StandbyPlan plan_standby(const model::StateView& view, std::vector<model::MadeVolume> volumes,
                          const NodeId& present, Rng& rng);
 

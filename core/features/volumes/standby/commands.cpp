@@ -24,7 +24,8 @@ Result<Prepared> cancel_failover(model::VolumeStandby standby, const std::string
   return Prepared(Write{storing_standby(standby, s.view), Answer{}});
 }
 
-// Nodes' clocks do not count. Whole seconds, rounded down, since people read it.
+// The time of a copy by the leader's clock, since the clocks of nodes are not trusted. It is rounded down to
+// whole seconds for display.
 WallTime time_of_copy(Duration age, WallTime now) {
   const auto exact = now + -std::clamp<Duration>(age, {}, 10 * limits::kYear);
   return {exact.ns - exact.ns % Duration(1s).count()};

@@ -70,7 +70,7 @@ std::string why_to_give_up(const VolumeStandby& standby, const model::StateView&
   return possible.ok() ? "" : possible.error().detail;
 }
 
-// Unset once all volumes have switched.
+// The event that switches the next volume to the standby's copy. Unset once all volumes have switched.
 Result<std::optional<model::Event>> next_adoption(const VolumeStandby& standby, Setting& s) {
   const auto& failover = *standby.failover;
   for (const auto& member : standby.members) {

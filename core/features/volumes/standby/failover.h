@@ -9,9 +9,9 @@
 
 namespace core::server {
 
-// Errc::rejected says why none can begin.
+// Checks that a failover can begin. Errc::rejected gives the reason if not.
 Status check_failover(const model::VolumeStandby& standby, const model::StateView& view);
-// Why the servers begin none by themselves although the primary is down; empty if they do.
+// Why no automatic failover begins although the primary is down. Empty if one may begin.
 std::string why_not_automatic(const model::VolumeStandby& standby, const model::StateView& view,
                               WallTime now);
 bool is_failover_due(const model::VolumeStandby& standby, const Setting& s);
@@ -26,9 +26,10 @@ NextStep next_in_failover(Turn& turn);
 // Ends the pairing, and begins one with `node` unless that is empty.
 void pair_with(model::VolumeStandby& standby, const NodeId& node, Rng& rng);
 
-// The event is refused if the record has changed since `view`.
+// Makes the event conditional: it is refused if the record has changed since `view`.
 void add_condition(model::RecordsChanged& event, const model::RecordKey& key, const model::StateView& view);
-// Stores the record on that condition; in a failover also on that of its volumes.
+// Adds the standby's record to the event, on the condition that it is unchanged since `view`. During a
+// failover, its volumes must be unchanged too.
 void add_standby(model::RecordsChanged& event, const model::VolumeStandby& standby,
                  const model::StateView& view);
 model::RecordsChanged storing_standby(const model::VolumeStandby& standby, const model::StateView& view);

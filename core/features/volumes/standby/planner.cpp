@@ -12,7 +12,7 @@
 namespace core::server {
 namespace {
 
-// Jobs and other nodes change what fits, without a change of the subject.
+// Each primary is checked periodically, since changes of jobs and of other nodes affect which standby fits.
 constexpr Duration kStandbyLooksApart = 15s, kTroubledLooksApart = 2s, kVolumesGathered = 50ms;
 
 bool asks_for_standby(const model::MadeVolume& volume) { return volume.standby.has_value(); }
@@ -65,7 +65,8 @@ std::vector<model::Event> StandbyPlanner::advance(Setting& s, Instant now) {
   return out;
 }
 
-// A set grows with the groups that use it, and does not fall apart when their job is purged.
+// Updates the standby records of a node's volumes. A set of volumes grows when a group uses more volumes
+// together, and is not split when that job is purged.
 model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, Instant now) {
   std::map<std::string, const model::MadeVolume*> left;
   s.view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
@@ -104,7 +105,8 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
   return event;
 }
 
-// While the primary is away, its standby may have the only copy.
+// Returns the record with its members and its standby node brought up to date. The standby is not replaced
+// while the primary is down, since it may have the only copy.
 model::VolumeStandby StandbyPlanner::planned(model::VolumeStandby standby, Volumes volumes, Setting& s,
                                              Instant now) {
   const auto primary = s.view.node(standby.primary);

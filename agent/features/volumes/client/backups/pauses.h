@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Pauses tasks by freezing their control groups. A paused task must go on also if the agent dies: a small
-// process waits for that, and for the case that it dies too, the next agent finds the groups in a file.
+// Pauses tasks by freezing their control groups. A paused task must resume even if the agent dies, so a small
+// helper process thaws it then. If the helper dies too, the next agent finds the frozen groups in a file.
 #pragma once
 
 #include <map>

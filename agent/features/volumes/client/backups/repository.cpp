@@ -91,8 +91,8 @@ std::string resolved_folder(const std::string& path) {
   return rest;
 }
 
-// A policy that is not an operator's gets a listed directory itself, and none below: there it could put its
-// files into the repository of another namespace.
+// A policy that no operator has set must name an allowed directory itself, and not a subdirectory. With a
+// subdirectory it could put its files into the repository of another namespace.
 core::Status check_backup_directory(const BackupOrder& order, const std::string& directory,
                                     const BackupPlaces& places) {
   const auto is_it = [&](const std::string& allowed) {
@@ -147,7 +147,7 @@ core::Result<core::client::backups::Repository> probe_repository(const BackupOrd
   TRY(const auto claim, read_in_repository(order, core::model::kOwnerFile));
   if (claim) {
     const auto owner = core::from_json<core::model::RepositoryOwner>(*claim);
-    out.owner = owner.ok() ? *owner : core::model::RepositoryOwner{};  // a damaged file is nobody's
+    out.owner = owner.ok() ? *owner : core::model::RepositoryOwner{};  // a damaged file matches no cluster
   }
   return out;
 }

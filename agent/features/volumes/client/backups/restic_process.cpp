@@ -16,7 +16,8 @@ namespace {
 
 constexpr off_t kResticOutputRoom = off_t{64} << 20, kResticErrorRoom = off_t{64} << 10;
 
-// A pipe would end an interrupted restic at its next message, before it has removed its lock.
+// restic's output is collected in a memfd of limited size. With a pipe, an interrupted restic would die of
+// SIGPIPE at its next message, before it has removed its lock.
 core::Result<net::uv::Descriptor> collecting_file(off_t room) {
   net::uv::Descriptor file(::memfd_create("restic", MFD_CLOEXEC | MFD_ALLOW_SEALING));
   if (file.number() < 0 || ::ftruncate(file.number(), room) != 0 ||

@@ -16,7 +16,7 @@ struct ProbedNode {
   bool sparse = false;
 };
 
-// What restic needs besides the files that it saves or restores.
+// Adds the Landlock rules for restic's cache, its temporary files and a local repository.
 void allow_repository(ResticCommand& command, const core::model::BackupOrder& order,
                       const std::string& state) {
   command.rules.push_back("w:" + state + "/cache");
@@ -104,7 +104,8 @@ core::Status BackupRole::save_files(core::CallId call, const Work& work, const R
   command.directory = above;
   command.rules = {"R:" + directory};
   allow_repository(command, *work.order, options_.state);
-  // After a pause, the last pass replaces what a task has made the first one read.
+  // Without quiescing or a snapshot, Landlock is required: a running task could lead restic out of the volume
+  // by a link. With quiescing, the last pass replaces whatever the first pass was misled into reading.
   const auto& policy = work.order->policy();
   if (policy.quiesce == core::model::Quiesce::none && !policy.by_operator && !work.of_snapshot)
     command.rules.emplace_back("!");

@@ -27,7 +27,7 @@ bool has_entry(int directory, const std::string& name) {
   return paths::find(directory, name, paths::Links::last).ok();
 }
 
-// For calls that refuse O_PATH.
+// Reopens the directory for reading, for system calls that refuse an O_PATH descriptor.
 core::Result<paths::Descriptor> readable_directory(int directory) {
   return posix::open_directory(paths::through(directory) + "/.");
 }
@@ -37,7 +37,8 @@ core::Status sync_files_of(int directory) {
   return ::syncfs(open.number()) == 0 ? core::ok_status() : posix::failure("sync the volume's file system");
 }
 
-// Replaces nothing. Some file systems refuse the flag, so it is given only to get the error.
+// Renames without replacing an existing entry. Some file systems refuse RENAME_NOREPLACE, so it is passed
+// only if the entry exists, to get the error.
 core::Status rename_entry(int from, const std::string& name, int to, const std::string& new_name) {
   if (::renameat2(from, name.c_str(), to, new_name.c_str(), has_entry(to, new_name) ? RENAME_NOREPLACE : 0) ==
       0)

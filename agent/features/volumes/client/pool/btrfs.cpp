@@ -22,7 +22,8 @@
 namespace agent::client::pool {
 namespace {
 
-// The thread has other volumes to serve, and a stream could make its receiver wait for ever.
+// Timeouts for `btrfs send` and `btrfs receive`. The thread has other volumes to serve, and a bad stream
+// could block the receiver for ever.
 constexpr int kSenderAwaitedMs = 100, kReceiverAwaitedMs = 60'000;
 constexpr int kPipeBytes = 1 << 20;
 constexpr std::size_t kChunkBytes = 4 << 20, kErrorTailBytes = 400;

@@ -31,7 +31,8 @@ class Stream {
  public:
   static core::Result<std::unique_ptr<Stream>> start(std::vector<std::string> arguments, bool receives);
 
-  // What comes within a moment, which may be nothing. Unset: the process has sent all, and succeeded.
+  // Returns the output that arrives within a short wait, which may be empty. Unset once the process has sent
+  // everything and succeeded.
   core::Result<std::optional<std::string>> read();
   core::Status write(std::string_view data);
   // Ends the input, and waits for the process.

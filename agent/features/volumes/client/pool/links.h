@@ -8,7 +8,8 @@
 
 namespace agent::client::pool {
 
-// In the folder of the volumes. The trash has a link of this name to it.
+// The name of the pool's mount point in the folder of the volumes. The trash has a link to it with the same
+// name.
 inline constexpr const char* kPoolFolder = ".pool";
 
 struct Target {

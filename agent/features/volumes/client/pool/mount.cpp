@@ -89,7 +89,8 @@ core::Status mount_subvolume(int folder) {
   return core::ok_status();
 }
 
-// The folder of the volumes is made with the first of them.
+// Opens the nearest existing ancestor of `path`, and returns the rest of the path. The folder of the volumes
+// does not exist before the first volume.
 std::pair<paths::Descriptor, std::string> nearest_folder(std::string path) {
   std::string rest = ".";
   for (;;) {
@@ -101,7 +102,8 @@ std::pair<paths::Descriptor, std::string> nearest_folder(std::string path) {
   }
 }
 
-// The kernel loads its module when the device is opened, so a node that has no standby gets none loaded.
+// Checks for kernel support without opening the device, which would load the module on nodes that have no
+// standby.
 bool has_kernel_part(const std::string& device, const std::string& in_sysfs) {
   return paths::find({"/dev", device}).ok() || paths::find({"/sys", in_sysfs}).ok();
 }
@@ -131,7 +133,8 @@ core::Result<paths::Descriptor> open_pool(const std::string& volumes, bool creat
   const int folder = root.number();
   if (!paths::is_mount_point(folder, kPoolFolder)) {
     const bool has_image = paths::find(folder, kImage).ok(), native = !has_image && is_btrfs(folder);
-    // With a new pool in its place, the links into a lost one would pass for erased data.
+    // A lost image file is not replaced: with a new pool, the links into the lost one would look like erased
+    // data.
     if (!has_image && !native && paths::find(folder, kPoolFolder).ok())
       return core::Error{core::Errc::io, "the image file " + volumes + "/" + kImage +
                                              " is missing; bring it back, or remove " + kPoolFolder +
@@ -179,7 +182,7 @@ core::Status make_room(const std::string& volumes, std::uint64_t more) {
   };
   const auto needed = more + core::limits::kPoolFreeBytesMin;
   if (free(pool.number()) >= needed) return core::ok_status();
-  // The file never shrinks, so it does not grow in vain.
+  // The image file never shrinks, so it is grown only if that can provide enough space.
   TRY(const auto folder, paths::open_root(volumes));
   if (free(pool.number()) + free(folder.number()) < needed + core::limits::kPoolDiskFreeBytesMin)
     return no_room();

@@ -19,7 +19,8 @@ core::Result<paths::Descriptor> open_pool(const std::string& volumes, bool creat
 // Makes room for `more` bytes and some to spare, as far as the disk allows. False if there is no
 // image file. Safe on any thread.
 core::Result<bool> grow_pool(const std::string& volumes, std::uint64_t more = 0);
-// The same. Errc::no_space if those bytes would take the last room from the tasks.
+// Grows the pool if needed, like grow_pool(). Errc::no_space if writing `more` bytes would leave too little
+// space for the tasks.
 core::Status make_room(const std::string& volumes, std::uint64_t more = 0);
 
 }  // namespace agent::client::pool

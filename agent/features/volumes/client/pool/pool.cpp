@@ -30,7 +30,8 @@ core::Status remove_snapshots_except(int pool, const char* folder, const std::se
 
 }  // namespace
 
-// A volume that was restored gets a new one if it can, so that its old data in the trash is not sent too.
+// The subvolume for the members: that of the first one that is in the pool, or else a new one. So a restored
+// volume gets a new subvolume if possible, and its old data in the trash is not sent to the standby.
 std::string BtrfsPool::subvolume_for(const Members& members) const {
   for (const auto& member : members)
     if (const auto target = target_of(volumes_, member.id)) return target->subvolume;
@@ -67,7 +68,7 @@ core::Status BtrfsPool::begin_arrival(const Members& members, const std::string&
   return core::ok_status();
 }
 
-// Both ends of the copy of a move, one message a call.
+// Runs the sender and the receiver of the copy protocol of moves locally, one message for each call.
 core::Result<bool> BtrfsPool::copy_in(const core::client::standby::CopyIn& part) {
   if (part.begins && !part.last) TRY(begin_arrival(part.members, part.volume));
   if (!arrivals_.contains(part.volume)) return core::Error{core::Errc::conflict, "the copy was given up"};

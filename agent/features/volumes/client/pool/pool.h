@@ -46,7 +46,8 @@ class BtrfsPool final : public core::client::standby::Pool {
   // See Storage::Tidy.
   core::Status tidy(const std::set<std::string>& volumes, const std::set<std::string>& pairings);
 
-  // A snapshot for the backup `run`; the volume's directory in it; and the removal of those of other runs.
+  // freeze() takes a snapshot for the backup `run`. frozen() is the volume's directory in that snapshot.
+  // thaw_others() removes the snapshots of all runs except `runs`.
   core::Status freeze(const std::string& run, const std::string& volume) const;
   paths::Place frozen(const std::string& run, const std::string& volume) const;
   core::Status thaw_others(const std::set<std::string>& runs) const;

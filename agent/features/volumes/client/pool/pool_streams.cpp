@@ -137,7 +137,7 @@ core::Status BtrfsPool::finish_receiving(const std::string& pairing, const Snaps
   return paths::sync_directory(all.number(), kReceivedFolder);
 }
 
-// The snapshot also has what the primary had in its trash.
+// The snapshot also contains the primary's trash entries in that subvolume. They are removed from the clone.
 core::Status BtrfsPool::clone_to_trash(const std::string& pairing,
                                        std::vector<core::model::TrashEntry> entries) {
   TRY(end_receiving(pairing));

@@ -45,7 +45,7 @@ core::Result<core::Bytes> NodeEnd::answer(const Wish& wish, const paths::Place& 
   attempt->second.used = now;
   auto done = carry_out(wish, place, key, message, now);
   if (!done.ok() || message.step == Step::finish) attempts_.erase(key);
-  // It must not keep the disk full for the tasks of the node.
+  // An import that has filled the disk is removed at once, so that the node's tasks can write again.
   if (!done.ok() && done.error().code == core::Errc::no_space) (void)paths::remove_tree(imports_ + key);
   return done;
 }
@@ -66,7 +66,8 @@ core::Result<core::Bytes> NodeEnd::carry_out(const Wish& wish, const paths::Plac
   return core::Bytes();
 }
 
-// The data gets the times and the mode of the source, so the directory around it has the time of the attempt.
+// The directory "data" gets the times and the mode of the source. So the time of the attempt, which tidy()
+// needs, is kept as the mtime of its parent.
 core::Status NodeEnd::begin_import(Attempt& attempt, const Wish& wish, const std::string& key) const {
   if (volumes_.empty()) return core::Error{core::Errc::unsupported, "this node has no directory for volumes"};
   const auto folder = imports_ + key;

@@ -51,7 +51,7 @@ class NodeEnd {
 
   std::shared_ptr<core::client::volumes::Disk> disk_;
   std::string volumes_, imports_;
-  std::map<std::string, Attempt> attempts_;  // that of an import by the name of its directory
+  std::map<std::string, Attempt> attempts_;  // the key of an import is the name of its directory
 };
 
 }  // namespace agent::client::transfer

@@ -24,10 +24,11 @@ class TarSource {
   // A regular file is read through first. That finds its faults, and the directories that follow their
   // content.
   core::Status open(int file);
-  // For a scan, each after the one before, or for a read in the last batch.
+  // Answers a request. Scans must come in order, and reads must refer to the last batch.
   core::Result<core::Bytes> answer(const copy::Request& request);
 
-  // Whether each file with several names has the one first that list_tree() would have first.
+  // True if the first name of each hard-linked file in the archive is also its first name in the order of
+  // list_tree().
   bool has_order_of_tree() const { return in_order_; }
   std::uint64_t lost_acls() const { return lost_acls_; }
 

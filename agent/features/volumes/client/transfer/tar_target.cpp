@@ -21,8 +21,8 @@ core::Status TarTarget::check(std::int64_t code) const {
 }
 
 core::Status TarTarget::begin() {
-  // Only closing frees all of an archive. If it is given up, that must not write over what the next attempt
-  // can use.
+  // libarchive frees an archive completely only when it is closed, which writes its end. The deleter disables
+  // writing first, so that an abandoned export does not overwrite data that the next attempt can reuse.
   out_.reset(archive_write_new(), [this](archive* out) {
     file_ = -1;
     archive_write_close(out);

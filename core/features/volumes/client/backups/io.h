@@ -45,12 +45,12 @@ struct Workplace {
     used      // the switch or the feeding has begun
   };
   State state = State::empty;
-  bool in_volume = false;  // so nothing is fetched while tasks have the volume
+  bool in_volume = false;  // it is inside the volume, so the fetch waits until no task uses the volume
 };
 
 using volumes::Switched;
 
-// The steps of a stage, each with its response. Those that name none have Unit.
+// The steps of a stage. Each comment begins with the type of the step's response, unless that is Unit.
 enum class Step {
   confirm,     // volumes::Copies::confirm()
   probe,       // Repository. Refuses a place that the node does not allow.
@@ -63,7 +63,7 @@ enum class Step {
   sync,        // writes the volume's dirty pages, so that later changes of mapped files change their times
   first_pass,  // Snapshots: the new one, or none if the pass has missed files
   hold,        // no task that writes to the volume starts, until the run is in Output::released
-  pause,       // Work::tasks, likewise until then
+  pause,       // freezes Work::tasks until the run is in Output::released
   stop,        // Work::tasks; they restart as soon as they may
   touch,       // makes restic read again the files that have changed since Work::since
   last_pass,   // Snapshots: the new one. It fails if it has missed a file.
@@ -96,14 +96,14 @@ struct Measure {
   std::string run;
 };
 struct Progress {
-  std::uint64_t bytes = 0;  // that it has read and written
+  std::uint64_t bytes = 0;  // read and written by restic
   Duration processor = {};
   std::size_t retries = 0;  // of requests to the repository
 };
 struct SendReport {
   model::BackupReport report;
 };
-// Removes what other runs have fetched. Data that they have set aside stays.
+// Removes the fetched data of all runs except `runs`. Volume data that a restore has set aside is kept.
 struct Sweep {
   std::set<std::string> runs;
 };
@@ -126,7 +126,7 @@ using Input = std::variant<Listed, WriterStarted, Replied, Wake>;
 
 struct Output {
   Calls<Request> calls;
-  std::vector<std::string> released;  // runs whose tasks go on; to be carried out first
+  std::vector<std::string> released;  // runs whose held tasks may resume; to be carried out before `calls`
 };
 
 }  // namespace core::client::backups

@@ -7,7 +7,8 @@ namespace core::client::backups {
 
 Status check_identity(const model::BackupOrder& order, const Repository& repository) {
   if (order.owner.cluster.empty() || !order.has_backups || order.run.takes_over) return ok_status();
-  // The cluster may have started it anew after the snapshot from which it was restored.
+  // This cluster may have initialized a new repository after the snapshot from which its servers were
+  // restored.
   if (order.run.chooses && repository.owner && repository.owner->cluster == order.owner.cluster &&
       repository.owner->epoch < order.owner.epoch)
     return ok_status();
@@ -22,7 +23,8 @@ Status check_identity(const model::BackupOrder& order, const Repository& reposit
           model::volume_command("backup -take-over", order.volume.ns, order.volume.id) + "`"};
 }
 
-// Under release 0.4 a cluster took a repository over by its first backup.
+// Release 0.4 writes no owner file. Such a repository belongs to this cluster if it opens with the cluster's
+// password, or has a backup of this volume.
 bool is_foreign(const model::BackupOrder& order, const Repository& repository, const std::string& password,
                 const Snapshots& snapshots) {
   if (order.owner.cluster.empty() || order.run.takes_over) return false;

@@ -6,12 +6,13 @@
 
 namespace core::client::backups {
 
-// An error if it has vanished or was replaced: starting anew would hide that the backups are lost.
+// Fails if the repository has vanished or was replaced. Initializing a new one would hide that the backups
+// are lost.
 Status check_identity(const model::BackupOrder& order, const Repository& repository);
-// `password`: that has opened it.
+// True if another cluster owns the repository. `password` is the one that opened it.
 bool is_foreign(const model::BackupOrder& order, const Repository& repository, const std::string& password,
                 const Snapshots& snapshots);
-// What this cluster writes to model::kOwnerFile.
+// The owner record that this cluster writes to model::kOwnerFile.
 model::RepositoryOwner claim_of(const model::BackupOrder& order, const Repository& repository);
 
 }  // namespace core::client::backups

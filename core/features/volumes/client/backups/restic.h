@@ -14,7 +14,7 @@
 
 namespace core::client::backups {
 
-// In a volume that is a file system of its own: the workplaces of restores. It is not backed up.
+// The folder in which restores work inside a volume that is a separate file system. Backups exclude it.
 inline constexpr const char* kWorkplacesInVolume = ".nomad-restore";
 
 // The place that `to` names. `endpoint`, unless it is empty, takes the place of Amazon's for "s3://".
@@ -31,7 +31,7 @@ struct ResticPaths {
   std::string target = {};  // `fetch` of files; a dump is written to the standard output
   bool sparse = false;      // restic has `restore --sparse`
 };
-// The words after the program's name. REQUIRES: the step runs restic.
+// The command-line arguments of restic for the step. REQUIRES: the step runs restic.
 std::vector<std::string> restic_arguments(const Work& work, const ResticPaths& paths);
 
 struct ResticEnd {

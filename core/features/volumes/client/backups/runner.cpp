@@ -6,10 +6,11 @@
 namespace core::client::backups {
 namespace {
 
-// An idle restic does less between two measurements.
+// restic makes progress if it transfers this many bytes, or uses this much processor time, between two
+// measurements.
 constexpr std::uint64_t kProgressBytes = 16 * 1024;
 constexpr Duration kProgressProcessor = 50ms, kMeasuresApart = 1s;
-// A repository that refuses all data keeps restic busy too.
+// This many retries also count as a stall, since restic looks busy while a repository refuses all data.
 constexpr std::size_t kRetriesWhileHeld = 5;
 // A report is sent until the order changes: a leader that did not know the stage yet has ignored it.
 constexpr Duration kReportAgain = 2s;

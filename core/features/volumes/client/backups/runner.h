@@ -48,7 +48,7 @@ class BackupRunner {
   struct Run {
     OrderPtr order;
     std::variant<Resting, Working, Reporting> state = {};
-    std::optional<std::string> password = {};  // that opens the repository; kept from stage to stage
+    std::optional<std::string> password = {};  // the repository's password; kept from stage to stage
     std::size_t passwords_tried = 0;
     Repository repository = {};
     Snapshots snapshots = {};  // as last listed
@@ -61,7 +61,7 @@ class BackupRunner {
     std::set<std::pair<TaskId, WallTime>> paused = {}, stopped = {};  // with their start
     std::string failure = {};                                         // to be reported after `discard`
     Progress progress = {};                                           // as last measured
-    Instant progressed = {};  // when the last pass has last got further
+    Instant progressed = {};  // when the last pass most recently made progress
     Backoff retry{5s, 5min};
   };
 

@@ -24,7 +24,8 @@ using model::BackupKind;
 using model::BackupStage;
 
 constexpr Duration kStoppedLookEvery = 100ms, kReadyLookEvery = 500ms, kUsersLookEvery = 250ms;
-// A database does not accept connections at once. Its checks may also fail because its data is lost.
+// How long a task without passing checks must have run before it is fed a dump. A database does not accept
+// connections at once, and its checks may fail just because its data is missing.
 constexpr Duration kReadyWithoutChecks = 10s, kReadyDespiteChecks = 1min;
 // The kernel's file times lag behind the clock by a tick.
 constexpr Duration kFileTimeSlack = 100ms;
@@ -84,7 +85,7 @@ Result<User> command_task(const Users& users, const model::BackupPolicy& policy)
 void BackupRunner::begin_stage(Run& run) {
   const auto stage = run.order->run.stage;
   if (!run.order->run.is_nodes_turn()) return void(run.state = Resting{});
-  // An earlier agent may have begun, until `look` says otherwise.
+  // Assume that an earlier run of the agent has changed the volume, until Step::look shows otherwise.
   run.touched = stage == BackupStage::switching || stage == BackupStage::feeding;
   if (stage == BackupStage::switching) return ask(run, Step::find_users);
   if (stage == BackupStage::fetching || stage == BackupStage::feeding) return ask(run, Step::look);
@@ -104,7 +105,8 @@ void BackupRunner::open(Run& run) {
 void BackupRunner::on_probed(Run& run, Repository repository) {
   const auto& order = *run.order;
   run.repository = std::move(repository);
-  // A backup that is named may come from any repository.
+  // From the stage `fetching` on the backup is chosen, and may be restored from a repository with any
+  // identity.
   if (const auto same = check_identity(order, run.repository);
       !same.ok() && order.run.stage < BackupStage::fetching)
     return fail(run, same.error().detail);
@@ -233,7 +235,8 @@ void BackupRunner::on_pass(Run& run, Step step, const Snapshots& made) {
     return ask(run, Step::hold);
   }
   if (made.empty()) return fail(run, "restic has not named the new snapshot");
-  // Its start was past the hold when that began.
+  // A writer has started during the hold, because its start had already passed the launch gate when the hold
+  // began. Quiesce it, and repeat the last pass.
   if (run.holding && run.disturbed) return ask(run, Step::find_users);
   run.made = made.front();
   release(run);
@@ -273,7 +276,7 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
       if (step == Step::store_key && run.repository.exists) return ask(run, Step::unlock);
       if (auto left = take_leftovers(run.snapshots, *run.order, run.parent);
           !left.empty() ||
-          (step == Step::unlock && !policy.command.empty()))  // a failed dump leaves only data
+          (step == Step::unlock && !policy.command.empty()))  // a failed dump leaves data to prune
         return ask(run, Step::forget, {.snapshots = std::move(left)});
       if (!policy.command.empty()) return ask(run, Step::find_users);
       return policy.quiesce == model::Quiesce::stop ? save_in_place(run) : ask(run, Step::snapshot);

@@ -10,7 +10,7 @@ namespace {
 
 using model::MarkState;
 
-// Tasks fill this while the file grows.
+// The range of unallocated space that the pool keeps, so that tasks can write while the image file grows.
 constexpr std::uint64_t kSmallHeadroom = 512 << 20, kLargeHeadroom = 8 * kSmallHeadroom,
                         kGrowthUnit = 64 << 20;
 
@@ -62,7 +62,8 @@ Status switch_in(volumes::Disk& disk, Pool& pool, const Members& members, const 
   TRY(auto mark, current_mark(disk, member));
   if (mark.state != MarkState::live) return not_now(member, "is being moved");
   TRY(const auto directory, disk.look(mark.volume));
-  mark.directory_id.clear();  // or an empty copy would count as a stand-in
+  // The copy is a new directory. With the old identity, an empty copy would look like a lost directory.
+  mark.directory_id.clear();
   TRY(disk.put_mark(mark));
   auto old = expiring_entry(mark.volume, model::TrashReason::moved, now);
   if (directory.empty) old.expires = {WallTime{1}};

@@ -16,10 +16,10 @@ namespace core::client::standby {
 
 using Members = model::StandbyMembers;
 
-// What a standby has received.
+// Describes the snapshot that a standby has received.
 struct Copy {
   Members members = {};
-  Timestamp time = {};  // by its own clock, just before the snapshot was taken
+  Timestamp time = {};  // by the standby's clock, just before the snapshot was taken
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Volumes", &Copy::members);
@@ -39,7 +39,7 @@ class Pool {
  public:
   virtual ~Pool() = default;
 
-  // The ids of those that are not in the subvolume which they are to share.
+  // The ids of the members that are not yet in their shared subvolume.
   virtual Result<std::vector<std::string>> outside(const Members& members) = 0;
   // True when the pass is complete.
   virtual Result<bool> copy_in(const CopyIn& part) = 0;
@@ -55,9 +55,11 @@ class Pool {
 
 // ---- the primary ----
 
-// Pool::outside(). Errc::busy: one of them is not on this node in that generation, at least not yet.
+// Returns Pool::outside(). Errc::busy: a member is not on this node in the wanted generation, at least not
+// yet.
 Result<std::vector<std::string>> find_outside(volumes::Disk& disk, Pool& pool, const Members& members);
-// Whether a snapshot may be taken. `resting`: the ids of those that must have been left for that move.
+// Checks that a snapshot may be taken. `resting`: the ids of the volumes that must be marked as `leaving` for
+// `move`.
 Status check_snapshot(volumes::Disk& disk, Pool& pool, const Members& members, const std::string& move,
                       const std::vector<std::string>& resting);
 // REQUIRES: the last pass over the volume is complete, and no task has had it since that began.
@@ -72,7 +74,7 @@ struct Promoted {
 };
 // Puts those volumes of the order that the copy has into the trash, from where they can be adopted.
 Result<Promoted> promote(Pool& pool, const model::StandbyOrder& order, WallTime now);
-// For a pairing that has ended. `keep`: the copy goes to the trash.
+// Removes the standby's copy after its pairing has ended. With `keep`, the copy goes to the trash.
 Status drop(Pool& pool, const model::StandbyOrder& order, bool keep, WallTime now);
 // Makes the copy the verified target of a move. REQUIRES: it was taken while the move's volumes were at rest.
 Status fill_target(volumes::Disk& disk, Pool& pool, model::StandbyOrder order, const model::VolumeMove& move,
@@ -82,7 +84,7 @@ Status fill_target(volumes::Disk& disk, Pool& pool, model::StandbyOrder order, c
 
 struct PoolSpace {
   std::uint64_t size = 0, unallocated = 0;
-  std::uint64_t disk_free = 0;  // around the file
+  std::uint64_t disk_free = 0;  // on the file system that contains the image file
 };
 // The size that the file should have before `more` bytes are written. Never less than it has.
 std::uint64_t wanted_size(const PoolSpace& space, std::uint64_t more);

@@ -8,9 +8,11 @@ namespace {
 
 constexpr Duration kServersAskedApart = 1s, kSavesApart = 1s;
 constexpr Duration kStopReportsApart = 250ms;
-// If no server answers, the standby pings within this time, and passes the stop on to the servers later.
+// How long a stopping agent waits for the servers to store its stop. If no server answers, the standby pings
+// within this time, and passes the stop on to the servers later.
 constexpr Duration kStopAnnouncedWithin = 4s;
-// The standby has missed two extensions. If its machine had the leader, there is time to find the next.
+// After this time the standby has missed two extensions, and the primary asks the servers for a lease. If the
+// standby's machine was the leader, enough of the lease is left to find the new leader.
 constexpr Duration kSilentAfter = 8s;
 
 bool grants_lease(const model::NodeOrders& orders, const model::VolumeStandby& standby) {

@@ -21,7 +21,7 @@
 
 namespace core::client::standby {
 
-// A moment on the clock of leases of one run of an agent.
+// A reading of the lease clock (the time since boot), taken by one run of the primary's agent.
 struct Stamp {
   std::string agent = {};
   Duration since_boot = {};
@@ -38,7 +38,8 @@ struct Stamp {
   }
 };
 
-// Stored, so that an agent that starts without the servers knows it.
+// A volume that is bound by a lease. It is stored, so that an agent knows of the lease when it starts without
+// the servers.
 struct LeasedVolume {
   std::string ns = {};
   model::StandbyMember member = {};
@@ -53,8 +54,8 @@ struct LeasedVolume {
 };
 using LeasedVolumes = std::vector<LeasedVolume>;
 
-// What an agent starts with: `stored` without the volumes whose data has left, or if that cannot be read,
-// all volumes that may have a standby.
+// The leased volumes with which an agent starts: `stored`, without the volumes whose data has left the node.
+// If `stored` could not be read, all known volumes, since any may have a standby.
 LeasedVolumes leased_at_start(Result<LeasedVolumes> stored, volumes::Disk& disk);
 
 class Primary {
@@ -102,7 +103,7 @@ class Primary {
   std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
 
   bool has_volumes() const { return !volumes_.empty(); }
-  // Errc::busy for both: this node does not have that pairing.
+  // stamp_for() and source_of() return Errc::busy if this node does not know the pairing.
   Result<Stamp> stamp_for(const std::string& pairing, Instant since_boot) const;
   // The volumes of a snapshot. No standby has a copy before their tasks are bound by its lease.
   Result<Members> source_of(const std::string& pairing) const;

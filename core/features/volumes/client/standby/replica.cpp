@@ -12,7 +12,8 @@ constexpr Duration kPingsApart = 2s, kRetriesApart = 500ms, kReportsApart = 2s;
 constexpr Duration kContactLostAfter = 10s, kStopStoredWithin = 4s;
 // Each report is an entry of the log, and the text of an error may keep changing.
 constexpr Duration kDetailsApart = 15s;
-// After so many, the difference itself may be what cannot be received. A whole copy needs the space twice.
+// After this many corrupt streams the standby asks for a full snapshot, since the incremental one may be the
+// cause. That is a last resort, as a full snapshot needs twice the space.
 constexpr unsigned kBadStreamsBeforeWhole = 4;
 // Attempts to get the last writes of a primary that answers during its failover.
 constexpr unsigned kLastPulls = 5;
@@ -32,7 +33,7 @@ Replica::Stored with_copies(const std::vector<Replica::Order>& saved, Pool& pool
   return out;
 }
 
-// The last agent may have extended each lease just now, and by the longest time.
+// Assumes that the previous run of the agent has just extended each lease by the longest time.
 Replica::Replica(NodeId self, const Stored& saved, Instant now, Logger logger)
     : self_(std::move(self)), log_(std::move(logger)) {
   for (const auto& [order, copy] : saved) {
@@ -72,8 +73,10 @@ std::string Replica::pairing_for(const model::VolumeMove& move) const {
   return "";
 }
 
-// A primary that has sent copies until now has the data, or has it in its own trash. Otherwise this copy may
-// be the last, unless a failover has made it the volume. It is also kept while its successor has none.
+// Follows the orders, and drops the copies of pairings that have ended. A copy is erased if a failover has
+// promoted it, or if its primary was sending copies until now: the primary then has the data, at least in its
+// trash. Otherwise the copy may be the last one, and goes to the trash. It also does while a new standby has
+// no copy yet.
 void Replica::on(const volumes::Orders& orders) {
   std::set<std::string> ordered;
   for (const auto& order : orders->standbys) {
@@ -273,7 +276,7 @@ void Replica::on_promoted(Entry& entry, const Result<Promoted>& promoted) {
   waits_.clear(key_of(entry, Lane::report));
 }
 
-// Sent for as long as the order has another status.
+// Reports the standby's status, repeatedly until the order shows that the servers have stored it.
 void Replica::report(Entry& entry) {
   const auto& standby = entry.order.standby;
   if (standby.is_in(FailoverStage::switching)) return;

@@ -88,7 +88,7 @@ class Replica {
     unsigned pulls = 0;  // after the end of all leases
   };
   struct Finished {
-    model::TrashIds entries;  // none: the promotion has failed
+    model::TrashIds entries;  // empty if the promotion has failed
   };
   struct Dropping {
     bool keep = true;
@@ -99,7 +99,7 @@ class Replica {
     Instant lease_ends = {};  // no lease that it has given lasts longer
     std::variant<Following, Fenced, Finished, Dropping> state = Following{};
     std::optional<Stamp> stamp = {};
-    std::optional<Instant> heard = {};  // when that came
+    std::optional<Instant> heard = {};  // when `stamp` arrived
     std::optional<Stamp> pulling = {},
                          copied = {};  // the last stamps before the present pull, and before `copy`
     std::string stopped_agent = {};    // see model::VolumeStandby
@@ -110,7 +110,7 @@ class Replica {
     Backoff retry{500ms, 1min};
     unsigned bad_streams = 0;  // since the last copy
     std::vector<PassAsked> passes = {};
-    bool pulls_for_pass = false;  // the first of them
+    bool pulls_for_pass = false;  // the current pull serves passes.front()
   };
 
   void on(const volumes::Orders& orders);
@@ -138,7 +138,7 @@ class Replica {
   Logger log_;
   Now now_;
   std::map<std::string, Entry> entries_;                // by pairing
-  std::uint64_t version_ = 0, saving_ = 0, saved_ = 0;  // of their orders
+  std::uint64_t version_ = 0, saving_ = 0, saved_ = 0;  // versions of the entries' orders
   std::optional<Instant> stop_by_;                      // the agent stops then at the latest
   Output out_;
   Outbox<Request> outbox_;

@@ -7,11 +7,11 @@ namespace core::client::standby {
 namespace {
 
 constexpr Duration kStorageLooksApart = 100ms, kGrowthLooksApart = 250ms;
-// For the node to make or adopt the volumes.
+// How long to wait for the node to create or adopt the volumes.
 constexpr Duration kVolumesAwaited = 30s;
 // A start waits so long for the first pass, which spares the task a restart.
 constexpr Duration kStartsHeld = 30s;
-const std::string kGrowth;  // among the ids of standbys
+const std::string kGrowth;  // the key for Grow in waits_; the other keys are ids of standbys
 
 volumes::Names names_in(const model::VolumeStandby& standby) {
   volumes::Names out;
@@ -19,14 +19,17 @@ volumes::Names names_in(const model::VolumeStandby& standby) {
   return out;
 }
 
-// restic reads the directory by its path.
+// True while a backup saves one of the volumes. restic reads the directory by its path, so it must not be
+// switched then.
 bool is_being_saved(const model::NodeOrders& orders, const model::VolumeStandby& standby) {
   return std::ranges::any_of(orders.backups, [&](const model::BackupOrder& order) {
     return order.run.stage == model::BackupStage::saving && standby.has_volume(order.volume.id);
   });
 }
 
-// A database must not be restarted in the middle of its first start, so the job's other volumes wait too.
+// The volumes that have a `standby` block but no standby order yet; their tasks do not start. The other
+// volumes of the same job are included, since a database must not be restarted in the middle of its first
+// start.
 volumes::Names unplanned_volumes(const model::NodeOrders& orders, const NodeId& self) {
   volumes::Names out;
   for (const auto& listed : orders.volumes) {
@@ -87,7 +90,8 @@ Status Storage::fault_of(const std::string& pairing) const {
   return ok_status();
 }
 
-// Every other procedure goes first.
+// The standby with the current generations of its volumes, if they may move into the pool now. Unset during a
+// move, a restore or a failover, which take precedence.
 std::optional<model::VolumeStandby> Storage::movable(model::VolumeStandby standby) const {
   if (standby.primary != self_ || !standby.pooled || standby.is_fenced()) return std::nullopt;
   for (auto& member : standby.members) {

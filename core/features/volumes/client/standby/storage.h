@@ -47,7 +47,8 @@ class Storage {
     std::set<std::string> volumes, pairings;
     friend bool operator==(const Tidy&, const Tidy&) = default;
   };
-  // Not on the thread of the others. Answered by whether there is an image file.
+  // Grows the pool's image file, on another thread than the other requests. Answered by whether there is an
+  // image file.
   struct Grow {};
   using Request = std::variant<Look, CopyIn, FindUsers, Switch, Tidy, Grow>;
   using Replied = Reply<std::variant<Unit, bool, Ids, Users>>;
@@ -80,7 +81,7 @@ class Storage {
     Stage stage = Stage::looking;
     Instant began = {};
     Ids outside = {};
-    std::size_t next = 0;  // of those
+    std::size_t next = 0;  // index into `outside`
     CallId switching = 0;
     std::set<std::pair<TaskId, WallTime>> stopped = {};
     std::string fault = {};
