@@ -13,7 +13,7 @@
 namespace cli::docker {
 namespace {
 
-constexpr core::Duration kDockerAwaited = std::chrono::seconds(30);
+constexpr core::Duration kDockerCommandTimeout = std::chrono::seconds(30);
 
 core::Error docker_failure(int number) {
   return {core::Errc::io, std::string("cannot run docker: ") + std::strerror(number)};
@@ -55,7 +55,7 @@ std::string Run::complaint() const {
 core::Result<Words> ask(Words words, int input) {
   Run run;
   TRY(run.start(std::move(words), input));
-  TRY(const auto text, run.finish(kDockerAwaited));
+  TRY(const auto text, run.finish(kDockerCommandTimeout));
   Words lines;
   for (const auto line : core::ascii::split(text, '\n'))
     if (!line.empty()) lines.emplace_back(line);

@@ -16,8 +16,8 @@ using core::model::TrashReason;
 using core::server::ListedTrash;
 
 constexpr std::string_view kTrashFailing = "Error querying the trash";
-constexpr core::Duration kNodeLooksApart = std::chrono::milliseconds(200),
-                         kNodeAwaited = std::chrono::minutes(1);
+constexpr core::Duration kTrashPollInterval = std::chrono::milliseconds(200),
+                         kTrashOrderTimeout = std::chrono::minutes(1);
 
 // The trash entries that match the argument: a volume's name, or a prefix of the id of a volume or an entry.
 // Without an argument, all entries.
@@ -52,8 +52,8 @@ std::string trash_table(const Call& call, const std::vector<ListedTrash>& entrie
 
 template <class IsDone>
 core::Status await_node(const Call& call, const char* hint, IsDone is_done) {
-  const auto until = call.context.now() + kNodeAwaited;
-  return poll_progress(kNodeLooksApart, [&]() -> core::Result<bool> {
+  const auto until = call.context.now() + kTrashOrderTimeout;
+  return poll_progress(kTrashPollInterval, [&]() -> core::Result<bool> {
     if (call.context.now() < until) return is_done();
     return core::Error{core::Errc::timeout,
                        std::string("The node has not done it yet, and keeps the order: ") + hint};

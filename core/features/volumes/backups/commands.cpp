@@ -54,7 +54,7 @@ void note_read_back(std::uint32_t parts, model::VolumeBackups& all, WallTime now
 
 // Ends the current run if the request may preempt it, and fails otherwise. A restore is preempted only by a
 // cancellation, or by another restore while it is stuck.
-Status make_way(BackupWish wish, BackupStep& step, const Setting& s) {
+Status preempt_run(BackupWish wish, BackupStep& step, const Setting& s) {
   const auto& run = step.backups().run;
   if (!run)
     return wish == BackupWish::cancel ? backup_refused("no backup or restore is under way") : ok_status();
@@ -78,7 +78,7 @@ bool is_snapshot_id(const std::string& id) {
 
 // Truncates and filters a report. A node must not be able to inflate the state, or to inject arguments into
 // restic on another node.
-void restrain(model::BackupReport& report) {
+void sanitize_report(model::BackupReport& report) {
   for (auto* text :
        {&report.error, &report.sealed_password, &report.host_path, &report.replaced, &report.repository})
     *text = utf8::repaired(std::string_view(*text).substr(0, kReportedTextBytes));
@@ -157,7 +157,7 @@ Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s) {
     return Prepared(Write{std::move(step).take(), Answer{}});
   }
   const auto earlier_run = step.backups().run ? step.run().id : "";
-  TRY(make_way(command.wish, step, s));
+  TRY(preempt_run(command.wish, step, s));
   if (command.wish == BackupWish::cancel) return Prepared(Write{std::move(step).take(), Answer{}});
   TRY(procedures::check_unlocked(s.view, {{volume.id}}, earlier_run));
   if (volume.state == model::MadeVolumeState::deleting)
@@ -184,7 +184,7 @@ Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {
   const auto& run = step->run();
   if (run.id != report.run || run.stage != report.stage || !run.is_nodes_turn()) return Prepared(Answer{});
   if (run.node != node->id) return Error{Errc::denied, "this node has no work in the run"};
-  restrain(report);
+  sanitize_report(report);
   if (!report.error.empty() && report.error == run.trouble) return Prepared(Answer{});
   if (auto why = why_run_is_over(*step, s.view); !why.empty())
     step->drop(why);

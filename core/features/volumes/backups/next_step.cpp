@@ -9,7 +9,7 @@ namespace core::server {
 
 namespace {
 
-constexpr Duration kFeedingFaultPatience = 10s;
+constexpr Duration kFeedingFaultTimeout = 10s;
 
 // True if the volume is held as a fork, or its node has reported a fault of the copy. No task starts on such
 // a volume, so no dump can be loaded.
@@ -49,7 +49,7 @@ NextStep next_in_run(Turn& turn) {
     if (!gone && !step->users().empty()) return {.awaits_allocs = true};
     step->begin_switch();
   } else if (run.stage == BackupStage::feeding && has_faulty_copy(volume, s.view) &&
-             turn.lasts("missing") >= kFeedingFaultPatience) {
+             turn.lasts("missing") >= kFeedingFaultTimeout) {
     step->end("no task can get the volume; see `nomad why`");
   } else if (run.stage != BackupStage::placing) {
     return {};

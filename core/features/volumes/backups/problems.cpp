@@ -10,7 +10,7 @@
 namespace core::server {
 namespace {
 
-constexpr Duration kVolumeProblemsLook = 10min;
+constexpr Duration kBackupProblemsInterval = 10min;
 
 // The time from which a backup counts as overdue. It allows for the backup's duration, and for its wait
 // behind other backups on the node.
@@ -73,7 +73,7 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
 }  // namespace
 
 BackupProblems volume_backup_problems(const model::StateView& view, WallTime now) {
-  BackupProblems out{{}, kVolumeProblemsLook};
+  BackupProblems out{{}, kBackupProblemsInterval};
   view.each_record(model::RecordKind::volume_backups, [&](const model::RecordPtr& record) {
     const auto* backups = model::contents_of<model::VolumeBackups>(*record);
     if (backups == nullptr || (model::is_trial(view) && !backups->incomplete && !backups->torn)) return;

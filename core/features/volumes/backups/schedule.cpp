@@ -17,9 +17,9 @@ namespace {
 using model::BackupStage;
 using model::MadeVolumeState;
 
-constexpr Duration kTurnAwaited = 2s, kNextSlice = 200ms;
+constexpr Duration kBackupSlotRetryDelay = 2s, kNextSlice = 200ms;
 // The longest wait for a backup that is not due yet, since the wall clock may jump meanwhile.
-constexpr Duration kIdleLookEvery = 5min;
+constexpr Duration kIdleCheckInterval = 5min;
 constexpr std::size_t kVolumesPerStep = 100;
 
 // The policy of a volume that a job has created follows that job, unless an operator has set one.
@@ -141,15 +141,16 @@ BackupSchedule::Next BackupSchedule::begin_due(const std::string& name, BackupSt
   if (backups.policy.to.starts_with('/') && !backups.seen_on.empty() && backups.seen_on != volume.node &&
       backups.error.empty())
     at = s.now;
-  if (*at > s.now) return {.wait = std::min(*at - s.now, kIdleLookEvery)};
+  if (*at > s.now) return {.wait = std::min(*at - s.now, kIdleCheckInterval)};
   const auto unfit = unfit_for_backups(s.view, volume.node);
   Running wanted{volume.node, repository_of(backups)};
   std::size_t on_node = 0;
   for (const auto& [other, running] : running_) {
-    if (running.repository == wanted.repository) return {.wait = kTurnAwaited};  // restic's locks exclude it
+    if (running.repository == wanted.repository)
+      return {.wait = kBackupSlotRetryDelay};  // restic's locks exclude it
     if (running.node == wanted.node) ++on_node;
   }
-  if (unfit.empty() && on_node >= limits::kVolumeBackupsPerNodeMax) return {.wait = kTurnAwaited};
+  if (unfit.empty() && on_node >= limits::kVolumeBackupsPerNodeMax) return {.wait = kBackupSlotRetryDelay};
   step.begin(make_uuid(s.rng), backups.listed ? BackupStage::saving : BackupStage::listing, volume.node,
              true);
   if (unfit.empty())

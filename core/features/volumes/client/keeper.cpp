@@ -7,13 +7,13 @@ namespace core::client::volumes {
 
 namespace {
 
-constexpr Duration kTasksAwaited = 200ms, kDiskLooksApart = 1min;
+constexpr Duration kTaskEndPollInterval = 200ms, kDiskCheckInterval = 1min;
 // If the fetched stamp differs from that of the assignments, the orders are fetched again after this delay.
 // The assignments may come from a lagging server, and never show the fetched stamp.
-constexpr Duration kStampAwaited = 2s;
+constexpr Duration kStampRefetchDelay = 2s;
 // A node with stray copies or trash also fetches periodically, since the stamp covers neither the volumes of
 // other nodes nor the servers' time.
-constexpr Duration kStrayFetchesApart = 20s, kTrashFetchesApart = 1h;
+constexpr Duration kStrayFetchInterval = 20s, kTrashFetchInterval = 1h;
 
 }  // namespace
 
@@ -86,7 +86,7 @@ void Keeper::on_fetched(const Replied& in) {
     }
     follow(std::move(*fetched));
   }
-  if (in.result.ok() && orders_->stamp != hint_) channel_.fetch_by(now_ + kStampAwaited);
+  if (in.result.ok() && orders_->stamp != hint_) channel_.fetch_by(now_ + kStampRefetchDelay);
 }
 
 void Keeper::follow(model::NodeOrders orders) {
@@ -120,8 +120,8 @@ void Keeper::on_passed(Result<Passed> passed) {
       LOG(log_, error, "cannot follow an order about host volumes", {"error", error});
   logged_ = errors;
   if (errors.empty()) pass_retry_.reset();
-  const auto pause = passed.ok() && passed->awaits_tasks ? kTasksAwaited
-                     : errors.empty()                    ? kDiskLooksApart
+  const auto pause = passed.ok() && passed->awaits_tasks ? kTaskEndPollInterval
+                     : errors.empty()                    ? kDiskCheckInterval
                                                          : pass_retry_.next();
   waits_.until(Work::pass, passing_ != orders_ ? now_ : now_ + pause);
   if (!passed.ok()) return;
@@ -133,7 +133,7 @@ void Keeper::on_passed(Result<Passed> passed) {
   const auto& copies = passed->copies;
   const bool has_strays = std::ranges::any_of(copies.copies, &model::VolumeMark::has_writes);
   if (has_strays || !copies.trash.empty())
-    channel_.fetch_by(now_ + (has_strays ? kStrayFetchesApart : kTrashFetchesApart));
+    channel_.fetch_by(now_ + (has_strays ? kStrayFetchInterval : kTrashFetchInterval));
   // The copies come first, so that a volume is in the trash when its deletion has ended.
   const bool matters = !orders_->reported.empty() || !copies.copies.empty() || !copies.trash.empty() ||
                        (passed->has_marks && orders_->epoch != Index{});

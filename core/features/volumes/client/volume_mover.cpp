@@ -12,14 +12,14 @@ using model::MoveStage;
 
 // How long a copy may keep failing before the move is undone. The last pass gets less time, since the jobs
 // are down.
-constexpr Duration kLivePassPatience = 5min, kLastPassPatience = 1min;
+constexpr Duration kLivePassFailureTimeout = 5min, kLastPassFailureTimeout = 1min;
 // A live pass that takes at most this long is not repeated, and the move goes on to stop the jobs.
 constexpr Duration kQuickPass = 1s;
 constexpr std::ptrdiff_t kMovesCopyingAtOnce = 4;
-constexpr Duration kTurnLookAgain = 1s;
+constexpr Duration kMoveRetryDelay = 1s;
 // If the stage is unchanged this long after a successful report, the work is repeated: the servers were
 // restored, and have lost the result.
-constexpr Duration kToldWorkAgain = 30s;
+constexpr Duration kRepeatReportedWorkAfter = 30s;
 
 bool is_lasting_fault(const Error& error) {
   using enum Errc;
@@ -68,7 +68,7 @@ void VolumeMover::go_on(Entry& entry) {
     const auto working = std::ranges::count_if(
         moves_, [](const auto& one) { return std::holds_alternative<Working>(one.second.state); });
     if (move.stage != MoveStage::finishing && working >= kMovesCopyingAtOnce)
-      return waits_.until(move.id, now_ + kTurnLookAgain);
+      return waits_.until(move.id, now_ + kMoveRetryDelay);
     entry.state = Working{0, 0, now_};
   }
   const auto index = std::get<Working>(entry.state).volume;
@@ -90,8 +90,8 @@ void VolumeMover::on(const Replied& in) {
   const auto& result = std::get<Telling>(entry.state).result;
   const bool perishes = result.stage == MoveStage::finishing && result.error.empty();
   if (in.result.ok() || perishes) entry.state = Idle{};
-  waits_.until(*id, now_ + (in.result.ok() ? kToldWorkAgain
-                            : perishes     ? kTurnLookAgain
+  waits_.until(*id, now_ + (in.result.ok() ? kRepeatReportedWorkAfter
+                            : perishes     ? kMoveRetryDelay
                                            : entry.retry.next()));
 }
 
@@ -130,7 +130,7 @@ void VolumeMover::on_failed(Entry& entry, const Error& error) {
   const auto& move = entry.order.move;
   const bool first = !entry.failing_since;
   if (first) entry.failing_since = now_;
-  const auto patience = move.stage == MoveStage::copying ? kLivePassPatience : kLastPassPatience;
+  const auto patience = move.stage == MoveStage::copying ? kLivePassFailureTimeout : kLastPassFailureTimeout;
   if (is_lasting_fault(error) || now_ - *entry.failing_since >= patience) {
     LOG(log_, error, "cannot do this node's part of a move", {"move_id", move.id}, {"error", error});
     return tell(entry, error.detail);

@@ -9,7 +9,7 @@ namespace core::client::volumes {
 
 namespace {
 
-constexpr Duration kScansApart = 2s;
+constexpr Duration kWriteScanInterval = 2s;
 
 bool is_being_filled(const WriteWatch::Watched& one) { return one.filling && !one.filling->over; }
 
@@ -19,7 +19,7 @@ WriteWatch::Output WriteWatch::step(const Input& input, Now now) {
   now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
   std::erase_if(unwritten_, [&](const std::string& id) { return !watched_.contains(id); });
-  if (!watched_.empty() && !waits_.pending(Work::scan)) waits_.until(Work::scan, now_ + kScansApart);
+  if (!watched_.empty() && !waits_.pending(Work::scan)) waits_.until(Work::scan, now_ + kWriteScanInterval);
   return {outbox_.take(), epoch_, unwritten_};
 }
 

@@ -10,10 +10,10 @@ namespace {
 
 // The agenda key for a check of all reports.
 const model::RecordKey kAllReports = model::NodeCopies::kPlace.key("");
-constexpr Duration kReportsGathered = 100ms, kLockAwaited = 1s;
+constexpr Duration kReportBatchDelay = 100ms, kLockRetryDelay = 1s;
 // Volumes with rival copies are checked periodically, since a node of release 0.4 sends no reports, and only
 // stops offering the volume.
-constexpr Duration kForkLooksApart = 5s;
+constexpr Duration kForkCheckInterval = 5s;
 
 bool needs_decision(const Survey& survey) {
   if (survey.heir || survey.volume == nullptr) return survey.heir.has_value();
@@ -53,7 +53,7 @@ void Adopter::rebuild(const model::StateView&, Instant now) {
 void Adopter::on_change(const model::Change& change, Instant now) {
   const auto* record = model::record_in(change);
   if (record != nullptr ? concerns_copies(*record) : change.fact.get_if<model::NodeRemoved>() != nullptr)
-    agenda.look_by(kAllReports, now + kReportsGathered);
+    agenda.look_by(kAllReports, now + kReportBatchDelay);
 }
 
 std::vector<model::Event> Adopter::advance(Setting& s, Instant now) {
@@ -65,12 +65,12 @@ std::vector<model::Event> Adopter::advance(Setting& s, Instant now) {
     out.push_back(std::move(event));
   };
   for (const auto& [key, survey] : survey_copies(s.view)) {
-    if (!survey.rivals.empty()) agenda.look_by(kAllReports, now + kForkLooksApart);
+    if (!survey.rivals.empty()) agenda.look_by(kAllReports, now + kForkCheckInterval);
     if (!needs_decision(survey) || agenda.in_flight(key)) continue;
     if (auto event = decision_about(survey, s))
       propose(key, std::move(*event));
     else
-      agenda.look_by(kAllReports, now + kLockAwaited);
+      agenda.look_by(kAllReports, now + kLockRetryDelay);
   }
   s.view.each<model::NodeCopies>([&](const model::NodeCopies& report) {
     const auto key = model::NodeCopies::kPlace.key(report.node.text);

@@ -19,7 +19,7 @@ namespace {
 const NodeId kAllGivenUp{};
 // A node that is down is checked periodically, since another node may become feasible, or a job may be
 // started.
-constexpr Duration kFailoverLooksApart = 10s, kReturnsGathered = 100ms;
+constexpr Duration kDownNodeCheckInterval = 10s, kGivenUpBatchDelay = 100ms;
 
 bool is_down_with_unwritten(const model::Node& node) {
   return node.status == model::NodeStatus::down && node.attributes.find(model::kUnwrittenAttribute);
@@ -101,7 +101,7 @@ void VolumeFailover::on_change(const model::Change& change, Instant now) {
   if (const auto* changed = change.fact.get_if<model::NodeChanged>()) return note(*changed->node, now);
   const auto* record = model::record_in(change);
   if (record != nullptr ? concerns_copies(*record) : change.fact.get_if<model::NodeRemoved>() != nullptr)
-    agenda.look_by(kAllGivenUp, now + kReturnsGathered);
+    agenda.look_by(kAllGivenUp, now + kGivenUpBatchDelay);
 }
 
 std::vector<model::Event> VolumeFailover::advance(Setting& s, Instant now) {
@@ -112,7 +112,7 @@ std::vector<model::Event> VolumeFailover::advance(Setting& s, Instant now) {
       events = settling_given_up(s.view, s.now);
     } else if (const auto node = s.view.node(subject); node && is_down_with_unwritten(*node)) {
       events = giving_up_unwritten(*node, s);
-      agenda.look_by(subject, now + kFailoverLooksApart);
+      agenda.look_by(subject, now + kDownNodeCheckInterval);
     }
     if (!events.empty()) agenda.await_outcome(subject);
     for (auto& event : events) out.push_back(std::move(event));

@@ -13,8 +13,8 @@ namespace {
 
 // A problem is raised only after this delay, in which the other nodes report and the leader adopts what it
 // can.
-constexpr Duration kCopiesSettle = 5s;
-constexpr Duration kOldTasksEnd = 2min;
+constexpr Duration kCopyProblemDelay = 5s;
+constexpr Duration kOldCopyProblemDelay = 2min;
 
 std::string places_of_copies(const Survey& survey, const model::StateView& view) {
   std::set<std::string> places;
@@ -66,7 +66,7 @@ std::optional<health::Suspicion> problem_of_given_up(const model::GivenUpVolume&
           volume_problem(mark.volume, health::CauseKind::volume_forked,
                          "its old copy is not in the trash yet", place(mark.volume.host_path),
                          "A task still uses it, or the node's log says why it cannot go there."),
-          kOldTasksEnd};
+          kOldCopyProblemDelay};
   return std::nullopt;
 }
 
@@ -106,7 +106,7 @@ std::vector<health::Suspicion> copy_problems(const model::StateView& view) {
   std::vector<health::Suspicion> out;
   for (const auto& [key, survey] : survey_copies(view))
     if (survey.own != nullptr || !survey.rivals.empty())
-      out.push_back({problem_of_copies(survey, view), kCopiesSettle});
+      out.push_back({problem_of_copies(survey, view), kCopyProblemDelay});
   view.each<model::GivenUpVolume>([&](const model::GivenUpVolume& volume) {
     if (auto found = problem_of_given_up(volume, view)) out.push_back(std::move(*found));
   });

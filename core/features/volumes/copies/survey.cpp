@@ -28,7 +28,7 @@ class Surveyor {
     if (own) survey.own = own->mark;
     for (const auto& rival : survey.rivals)
       if (is_newest(rival, survey) &&
-          (survey.volume != nullptr ? descends(rival, survey) : is_welcome(rival)))
+          (survey.volume != nullptr ? descends(rival, survey) : may_adopt_unknown(rival)))
         survey.heir = rival;
     // A move that the restored servers do not know had not ended.
     if (own && survey.rivals.empty() && own->mark->state == MarkState::leaving &&
@@ -118,7 +118,7 @@ class Surveyor {
   // True if a volume that the restored servers do not know, since it was created after the snapshot, may be
   // adopted automatically. A node's report must not set a backup policy, since the node would then get the
   // repository's keys. So a volume with backups qualifies only if its job sets the policy again.
-  bool is_welcome(const FoundCopy& copy) const {
+  bool may_adopt_unknown(const FoundCopy& copy) const {
     const auto& volume = copy.mark->volume;
     const auto node = view_.node(copy.report->node);
     bool taken = false;

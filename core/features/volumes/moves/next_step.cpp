@@ -12,13 +12,13 @@ namespace {
 
 // How long a move tolerates a node that is down, and a faulty source copy. A node may restart during a long
 // copy. Once the jobs are stopped, a target that is down undoes the move at once.
-constexpr Duration kMoveAwayPatience = 2min, kMoveFaultPatience = 10s;
+constexpr Duration kMoveNodeDownTimeout = 2min, kMoveFaultTimeout = 10s;
 // How long a move waits for the jobs to start on the target before it cleans up. The verified copy is the
 // volume whether they start or not.
-constexpr Duration kMovedStartPatience = 1min;
+constexpr Duration kMovedStartTimeout = 1min;
 // How long a move waits for its allocations to stop. A single task that does not stop keeps all other groups
 // of the move down.
-constexpr Duration kMoveStopPatience = 15min;
+constexpr Duration kMoveStopTimeout = 15min;
 
 bool has_restarted(const AllocId& id, const model::StateView& view) {
   const auto alloc = view.alloc(id);
@@ -33,7 +33,7 @@ bool has_restarted(const AllocId& id, const model::StateView& view) {
 
 // True if a restore has put a volume back on the node whose copy the move is about to discard. The move must
 // then not delete that directory.
-bool has_come_back(const model::VolumeMove& move, const model::StateView& view) {
+bool is_restored_on_discarding_node(const model::VolumeMove& move, const model::StateView& view) {
   return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& earlier_volume) {
     const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
     return volume && volume->node == model::discarding_node(move);
@@ -65,7 +65,7 @@ std::string why_to_undo(const model::VolumeMove& move, Turn& turn) {
   if (const auto* report = view.get<model::NodeCopies>(move.source.text))
     for (const auto& copy : report->copies)
       if (!copy.fault.empty() && move.has_volume(copy.volume.id) &&
-          turn.lasts("missing") >= kMoveFaultPatience)
+          turn.lasts("missing") >= kMoveFaultTimeout)
         return move.source_name + " cannot give volume " + quoted(copy.volume.name) + ": " + copy.fault;
   const auto source = view.node(move.source), target = view.node(move.target);
   if (!source || !target) return "node " + (source ? move.target_name : move.source_name) + " was removed";
@@ -76,7 +76,7 @@ std::string why_to_undo(const model::VolumeMove& move, Turn& turn) {
   const bool holds_failover_up = source->away() && std::ranges::any_of(move.volumes, [](const auto& one) {
                                    return one.standby.has_value();
                                  });
-  if (!holds_jobs_up && !holds_failover_up && turn.lasts("away") < kMoveAwayPatience) return {};
+  if (!holds_jobs_up && !holds_failover_up && turn.lasts("away") < kMoveNodeDownTimeout) return {};
   return "node " + (target->away() ? target : source)->name + " is down";
 }
 
@@ -89,13 +89,13 @@ std::optional<model::VolumeMoveAdvanced> next_move_event(const model::VolumeMove
   if (move.stage == stopping) {
     const auto users = users_of_move(s.view, move);
     if (users.empty()) return advance_move(move, finishing, s);
-    if (turn.in_stage >= kMoveStopPatience)
+    if (turn.in_stage >= kMoveStopTimeout)
       return advance_move(move, undoing, s, "allocation " + users.front()->id.text + " does not stop");
     // Stop the allocations that were placed late, by a plan that was checked before the volumes were held.
     if (std::ranges::any_of(users, [](const model::AllocPtr& alloc) { return is_unmarked_user(*alloc); }))
       return advance_move(move, stopping, s);
   }
-  if (!move.before_switch() && has_come_back(move, s.view))
+  if (!move.before_switch() && is_restored_on_discarding_node(move, s.view))
     return advance_move(move, move.failed() ? undone : done, s,
                         "a restore has brought a volume back to that node; do not delete its directory");
   if (move.stage == starting && is_source_locked(move, s.view)) return std::nullopt;
@@ -109,7 +109,7 @@ std::optional<model::VolumeMoveAdvanced> next_move_event(const model::VolumeMove
   if (move.stage == starting && !target)
     return advance_move(move, done, s, "node " + move.target_name + " was removed before the move had ended");
   if (move.stage == starting && !target->away() &&
-      (turn.in_stage >= kMovedStartPatience ||
+      (turn.in_stage >= kMovedStartTimeout ||
        std::ranges::all_of(move.stopped, [&](const AllocId& id) { return has_restarted(id, s.view); })))
     return advance_move(move, cleaning, s);
   if (move.stage >= cleaning && !s.view.node(model::working_node(move)))

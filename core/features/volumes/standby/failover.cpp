@@ -15,7 +15,7 @@ namespace {
 using model::FailoverStage;
 using model::VolumeStandby;
 
-constexpr Duration kFailoverStepsApart = 250ms;
+constexpr Duration kFailoverPollInterval = 250ms;
 
 const model::MadeVolume* volume_of_member(const VolumeStandby& standby, const model::StandbyMember& member,
                                           const model::StateView& view) {
@@ -168,7 +168,7 @@ void finish_promotion(VolumeStandby& standby, model::TrashIds entries, const Set
 }
 
 NextStep next_in_failover(Turn& turn) {
-  return {next_failover_event(*model::contents_of<VolumeStandby>(turn.record), turn), kFailoverStepsApart};
+  return {next_failover_event(*model::contents_of<VolumeStandby>(turn.record), turn), kFailoverPollInterval};
 }
 
 void pair_with(VolumeStandby& standby, const NodeId& node, Rng& rng) {

@@ -13,7 +13,7 @@ namespace core::server {
 namespace {
 
 // Each primary is checked periodically, since changes of jobs and of other nodes affect which standby fits.
-constexpr Duration kStandbyLooksApart = 15s, kTroubledLooksApart = 2s, kVolumesGathered = 50ms;
+constexpr Duration kStandbyCheckInterval = 15s, kLaggingCheckInterval = 2s, kVolumeBatchDelay = 50ms;
 
 bool asks_for_standby(const model::MadeVolume& volume) { return volume.standby.has_value(); }
 
@@ -44,14 +44,14 @@ void StandbyPlanner::rebuild(const model::StateView& view, Instant now) {
 void StandbyPlanner::on_change(const model::Change& change, Instant now) {
   if (const auto* changed = change.fact.get_if<model::NodeChanged>();
       changed != nullptr && agenda.contains(changed->node->id))
-    return agenda.look_by(changed->node->id, now + kVolumesGathered);
+    return agenda.look_by(changed->node->id, now + kVolumeBatchDelay);
   const auto* record = model::record_in(change);
   if (record == nullptr) return;
   if (const auto* standby = model::contents_of<model::VolumeStandby>(*record))
-    agenda.look_by(standby->primary, now + kVolumesGathered);
+    agenda.look_by(standby->primary, now + kVolumeBatchDelay);
   if (const auto* volume = model::contents_of<model::MadeVolume>(*record);
       volume != nullptr && (volume->standby || agenda.contains(volume->node)))
-    agenda.look_by(volume->node, now + kVolumesGathered);
+    agenda.look_by(volume->node, now + kVolumeBatchDelay);
 }
 
 std::vector<model::Event> StandbyPlanner::advance(Setting& s, Instant now) {
@@ -80,7 +80,7 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
     else if (standby.primary == node)
       sets.push_back(standby);
     else if (std::ranges::any_of(standby.members, is_here))
-      agenda.look_by(standby.primary, now + kVolumesGathered);
+      agenda.look_by(standby.primary, now + kVolumeBatchDelay);
   });
   for (const auto& [id, volume] : left)
     if (volume->standby) sets.push_back({.ns = volume->ns, .members = {{id}}, .primary = node});
@@ -100,7 +100,7 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
     for (const auto& member : after.members) left.erase(member.id);
     if (is_failover_due(after, s)) begin_failover(after, make_uuid(s.rng), true, s);
     if (to_json(after) != to_json(before)) add_standby(event, after, s.view);
-    agenda.look_by(node, now + (after.status.current ? kStandbyLooksApart : kTroubledLooksApart));
+    agenda.look_by(node, now + (after.status.current ? kStandbyCheckInterval : kLaggingCheckInterval));
   }
   return event;
 }

@@ -8,7 +8,7 @@ namespace core::server {
 namespace {
 
 // An agent restarts, and the first copy of a small volume arrives, within this time.
-constexpr Duration kStandbySettles = 20s;
+constexpr Duration kStandbyProblemDelay = 20s;
 
 health::Problem standby_problem(const model::VolumeStandby& standby, health::CauseKind cause,
                                 const char* what, std::string detail, std::string remedy) {
@@ -33,7 +33,7 @@ std::optional<health::Suspicion> trouble_of_standby(const model::VolumeStandby& 
     return health::Suspicion{
         standby_problem(standby, cause, what, "its standby is " + model::standby_text(view, standby),
                         std::move(remedy)),
-        kStandbySettles};
+        kStandbyProblemDelay};
   };
   const auto primary = view.node(standby.primary), node = view.node(standby.node);
   const bool usable = model::is_usable(view, standby);

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kDumpPiece = 256 << 10, kDumpQueued = 4 << 20, kCommandErrorBytes = 400;
 
 // The end of what a command has written to its standard error.
-class LastWords {
+class StderrTail {
  public:
   void add(core::ByteView bytes) {
     text_ += bytes;
@@ -81,7 +81,7 @@ class DumpStream {
 
   net::uv::Loop& loop_;
   DumpDone done_;
-  LastWords errors_;
+  StderrTail errors_;
   std::uint64_t bytes_ = 0;
   bool paused_ = false, complete_ = false;
   std::optional<net::uv::Stream> input_;
@@ -138,7 +138,7 @@ class FeedStream {
   std::shared_ptr<net::uv::Descriptor> dump_;
   net::uv::LazyWorker& disk_;
   net::uv::Done<core::Unit> done_;
-  LastWords errors_;
+  StderrTail errors_;
   bool reading_ = false;
   std::unique_ptr<CommandSession> session_;
   net::uv::Lifetime lifetime_;

@@ -24,7 +24,7 @@ namespace {
 
 // Timeouts for `btrfs send` and `btrfs receive`. The thread has other volumes to serve, and a bad stream
 // could block the receiver for ever.
-constexpr int kSenderAwaitedMs = 100, kReceiverAwaitedMs = 60'000;
+constexpr int kSenderPollMs = 100, kReceiverTimeoutMs = 60'000;
 constexpr int kPipeBytes = 1 << 20;
 constexpr std::size_t kChunkBytes = 4 << 20, kErrorTailBytes = 400;
 
@@ -116,7 +116,7 @@ core::Result<std::unique_ptr<Stream>> Stream::start(std::vector<std::string> arg
 core::Result<std::optional<std::string>> Stream::read() {
   std::string data(kChunkBytes, '\0');
   std::size_t size = 0;
-  while (size < data.size() && is_ready(pipe_.number(), POLLIN, kSenderAwaitedMs)) {
+  while (size < data.size() && is_ready(pipe_.number(), POLLIN, kSenderPollMs)) {
     const auto count = ::read(pipe_.number(), data.data() + size, data.size() - size);
     if (count < 0) return posix::failure("read from " + name_);
     if (count == 0 && size > 0) break;
@@ -132,7 +132,7 @@ core::Result<std::optional<std::string>> Stream::read() {
 
 core::Status Stream::write(std::string_view data) {
   while (!data.empty()) {
-    if (!is_ready(pipe_.number(), POLLOUT, kReceiverAwaitedMs))
+    if (!is_ready(pipe_.number(), POLLOUT, kReceiverTimeoutMs))
       return core::Error{core::Errc::io, name_ + " takes no more data"};
     const auto count = ::write(pipe_.number(), data.data(), data.size());
     if (count < 0 && errno != EAGAIN) {
@@ -148,7 +148,7 @@ core::Status Stream::finish() {
   ASSERT(child_.pid() > 0);
   pipe_ = paths::Descriptor(-1);
   if (const paths::Descriptor life(open_life(child_.pid()));
-      life.number() >= 0 && !is_ready(life.number(), POLLIN, kReceiverAwaitedMs))
+      life.number() >= 0 && !is_ready(life.number(), POLLIN, kReceiverTimeoutMs))
     child_.kill();
   if (child_.wait().ok()) return core::ok_status();
   std::string tail(kErrorTailBytes, '\0');

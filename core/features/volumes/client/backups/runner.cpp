@@ -9,7 +9,7 @@ namespace {
 // restic makes progress if it transfers this many bytes, or uses this much processor time, between two
 // measurements.
 constexpr std::uint64_t kProgressBytes = 16 * 1024;
-constexpr Duration kProgressProcessor = 50ms, kMeasuresApart = 1s;
+constexpr Duration kProgressProcessor = 50ms, kMeasureInterval = 1s;
 // This many retries also count as a stall, since restic looks busy while a repository refuses all data.
 constexpr std::size_t kRetriesWhileHeld = 5;
 // A report is sent until the order changes: a leader that did not know the stage yet has ignored it.
@@ -43,7 +43,7 @@ void BackupRunner::on_measured(Run& run, const Result<Progress>& progress) {
   if (progress.ok()) run.progress = *progress;
   if (now_.at - run.progressed >= limits::kQuiescedStallMax || run.progress.retries >= kRetriesWhileHeld)
     return fail(run, "the repository has stopped taking data during the last pass, so the tasks go on");
-  measures_.until(run.order->run.id, now_.at + kMeasuresApart);
+  measures_.until(run.order->run.id, now_.at + kMeasureInterval);
 }
 
 void BackupRunner::on(const Listed& in) {
@@ -102,7 +102,7 @@ void BackupRunner::ask(Run& run, Step step, Work work) {
   if (step == Step::last_pass && run.holding) {
     run.progress = {};
     run.progressed = now_.at;
-    measures_.until(run.order->run.id, now_.at + kMeasuresApart);
+    measures_.until(run.order->run.id, now_.at + kMeasureInterval);
   }
   work.step = step;
   work.order = run.order;

@@ -23,7 +23,7 @@ namespace {
 using model::BackupKind;
 using model::BackupStage;
 
-constexpr Duration kStoppedLookEvery = 100ms, kReadyLookEvery = 500ms, kUsersLookEvery = 250ms;
+constexpr Duration kStoppedPollInterval = 100ms, kFeedPollInterval = 500ms, kUsersPollInterval = 250ms;
 // How long a task without passing checks must have run before it is fed a dump. A database does not accept
 // connections at once, and its checks may fail just because its data is missing.
 constexpr Duration kReadyWithoutChecks = 10s, kReadyDespiteChecks = 1min;
@@ -185,7 +185,7 @@ void BackupRunner::pass(Run& run, Step step, bool of_snapshot) {
 void BackupRunner::on_users(Run& run, const Users& users) {
   const auto& order = *run.order;
   if (order.run.stage == BackupStage::switching)
-    return users.empty() ? ask(run, Step::look) : ask_later(run, Step::find_users, kUsersLookEvery);
+    return users.empty() ? ask(run, Step::look) : ask_later(run, Step::find_users, kUsersPollInterval);
   if (order.run.stage == BackupStage::feeding) return feed_when_ready(run, users);
   if (order.policy().command.empty()) return quiesce(run, users);
   const auto user = command_task(users, order.policy());
@@ -211,7 +211,7 @@ void BackupRunner::quiesce(Run& run, const Users& users) {
       return fail(run, "a process of a task cannot be paused, so the tasks go on");
     run.paused.clear();
   }
-  if (!quiet) return ask_later(run, Step::find_users, kStoppedLookEvery);
+  if (!quiet) return ask_later(run, Step::find_users, kStoppedPollInterval);
   if (std::exchange(run.disturbed, false)) return ask(run, Step::find_users);  // `users` may be outdated
   ask(run, Step::touch, {.since = run.synced});
 }
@@ -220,7 +220,7 @@ void BackupRunner::feed_when_ready(Run& run, const Users& users) {
   const auto user = command_task(users, run.order->policy());
   if (!user.ok() && user.error().code != Errc::not_found) return fail(run, user.error().detail);
   if (!user.ok() || !is_ready_for_dump(*user, now_.wall))
-    return ask_later(run, Step::find_users, kReadyLookEvery);
+    return ask_later(run, Step::find_users, kFeedPollInterval);
   limits_.erase(run.order->run.id);
   run.touched = true;
   ask(run, Step::feed, {.tasks = {user->task}});

@@ -6,8 +6,8 @@
 namespace core::client::standby {
 namespace {
 
-constexpr Duration kServersAskedApart = 1s, kSavesApart = 1s;
-constexpr Duration kStopReportsApart = 250ms;
+constexpr Duration kLeaseRequestInterval = 1s, kLeaseSaveRetryDelay = 1s;
+constexpr Duration kStopReportInterval = 250ms;
 // How long a stopping agent waits for the servers to store its stop. If no server answers, the standby pings
 // within this time, and passes the stop on to the servers later.
 constexpr Duration kStopAnnouncedWithin = 4s;
@@ -179,11 +179,11 @@ void Primary::on(const Replied& in) {
   if (work == Work::report && stop_ && in.result.ok())
     return void(stop_->announced.insert(reporting_.pairing));
   if (work == Work::report)
-    return waits_.until(Work::report, now_.at + (stop_ ? kStopReportsApart : kServersAskedApart));
+    return waits_.until(Work::report, now_.at + (stop_ ? kStopReportInterval : kLeaseRequestInterval));
   if (work == Work::save)
-    return in.result.ok() ? void(saved_ = saving_) : waits_.until(Work::save, now_.at + kSavesApart);
+    return in.result.ok() ? void(saved_ = saving_) : waits_.until(Work::save, now_.at + kLeaseSaveRetryDelay);
   if (!work) return;
-  waits_.until(Work::ask, now_.at + kServersAskedApart);
+  waits_.until(Work::ask, now_.at + kLeaseRequestInterval);
   if (const auto orders = in.as<model::NodeOrders>(); orders.ok())
     for (const auto& order : orders->standbys)
       if (grants_lease(*orders, order.standby))

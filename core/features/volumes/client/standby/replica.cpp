@@ -8,10 +8,10 @@ namespace {
 
 using model::FailoverStage;
 
-constexpr Duration kPingsApart = 2s, kRetriesApart = 500ms, kReportsApart = 2s;
+constexpr Duration kStandbyPingInterval = 2s, kStandbyRetryDelay = 500ms, kStandbyReportInterval = 2s;
 constexpr Duration kContactLostAfter = 10s, kStopStoredWithin = 4s;
 // Each report is an entry of the log, and the text of an error may keep changing.
-constexpr Duration kDetailsApart = 15s;
+constexpr Duration kDetailReportInterval = 15s;
 // After this many corrupt streams the standby asks for a full snapshot, since the incremental one may be the
 // cause. That is a last resort, as a full snapshot needs twice the space.
 constexpr unsigned kBadStreamsBeforeWhole = 4;
@@ -154,7 +154,7 @@ void Replica::on(const Replied& in) {
   if (key->second == Lane::save)
     for (auto& [pairing, entry] : entries_) entry.error = in.result.error().detail;
   if (key->second == Lane::save || key->second == Lane::report)
-    return waits_.until(*key, now_.at + kReportsApart);
+    return waits_.until(*key, now_.at + kStandbyReportInterval);
   auto& entry = entries_.at(key->first);
   if (key->second == Lane::ping) return on_pinged(entry, in.as<Stamp>());
   if (std::exchange(entry.promoting, false)) return on_promoted(entry, in.as<Promoted>());
@@ -190,8 +190,8 @@ void Replica::ping(Entry& entry) {
 void Replica::on_pinged(Entry& entry, const Result<Stamp>& stamp) {
   const bool is_new_agent = stamp.ok() && (!entry.stamp || entry.stamp->agent != stamp->agent);
   waits_.until(key_of(entry, Lane::ping), now_.at + (is_new_agent ? Duration()
-                                                     : stamp.ok() ? kPingsApart
-                                                                  : kRetriesApart));
+                                                     : stamp.ok() ? kStandbyPingInterval
+                                                                  : kStandbyRetryDelay));
   if (stamp.ok()) {
     if (is_new_agent || !in_contact(entry)) entry.work_due = now_.at;
     if (is_new_agent && entry.stamp) entry.through_servers = false;
@@ -257,13 +257,14 @@ void Replica::on_pulled(Entry& entry, const Result<Copy>& copy) {
     entry.error.clear();
     entry.retry.reset();
     entry.bad_streams = 0;
-    if (!model::has_all(copy->members, entry.order.standby.members)) entry.work_due = now_.at + kRetriesApart;
+    if (!model::has_all(copy->members, entry.order.standby.members))
+      entry.work_due = now_.at + kStandbyRetryDelay;
     return;
   }
   const auto& error = copy.error();
   const bool passing = error.code == Errc::busy || error.code == Errc::unavailable;
   entry.work_due =
-      now_.at + (passing || entry.order.standby.is_fenced() ? kRetriesApart : entry.retry.next());
+      now_.at + (passing || entry.order.standby.is_fenced() ? kStandbyRetryDelay : entry.retry.next());
   if (error.code == Errc::corrupt) ++entry.bad_streams;
   if (for_pass && error.code == Errc::busy) return;
   if (std::exchange(entry.error, error.detail) != error.detail && !passing)
@@ -303,7 +304,7 @@ void Replica::report(Entry& entry) {
   if (news.failover.empty() && status.copied == known.copied && status.current == known.current &&
       (!status.current || status.epoch == known.epoch) && (!details || now_.at < entry.details_due))
     return;
-  entry.details_due = now_.at + kDetailsApart;
+  entry.details_due = now_.at + kDetailReportInterval;
   entry.reported_copy = copied_at;
   waits_.call(key_of(entry, Lane::report), std::move(news));
 }

@@ -6,11 +6,11 @@
 namespace core::client::standby {
 namespace {
 
-constexpr Duration kStorageLooksApart = 100ms, kGrowthLooksApart = 250ms;
+constexpr Duration kStoragePollInterval = 100ms, kGrowthCheckInterval = 250ms;
 // How long to wait for the node to create or adopt the volumes.
-constexpr Duration kVolumesAwaited = 30s;
+constexpr Duration kVolumesReadyTimeout = 30s;
 // A start waits so long for the first pass, which spares the task a restart.
-constexpr Duration kStartsHeld = 30s;
+constexpr Duration kStartHoldTime = 30s;
 const std::string kGrowth;  // the key for Grow in waits_; the other keys are ids of standbys
 
 volumes::Names names_in(const model::VolumeStandby& standby) {
@@ -75,7 +75,7 @@ Storage::Output Storage::step(const Input& input, Now now) {
 bool Storage::may_start(const model::Allocation& alloc) const {
   auto held = unplanned_;
   for (const auto& [id, entry] : entries_)
-    if (entry.stage == Stage::copying ? now_ - entry.began < kStartsHeld : entry.stage < Stage::done)
+    if (entry.stage == Stage::copying ? now_ - entry.began < kStartHoldTime : entry.stage < Stage::done)
       held.merge(names_in(entry.standby));
   for (const auto& [call, standby] : switches_) held.merge(names_in(standby));
   return std::ranges::none_of(held, [&](const auto& name) {
@@ -148,8 +148,8 @@ void Storage::go_on(Entry& entry) {
     if (entry.outside.empty()) return enter(entry, Stage::done);
     entry.next = entry.outside.size();
     entry.stage = Stage::copying;
-    entry.began = now_ - kStartsHeld;
-    return waits_.until(standby.id, now_ + kStorageLooksApart);
+    entry.began = now_ - kStartHoldTime;
+    return waits_.until(standby.id, now_ + kStoragePollInterval);
   }
   if (stage == Stage::stopping) return waits_.call(standby.id, FindUsers{names_in(standby)});
   if (entry.next == entry.outside.size())
@@ -171,14 +171,14 @@ void Storage::on(const Replied& in) {
   if (!id) return;
   if (*id == kGrowth) {
     grows_ = !in.result.ok() || in.as<bool>().value() || (orders_ && !orders_->standbys.empty());
-    return waits_.until(kGrowth, now_ + kGrowthLooksApart);
+    return waits_.until(kGrowth, now_ + kGrowthCheckInterval);
   }
   auto& entry = entries_.at(*id);
   if (in.result.ok()) return on_answer(entry, in);
   const auto& error = in.result.error();
   if (entry.stage == Stage::looking && error.code == Errc::busy && entry.fault.empty() &&
-      now_ - entry.began < kVolumesAwaited)
-    return waits_.until(*id, now_ + kStorageLooksApart);
+      now_ - entry.began < kVolumesReadyTimeout)
+    return waits_.until(*id, now_ + kStoragePollInterval);
   LOG(log_, error, "cannot move volumes into the Btrfs pool", {"of", entry.standby.label()},
       {"error", error});
   // An attempt that has stopped no task is cheap to repeat.
@@ -207,7 +207,7 @@ void Storage::on_users(Entry& entry, const Users& users) {
     if (user.started && entry.stopped.emplace(user.task, *user.started).second)
       restarts_.push_back(
           {user.task.alloc, user.task.task, "Its volumes move into the storage for a standby"});
-  waits_.until(entry.standby.id, now_ + kStorageLooksApart);
+  waits_.until(entry.standby.id, now_ + kStoragePollInterval);
 }
 
 void Storage::tidy() {
