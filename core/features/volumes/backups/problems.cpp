@@ -10,9 +10,10 @@
 namespace core::server {
 namespace {
 
-constexpr Duration kVolumeProblemsLook = 10min;
+constexpr Duration kBackupProblemsInterval = 10min;
 
-// A backup may take a while, and wait for others on its node.
+// The time from which a backup counts as overdue. It allows for the backup's duration, and for its wait
+// behind other backups on the node.
 WallTime missing_from(const model::VolumeBackups& backups) {
   const auto every = backups.policy.every;
   return std::max(backups.saved.at, backups.since.at) + every + std::clamp<Duration>(every, 1min, 6h);
@@ -72,7 +73,7 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
 }  // namespace
 
 BackupProblems volume_backup_problems(const model::StateView& view, WallTime now) {
-  BackupProblems out{{}, kVolumeProblemsLook};
+  BackupProblems out{{}, kBackupProblemsInterval};
   view.each_record(model::RecordKind::volume_backups, [&](const model::RecordPtr& record) {
     const auto* backups = model::contents_of<model::VolumeBackups>(*record);
     if (backups == nullptr || (model::is_trial(view) && !backups->incomplete && !backups->torn)) return;

@@ -17,9 +17,9 @@ namespace {
 using model::BackupStage;
 using model::MadeVolumeState;
 
-constexpr Duration kTurnAwaited = 2s, kNextSlice = 200ms;
-// The wall clock may jump while a backup is not due.
-constexpr Duration kIdleLookEvery = 5min;
+constexpr Duration kBackupSlotRetryDelay = 2s, kNextSlice = 200ms;
+// The longest wait for a backup that is not due yet, since the wall clock may jump meanwhile.
+constexpr Duration kIdleCheckInterval = 5min;
 constexpr std::size_t kVolumesPerStep = 100;
 
 // The policy of a volume that a job has created follows that job, unless an operator has set one.
@@ -137,19 +137,20 @@ BackupSchedule::Next BackupSchedule::begin_due(const std::string& name, BackupSt
     return {};
   auto at = backups.listed ? next_backup_at(backups, recovery_key_of(s.view), s.now) : s.now;
   if (!at || (backups.listed && model::is_trial(s.view))) return {};
-  // The backups may have stayed behind on the volume's last node.
+  // A local repository may have stayed on the volume's previous node, so a run is due at once.
   if (backups.policy.to.starts_with('/') && !backups.seen_on.empty() && backups.seen_on != volume.node &&
       backups.error.empty())
     at = s.now;
-  if (*at > s.now) return {.wait = std::min(*at - s.now, kIdleLookEvery)};
+  if (*at > s.now) return {.wait = std::min(*at - s.now, kIdleCheckInterval)};
   const auto unfit = unfit_for_backups(s.view, volume.node);
   Running wanted{volume.node, repository_of(backups)};
   std::size_t on_node = 0;
   for (const auto& [other, running] : running_) {
-    if (running.repository == wanted.repository) return {.wait = kTurnAwaited};  // restic's locks exclude it
+    if (running.repository == wanted.repository)
+      return {.wait = kBackupSlotRetryDelay};  // restic's locks exclude it
     if (running.node == wanted.node) ++on_node;
   }
-  if (unfit.empty() && on_node >= limits::kVolumeBackupsPerNodeMax) return {.wait = kTurnAwaited};
+  if (unfit.empty() && on_node >= limits::kVolumeBackupsPerNodeMax) return {.wait = kBackupSlotRetryDelay};
   step.begin(make_uuid(s.rng), backups.listed ? BackupStage::saving : BackupStage::listing, volume.node,
              true);
   if (unfit.empty())

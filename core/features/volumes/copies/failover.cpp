@@ -15,10 +15,11 @@ namespace core::server {
 
 namespace {
 
-// The subject that stands for the records of all volumes that were given up.
+// The agenda key for a check of all GivenUpVolume records.
 const NodeId kAllGivenUp{};
-// Another node may come to fit, or a job may be started.
-constexpr Duration kFailoverLooksApart = 10s, kReturnsGathered = 100ms;
+// A node that is down is checked periodically, since another node may become feasible, or a job may be
+// started.
+constexpr Duration kDownNodeCheckInterval = 10s, kGivenUpBatchDelay = 100ms;
 
 bool is_down_with_unwritten(const model::Node& node) {
   return node.status == model::NodeStatus::down && node.attributes.find(model::kUnwrittenAttribute);
@@ -81,7 +82,8 @@ const model::TrashEntry* trashed_copy(const model::StateView& view, const model:
   return found == report->trash.end() ? nullptr : &*found;
 }
 
-// A machine that reboots is back in time. Its tasks may have saved their data after its agent had ended.
+// Schedules giving up the node's unwritten volumes. The delay lets a rebooting machine return: its tasks may
+// have written data after its agent's last report.
 void VolumeFailover::note(const model::Node& node, Instant now) {
   if (!is_down_with_unwritten(node))
     agenda.erase(node.id);
@@ -99,7 +101,7 @@ void VolumeFailover::on_change(const model::Change& change, Instant now) {
   if (const auto* changed = change.fact.get_if<model::NodeChanged>()) return note(*changed->node, now);
   const auto* record = model::record_in(change);
   if (record != nullptr ? concerns_copies(*record) : change.fact.get_if<model::NodeRemoved>() != nullptr)
-    agenda.look_by(kAllGivenUp, now + kReturnsGathered);
+    agenda.look_by(kAllGivenUp, now + kGivenUpBatchDelay);
 }
 
 std::vector<model::Event> VolumeFailover::advance(Setting& s, Instant now) {
@@ -110,7 +112,7 @@ std::vector<model::Event> VolumeFailover::advance(Setting& s, Instant now) {
       events = settling_given_up(s.view, s.now);
     } else if (const auto node = s.view.node(subject); node && is_down_with_unwritten(*node)) {
       events = giving_up_unwritten(*node, s);
-      agenda.look_by(subject, now + kFailoverLooksApart);
+      agenda.look_by(subject, now + kDownNodeCheckInterval);
     }
     if (!events.empty()) agenda.await_outcome(subject);
     for (auto& event : events) out.push_back(std::move(event));

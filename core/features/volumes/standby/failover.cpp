@@ -15,7 +15,7 @@ namespace {
 using model::FailoverStage;
 using model::VolumeStandby;
 
-constexpr Duration kFailoverStepsApart = 250ms;
+constexpr Duration kFailoverPollInterval = 250ms;
 
 const model::MadeVolume* volume_of_member(const VolumeStandby& standby, const model::StandbyMember& member,
                                           const model::StateView& view) {
@@ -70,7 +70,7 @@ std::string why_to_give_up(const VolumeStandby& standby, const model::StateView&
   return possible.ok() ? "" : possible.error().detail;
 }
 
-// Unset once all volumes have switched.
+// The event that switches the next volume to the standby's copy. Unset once all volumes have switched.
 Result<std::optional<model::Event>> next_adoption(const VolumeStandby& standby, Setting& s) {
   const auto& failover = *standby.failover;
   for (const auto& member : standby.members) {
@@ -168,7 +168,7 @@ void finish_promotion(VolumeStandby& standby, model::TrashIds entries, const Set
 }
 
 NextStep next_in_failover(Turn& turn) {
-  return {next_failover_event(*model::contents_of<VolumeStandby>(turn.record), turn), kFailoverStepsApart};
+  return {next_failover_event(*model::contents_of<VolumeStandby>(turn.record), turn), kFailoverPollInterval};
 }
 
 void pair_with(VolumeStandby& standby, const NodeId& node, Rng& rng) {

@@ -8,11 +8,12 @@ namespace {
 
 using model::FailoverStage;
 
-constexpr Duration kPingsApart = 2s, kRetriesApart = 500ms, kReportsApart = 2s;
+constexpr Duration kStandbyPingInterval = 2s, kStandbyRetryDelay = 500ms, kStandbyReportInterval = 2s;
 constexpr Duration kContactLostAfter = 10s, kStopStoredWithin = 4s;
 // Each report is an entry of the log, and the text of an error may keep changing.
-constexpr Duration kDetailsApart = 15s;
-// After so many, the difference itself may be what cannot be received. A whole copy needs the space twice.
+constexpr Duration kDetailReportInterval = 15s;
+// After this many corrupt streams the standby asks for a full snapshot, since the incremental one may be the
+// cause. That is a last resort, as a full snapshot needs twice the space.
 constexpr unsigned kBadStreamsBeforeWhole = 4;
 // Attempts to get the last writes of a primary that answers during its failover.
 constexpr unsigned kLastPulls = 5;
@@ -32,7 +33,7 @@ Replica::Stored with_copies(const std::vector<Replica::Order>& saved, Pool& pool
   return out;
 }
 
-// The last agent may have extended each lease just now, and by the longest time.
+// Assumes that the previous run of the agent has just extended each lease by the longest time.
 Replica::Replica(NodeId self, const Stored& saved, Instant now, Logger logger)
     : self_(std::move(self)), log_(std::move(logger)) {
   for (const auto& [order, copy] : saved) {
@@ -72,8 +73,10 @@ std::string Replica::pairing_for(const model::VolumeMove& move) const {
   return "";
 }
 
-// A primary that has sent copies until now has the data, or has it in its own trash. Otherwise this copy may
-// be the last, unless a failover has made it the volume. It is also kept while its successor has none.
+// Follows the orders, and drops the copies of pairings that have ended. A copy is erased if a failover has
+// promoted it, or if its primary was sending copies until now: the primary then has the data, at least in its
+// trash. Otherwise the copy may be the last one, and goes to the trash. It also does while a new standby has
+// no copy yet.
 void Replica::on(const volumes::Orders& orders) {
   std::set<std::string> ordered;
   for (const auto& order : orders->standbys) {
@@ -151,7 +154,7 @@ void Replica::on(const Replied& in) {
   if (key->second == Lane::save)
     for (auto& [pairing, entry] : entries_) entry.error = in.result.error().detail;
   if (key->second == Lane::save || key->second == Lane::report)
-    return waits_.until(*key, now_.at + kReportsApart);
+    return waits_.until(*key, now_.at + kStandbyReportInterval);
   auto& entry = entries_.at(key->first);
   if (key->second == Lane::ping) return on_pinged(entry, in.as<Stamp>());
   if (std::exchange(entry.promoting, false)) return on_promoted(entry, in.as<Promoted>());
@@ -187,8 +190,8 @@ void Replica::ping(Entry& entry) {
 void Replica::on_pinged(Entry& entry, const Result<Stamp>& stamp) {
   const bool is_new_agent = stamp.ok() && (!entry.stamp || entry.stamp->agent != stamp->agent);
   waits_.until(key_of(entry, Lane::ping), now_.at + (is_new_agent ? Duration()
-                                                     : stamp.ok() ? kPingsApart
-                                                                  : kRetriesApart));
+                                                     : stamp.ok() ? kStandbyPingInterval
+                                                                  : kStandbyRetryDelay));
   if (stamp.ok()) {
     if (is_new_agent || !in_contact(entry)) entry.work_due = now_.at;
     if (is_new_agent && entry.stamp) entry.through_servers = false;
@@ -254,13 +257,14 @@ void Replica::on_pulled(Entry& entry, const Result<Copy>& copy) {
     entry.error.clear();
     entry.retry.reset();
     entry.bad_streams = 0;
-    if (!model::has_all(copy->members, entry.order.standby.members)) entry.work_due = now_.at + kRetriesApart;
+    if (!model::has_all(copy->members, entry.order.standby.members))
+      entry.work_due = now_.at + kStandbyRetryDelay;
     return;
   }
   const auto& error = copy.error();
   const bool passing = error.code == Errc::busy || error.code == Errc::unavailable;
   entry.work_due =
-      now_.at + (passing || entry.order.standby.is_fenced() ? kRetriesApart : entry.retry.next());
+      now_.at + (passing || entry.order.standby.is_fenced() ? kStandbyRetryDelay : entry.retry.next());
   if (error.code == Errc::corrupt) ++entry.bad_streams;
   if (for_pass && error.code == Errc::busy) return;
   if (std::exchange(entry.error, error.detail) != error.detail && !passing)
@@ -273,7 +277,7 @@ void Replica::on_promoted(Entry& entry, const Result<Promoted>& promoted) {
   waits_.clear(key_of(entry, Lane::report));
 }
 
-// Sent for as long as the order has another status.
+// Reports the standby's status, repeatedly until the order shows that the servers have stored it.
 void Replica::report(Entry& entry) {
   const auto& standby = entry.order.standby;
   if (standby.is_in(FailoverStage::switching)) return;
@@ -300,7 +304,7 @@ void Replica::report(Entry& entry) {
   if (news.failover.empty() && status.copied == known.copied && status.current == known.current &&
       (!status.current || status.epoch == known.epoch) && (!details || now_.at < entry.details_due))
     return;
-  entry.details_due = now_.at + kDetailsApart;
+  entry.details_due = now_.at + kDetailReportInterval;
   entry.reported_copy = copied_at;
   waits_.call(key_of(entry, Lane::report), std::move(news));
 }

@@ -6,12 +6,12 @@
 namespace core::client::standby {
 namespace {
 
-constexpr Duration kStorageLooksApart = 100ms, kGrowthLooksApart = 250ms;
-// For the node to make or adopt the volumes.
-constexpr Duration kVolumesAwaited = 30s;
+constexpr Duration kStoragePollInterval = 100ms, kGrowthCheckInterval = 250ms;
+// How long to wait for the node to create or adopt the volumes.
+constexpr Duration kVolumesReadyTimeout = 30s;
 // A start waits so long for the first pass, which spares the task a restart.
-constexpr Duration kStartsHeld = 30s;
-const std::string kGrowth;  // among the ids of standbys
+constexpr Duration kStartHoldTime = 30s;
+const std::string kGrowth;  // the key for Grow in waits_; the other keys are ids of standbys
 
 volumes::Names names_in(const model::VolumeStandby& standby) {
   volumes::Names out;
@@ -19,14 +19,17 @@ volumes::Names names_in(const model::VolumeStandby& standby) {
   return out;
 }
 
-// restic reads the directory by its path.
+// True while a backup saves one of the volumes. restic reads the directory by its path, so it must not be
+// switched then.
 bool is_being_saved(const model::NodeOrders& orders, const model::VolumeStandby& standby) {
   return std::ranges::any_of(orders.backups, [&](const model::BackupOrder& order) {
     return order.run.stage == model::BackupStage::saving && standby.has_volume(order.volume.id);
   });
 }
 
-// A database must not be restarted in the middle of its first start, so the job's other volumes wait too.
+// The volumes that have a `standby` block but no standby order yet; their tasks do not start. The other
+// volumes of the same job are included, since a database must not be restarted in the middle of its first
+// start.
 volumes::Names unplanned_volumes(const model::NodeOrders& orders, const NodeId& self) {
   volumes::Names out;
   for (const auto& listed : orders.volumes) {
@@ -72,7 +75,7 @@ Storage::Output Storage::step(const Input& input, Now now) {
 bool Storage::may_start(const model::Allocation& alloc) const {
   auto held = unplanned_;
   for (const auto& [id, entry] : entries_)
-    if (entry.stage == Stage::copying ? now_ - entry.began < kStartsHeld : entry.stage < Stage::done)
+    if (entry.stage == Stage::copying ? now_ - entry.began < kStartHoldTime : entry.stage < Stage::done)
       held.merge(names_in(entry.standby));
   for (const auto& [call, standby] : switches_) held.merge(names_in(standby));
   return std::ranges::none_of(held, [&](const auto& name) {
@@ -87,7 +90,8 @@ Status Storage::fault_of(const std::string& pairing) const {
   return ok_status();
 }
 
-// Every other procedure goes first.
+// The standby with the current generations of its volumes, if they may move into the pool now. Unset during a
+// move, a restore or a failover, which take precedence.
 std::optional<model::VolumeStandby> Storage::movable(model::VolumeStandby standby) const {
   if (standby.primary != self_ || !standby.pooled || standby.is_fenced()) return std::nullopt;
   for (auto& member : standby.members) {
@@ -144,8 +148,8 @@ void Storage::go_on(Entry& entry) {
     if (entry.outside.empty()) return enter(entry, Stage::done);
     entry.next = entry.outside.size();
     entry.stage = Stage::copying;
-    entry.began = now_ - kStartsHeld;
-    return waits_.until(standby.id, now_ + kStorageLooksApart);
+    entry.began = now_ - kStartHoldTime;
+    return waits_.until(standby.id, now_ + kStoragePollInterval);
   }
   if (stage == Stage::stopping) return waits_.call(standby.id, FindUsers{names_in(standby)});
   if (entry.next == entry.outside.size())
@@ -167,14 +171,14 @@ void Storage::on(const Replied& in) {
   if (!id) return;
   if (*id == kGrowth) {
     grows_ = !in.result.ok() || in.as<bool>().value() || (orders_ && !orders_->standbys.empty());
-    return waits_.until(kGrowth, now_ + kGrowthLooksApart);
+    return waits_.until(kGrowth, now_ + kGrowthCheckInterval);
   }
   auto& entry = entries_.at(*id);
   if (in.result.ok()) return on_answer(entry, in);
   const auto& error = in.result.error();
   if (entry.stage == Stage::looking && error.code == Errc::busy && entry.fault.empty() &&
-      now_ - entry.began < kVolumesAwaited)
-    return waits_.until(*id, now_ + kStorageLooksApart);
+      now_ - entry.began < kVolumesReadyTimeout)
+    return waits_.until(*id, now_ + kStoragePollInterval);
   LOG(log_, error, "cannot move volumes into the Btrfs pool", {"of", entry.standby.label()},
       {"error", error});
   // An attempt that has stopped no task is cheap to repeat.
@@ -203,7 +207,7 @@ void Storage::on_users(Entry& entry, const Users& users) {
     if (user.started && entry.stopped.emplace(user.task, *user.started).second)
       restarts_.push_back(
           {user.task.alloc, user.task.task, "Its volumes move into the storage for a standby"});
-  waits_.until(entry.standby.id, now_ + kStorageLooksApart);
+  waits_.until(entry.standby.id, now_ + kStoragePollInterval);
 }
 
 void Storage::tidy() {
