@@ -7,7 +7,7 @@
 //
 // The root keys are stored in the state as well, encrypted with keys that only exist in the servers' own
 // files (agent/server/keys/wrapping_keys.h). The first root key is made when it is first needed.
-// core/server/root_key_duties.h decides on their upkeep.
+// core/server/duties/root_key_duties.h decides on their upkeep.
 #pragma once
 
 #include <map>
@@ -21,8 +21,8 @@
 #include "agent/server/server_driver.h"
 #include "core/base/log.h"
 #include "core/model/job/derived/stored_attachments.h"
+#include "core/server/duties/root_key_duties.h"
 #include "core/server/queries/query.h"
-#include "core/server/root_key_duties.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/step_driver.h"
 #include "net/uv/worker.h"

@@ -19,7 +19,7 @@
 #include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/made_volume.h"
 #include "core/model/volume/volume_history.h"
-#include "core/server/autopilot_settings.h"
+#include "core/server/cluster/autopilot_settings.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/commands/csi_work.h"
 

@@ -7,7 +7,7 @@
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
 #include "core/base/json_members.h"
-#include "core/server/autopilot_settings.h"
+#include "core/server/cluster/autopilot_settings.h"
 
 namespace agent::http {
 namespace {

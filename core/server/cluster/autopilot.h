@@ -17,7 +17,7 @@
 #include "core/base/id.h"
 #include "core/base/time.h"
 #include "core/raft/raft.h"
-#include "core/server/autopilot_settings.h"
+#include "core/server/cluster/autopilot_settings.h"
 
 namespace core::server {
 

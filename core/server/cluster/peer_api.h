@@ -10,7 +10,7 @@
 #include "core/base/bytes.h"
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
-#include "core/server/autopilot_settings.h"
+#include "core/server/cluster/autopilot_settings.h"
 
 namespace core::server {
 

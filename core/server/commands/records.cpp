@@ -14,7 +14,7 @@
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
-#include "core/server/autopilot_settings.h"
+#include "core/server/cluster/autopilot_settings.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/commands/record_commands.h"
 #include "core/server/commands/replication.h"

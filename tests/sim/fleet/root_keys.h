@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "core/server/root_key_duties.h"
+#include "core/server/duties/root_key_duties.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

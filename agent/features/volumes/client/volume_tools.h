@@ -7,7 +7,7 @@
 #include "agent/client/link/server_link.h"
 #include "agent/features/volumes/client/volume_disk.h"
 #include "core/features/volumes/client/copies.h"
-#include "core/features/volumes/host_volumes/order_reports.h"
+#include "core/features/volumes/order_reports.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {

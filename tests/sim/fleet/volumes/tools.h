@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/features/volumes/client/copies.h"
-#include "core/features/volumes/host_volumes/order_reports.h"
+#include "core/features/volumes/order_reports.h"
 #include "tests/sim/fleet/link.h"
 
 namespace sim::fleet {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/root_key_duties.h"
+#include "core/server/duties/root_key_duties.h"
 
 #include <catch2/catch.hpp>
 
