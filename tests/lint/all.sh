@@ -15,7 +15,7 @@ check python3 tests/lint/folders.py
 check sh tests/lint/banned.sh
 check sh tests/lint/paths.sh
 check python3 tests/lint/flags.py
-for rule in limits sizes timers steps texts links self_test; do check python3 -B "tests/lint/$rule.py"; done
+for rule in features limits sizes timers steps texts words links self_test; do check python3 -B "tests/lint/$rule.py"; done
 spdx() { ! grep -rL 'SPDX-License-Identifier' core store net agent cli tests --include='*.h' --include='*.cpp' --include='*.sh' | grep .; }
 check spdx
 readmes() { bad=0; for d in $(find core store net agent cli tests docs -type d -not -path '*/data*' -not -path 'docs/*' -not -path 'tests/*/*'); do

@@ -14,12 +14,14 @@ import tempfile
 from collections.abc import Callable
 
 import design
+import features
 import limits
 import links
 import sizes
 import steps
 import texts
 import timers
+import words
 
 MACHINE = 'class {} {{\n public:\n  Output step(const Input& input, Now now);\n  Instant next_deadline() const;\n}};\n'
 LIST = 'tests/lint/lists/{}.txt'.format
@@ -38,6 +40,14 @@ TREE = {
     **{LIST(name): '' for name in ('cli_sleeps', 'unsimulated', 'unmutated', 'own_texts', 'foreign_texts')},
     LIST('agent_timers'): 'agent/old.h poll_ | polls\n',
     LIST('internal_limits'): '',
+    'core/features/list.cpp': 'extern const Feature kIngressFeature;\n',
+    'core/features/ingress/README.md': 'Needs: `network`.\n',
+    'core/features/ingress/table.cpp': '#include "core/features/network/peer.h"\nextern const Feature kIngressFeature{};\n',
+    'core/features/network/README.md': 'Needs: nothing.\n',
+    'core/features/network/peer.h': '',
+    LIST('feature_includes'): '',
+    'core/a/old.h': 'Wish wish;\n',
+    LIST('private_words'): 'core/a/old.h wish 2\n',
 }
 
 
@@ -55,8 +65,54 @@ def code(rule: Callable[[], int], path: str, message: str, *variants: str) -> li
 
 GROWN = {'agent/new.h': 'Timer late_;\n', LIST('agent_timers'): 'agent/old.h poll_ | polls\nagent/new.h late_ | new\n'}
 REPLACED = {**GROWN, 'agent/old.h': ''}
+INCLUDING = {'core/a/new.h': '#include "core/features/network/peer.h"\n'}
+DUTY = {
+    'core/server/server.h': MACHINE.format('Server'),
+    'core/features/network/subnets.h': MACHINE.format('Subnets'),
+    'tests/sim/server.h': '#include "core/server/server.h"\nServer server_;\n',
+    'tests/mutants/a/2.patch': '+++ b/core/features/network/subnets.h\n',
+}
+DUTY_ROW = '#include "core/features/network/subnets.h"\nDuty row = FeatureDuty<Subnets>::duty();\n'
 CASES = [
-    *(Case(rule.main, '', {}) for rule in (limits, links, sizes, steps, texts, timers)),
+    *(Case(rule.main, '', {}) for rule in (features, limits, links, sizes, steps, texts, timers, words)),
+    Case(features.main, 'core/a/new.h:1: the kernel includes', INCLUDING),
+    Case(features.main, 'may only shrink', {
+        **INCLUDING, LIST('feature_includes'): 'core/a/new.h core/features/network/peer.h | new\n',
+    }),
+    *code(features.main, 'cli/features/network/new.cpp', 'network includes ingress', '#include "cli/features/ingress/a.h"'),
+    *(
+        Case(features.main, message, {'core/features/network/README.md': text})
+        for message, text in (('in a circle', 'Needs: `ingress`.'), ('no line "Needs:"', ''), ('no feature', 'Needs: `a`'))
+    ),
+    *(
+        Case(features.main, 'kIngressFeature is a table of ingress', {path: 'extern const Feature kIngressFeature;\n'})
+        for path in ('core/a/new.cpp', 'core/features/network/new.cpp')
+    ),
+    *(
+        Case(features.main, message, {path: ''})
+        for message, path in (
+            ('no feature has this name', 'cli/features/mesh/a.h'), ('no feature has this name', 'tests/a/features/mesh/a.h'),
+            ('only list.cpp', 'core/features/shared.h'), ('directly below', 'net/features/network/a.h'),
+        )
+    ),
+    *code(
+        words.main, 'core/a/new.h', '"',
+        'model::MadeVolume volume;', 'auto key = made_volume_key(id);', 'LeaseKeeper lease;', 'struct Pouring {};',
+        '// The wishes of a job.', 'return invalid("an unknown wish");',
+    ),
+    *code(words.main, 'docs/new.md', '"wish"', 'A job wishes for a host.'),
+    Case(words.main, '', {'core/a/new.h': '#include "core/a/wishes.h"\nvisit("Wish", request);  // ZooKeeper, swish\n'}),
+    Case(words.main, 'has it 3 times', {'core/a/old.h': 'Wish wish, other_wish;\n'}),
+    Case(words.main, 'stale entry', {'core/a/old.h': 'Wish request;\n'}),
+    Case(words.write, '', {'core/a/old.h': '', 'core/a/moved.h': 'Wish wish;\n'}),
+    Case(words.write, 'may only shrink', {'core/a/new.h': 'Wish one;\n'}),
+    Case(words.main, 'may only shrink', {'core/a/old.h': 'Wish wish, wish;\n', LIST('private_words'): 'core/a/old.h wish 3\n'}),
+    Case(steps.main, 'no simulator drives Subnets', DUTY),
+    Case(steps.main, '', {**DUTY, 'core/features/network/server_table.cpp': DUTY_ROW}),
+    Case(steps.main, '', {
+        **DUTY, 'core/features/network/subnets.h': MACHINE.format('Subnets') + 'struct Held {\n  Subnets duty;\n};\n',
+        'core/features/network/server_table.cpp': DUTY_ROW.replace('<Subnets>', '<Held>'),
+    }),
     *code(
         timers.main, 'agent/new.h', 'the timer',
         'net::uv::Timer again_;', 'std::optional<Timer> again_;', 'std::map<Id, uv::Timer> all_;',

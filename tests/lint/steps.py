@@ -17,6 +17,8 @@ STEP = re.compile(
     r'(?:[\w>&] |\bauto )(?:step(?:_\w+)?\((?![^()]*\bExpr)'  # HCL's steps go into a value
     rf'|{DEADLINE}\(|(?:advance|tick|wake|handle|feed|apply)\([^()]*\b(?:Instant|Now|Input)\b)'
 )
+# The duties that a feature's server_table.cpp holds are parts of this step function.
+SERVER = 'core/server/server.h'
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,6 +75,8 @@ def own_files(machine: Machine) -> set[str]:
         pathlib.Path(other.header).stem for other in machines() if pathlib.Path(other.header).parent == header.parent
     }
     files = set()
+    if machine.header == SERVER:
+        files = {str(path) for path in pathlib.Path('core/features').glob('*/server_table.cpp')}
     for path in header.parent.iterdir():
         if path.suffix in ('.h', '.cpp') and (
             path.stem == header.stem
@@ -96,10 +100,16 @@ def held_by(files: Iterable[str]) -> set[Machine]:
     return held
 
 
+@functools.cache
+def names_of(machine: Machine) -> list[str]:
+    """Its own name, and those of the structs in its header whose first member it is."""
+    return [machine.name, *re.findall(rf'\bstruct (\w+) \{{\s*{machine.name} \w+;', design.read(machine.header).code)]
+
+
 def instance_in(machine: Machine, path: str) -> bool:
     code = design.read(path).code
     use = r'(?<![.>]step)\(' if machine.name == 'step' else r'(?:>|(?:<\w+>)? \w+ ?[;,({=]|, *\w+>)'
-    return machine.name in code and re.search(rf'(?<!class )(?<!struct )\b{machine.name}{use}', code) is not None
+    return any(name in code and re.search(rf'(?<!class )(?<!struct )\b{name}{use}', code) for name in names_of(machine))
 
 
 def unsimulated() -> Iterator[design.Finding]:
