@@ -43,8 +43,8 @@ function nodesOf(job, group, allocs) {
 }
 
 // Each version of a job runs its ended groups again, such as a migration. So they are stopped, as the
-// commands do it (core/features/compose/job/stopping.h). Nobody waits for a stopped group, so a failed one that others
-// need stays.
+// commands do it (core/features/compose/job/stopping.h). Nobody waits for a stopped group, so a failed one
+// that others need stays.
 function keepEnded(job, groups, allocs) {
   for (const group of groups) {
     const end = group.Count > 0 && endOf(job, group, allocs);
