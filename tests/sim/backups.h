@@ -3,7 +3,7 @@
 // seed of four. And the scheduled backups of the servers, in another seed of four.
 #pragma once
 
-#include "tests/sim/scheduled_backups.h"
+#include "tests/sim/features/machines/scheduled_backups.h"
 #include "tests/sim/workload.h"
 
 namespace sim {

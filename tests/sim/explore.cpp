@@ -23,9 +23,9 @@
 
 #include "core/base/text/integer.h"
 #include "tests/sim/checks/interruptions.h"
-#include "tests/sim/checks/traffic.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
+#include "tests/sim/features/ingress/traffic.h"
 #include "tests/sim/firewall.h"
 #include "tests/sim/fleet/run.h"
 #include "tests/sim/gossip/figures.h"

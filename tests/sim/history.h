@@ -7,9 +7,9 @@
 #include <optional>
 #include <vector>
 
-#include "tests/sim/alerts.h"
 #include "tests/sim/backups.h"
 #include "tests/sim/faults.h"
+#include "tests/sim/features/alerts/alerts.h"
 #include "tests/sim/isolation.h"
 #include "tests/sim/lockers.h"
 #include "tests/sim/setup.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "tests/sim/alerts.h"
+#include "tests/sim/features/alerts/alerts.h"
 
 #include <algorithm>
 

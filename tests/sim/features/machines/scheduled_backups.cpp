@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "tests/sim/scheduled_backups.h"
+#include "tests/sim/features/machines/scheduled_backups.h"
 
 #include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "tests/sim/checks/traffic.h"
+#include "tests/sim/features/ingress/traffic.h"
 
 #include "core/base/rng.h"
 #include "core/features/ingress/traffic/judge.h"
