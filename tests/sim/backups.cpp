@@ -29,8 +29,7 @@ Backups::Backups(World& world, Cluster& cluster, Workload& workload)
       cluster_(cluster),
       workload_(workload),
       rng_(world.rng().fork()),
-      active_(rng_.chance(250)),
-      scheduled_(world, cluster, rng_.fork()) {}
+      active_(rng_.chance(250)) {}
 
 void Backups::start() {
   if (active_) world_.after(rng_.jitter(kBackupPause), [this] { save(); });
@@ -38,7 +37,6 @@ void Backups::start() {
 
 // A restored state may have nodes that were being drained.
 void Backups::calm() {
-  scheduled_.calm();
   if (std::exchange(active_, false)) world_.after(kRestoresSettled, [this] { workload_.end_drains(); });
 }
 

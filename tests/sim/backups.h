@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // An operator who saves a snapshot and later restores it, through any server and while faults go on. In one
-// seed of four. And the scheduled backups of the servers, in another seed of four.
+// seed of four.
 #pragma once
 
-#include "tests/sim/features/machines/scheduled_backups.h"
 #include "tests/sim/workload.h"
 
 namespace sim {
@@ -12,6 +11,8 @@ class Backups {
  public:
   Backups(World& world, Cluster& cluster, Workload& workload);
 
+  // For the scheduled backups. Called once, before start().
+  core::Rng fork_rng() { return rng_.fork(); }
   void start();
   // No restore begins from now on.
   void calm();
@@ -28,7 +29,6 @@ class Backups {
   bool active_;
   core::Bytes database_;
   std::uint64_t restores_ = 0, sent_ = 0, requests_ = 0;
-  ScheduledBackups scheduled_;
 };
 
 }  // namespace sim

@@ -25,9 +25,8 @@
 #include "tests/sim/checks/interruptions.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
-#include "tests/sim/features/ingress/traffic.h"
+#include "tests/sim/feature.h"
 #include "tests/sim/firewall.h"
-#include "tests/sim/fleet/run.h"
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
 #include "tests/sim/history.h"
@@ -89,6 +88,8 @@ core::Result<Asked> read_arguments(int argc, char** argv) {
     if (flag == "--gossip" || flag == "--client") {
       asked.subject = flag == "--gossip" ? sim::Subject::gossip : sim::Subject::client;
     } else if (flag == "--cluster") {
+      if (sim::feature_list().cluster_history == nullptr)
+        return core::invalid("--cluster needs the features");
       asked.subject = sim::Subject::cluster;
     } else if (flag == "--gossip-figures") {
       asked.gossip_figures = true;
@@ -110,7 +111,7 @@ template <class Use>
 auto with_history(std::uint64_t seed, const sim::Setup& setup, Use use) {
   if (setup.subject == sim::Subject::gossip) return use(sim::gossip::History(seed, setup));
   if (setup.subject == sim::Subject::client) return use(sim::client::History(seed, setup));
-  if (setup.subject == sim::Subject::cluster) return use(sim::fleet::Run(seed, setup));
+  if (setup.subject == sim::Subject::cluster) return use(*sim::feature_list().cluster_history(seed, setup));
   return use(sim::History(seed, setup));
 }
 
@@ -119,14 +120,20 @@ std::string overload_of(std::uint64_t seed, const sim::Setup& setup) {
   return has_one ? sim::check_overload(seed, setup.talk) : "";
 }
 
+std::vector<sim::SeedCheck> client_checks() {
+  std::vector<sim::SeedCheck> out{sim::check_log_forwarding, sim::check_firewall, sim::check_interruptions};
+  const auto& more = sim::feature_list().client_checks;
+  out.insert(out.end(), more.begin(), more.end());
+  return out;
+}
+
 std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
   const auto run = [](auto&& history) {
     const auto outcome = history.run();
     return std::pair(outcome.broken, outcome.history);
   };
   if (setup.subject == sim::Subject::client)
-    for (const auto check :
-         {sim::check_log_forwarding, sim::check_firewall, sim::check_traffic, sim::check_interruptions})
+    for (const auto check : client_checks())
       if (auto broken = check(seed); !broken.empty()) return broken;
   if (auto broken = overload_of(seed, setup); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
@@ -153,7 +160,7 @@ std::string words(const sim::client::Outcome& o) {
   return std::to_string(o.allocs) + " allocations, " + std::to_string(o.faults) + " faults";
 }
 
-std::string words(const sim::fleet::Outcome& o) {
+std::string words(const sim::ClusterOutcome& o) {
   return std::to_string(o.allocs) + " allocations, " + std::to_string(o.writes) + " writes, " +
          std::to_string(o.faults) + " faults and procedures";
 }

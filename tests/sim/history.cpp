@@ -22,8 +22,9 @@ History::History(std::uint64_t seed, const Setup& setup)
       faults_(world_, cluster_, options_.faults),
       lockers_(world_, ledger_, cluster_),
       watchers_(world_, ledger_, cluster_),
-      backups_(world_, cluster_, workload_),
-      alerts_(world_, ledger_, cluster_, core::Rng(~seed)) {
+      backups_(world_, cluster_, workload_) {
+  const HistoryParts parts{world_, ledger_, cluster_, seed, backups_.fork_rng()};
+  if (const auto participants = feature_list().participants) participants_ = participants(parts);
   world_.set_talking(setup.talk);
   world_.say(to_string(options_));
 }
@@ -42,7 +43,7 @@ Outcome History::run() {
   lockers_.calm();
   watchers_.calm();
   backups_.calm();
-  alerts_.calm();
+  for (const auto& participant : participants_) participant->calm();
   ledger_.on_calm();
   world_.run_until(world_.now() + kCalm);
   wait_for_the_slow();
@@ -117,8 +118,10 @@ void History::check_end() {
     if (!configuration.is_voter(node->id())) return world_.fail(node->name() + " has no vote after healing");
   const auto& view = *leader->server().view();
   for (const auto& breach : {check_acknowledged(view, workload_), check_placements(view), unrest(*leader),
-                             check_replay(cluster_, ledger_), check_past(cluster_, ledger_), alerts_.check()})
+                             check_replay(cluster_, ledger_), check_past(cluster_, ledger_)})
     if (!breach.empty()) return world_.fail(breach);
+  for (const auto& participant : participants_)
+    if (const auto breach = participant->check(); !breach.empty()) return world_.fail(breach);
   if (lockers_.acquired() == 0) world_.fail("nobody could acquire the lock after healing");
   if (ledger_.acknowledged() == 0) world_.fail("nothing was ever acknowledged");
 }

@@ -9,7 +9,7 @@
 
 #include "tests/sim/backups.h"
 #include "tests/sim/faults.h"
-#include "tests/sim/features/alerts/alerts.h"
+#include "tests/sim/feature.h"
 #include "tests/sim/isolation.h"
 #include "tests/sim/lockers.h"
 #include "tests/sim/setup.h"
@@ -55,7 +55,7 @@ class History {
   Lockers lockers_;
   Watchers watchers_;
   Backups backups_;
-  AlertReceiver alerts_;
+  Participants participants_;
   std::optional<Isolation> isolation_;
 };
 

@@ -6,6 +6,7 @@
 #include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/backups.h"
+#include "tests/sim/features/machines/scheduled_backups.h"
 
 namespace sim::fleet {
 namespace {
@@ -31,7 +32,7 @@ Archive::Archive(Fleet& fleet) : fleet_(fleet), rng_(fleet.world.rng().fork()) {
   if (!rng_.chance(400)) return;
   for (const auto& server : fleet.cluster.nodes()) {
     server->backup_schedule = {.every = kBackupsApart, .keep = 2, .server = server->name()};
-    server->on_backups = [this](Node& asking, const backup::Output& out) { carry_out(asking, out); };
+    server->on_request<backup::Output>([this](Node& asking, const auto& out) { carry_out(asking, out); });
   }
 }
 
@@ -68,7 +69,7 @@ void Archive::save() {
 
 void Archive::answer(Node& server, std::uint64_t life, backup::Done done) {
   if (server.life() == life && server.alive())
-    server.when_awake([&server, done = std::move(done)] { server.tell_backups({done}); });
+    server.when_awake([&server, done = std::move(done)] { tell_backups(server, {done}); });
 }
 
 void Archive::carry_out(Node& server, const backup::Work& work) {

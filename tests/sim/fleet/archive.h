@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/features/machines/backup/backup_io.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {

@@ -101,9 +101,7 @@ core::Status Node::start() {
   storing_ = std::make_unique<core::server::Storing>(machine_->view()->index(), !machine_->loaded());
   forwarding_ = std::make_unique<core::server::Forwarding>(rng_.fork());
   reading_ = std::make_unique<core::server::Reading>(rng_.fork());
-  if (!alert_rules.empty())
-    feed(
-        core::server::FeatureInput{core::server::alert::Input{core::server::alert::Configured{alert_rules}}});
+  for (const auto& input : start_inputs) feed(input);
   store();
   wake();
   return core::ok_status();
@@ -262,12 +260,8 @@ void Node::carry_out(core::server::Output& out) {
     if (const auto* change = std::get_if<core::raft::PeerChangeDone>(&operation))
       if (auto asked = changes_.extract(change->ticket)) asked.mapped()(change->status);
   if (out.take_snapshot) later(options_.timings.apply, [this] { take_snapshot(); });
-  for (auto& request : out.features)
-    if (auto* backups = std::any_cast<core::server::backup::Output>(&request);
-        backups != nullptr && on_backups)
-      on_backups(*this, *backups);
-  for (const auto& request : out.features)
-    if (const auto* post = std::any_cast<core::server::alert::Post>(&request)) on_alert(*this, *post);
+  for (const auto& handler : request_handlers_)
+    for (const auto& request : out.features) handler(request);
   wake_queries(out.woken);
   look_at_leadership(out.leadership);
 }

@@ -4,6 +4,7 @@
 // including SQLite's, are on one FaultyDisk.
 #pragma once
 
+#include <any>
 #include <functional>
 #include <map>
 #include <memory>
@@ -13,8 +14,6 @@
 
 #include "agent/server/repair/recovery.h"
 #include "agent/server/repair/repair.h"
-#include "core/features/alerts/alert_io.h"
-#include "core/features/machines/backup/backup_io.h"
 #include "core/server/forwarding.h"
 #include "core/server/queries/reading.h"
 #include "core/server/saving.h"
@@ -120,13 +119,16 @@ class Node {
   void follow(std::function<void(const core::server::Applied&)> follower) {
     followers_.push_back(std::move(follower));
   }
-  // Each start takes the schedule. `on_backups` is given the work, and must not call into this server.
-  core::server::backup::Schedule backup_schedule;
-  std::function<void(Node&, core::server::backup::Output&)> on_backups;
-  void tell_backups(core::server::backup::Input input) { feed(core::server::FeatureInput{std::move(input)}); }
-  // Each start takes the rules. `on_alert` must not call into this server.
-  std::vector<core::server::alert::Rule> alert_rules;
-  std::function<void(Node&, const core::server::alert::Post&)> on_alert;
+  // Each start takes the schedule, and feeds the inputs.
+  core::server::SnapshotSchedule backup_schedule;
+  std::vector<core::server::FeatureInput> start_inputs;
+  // `handler` gets each request of this type that a feature makes for I/O. It must not call into this server.
+  template <class Request>
+  void on_request(std::function<void(Node&, const Request&)> handler) {
+    request_handlers_.push_back([this, handler = std::move(handler)](const std::any& any) {
+      if (const auto* request = std::any_cast<Request>(&any)) handler(*this, *request);
+    });
+  }
   // An input that the agent makes of what it knows itself, for example from gossip.
   void inform(core::server::Input input) { feed(std::move(input)); }
   // What a query found in the database: the newest entry that it includes, and the answer's index.
@@ -262,6 +264,7 @@ class Node {
   std::uint64_t life_ = 0;
   core::FeatureLevel level_ = core::kOwnLevel;
   std::vector<std::function<void(const core::server::Applied&)>> followers_;
+  std::vector<std::function<void(const std::any&)>> request_handlers_;
 
   // Faults.
   struct PowerCut {

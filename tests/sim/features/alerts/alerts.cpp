@@ -39,8 +39,9 @@ AlertReceiver::AlertReceiver(World& world, Ledger& ledger, Cluster& cluster, cor
   const core::server::alert::Rule rule{
       .sender = {"global", kAlertRule}, .hold = rng_.chance(500) ? 0s : 2s, .gather = 1s};
   for (const auto& node : cluster_.nodes()) {
-    node->alert_rules = {rule};
-    node->on_alert = [this](Node& asking, const core::server::alert::Post& post) { on_post(asking, post); };
+    node->start_inputs.push_back({core::server::alert::Input{core::server::alert::Configured{{rule}}}});
+    node->on_request<core::server::alert::Post>(
+        [this](Node& asking, const auto& post) { on_post(asking, post); });
   }
   world_.after(1s, [this] { observe(); });
 }

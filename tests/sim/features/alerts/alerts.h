@@ -11,18 +11,19 @@
 
 #include "core/features/alerts/alert_duty.h"
 #include "tests/sim/cluster.h"
+#include "tests/sim/feature.h"
 
 namespace sim {
 
-class AlertReceiver {
+class AlertReceiver final : public Participant {
  public:
   // REQUIRES: the servers have not started.
   AlertReceiver(World& world, Ledger& ledger, Cluster& cluster, core::Rng rng);
 
   // From now on only the messages about those objects fail.
-  void calm() { calm_since_ = world_.now(); }
+  void calm() override { calm_since_ = world_.now(); }
   // The first violation of I26; empty if there is none.
-  std::string check() const;
+  std::string check() const override;
 
  private:
   struct Received {

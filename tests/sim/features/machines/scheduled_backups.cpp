@@ -22,7 +22,7 @@ ScheduledBackups::ScheduledBackups(World& world, Cluster& cluster, core::Rng rng
   if (!rng_.chance(250)) return;
   for (const auto& node : cluster_.nodes()) {
     node->backup_schedule = {.every = 2s, .keep = 2, .server = node->name()};
-    node->on_backups = [this](Node& asking, backup::Output& out) { carry_out(asking, out); };
+    node->on_request<backup::Output>([this](Node& asking, const auto& out) { carry_out(asking, out); });
   }
   world_.after(1s, [this] { meddle(); });
 }
@@ -32,12 +32,12 @@ void ScheduledBackups::meddle() {
   world_.after(rng_.jitter(3s), [this] { meddle(); });
   auto* const node = cluster_.any();
   if (node == nullptr || node->paused()) return;
-  if (rng_.chance(300)) return node->tell_backups({backup::Asked{1}});
+  if (rng_.chance(300)) return tell_backups(*node, {backup::Asked{1}});
   const auto kit = kKitWithoutKeys + std::to_string(++kits_);
   node->submit(core::server::sealing_command(*node->server().view(), {{"key", kit}, {}}), [](const auto&) {});
 }
 
-void ScheduledBackups::carry_out(Node& node, backup::Output& out) {
+void ScheduledBackups::carry_out(Node& node, const backup::Output& out) {
   for (const auto& work : out.work) std::visit([&](const auto& one) { start(node, one); }, work);
   for (const auto& ended : out.ended)
     if (ended.status.ok() && ended.status->error.empty()) check(*ended.status);
@@ -63,7 +63,7 @@ void ScheduledBackups::later(Node& node, std::function<void()> work) {
 void ScheduledBackups::call(Node& node, std::function<Done()> work) {
   later(node, [this, &node, work = std::move(work)] {
     const bool fails = !calm_ && rng_.chance(80);
-    node.tell_backups({fails ? Done{core::Error{core::Errc::io, "the call fails"}} : work()});
+    tell_backups(node, {fails ? Done{core::Error{core::Errc::io, "the call fails"}} : work()});
   });
 }
 
@@ -81,7 +81,7 @@ void ScheduledBackups::start(Node& node, const backup::Submit& work) {
     node.submit(command, [this, &node](const core::Result<core::server::Answer>& answer) {
       if (answer.ok()) local_[&node].written = answer->index;
       later(node, [&node, done = answer.ok() ? Done{.index = answer->index} : Done{answer.error()}] {
-        node.tell_backups({done});
+        tell_backups(node, {done});
       });
     });
   });

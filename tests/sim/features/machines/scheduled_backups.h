@@ -9,17 +9,24 @@
 #include <map>
 #include <string>
 
+#include "core/features/machines/backup/backup_io.h"
 #include "tests/sim/cluster.h"
+#include "tests/sim/feature.h"
 
 namespace sim {
 
-class ScheduledBackups {
+inline void tell_backups(Node& node, core::server::backup::Input input) {
+  node.inform(core::server::FeatureInput{std::move(input)});
+}
+
+// Acts in one seed of four.
+class ScheduledBackups final : public Participant {
  public:
   // REQUIRES: the servers have not started.
   ScheduledBackups(World& world, Cluster& cluster, core::Rng rng);
 
   // No call fails from now on, and no new backup gets past its first step.
-  void calm() { calm_ = true; }
+  void calm() override { calm_ = true; }
 
  private:
   using Done = core::server::backup::Done;
@@ -28,7 +35,7 @@ class ScheduledBackups {
     std::string kit;      // of the state that it has saved
   };
 
-  void carry_out(Node& node, core::server::backup::Output& out);
+  void carry_out(Node& node, const core::server::backup::Output& out);
   void start(Node& node, const core::server::backup::GatherKeys& work);
   void start(Node& node, const core::server::backup::SealKit& work);
   void start(Node& node, const core::server::backup::Submit& work);
