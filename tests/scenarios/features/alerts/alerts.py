@@ -94,7 +94,7 @@ def rules(results: Results) -> None:
     def promtool(*words: object) -> None:
         done = subprocess.run([programs.path('promtool'), *map(str, words)], capture_output=True, text=True)
         results.check(done.returncode == 0, f'promtool {words}: {done.stdout}{done.stderr}')
-    promtool('test', 'rules', programs.ROOT / 'tests/scenarios/alert_rules_test.yml')
+    promtool('test', 'rules', programs.ROOT / 'tests/scenarios/features/alerts/alert_rules_test.yml')
     panels = json.loads((MONITORING / 'dashboard.json').read_text())['panels']
     queries = [target['expr'] for panel in panels for target in panel['targets']]
     promtool('check', 'rules', host.write('panels.yml', json.dumps(
