@@ -10,12 +10,10 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import host  # noqa: E402
-import programs  # noqa: E402
-import runner  # noqa: E402
-from compose_judge import JUDGE_NEEDS  # noqa: E402
-from containers import IMAGE, node, push_tools  # noqa: E402
-from fleet import Member  # noqa: E402
+from features.compose.compose_judge import JUDGE_NEEDS  # noqa: E402
+from harness import host, programs, runner  # noqa: E402
+from harness.fleet import Member  # noqa: E402
+from kernel.containers import IMAGE, node, push_tools  # noqa: E402
 
 COUNT = 10
 ROUNDS = int(os.environ.get('BENCH_ROUNDS', 3))

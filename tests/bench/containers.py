@@ -11,12 +11,9 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import host  # noqa: E402
-import programs  # noqa: E402
-import registry  # noqa: E402
-import runner  # noqa: E402
-from containers import NEEDS, container, node, stop, use_crun  # noqa: E402
-from fleet import Member, running, submit  # noqa: E402
+from harness import host, programs, registry, runner  # noqa: E402
+from harness.fleet import Member, running, submit  # noqa: E402
+from kernel.containers import NEEDS, container, node, stop, use_crun  # noqa: E402
 
 COUNT = 50
 WAITS = 'trap exit TERM; sleep 1000 & wait'

@@ -10,11 +10,8 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import acme  # noqa: E402
-import host  # noqa: E402
-import programs  # noqa: E402
-import runner  # noqa: E402
-import visitors  # noqa: E402
+from features.ingress import visitors  # noqa: E402
+from harness import acme, host, programs, runner  # noqa: E402
 
 ROUNDS, SECONDS = 5, 2
 PARTS = {'metrics': '--metrics.prometheus.entryPoint=web --metrics.prometheus.addRoutersLabels --metrics.prometheus.addEntryPointsLabels=false '

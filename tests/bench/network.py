@@ -11,14 +11,11 @@ import time
 from collections.abc import Callable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import host  # noqa: E402
-import programs  # noqa: E402
-import registry  # noqa: E402
-import runner  # noqa: E402
-import tunnels  # noqa: E402
-from containers import NEEDS, container, node, stop  # noqa: E402
-from fleet import running, submit  # noqa: E402
-from machines import Machine, join_command, plug_in_switch  # noqa: E402
+from features.network import tunnels  # noqa: E402
+from harness import host, programs, registry, runner  # noqa: E402
+from harness.fleet import running, submit  # noqa: E402
+from harness.machines import Machine, join_command, plug_in_switch  # noqa: E402
+from kernel.containers import NEEDS, container, node, stop  # noqa: E402
 
 ROUNDS = int(os.environ.get('BENCH_ROUNDS', '3'))
 COUNT = 20

@@ -12,11 +12,10 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import host  # noqa: E402
-import runner  # noqa: E402
-from containers import node, stop  # noqa: E402
-from fleet import Member, job, submit  # noqa: E402
-from usage import used  # noqa: E402
+from harness import host, runner  # noqa: E402
+from harness.fleet import Member, job, submit  # noqa: E402
+from kernel.containers import node, stop  # noqa: E402
+from kernel.usage import used  # noqa: E402
 
 COUNT = 100
 WATCHED_SECONDS = 120

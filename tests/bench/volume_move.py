@@ -14,11 +14,8 @@ import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import fleet  # noqa: E402
-import host  # noqa: E402
-import programs  # noqa: E402
-import runner  # noqa: E402
-from database import Session, mount  # noqa: E402
+from features.volumes.database import Session, mount  # noqa: E402
+from harness import fleet, host, programs, runner  # noqa: E402
 
 ROWS_PER_MB = 488  # four rows in each page of 8,192 bytes
 UPDATES_PER_SECOND = 100

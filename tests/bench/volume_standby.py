@@ -9,13 +9,10 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
-import failover  # noqa: E402
-import fleet  # noqa: E402
-import host  # noqa: E402
-import programs  # noqa: E402
-import runner  # noqa: E402
-from database import mount  # noqa: E402
-from scenario import Results  # noqa: E402
+from features.volumes import failover  # noqa: E402
+from features.volumes.database import mount  # noqa: E402
+from harness import fleet, host, programs, runner  # noqa: E402
+from harness.scenario import Results  # noqa: E402
 
 SCALE, CLIENTS, SECONDS, ROUNDS = 20, 4, 20, 3
 SCRIPT = """test -e /data/db || {bin}/initdb -N -A trust -U postgres --locale=C /data/db

@@ -44,7 +44,7 @@ def run_all(tests: list[pool.Test], limits: pool.Limits, times: pathlib.Path) ->
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--cases', metavar='PROGRAM', help='each case of this Catch2 program, or those that match $NAME')
-    parser.add_argument('--scenarios', nargs='*', metavar='NAME', help='these scenarios; without names, all that CI runs')
+    parser.add_argument('--scenarios', nargs='*', metavar='NAME', help='these scenarios, or folders such as features/volumes/; without names, all that CI runs')
     parser.add_argument('--programs', nargs='+', default=[], metavar='PATH', help='programs that end with "N passed, N failed"')
     parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or None, help='how many run at a time; default: $JOBS, or by the load')
     parser.add_argument('--times', type=pathlib.Path, default=MEASURED, metavar='FILE', help='gets the measured times; default: build/durations.txt')

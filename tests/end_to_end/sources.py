@@ -55,10 +55,13 @@ def cases(program: str, pattern: str) -> list[Test]:
 
 
 def scenarios(names: list[str]) -> list[Test]:
-    """Without names, all that CI runs. Installs their programs."""
+    """A name that ends with a slash is a folder. Without names, all that CI runs. Installs their programs."""
     sys.path.insert(0, str(SCENARIOS))
-    runner = importlib.import_module('runner')
-    by_name = {one.name: one for module in importlib.import_module('run').MODULES for one in module.SCENARIOS}
+    runner, listing = importlib.import_module('harness.runner'), importlib.import_module('run')
+    by_name = {one.name: one for one in listing.SCENARIOS}
+    chosen = []
+    for name in names or ['features/', 'kernel/']:
+        chosen += [one.name for one in listing.scenarios_in(name) if not one.needs_release_03] if name.endswith('/') else [name]
 
     def run(name: str, skip_reason: str) -> Outcome:
         if skip_reason:
@@ -67,7 +70,7 @@ def scenarios(names: list[str]) -> list[Test]:
         return Outcome(output, int(passed), int(not passed))
     return [Test(f'scenario {name}', functools.partial(run, name, runner.skip_reason(by_name[name])),
                  memory=POOLS_MEMORY if 'mkfs.btrfs' in by_name[name].needs else SCENARIO_MEMORY)
-            for name in names or [name for name, one in by_name.items() if not one.needs_release_03]]
+            for name in chosen]
 
 
 def programs(paths: list[str]) -> list[Test]:

@@ -23,7 +23,7 @@ mkdir -p "$files/tests"
 cp -a tests/scenarios "$files/tests/"
 cp -a docs "$files/"
 cp "$(agent/package/deb.sh "$binary" "$folder")" "$files/new.deb" || fail "cannot pack $binary"
-traefik=$(cd tests/scenarios && python3 -B -c 'import programs; programs.install(["traefik"]); print(programs.path("traefik"))') ||
+traefik=$(cd tests/scenarios && python3 -B -c 'from harness import programs; programs.install(["traefik"]); print(programs.path("traefik"))') ||
   fail "Traefik cannot be had"
 cp "$traefik" "$files/traefik"
 echo "${*:-tunnels tunnels-blocked shop-on-five-hosts}" >"$files/scenarios"

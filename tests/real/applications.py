@@ -14,12 +14,12 @@ from typing import Any
 import debian_root
 import official
 import owners
-import rebooting
-from five_hosts import until
-from machines import join_command, plug_in_switch
+from features.network.five_hosts import until
+from harness import rebooting
+from harness.machines import join_command, plug_in_switch
+from harness.rebooting import Computer
+from harness.scenario import Results, Scenario
 from owners import Django, Owner
-from rebooting import Computer
-from scenario import Results, Scenario
 
 # All machines share a few processors.
 PATIENT = 'server {\n  raft_multiplier = 5\n  heartbeat_grace = "30s"\n}\n'

@@ -4,9 +4,9 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-import programs
-from agent import Agent
-from scenario import Results
+from harness import programs
+from harness.agent import Agent
+from harness.scenario import Results
 
 
 def compare(results: Results, observe: Callable[[Agent], dict[str, Any]], deliberate: dict[str, str] | None = None,

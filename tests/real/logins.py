@@ -8,10 +8,9 @@ import re
 import threading
 from typing import Any
 
-import host
-import programs
-from agent import Agent
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import Agent
+from harness.scenario import Results, Scenario
 
 ROOT = '11111111-1111-1111-1111-111111111111'
 ACL = f'acl {{\nenabled = true\ndefault_policy = "deny"\ntokens {{\nmaster = "{ROOT}"\nagent = "{ROOT}"\n}}\n}}'

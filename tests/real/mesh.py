@@ -9,10 +9,10 @@ import re
 import threading
 from typing import Any
 
-import host
-from agent import Agent, cni_plugins
 from comparison import compare
-from scenario import Results, Scenario
+from harness import host
+from harness.agent import Agent, cni_plugins
+from harness.scenario import Results, Scenario
 
 BEHIND = 18500
 # Prints its arguments as the bootstrap file.

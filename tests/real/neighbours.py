@@ -3,11 +3,10 @@
 import os
 import subprocess
 
-import host
-import policies
-import programs
-from agent import URL, Agent
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import URL, Agent
+from harness.scenario import Results, Scenario
+from kernel import policies
 
 
 def debian_servers(results: Results) -> None:

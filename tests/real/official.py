@@ -7,11 +7,9 @@ import urllib.request
 from typing import Any
 
 import debian_root
-import host
-import programs
-import registry
-from machines import SWITCH, Machine
-from registry import OCI, OPENER, entry
+from harness import host, programs, registry
+from harness.machines import SWITCH, Machine
+from harness.registry import OCI, OPENER, entry
 
 ADDRESS = f'{SWITCH}:5000'
 NEEDS = ['mmdebstrap', 'docker-registry', 'openssl']

@@ -10,11 +10,10 @@ from http.client import HTTPException
 from typing import Any
 from xml.parsers.expat import ExpatError
 
-import five_hosts
-import host
 import official
-import programs
-from machines import Machine
+from features.network import five_hosts
+from harness import host, programs
+from harness.machines import Machine
 
 PROJECTS = pathlib.Path(__file__).with_name('projects')
 

@@ -10,4 +10,4 @@ MODULES = ['applications', 'tasks', 'templates', 'logins', 'mesh', 'tools', 'nei
 if __name__ == '__main__':
     sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
     scenarios = [one for name in MODULES for one in importlib.import_module(name).SCENARIOS]
-    sys.exit(importlib.import_module('runner').main(scenarios))
+    sys.exit(importlib.import_module('harness.runner').main(scenarios))

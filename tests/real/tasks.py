@@ -7,10 +7,10 @@ import threading
 import zipfile
 from typing import Any
 
-import host
-from agent import SMALL_ROOT, Agent
 from comparison import compare
-from scenario import Results, Scenario
+from harness import host
+from harness.agent import SMALL_ROOT, Agent
+from harness.scenario import Results, Scenario
 
 
 def make_etc() -> None:

@@ -3,11 +3,10 @@
 import os
 from typing import Any
 
-import host
-import programs
-from agent import URL, Agent
 from comparison import compare
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import URL, Agent
+from harness.scenario import Results, Scenario
 
 VAULT_SERVER = """
 disable_mlock = true

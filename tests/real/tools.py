@@ -3,10 +3,10 @@
 import urllib.parse
 from typing import Any
 
-import programs
-from agent import JOBS, Agent
 from comparison import compare
-from scenario import Results, Scenario
+from harness import programs
+from harness.agent import JOBS, Agent
+from harness.scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 FILTERS = ['ParameterizedJob is not nil', 'Periodic is nil', 'Meta["pack.name"] == "shop"', 'Meta.team != "a"', 'Meta.team is empty']

@@ -6,8 +6,8 @@ import time
 from collections.abc import Callable, Iterator
 
 import applications
-import host
-from five_hosts import until
+from features.network.five_hosts import until
+from harness import host
 from ledger import Span
 from observers import NamedLosses
 from premises import Host, Premises

@@ -4,8 +4,7 @@ import os
 import shutil
 import time
 
-import host
-import programs
+from harness import host, programs
 
 SEED = int(os.environ.get('SEED') or 1)
 FOLDER = programs.ROOT / f'build/soak/{SEED}'

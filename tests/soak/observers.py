@@ -12,12 +12,11 @@ import threading
 import time
 from collections.abc import Callable
 
-import fleet
-import host
 import journal
 import owners
+from harness import fleet, host
+from harness.machines import SWITCH
 from ledger import Ledger, Span
-from machines import SWITCH
 from premises import Host, Premises
 from tenants import Tenant
 

@@ -10,16 +10,14 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-import acme
 import applications
-import failover
-import host
 import journal
 import official
-import programs
-from backups import S3_KEYS
-from five_hosts import until
-from machines import SWITCH, join_command
+from features.network.five_hosts import until
+from features.volumes import failover
+from features.volumes.backups import S3_KEYS
+from harness import acme, host, programs
+from harness.machines import SWITCH, join_command
 
 SETTINGS = f'{applications.PATIENT}alert "owner" {{\n  webhook = "http://{SWITCH}:7000/json"\n}}\n'
 INGRESS = f'nomad ingress enable -no-acme -traefik-path {acme.TOOLS}/traefik'

@@ -14,18 +14,17 @@ import applications
 import debian_root
 import journal
 import ledger
-import lost_machines
 import official
 import owners
-import programs
-import standby
 import tenants
 from actions import Action, Turn
 from applications import side_by_side
-from five_hosts import until
+from features.network.five_hosts import until
+from features.volumes import lost_machines, standby
+from harness import programs
+from harness.scenario import Results, Scenario
 from observers import NamedLosses, Pager, Visitor, moment, use_of
 from premises import INGRESS, Premises
-from scenario import Results, Scenario
 
 SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
 WITH_STANDBY = 'shop_pgdata'

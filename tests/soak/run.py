@@ -7,4 +7,4 @@ import sys
 
 if __name__ == '__main__':
     sys.path += [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ('scenarios', 'real')]
-    sys.exit(importlib.import_module('runner').main([importlib.import_module('rounds').SCENARIO]))
+    sys.exit(importlib.import_module('harness.runner').main([importlib.import_module('rounds').SCENARIO]))

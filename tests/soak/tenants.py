@@ -7,9 +7,9 @@ import threading
 from typing import Any
 
 import debian_root
-import host
 import official
 import owners
+from harness import host
 from premises import Host
 
 BACKUP = {'x-backup': {'every': '10m', 'keep': 50, 'to': 's3://backups/volumes'}}

@@ -8,9 +8,8 @@ import socket
 import ssl
 from typing import Any
 
-import host
-import programs
-from machines import SWITCH, Machine
+from harness import host, programs
+from harness.machines import SWITCH, Machine
 
 NEEDS = ['pebble', 'lego', 'traefik', 'openssl']
 DIRECTORY = f'https://{SWITCH}:14000/dir'

@@ -6,8 +6,7 @@ import re
 import subprocess
 from typing import Any
 
-import host
-import programs
+from harness import host, programs
 
 JOBS = programs.ROOT / 'tests/scenarios/jobs'
 URL = 'http://127.0.0.1:4646'

@@ -7,9 +7,8 @@ import subprocess
 import threading
 from typing import Any
 
-import host
-import programs
-from agent import Agent
+from harness import host, programs
+from harness.agent import Agent
 
 MEMBER = """
 name      = "{name}"

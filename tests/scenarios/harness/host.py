@@ -16,7 +16,7 @@ from collections.abc import Callable
 from http.client import HTTPException
 from typing import Any
 
-import programs
+from harness import programs
 
 ADDRESS = '10.9.0.2'
 WORK = pathlib.Path('/run/work')

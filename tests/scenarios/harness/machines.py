@@ -9,8 +9,7 @@ import signal
 import subprocess
 from typing import Any
 
-import host
-import programs
+from harness import host, programs
 
 SWITCH = '10.8.0.254'  # the scenario's own address
 

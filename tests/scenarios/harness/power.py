@@ -5,7 +5,7 @@ import os
 import pathlib
 import uuid
 
-import host
+from harness import host
 
 LASTING = ('lo', 'eth0', 'far0')
 

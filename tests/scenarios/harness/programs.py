@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
 # tests/released.sh builds them.
 RELEASES = {'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-ace2b1f1'),

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """A machine that can lose its power: it also has its own processes, /run and boot ID."""
-import host
-import programs
-from machines import Machine
+from harness import host, programs
+from harness.machines import Machine
 
 NEEDS = ['tini-static']
 

@@ -17,8 +17,7 @@ import urllib.request
 from collections.abc import Callable, Iterable
 from typing import Any
 
-import host
-import programs
+from harness import host, programs
 
 ADDRESS = '127.0.0.1:5555'
 ARCHITECTURE = {'x86_64': 'amd64', 'aarch64': 'arm64'}[platform.machine()]

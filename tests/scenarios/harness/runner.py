@@ -13,9 +13,8 @@ import tempfile
 import time
 import traceback
 
-import host
-import programs
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.scenario import Results, Scenario
 
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 # Scenarios mostly wait. Their files are in memory.

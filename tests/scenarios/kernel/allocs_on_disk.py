@@ -3,10 +3,9 @@
 import sqlite3
 from typing import Any
 
-import fleet
-import host
-from agent import Agent
-from scenario import Results, Scenario
+from harness import fleet, host
+from harness.agent import Agent
+from harness.scenario import Results, Scenario
 
 PORT = 'network {\nport "http" {}\n}\n'
 ONCE = 'restart {\nattempts = 0\nmode = "fail"\n}\nreschedule {\ndelay = "1h"\ndelay_function = "constant"\nunlimited = true\n}\n'

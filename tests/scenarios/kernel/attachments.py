@@ -4,12 +4,11 @@ import base64
 import hashlib
 from typing import Any
 
-import containers
-import fleet
-import host
-from fleet import Fleet, Member
-from scenario import Results, Scenario
-from volumes import succeeds
+from features.volumes.volumes import succeeds
+from harness import fleet, host
+from harness.fleet import Fleet, Member
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 SOURCES = """attachment "password" {
   from_env  = "PASSWORD"

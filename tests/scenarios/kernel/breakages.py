@@ -5,10 +5,10 @@ import os
 from collections.abc import Callable
 from typing import Any
 
-import host
-from agent import SMALL_ROOT, Agent
-from fleet import Receiver, health, job, site, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.agent import SMALL_ROOT, Agent
+from harness.fleet import Receiver, health, job, site, submit
+from harness.scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 FILES = 'http://127.0.0.1:7001'

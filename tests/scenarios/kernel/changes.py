@@ -9,9 +9,9 @@ import signal
 import statistics
 import time
 
-import host
-from fleet import Fleet, Member, health, job, running, site, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.fleet import Fleet, Member, health, job, running, site, submit
+from harness.scenario import Results, Scenario
 
 BATCH = 'type = "batch"\n'
 ONCE = 'restart { attempts = 0 }\nreschedule { attempts = 0 }'

@@ -2,11 +2,10 @@
 """Commands that the agent runs inside containers: an image's HEALTHCHECK, and scripts that are under way when the agent ends."""
 import os
 
-import host
-import registry
-from containers import NEEDS, container, node
-from fleet import Member, running, submit
-from scenario import Results, Scenario
+from harness import host, registry
+from harness.fleet import Member, running, submit
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, container, node
 
 FROM_IMAGE = """service {
   name     = "app"

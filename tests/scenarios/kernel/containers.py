@@ -14,12 +14,10 @@ import subprocess
 import termios
 from typing import Any
 
-import host
-import programs
-import registry
-from fleet import Member, health, job, running, submit
-from registry import entry, layer
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.fleet import Member, health, job, running, submit
+from harness.registry import entry, layer
+from harness.scenario import Results, Scenario
 
 NEEDS = ['runc', 'seccomp.json', 'tini-static', 'docker-registry']
 IMAGE = f'{registry.ADDRESS}/tools:1'

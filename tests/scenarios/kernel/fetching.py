@@ -9,12 +9,11 @@ import pathlib
 import tarfile
 import threading
 
-import host
-import registry
-from containers import NEEDS, batch, container, node, outcome
-from fleet import Member, running, submit
-from registry import Proxy, entry, layer, push
-from scenario import Results, Scenario
+from harness import host, registry
+from harness.fleet import Member, running, submit
+from harness.registry import Proxy, entry, layer, push
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, batch, container, node, outcome
 
 
 def image_files(who: str) -> tuple[bytes, bytes, bytes]:

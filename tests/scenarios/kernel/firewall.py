@@ -4,11 +4,10 @@ import os
 import pathlib
 import subprocess
 
-import host
-import programs
-from containers import ONCE, events, stop
-from fleet import Member, health, job, running, submit
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.fleet import Member, health, job, running, submit
+from harness.scenario import Results, Scenario
+from kernel.containers import ONCE, events, stop
 
 NODE = """server {{
   enabled          = true

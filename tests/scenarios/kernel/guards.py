@@ -7,10 +7,8 @@ import threading
 import urllib.request
 import uuid
 
-import fleet
-import host
-import programs
-from scenario import Results, Scenario
+from harness import fleet, host, programs
+from harness.scenario import Results, Scenario
 
 TOKEN = str(uuid.uuid4())
 ACL = 'acl { enabled = true }\n'

@@ -10,11 +10,9 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-import host
-import programs
-import registry
-from machines import SWITCH, Machine, plug_in_switch
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.machines import SWITCH, Machine, plug_in_switch
+from harness.scenario import Results, Scenario
 
 MIRROR = f'{SWITCH}:5555'
 # All examples run at once, and must fit on a small machine too.

@@ -4,11 +4,10 @@ import gzip
 import os
 import tarfile
 
-import host
-import registry
-from containers import NEEDS, batch, node, outcome
-from registry import entry, layer
-from scenario import Results, Scenario
+from harness import host, registry
+from harness.registry import entry, layer
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, batch, node, outcome
 
 
 def compresses_unless_told(relay: registry.Relay) -> bool:

@@ -15,13 +15,11 @@ import tarfile
 import time
 import urllib.request
 
-import host
-import programs
-import registry
-from containers import NEEDS, batch, container, events, node, outcome, stop
-from fleet import Member, submit
-from registry import Proxy, Relay, entry, layer, push
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.fleet import Member, submit
+from harness.registry import Proxy, Relay, entry, layer, push
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, batch, container, events, node, outcome, stop
 
 LOOK = 'cd /; find a b c -type f | sort | xargs; stat -c "%u:%g %a %h" c/owned; cat c/linked'
 SEEN = 'a/kept b/new c/linked c/owned\n70:8 4750 2\nowned'

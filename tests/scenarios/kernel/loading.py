@@ -11,10 +11,9 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-import host
-import programs
-from fleet import SERVER, Fleet, Member, job, running, submit
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.fleet import SERVER, Fleet, Member, job, running, submit
+from harness.scenario import Results, Scenario
 
 STILL_LOADING = 'this server is still loading its state'
 LARGE = 64 << 20

@@ -7,11 +7,10 @@ import threading
 import uuid
 from typing import Any
 
-import host
-import programs
-from agent import JOBS
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import JOBS
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 TOKEN = str(uuid.uuid4())
 OLD = 'http://10.8.0.1:4646'

@@ -5,10 +5,10 @@ import pathlib
 import signal
 import socket
 
-import containers
-import host
-from fleet import Fleet, job, running, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.fleet import Fleet, job, running, submit
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 LEASE = 'disconnect { stop_on_client_after = "%ds" }'
 

@@ -2,9 +2,9 @@
 """An earlier state answers as the server did at that time, from its memory and from its rows."""
 from typing import Any
 
-import host
-from fleet import Fleet, job, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.fleet import Fleet, job, submit
+from harness.scenario import Results, Scenario
 
 
 def answers(results: Results) -> None:

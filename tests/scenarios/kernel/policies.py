@@ -6,12 +6,10 @@ import shutil
 import subprocess
 from typing import NamedTuple
 
-import host
-import programs
-import registry
-from containers import IMAGE, NEEDS, ONCE, PATIENT, container, events, outcome, push_tools, stop
-from fleet import Member, job, submit
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.fleet import Member, job, submit
+from harness.scenario import Results, Scenario
+from kernel.containers import IMAGE, NEEDS, ONCE, PATIENT, container, events, outcome, push_tools, stop
 
 PODMAN = 'unix:///run/podman.sock'
 NODE = """server {

@@ -3,11 +3,11 @@
 import itertools
 import json
 
-import host
-from agent import Agent
-from fleet import Fleet, Receiver, health, job, running, site, submit
-from loading import log
-from scenario import Results, Scenario
+from harness import host
+from harness.agent import Agent
+from harness.fleet import Fleet, Receiver, health, job, running, site, submit
+from harness.scenario import Results, Scenario
+from kernel.loading import log
 
 TOKEN = '7d3c1f0e-5b8a-4c55-9a41-0f6d2e9b7c13'
 BATCH = 'type = "batch"\n'

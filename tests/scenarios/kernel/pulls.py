@@ -6,14 +6,12 @@ import lzma
 import tarfile
 import urllib.parse
 
-import host
-import programs
-import registry
-from containers import NEEDS, batch, node, outcome
-from fleet import Member, job, submit
-from images import expect, noise
-from registry import Proxy, Relay, entry, layer, push
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.fleet import Member, job, submit
+from harness.registry import Proxy, Relay, entry, layer, push
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, batch, node, outcome
+from kernel.images import expect, noise
 
 
 def archives(results: Results, api: Member) -> None:

@@ -4,11 +4,10 @@ import collections
 import os
 import threading
 
-import host
-import programs
-from agent import SMALL_ROOT, Agent
-from fleet import Fleet, health, job, running, site, submit
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import SMALL_ROOT, Agent
+from harness.fleet import Fleet, health, job, running, site, submit
+from harness.scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 QUICK = 'update { min_healthy_time = "1s" }'

@@ -7,10 +7,10 @@ import sqlite3
 from collections.abc import Iterator
 from typing import Any
 
-import host
-from agent import Agent
-from fleet import Fleet, Member, job, running, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.agent import Agent
+from harness.fleet import Fleet, Member, job, running, submit
+from harness.scenario import Results, Scenario
 
 TOKEN = '3f1b7a52-90cd-4e16-8b3a-5c2d7e4f6a10'
 READ_JOBS = 'namespace "default" { policy = "read" }'

@@ -3,9 +3,9 @@
 import shutil
 import signal
 
-import host
-from fleet import Fleet, job, running, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.fleet import Fleet, job, running, submit
+from harness.scenario import Results, Scenario
 
 DIARY = host.WORK / 'diary'
 AT_ONCE = 'update {\nmax_parallel = 0\n}'

@@ -6,10 +6,10 @@ import socketserver
 import threading
 from typing import Any
 
-import containers
-import host
-from fleet import Fleet, job, submit
-from scenario import Results, Scenario
+from harness import host
+from harness.fleet import Fleet, job, submit
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 BATCH = 'type = "batch"'
 

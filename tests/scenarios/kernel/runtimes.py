@@ -5,12 +5,11 @@ import pathlib
 import shutil
 import tarfile
 
-import host
-import registry
-from containers import NEEDS, PATIENT, batch, container, events, node, outcome, stop, use_crun
-from fleet import Member, submit
-from registry import entry, layer
-from scenario import Results, Scenario
+from harness import host, registry
+from harness.fleet import Member, submit
+from harness.registry import entry, layer
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, PATIENT, batch, container, events, node, outcome, stop, use_crun
 
 ODD = f'{registry.ADDRESS}/odd:1'
 KEPT = 'mount {{\nsource = "{}"\ntarget = "/data"\nvolume_options {{ no_copy = {} }}\n}}'

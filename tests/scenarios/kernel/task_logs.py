@@ -6,11 +6,10 @@ import signal
 import subprocess
 import uuid
 
-import host
-import programs
-from agent import Agent
-from fleet import CLIENT, Fleet, Member, job, submit
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import Agent
+from harness.fleet import CLIENT, Fleet, Member, job, submit
+from harness.scenario import Results, Scenario
 
 RSYSLOG = """global(workDirectory="{work}" DefaultNetstreamDriverCAFile="{work}/tls.crt"
   DefaultNetstreamDriverCertFile="{work}/tls.crt" DefaultNetstreamDriverKeyFile="{work}/tls.key")

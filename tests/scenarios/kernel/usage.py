@@ -6,13 +6,12 @@ import os
 import signal
 from typing import Any
 
-import containers
-import host
-import programs
-from agent import Agent
-from fleet import Fleet, Member, job, running, submit
-from outages import named
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import Agent
+from harness.fleet import Fleet, Member, job, running, submit
+from harness.scenario import Results, Scenario
+from kernel import containers
+from kernel.outages import named
 
 # `tail` keeps the endless line in memory until the kernel kills it.
 LOSES_A_CHILD = 'tail /dev/zero; exec sleep 7100'

@@ -5,11 +5,10 @@ import re
 import subprocess
 import time
 
-import host
-import programs
-from agent import Agent
-from fleet import Fleet, Receiver, health, job, running, site, submit
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import Agent
+from harness.fleet import Fleet, Receiver, health, job, running, site, submit
+from harness.scenario import Results, Scenario
 
 MONITORING = programs.ROOT / 'docs/monitoring'
 ROLLING = 'update { min_healthy_time = "1s" }'

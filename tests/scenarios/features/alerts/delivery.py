@@ -9,13 +9,11 @@ import threading
 import time
 from typing import Any
 
-import host
-import programs
-import registry
-from agent import Agent
-from containers import NEEDS, NODE, container
-from fleet import Fleet, Member, job, running, submit
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.agent import Agent
+from harness.fleet import Fleet, Member, job, running, submit
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, NODE, container
 
 BOSS = '11111111-2222-3333-4444-555555555555'
 NOWHERE = 900000  # megabytes

@@ -6,14 +6,12 @@ import re
 import subprocess
 from typing import Any
 
-import host
-import programs
-import registry
-from compose_commands import Shop, shop_on
-from compose_lasting import IDLE, begin, inside, locally, project, release
-from containers import NEEDS, NODE
-from fleet import Member
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from features.compose.compose_lasting import IDLE, begin, inside, locally, project, release
+from harness import host, programs, registry
+from harness.fleet import Member
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, NODE
 
 
 def compose_in(shop: Shop, folder: str, *words: str) -> subprocess.CompletedProcess[str]:

@@ -4,11 +4,10 @@ import json
 import os
 import subprocess
 
-import host
-import registry
-from containers import IMAGE, NEEDS, node, push_tools
-from fleet import Member
-from scenario import Results, Scenario
+from harness import host, registry
+from harness.fleet import Member
+from harness.scenario import Results, Scenario
+from kernel.containers import IMAGE, NEEDS, node, push_tools
 
 SHOP = f"""
 services:

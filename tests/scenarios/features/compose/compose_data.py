@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: MPL-2.0
 """The data of a Compose project through a rename and `down -v`. It needs neither an engine nor a registry."""
-import host
-import programs
-from compose_commands import Shop, shop_on
-from containers import node
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from harness import host, programs
+from harness.scenario import Results, Scenario
+from kernel.containers import node
 
 # The database ends only when the file "may-end" is there.
 PROJECT = """

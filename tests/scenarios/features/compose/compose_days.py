@@ -5,11 +5,10 @@ import os
 import signal
 import subprocess
 
-import host
-import programs
-from compose_commands import Shop, shop_on
-from containers import events, node, stop
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from harness import host, programs
+from harness.scenario import Results, Scenario
+from kernel.containers import events, node, stop
 
 # Like PostgreSQL, it notices each orphan that it inherits.
 WATCHER = """#include <fcntl.h>

@@ -4,14 +4,13 @@ import json
 import re
 from typing import Any
 
-import containers
-import host
-import registry
-import tunnels
-from machines import Machine, join_command, plug_in_switch
-from pushing import archive
-from registry import entry, layer
-from scenario import Results, Scenario
+from features.images.pushing import archive
+from features.network import tunnels
+from harness import host, registry
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.registry import entry, layer
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 IDLE = {'image': 'store:1', 'command': ['sleep', '1000'], 'stop_signal': 'SIGKILL', 'restart': 'always', 'mem_limit': '32m'}
 # db keeps the time of its file, so that only the time of the change tells it from one of the image.

@@ -14,14 +14,11 @@ import socket
 import subprocess
 from typing import Any
 
-import host
-import power
-import programs
-import registry
-from compose_commands import shop_on
-from containers import NEEDS, node
-from fleet import Member
-from scenario import Results, Scenario
+from features.compose.compose_commands import shop_on
+from harness import host, power, programs, registry
+from harness.fleet import Member
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, node
 
 STEPS = 8
 SCRIPT = """line="$1 image=$RELEASE edition=$EDITION"

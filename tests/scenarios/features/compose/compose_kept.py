@@ -2,16 +2,14 @@
 """A service's container lasts, with the files outside of its volumes, until Docker Compose would replace it."""
 import functools
 
-import host
-import names
-import policies
-import power
-import registry
-import standby
-from compose_commands import Shop, shop_on
-from compose_lasting import inside, project, release
-from containers import NEEDS, node
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from features.compose.compose_lasting import inside, project, release
+from features.network import names
+from features.volumes import standby
+from harness import host, power, registry
+from harness.scenario import Results, Scenario
+from kernel import policies
+from kernel.containers import NEEDS, node
 
 # Each start adds a line to a file of the container, and prints how many it has.
 COUNTING = ['sh', '-c', 'echo >>/starts; echo start $$(wc -l </starts); httpd -p 80 -h /; until rm /crash 2>/dev/null; do sleep 0.2; done; exit 1']

@@ -10,13 +10,11 @@ import socket
 import subprocess
 from typing import Any
 
-import host
-import programs
-import registry
-from compose_commands import Shop, shop_on
-from containers import IMAGE, NEEDS, container, node, push_tools
-from fleet import CLIENT, Fleet, Member, job, submit
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from harness import host, programs, registry
+from harness.fleet import CLIENT, Fleet, Member, job, submit
+from harness.scenario import Results, Scenario
+from kernel.containers import IMAGE, NEEDS, container, node, push_tools
 
 IDLE = {'image': IMAGE, 'command': ['sleep', '1000'], 'stop_signal': 'SIGKILL', 'restart': 'always'}
 # Port 7 says everything again, and port 8 counts it when it has ended.

@@ -4,11 +4,11 @@ import functools
 import json
 import pathlib
 
-import host
-from compose_commands import Shop
-from compose_lasting import begin, inside, locally, project
-from containers import NEEDS
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop
+from features.compose.compose_lasting import begin, inside, locally, project
+from harness import host
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS
 
 SUMS = 'find site data dump.sql -type f ! -name .nomad-seed | sort | xargs cat | md5sum'
 

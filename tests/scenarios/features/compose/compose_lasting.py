@@ -4,12 +4,10 @@ import functools
 import json
 from typing import Any
 
-import host
-import programs
-import registry
-from compose_commands import Shop, shop_on
-from containers import NEEDS, node
-from scenario import Results, Scenario
+from features.compose.compose_commands import Shop, shop_on
+from harness import host, programs, registry
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, node
 
 IMAGE = f'{registry.ADDRESS}/store:1'
 IDLE = {'image': IMAGE, 'command': ['sleep', '1000'], 'stop_signal': 'SIGKILL', 'restart': 'always'}

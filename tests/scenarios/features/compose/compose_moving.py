@@ -5,13 +5,11 @@ import re
 import shutil
 import subprocess
 
-import host
-import programs
-import registry
-from compose_commands import shop_on
-from containers import NEEDS
-from fleet import Fleet
-from scenario import Results, Scenario
+from features.compose.compose_commands import shop_on
+from harness import host, programs, registry
+from harness.fleet import Fleet
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS
 
 TOKEN = '11111111-2222-3333-4444-555555555555'
 PROJECT = """

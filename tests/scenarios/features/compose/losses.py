@@ -5,15 +5,13 @@ import json
 import re
 from typing import Any
 
-import acme
-import containers
-import host
-import registry
-import tunnels
-from machines import join_command, plug_in_switch
-from pushing import archive
-from rebooting import Computer
-from scenario import Results, Scenario
+from features.images.pushing import archive
+from features.network import tunnels
+from harness import acme, host, registry
+from harness.machines import join_command, plug_in_switch
+from harness.rebooting import Computer
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 SERVER = {'image': 'site:1', 'command': ['sh', '-c', 'hostname >/tmp/index.html; exec httpd -f -h /tmp'], 'stop_signal': 'SIGKILL',
           'hostname': '{{.Node.Hostname}}'}

@@ -4,15 +4,12 @@ import json
 import os
 import subprocess
 
-import acme
-import containers
-import host
-import programs
-import registry
-import tunnels
-from machines import Machine, plug_in_switch
-from pushing import archive
-from scenario import Results, Scenario
+from features.images.pushing import archive
+from features.network import tunnels
+from harness import acme, host, programs, registry
+from harness.machines import Machine, plug_in_switch
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 PROJECT = """name: shop
 services:

@@ -10,14 +10,12 @@ import re
 import shutil
 from typing import Any
 
-import host
-import policies
-import programs
-import registry
-from containers import NEEDS, batch, container, events, outcome, stop
-from fleet import Fleet, Member, running, submit
-from registry import Proxy, entry, layer
-from scenario import Results, Scenario
+from harness import host, programs, registry
+from harness.fleet import Fleet, Member, running, submit
+from harness.registry import Proxy, entry, layer
+from harness.scenario import Results, Scenario
+from kernel import policies
+from kernel.containers import NEEDS, batch, container, events, outcome, stop
 
 TOKEN = '11111111-2222-3333-4444-555555555555'
 NODE = """client {{

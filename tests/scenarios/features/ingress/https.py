@@ -3,13 +3,11 @@
 import json
 import re
 
-import acme
-import host
-import programs
-import tunnels
-from fleet import Fleet, job, site, submit
-from machines import SWITCH, Machine, plug_in_switch, recovery_key
-from scenario import Results, Scenario
+from features.network import tunnels
+from harness import acme, host, programs
+from harness.fleet import Fleet, job, site, submit
+from harness.machines import SWITCH, Machine, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
 
 PAGE = 'mkdir local/api; echo $NOMAD_JOB_NAME-$NOMAD_ALLOC_INDEX >local/page; echo below >local/api/page'
 # The password of "guest" is "sesame".

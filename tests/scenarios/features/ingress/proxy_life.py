@@ -9,15 +9,12 @@ import socket
 import ssl
 import sys
 
-import acme
-import containers
-import host
-import programs
-import registry
-from fleet import Fleet, Member, job, submit
-from https import served
-from machines import plug_in_switch
-from scenario import Results, Scenario
+from features.ingress.https import served
+from harness import acme, host, programs, registry
+from harness.fleet import Fleet, Member, job, submit
+from harness.machines import plug_in_switch
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 PLAIN = 'ingress {\nhost = "plain.test"\nhttps = false\n}'
 # /slow is answered once the file `go` exists.

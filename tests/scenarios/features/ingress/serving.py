@@ -6,13 +6,12 @@ import socket
 import threading
 import time
 
-import acme
-import host
-import tunnels
-from fleet import job
-from https import lone_machine
-from machines import SWITCH, Machine
-from scenario import Results, Scenario
+from features.ingress.https import lone_machine
+from features.network import tunnels
+from harness import acme, host
+from harness.fleet import job
+from harness.machines import SWITCH, Machine
+from harness.scenario import Results, Scenario
 
 # It listens while local/open exists. A request for /cgi-bin/slow lasts until local/answer does.
 SITE = r"""cd local; mkdir cgi-bin; echo VERSION >index.html

@@ -10,13 +10,11 @@ import socket
 import ssl
 from typing import Any
 
-import acme
-import host
-import programs
-import tunnels
-from https import GUEST, lone_machine
-from machines import SWITCH, Machine, join_command
-from scenario import Results, Scenario
+from features.ingress.https import GUEST, lone_machine
+from features.network import tunnels
+from harness import acme, host, programs
+from harness.machines import SWITCH, Machine, join_command
+from harness.scenario import Results, Scenario
 
 NEEDS = [*acme.NEEDS, *tunnels.NEEDS]
 OFFICE, STRANGER, CDN, BALANCER = '10.8.0.101', '10.8.0.102', '10.8.0.200', '10.8.0.201'

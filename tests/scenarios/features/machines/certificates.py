@@ -2,10 +2,10 @@
 """Certificates that repair themselves, contexts with several servers, and `nomad cluster rotate-ca`."""
 import json
 
-import host
-from cluster import tolerate_pauses
-from machines import Machine, join_command, plug_in_switch, recovery_key
-from scenario import Results, Scenario
+from features.machines.cluster import tolerate_pauses
+from harness import host
+from harness.machines import Machine, join_command, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
 
 TLS = '/etc/nomad.d/tls'
 DATA = '/var/lib/nomad/server'

@@ -7,11 +7,10 @@ import signal
 import time
 from typing import Any
 
-import host
-import programs
-from agent import JOBS
-from machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.agent import JOBS
+from harness.machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
 
 BACKUPS = host.WORK / 'backups'
 

@@ -5,15 +5,14 @@ import pathlib
 import re
 import shutil
 
-import host
-import programs
-from backups import S3_KEYS, block
-from containers import NEEDS, container
-from database import cut_power
-from machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
-from pushing import NO_NETWORK, archive, edition
-from scenario import Results, Scenario
-from volumes import SPECIFICATION
+from features.images.pushing import NO_NETWORK, archive, edition
+from features.volumes.backups import S3_KEYS, block
+from features.volumes.database import cut_power
+from features.volumes.volumes import SPECIFICATION
+from harness import host, programs
+from harness.machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
+from kernel.containers import NEEDS, container
 
 BUCKET = 's3://bucket/nomad'
 KEYS = f'export {S3_KEYS} AWS_DEFAULT_REGION=eu-west-1'

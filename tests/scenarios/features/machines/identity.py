@@ -3,12 +3,10 @@
 import json
 from typing import Any
 
-import fleet
-import host
-import programs
-from cluster import voters
-from machines import Machine, plug_in_switch
-from scenario import Results, Scenario
+from features.machines.cluster import voters
+from harness import fleet, host, programs
+from harness.machines import Machine, plug_in_switch
+from harness.scenario import Results, Scenario
 
 
 def logged(name: str, text: str) -> int:

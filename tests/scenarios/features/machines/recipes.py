@@ -6,11 +6,10 @@ import re
 import signal
 from dataclasses import dataclass, field
 
-import host
-import programs
-from cluster import tolerate_pauses
-from machines import Machine, join_command, plug_in_switch, recovery_key
-from scenario import Results, Scenario
+from features.machines.cluster import tolerate_pauses
+from harness import host, programs
+from harness.machines import Machine, join_command, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
 
 WEB_JOB = """job "web" {
   update { min_healthy_time = "10ms" }

@@ -2,11 +2,10 @@
 """`cluster remove`, `cluster leave`, a join after a removal, and the purge of the package."""
 import signal
 
-import host
-import programs
-from cluster import tolerate_pauses, voters
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from features.machines.cluster import tolerate_pauses, voters
+from harness import host, programs
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 BOOKS = '''job "books" {
   group "g" {

@@ -6,10 +6,10 @@ import ssl
 import time
 from typing import Any
 
-import host
-from certificates import TLS, voters
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from features.machines.certificates import TLS, voters
+from harness import host
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 HTTP, RPC = 4646, 4647
 

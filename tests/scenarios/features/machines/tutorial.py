@@ -9,16 +9,13 @@ import pathlib
 import re
 import time
 
-import acme
-import containers
-import host
-import programs
-import registry
-from agent import last_events
-from machines import SWITCH, Machine, join_command, plug_in_switch
-from pushing import archive
-from registry import entry, with_parents
-from scenario import Results, Scenario
+from features.images.pushing import archive
+from harness import acme, host, programs, registry
+from harness.agent import last_events
+from harness.machines import SWITCH, Machine, join_command, plug_in_switch
+from harness.registry import entry, with_parents
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 BUILDER = 'export BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs'
 START_POSTGRES = """chown app $PGDATA; chmod 700 $PGDATA; echo "$POSTGRES_PASSWORD" >/tmp/password

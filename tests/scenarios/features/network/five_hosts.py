@@ -11,13 +11,11 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import acme
-import host
-import programs
-import tunnels
+from features.network import tunnels
+from harness import acme, host, programs
+from harness.machines import Machine, join_command
+from harness.scenario import Results, Scenario
 from jobs.shop_app import SECRET
-from machines import Machine, join_command
-from scenario import Results, Scenario
 
 # A slow machine needs more: a renewal must end within a third of it.
 CERTIFICATE_SECONDS = int(os.environ.get('CERTIFICATE_SECONDS', '120'))

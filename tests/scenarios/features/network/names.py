@@ -5,13 +5,12 @@ import re
 import subprocess
 from typing import Any
 
-import containers
-import host
-import policies
-from fleet import submit
-from machines import SWITCH, Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
-from tunnels import NEEDS, await_nodes
+from features.network.tunnels import NEEDS, await_nodes
+from harness import host
+from harness.fleet import submit
+from harness.machines import SWITCH, Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
+from kernel import containers, policies
 
 PATIENT = 30  # seconds for a request that must succeed. The defaults suit a wait, and a request that must fail.
 # Answers with its allocation on TCP ports 8080 and 8081, and on UDP port 8080. `/slow` takes four seconds.

@@ -8,16 +8,14 @@ import re
 import shutil
 from typing import Any
 
-import acme
-import containers
-import host
-import https
-import policies
-from fleet import job, submit
-from machines import Machine
-from names import Instance, group, run, running, two_machines
-from scenario import Results, Scenario
-from tunnels import NEEDS
+from features.ingress import https
+from features.network.names import Instance, group, run, running, two_machines
+from features.network.tunnels import NEEDS
+from harness import acme, host
+from harness.fleet import job, submit
+from harness.machines import Machine
+from harness.scenario import Results, Scenario
+from kernel import containers, policies
 
 
 def state_dir(machine: Machine) -> pathlib.Path:

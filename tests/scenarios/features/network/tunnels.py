@@ -6,10 +6,9 @@ import subprocess
 import time
 from typing import Any
 
-import host
-import programs
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from harness import host, programs
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 NEEDS = ['nft', 'wireguard-go', 'wg']
 HOME = '192.168.7'

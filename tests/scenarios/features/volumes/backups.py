@@ -7,17 +7,15 @@ import pathlib
 import signal
 from typing import Any
 
-import containers
-import fleet
-import host
-import programs
-from agent import Agent
-from database import Session, cut_power, mount
-from delivery import new_token
-from fleet import Fleet, Member
-from machines import SWITCH, Machine, plug_in_switch, recovery_key
-from scenario import Results, Scenario
-from volumes import SPECIFICATION, facts, folder, homes, places, plant, succeeds
+from features.alerts.delivery import new_token
+from features.volumes.database import Session, cut_power, mount
+from features.volumes.volumes import SPECIFICATION, facts, folder, homes, places, plant, succeeds
+from harness import fleet, host, programs
+from harness.agent import Agent
+from harness.fleet import Fleet, Member
+from harness.machines import SWITCH, Machine, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 PLACE = host.WORK / 'backups'
 # At any moment the two files have the same number of lines, or the first has one more.

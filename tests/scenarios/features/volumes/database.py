@@ -13,11 +13,9 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-import fleet
-import host
-import programs
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from harness import fleet, host, programs
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 STORAGE = host.WORK / 'storage'  # all machines have it, as they would a network file system
 VOLUMES = f"""client {{

@@ -12,15 +12,13 @@ import threading
 import time
 from typing import Any
 
-import acme
-import containers
-import host
-import rebooting
-import standby
-import tunnels
-import tutorial
-from machines import join_command, plug_in_switch
-from scenario import Results, Scenario
+from features.machines import tutorial
+from features.network import tunnels
+from features.volumes import standby
+from harness import acme, host, rebooting
+from harness.machines import join_command, plug_in_switch
+from harness.scenario import Results, Scenario
+from kernel import containers
 
 EVERY_SECONDS = 10
 # heartbeat_grace stays, so a busy machine is not taken for a lost one. The first machine keeps the default lease.

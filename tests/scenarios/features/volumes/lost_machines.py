@@ -6,17 +6,15 @@ import shlex
 import subprocess
 import time
 
-import fleet
-import host
-import programs
-import tunnels
-from backups import POSTGRES, S3_KEYS, USES, block, rows_on
-from database import cut_power, mount
-from disaster import await_nodes, written
-from machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
-from restoring import on
-from scenario import Results, Scenario
-from volumes import CREATE
+from features.machines.disaster import await_nodes, written
+from features.network import tunnels
+from features.volumes.backups import POSTGRES, S3_KEYS, USES, block, rows_on
+from features.volumes.database import cut_power, mount
+from features.volumes.volumes import CREATE
+from harness import fleet, host, programs
+from harness.machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
+from harness.scenario import Results, Scenario
+from kernel.restoring import on
 
 NEEDS = ['restic', 'minio', 'postgres']
 STORED = host.WORK / 'minio/backups'

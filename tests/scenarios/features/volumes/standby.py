@@ -6,14 +6,12 @@ import struct
 import time
 from typing import Any
 
-import fleet
-import host
-import programs
-from backups import back_up, block, fails, restarts
-from fleet import Fleet, Member
-from scenario import Results, Scenario
-from volume_copies import Writer, await_entry, lines, node_of, trash
-from volumes import CREATE, SPECIFICATION, facts, folder, homes, plant, succeeds
+from features.volumes.backups import back_up, block, fails, restarts
+from features.volumes.volume_copies import Writer, await_entry, lines, node_of, trash
+from features.volumes.volumes import CREATE, SPECIFICATION, facts, folder, homes, plant, succeeds
+from harness import fleet, host, programs
+from harness.fleet import Fleet, Member
+from harness.scenario import Results, Scenario
 
 STANDBY = 'standby {\nevery = "1s"\n}\n'
 LEASE_SECONDS = 33

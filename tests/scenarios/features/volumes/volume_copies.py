@@ -7,15 +7,13 @@ import signal
 import struct
 from typing import Any
 
-import fleet
-import host
-import programs
-from backups import S3_KEYS, USES, back_up, block, create, fails, is_any_frozen, problems, state
-from database import mount
-from fleet import Fleet, Member
-from lost_machines import BUCKET, start_minio
-from scenario import Results, Scenario
-from volumes import CREATE, copies, folder, homes, places, succeeds
+from features.volumes.backups import S3_KEYS, USES, back_up, block, create, fails, is_any_frozen, problems, state
+from features.volumes.database import mount
+from features.volumes.lost_machines import BUCKET, start_minio
+from features.volumes.volumes import CREATE, copies, folder, homes, places, succeeds
+from harness import fleet, host, programs
+from harness.fleet import Fleet, Member
+from harness.scenario import Results, Scenario
 
 TO_BUCKET = CREATE.replace('{', '{\n' + block(to=BUCKET), 1)
 # A line is acknowledged, outside the volume, once it is written.

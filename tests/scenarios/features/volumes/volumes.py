@@ -8,12 +8,10 @@ import signal
 import stat
 from typing import Any
 
-import fleet
-import host
-import programs
-from fleet import Fleet, Member
-from machines import Machine, join_command, plug_in_switch
-from scenario import Results, Scenario
+from harness import fleet, host, programs
+from harness.fleet import Fleet, Member
+from harness.machines import Machine, join_command, plug_in_switch
+from harness.scenario import Results, Scenario
 
 # Appends the next number to a file in each volume. A gap or a repeat shows that a task had an incomplete copy.
 COUNTER = 'while :; do for v in {volumes}; do f=/$v/count-$NOMAD_GROUP_NAME; touch $f; echo $(($(wc -l <$f) + 1)) >>$f; done; sleep 0.1; done'
