@@ -40,10 +40,10 @@ void ScheduledBackups::meddle() {
 void ScheduledBackups::carry_out(Node& node, const backup::Output& out) {
   for (const auto& work : out.work) std::visit([&](const auto& one) { start(node, one); }, work);
   for (const auto& ended : out.ended)
-    if (ended.status.ok() && ended.status->error.empty()) check(*ended.status);
+    if (ended.status.ok() && ended.status->error.empty()) check_stored(*ended.status);
 }
 
-void ScheduledBackups::check(const core::model::BackupStatus& status) {
+void ScheduledBackups::check_stored(const core::model::BackupStatus& status) {
   const auto file = stored_.find(status.where);
   if (file == stored_.end()) return world_.fail("I25: a backup is reported as good, and was never stored");
   if (file->second.starts_with(kKitWithoutKeys) || status.has_keys == file->second.empty())

@@ -49,7 +49,7 @@ class ScheduledBackups final : public Participant {
   void later(Node& node, std::function<void()> work);
   // The same for a call that may fail instead.
   void call(Node& node, std::function<Done()> work);
-  void check(const core::model::BackupStatus& status);
+  void check_stored(const core::model::BackupStatus& status);
   void meddle();
 
   World& world_;
