@@ -9,7 +9,7 @@
 comma := ,
 SAN ?=
 EDIT_GOALS := $(filter debug unit integration,$(MAKECMDGOALS))
-QUICK_GOALS := $(filter demo dev test test-programs,$(MAKECMDGOALS))
+QUICK_GOALS := $(filter demo dev test test-programs test-kernel,$(MAKECMDGOALS))
 ifneq ($(filter deb,$(MAKECMDGOALS)),)
 VARIANT ?= release
 endif

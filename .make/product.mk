@@ -85,6 +85,9 @@ $(LLHTTP): $(OUT)/llhttp/%.o: | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(CFLAGS) -c /usr/share/llhttp/$*.c -o $@
 
+# The objects of the libraries that are not compiled from the C++ of PARTS.
+OTHER_OBJECTS := $(OUT)/cli/commit.o $(UI)/files.o $(PAUSE) $(PACKAGED) $(LLHTTP)
+
 PROGRAM := $(if $(filter release,$(VARIANT)),build/nomad,$(OUT)/nomad)
 # The manual's commands work without a second build. An optimized program stays.
 program: $(PROGRAM)

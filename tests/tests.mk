@@ -33,7 +33,9 @@ $(call unit_name,$(1)): $(CATCH) $(call objects,tests/unit/$(1)) $(SUPPORT) \
   $(call libs,$(USES_$(2)))
 	$$(call link,$$($(if $(filter core support,$(2)),CORE_LIBS,LIBS)))
 endef
-$(foreach folder,$(sort $(UNIT_PARTS) $(ONLY)),$(eval \
+FEATURE_UNITS := $(if $(FEATURE),$(patsubst tests/unit/%,%, \
+  $(wildcard tests/unit/*/features/$(FEATURE))))
+$(foreach folder,$(sort $(UNIT_PARTS) $(ONLY) $(FEATURE_UNITS)),$(eval \
   $(call unit_program,$(folder),$(firstword $(subst /, ,$(folder))))))
 UNIT_TESTS := $(foreach part,$(UNIT_PARTS),$(call unit_name,$(part)))
 
@@ -129,11 +131,13 @@ queue = 'tests/end_to_end/main.py --cases $(1) --scenarios $(2) --programs $(str
 
 TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts
 test-programs: program $(TEST_PROGRAMS) $(call integration_name,jobs) $(OUT)/sim
+ifeq ($(FEATURE),)
 test: test-programs | $(filter demo,$(MAKECMDGOALS))
 	@$(WITH_PROGRAM) tests/run.sh $(OUT)/test-core $(call seeds,3,4,10,3) --beside \
 	  $(filter-out $(OUT)/test-core,$(TEST_PROGRAMS)) \
 	  $(call queue,$(call integration_name,jobs),$(MAIN_SCENARIOS),$(SURFACE)) \
 	  tests/selftest.py
+endif
 
 # The integration tests only drive the program, so they need no optimization.
 INTEGRATION := build/quick/integration
@@ -150,6 +154,50 @@ run-test-all: | test-deps
 	  $(call seeds,200,50,500,10) --beside \
 	  $(call queue,$(INTEGRATION),,$(SURFACE) tests/surface/released.py \
 	    tests/install.sh tests/web/pages.sh)
+
+# ---- one feature ----
+
+FEATURES := $(sort $(notdir $(patsubst %/,%,$(dir $(wildcard $(PARTS:%=%/features/*/*))))))
+ifneq ($(FEATURE),)
+ifneq ($(words $(FEATURE))$(filter $(FEATURES),$(FEATURE)),1$(FEATURE))
+$(error No feature is named "$(FEATURE)"; choose one of: $(FEATURES))
+endif
+# The features that each simulator drives.
+IN_SERVER_SIM := alerts machines
+IN_CLIENT_SIM := ingress
+IN_CLUSTER_SIM := images ingress machines network volumes
+FEATURE_SEEDS := $(strip \
+  $(if $(filter $(FEATURE),$(IN_SERVER_SIM)),'$(OUT)/sim --seeds 10') \
+  $(if $(filter $(FEATURE),$(IN_CLIENT_SIM)),'$(OUT)/sim --client --seeds 10') \
+  $(if $(filter $(FEATURE),$(IN_CLUSTER_SIM)),'$(OUT)/sim --cluster --seeds 10'))
+FEATURE_TESTS := $(foreach folder,$(FEATURE_UNITS),$(call unit_name,$(folder)))
+test: $(PROGRAM) $(FEATURE_TESTS) $(if $(FEATURE_SEEDS),$(OUT)/sim) | released
+	@$(STACK) $(WITH_PROGRAM) $(PACE) tests/run.sh $(FEATURE_TESTS) $(FEATURE_SEEDS) \
+	  'tests/end_to_end/main.py --scenarios features/$(FEATURE)/'
+endif
+
+# ---- the kernel alone ----
+# The objects of the other programs, without those of features and with empty
+# lists. They are not in archives, so every reference to a feature fails to link.
+
+kernel_of = $(filter-out $(PARTS:%=$(OUT)/%/features/%) $(OUT)/tests/sim/features/% \
+  $(OUT)/tests/sim/fleet/%,$(1)) $(OUT)/tests/kernel/no_features.o
+$(OUT)/kernel-nomad: $(call kernel_of,$(call objects,$(PARTS))) $(OUT)/cli/main.o \
+  $(OTHER_OBJECTS)
+	$(Q)$(CXX) $(LDFLAGS) -Wl,--no-gc-sections $^ $(LIBS) -o $@
+$(OUT)/kernel-sim: $(call kernel_of,$(call objects,core store net tests/sim)) \
+  $(OUT)/tests/kernel/no_sim_features.o $(SIM_AGENT) $(SUPPORT) $(LLHTTP)
+	$(call link,-Wl$(comma)--no-gc-sections $(MIMALLOC) $(LIBS))
+kernel-programs: $(OUT)/kernel-nomad $(OUT)/kernel-sim
+
+KERNEL_SCENARIOS := plain-join-leave plain-lost-node plain-garbage past-answers \
+  dead-job-stays-dead
+test-kernel: kernel-programs | $(filter demo test,$(MAKECMDGOALS))
+	@NOMAD_BIN='$(CURDIR)/$(OUT)/kernel-nomad' $(PACE) tests/run.sh \
+	  '$(OUT)/kernel-sim --seeds 3' '$(OUT)/kernel-sim --gossip --seeds 3' --beside \
+	  'tests/end_to_end/main.py --scenarios $(KERNEL_SCENARIOS)'
+
+# ---- other tests of the real program ----
 
 scenarios: $(PROGRAM) | released
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
@@ -218,7 +266,7 @@ check-all:
 	@tests/check_all.py $(ONLY)
 
 .PHONY: released released-0.3 scenarios-0.3 test-0.3 released-optimized test-deps bench-programs \
-  simulator test-all-programs test-all run-test-all \
+  kernel-programs test-kernel simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \
   bench-quick bench-released install-test lint standalone check-all
