@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The machine of a scenario: its network, its files and its processes. All end with the namespaces."""
+import contextlib
+import json
+import os
+import pathlib
+import re
+import shutil
+import socket
+import ssl
+import subprocess
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Callable
+from http.client import HTTPException
+from typing import Any
+
+from harness import programs
+
+ADDRESS = '10.9.0.2'
+WORK = pathlib.Path('/run/work')
+PATIENCE = int(os.environ.get('PATIENCE', '1'))  # multiplies time limits, for a program under an emulator or sanitizers
+DOCKER = 'unix:///run/engine.sock'
+CONSUL = 'http://127.0.0.1:8500/v1'
+IMAGE = 'tools:1'
+
+
+def shell(script: str) -> str:
+    return subprocess.run(['sh', '-ec', script], check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def prepare() -> None:
+    os.environ['PATH'] += ':/usr/sbin:/sbin'
+    for name in [name for name in os.environ if name.startswith(('NOMAD_', 'VAULT_', 'CONSUL_'))]:
+        del os.environ[name]
+    shell(f"""mount -t tmpfs -o mode=755,size=100g tmpfs /run; mount -t tmpfs tmpfs /var/lib; mount -t tmpfs tmpfs /dev/shm; mount --make-rshared /
+        mkdir {WORK} {WORK}/tools; cp /bin/busybox {WORK}/tools
+        ip link set lo up; ip link add eth0 type veth peer name far0; ip address add {ADDRESS}/24 dev eth0
+        ip link set eth0 up; ip link set far0 up; ip route add default via 10.9.0.1""")
+    for name in set(shell('/bin/busybox --list').split()) - {'busybox'}:
+        (WORK / 'tools' / name).symlink_to('busybox')
+
+
+def start(name: str, *command: Any, **options: Any) -> subprocess.Popen[bytes]:
+    with open(WORK / f'{name}.log', 'ab') as log:
+        return subprocess.Popen(command, stdout=log, stderr=log, cwd=WORK, **options)
+
+
+def thaw(groups: str) -> None:
+    """Takes lines of /proc/PID/cgroup. Under control groups v1 a task that a backup has frozen survives SIGKILL, and keeps its namespace."""
+    for group in set(re.findall(r':freezer:(/nomad/.+)', groups)):
+        with contextlib.suppress(OSError):
+            pathlib.Path(f'/sys/fs/cgroup/freezer{group}/freezer.state').write_text('THAWED')
+
+
+def print_logs() -> None:
+    for log in sorted(WORK.glob('*.log')):
+        print(f'--- {log.name}', *log.read_text(errors='replace').splitlines()[-8:], sep='\n')
+
+
+def print_processes() -> None:
+    """Shows where a process hangs."""
+    print('--- processes: pid, name, state, parent, what it waits in')
+    for process in pathlib.Path('/proc').glob('[0-9]*'):
+        with contextlib.suppress(OSError):
+            head, _, rest = (process / 'stat').read_text(errors='replace').rpartition(')')
+            print(f'{head})', *rest.split()[:2], (process / 'wchan').read_text())
+
+
+def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
+    seconds *= PATIENCE
+    deadline = time.monotonic() + seconds
+    while not (result := attempt()):
+        if time.monotonic() > deadline:
+            raise TimeoutError(f'waited {seconds} s until {what}')
+        time.sleep(0.1)
+    return result
+
+
+def http(url: str, body: Any = None, method: str | None = None, headers: dict[str, str] | None = None) -> tuple[int, Any]:
+    """The status, 0 without a whole answer, and the body as JSON or text."""
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    request = urllib.request.Request(url, data, headers or {}, method=method or ('GET' if data is None else 'PUT'))
+    tls = ssl.create_default_context(cafile=WORK / 'ca/ca.pem') if url.startswith('https') else None
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
+    try:
+        try:
+            answer = opener.open(request, timeout=socket.getdefaulttimeout() or 60)
+        except urllib.error.HTTPError as refusal:
+            answer = refusal
+        text = answer.read().decode(errors='replace')
+    except (OSError, HTTPException) as error:
+        return 0, str(error)
+    try:
+        return answer.status, json.loads(text)
+    except ValueError:
+        return answer.status, text
+
+
+def image_archive() -> pathlib.Path:
+    shutil.copytree(WORK / 'tools', WORK / 'image/bin', symlinks=True)
+    shell(f'tar -C {WORK}/image -cf {WORK}/image.tar .')
+    return WORK / 'image.tar'
+
+
+def start_dockerd(*options: str) -> subprocess.Popen[bytes]:
+    engine = start('dockerd', programs.path('dockerd'), '--host', DOCKER, '--data-root', WORK / 'docker', '--exec-root', '/run/d',
+                   '--pidfile', '/run/d.pid', '--storage-driver', 'vfs', '--config-file', write('daemon.json', '{}'), *options)
+    until('dockerd answers', lambda: subprocess.call(f'docker -H {DOCKER} version >/dev/null 2>&1', shell=True) == 0)
+    return engine
+
+
+def start_docker(*options: str) -> subprocess.Popen[bytes]:
+    """With images of the tools."""
+    engine, docker = start_dockerd(*options), f'docker -H {DOCKER}'
+    archive = image_archive()
+    # HashiCorp Nomad holds a group's network with the last one.
+    shell(f"""{docker} import {archive} {IMAGE}; {docker} import -c 'USER 472' {archive} own-user:1
+        {docker} import -c 'CMD ["sleep", "1000"]' {archive} pause:1""")
+    return engine
+
+
+def start_consul(port: int = 8500) -> None:
+    start('consul', programs.path('consul'), 'agent', '-dev', '-node', 'one', '-http-port', str(port),
+               '-log-level', 'warn', '-hcl', 'disable_update_check = true')
+    until('Consul has a CA', lambda: 'RootCert' in str(http(f'http://127.0.0.1:{port}/v1/agent/connect/ca/roots')))
+
+
+def write(name: str, text: str = '') -> pathlib.Path:
+    (WORK / name).write_text(text)
+    return WORK / name
