@@ -113,7 +113,7 @@ http::Self Agent::self() {
     };
     self.schedulers_json = [this] { return server_->schedulers_json(); };
     self.schedulers = [this] { return server_->schedulers(); };
-    self.set_schedulers = [this](config::Schedulers wish) { server_->set_schedulers(std::move(wish)); };
+    self.set_schedulers = [this](config::Schedulers wanted) { server_->set_schedulers(std::move(wanted)); };
     self.leader_id = [this] { return server_->leader().value_or(core::ServerId{}).text; };
     self.sql = [this](std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
       server_->sql().ask(std::move(sql), stale, allowed, std::move(done));

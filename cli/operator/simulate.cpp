@@ -32,7 +32,7 @@ core::Result<core::server::SimulatedNodes> more_nodes(const Call& call, const st
   return core::server::SimulatedNodes{.count = *count, .like = node};
 }
 
-core::Result<Simulate> wish_of(const Call& call) {
+core::Result<Simulate> simulation_request(const Call& call) {
   Simulate request;
   request.drain = call.all("drain");
   request.remove = call.all("remove-node");
@@ -101,7 +101,7 @@ core::Result<core::json::Document> simulated(const Call& call, Simulate request)
 }
 
 core::Result<int> simulate(Call& call) {
-  TRY(auto request, wish_of(call));
+  TRY(auto request, simulation_request(call));
   TRY(const auto answer, simulated(call, std::move(request)));
   if (call.as_data()) return call.show_data(answer.root());
   TRY(const auto result, call.shown<Simulated>(kSimulating, answer.root()));

@@ -17,7 +17,7 @@ using core::Error;
 constexpr std::string_view kHostVolumes = "/v1/volume/host/";
 
 struct HostVolumeRequest {
-  core::model::MadeVolume volume;
+  core::model::DynamicHostVolume volume;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Volume", &HostVolumeRequest::volume);
@@ -113,7 +113,7 @@ capability {
 # }
 )";
 
-core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume volume, bool registers) {
+core::Result<int> make_host_volume(const Call& call, core::model::DynamicHostVolume volume, bool registers) {
   if (const auto id = call.text("id"); !id.empty()) volume.id = id;
   if (!volume.id.empty()) {
     TRY(const auto known, host_volume_named(call, volume.id));

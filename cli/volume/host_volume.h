@@ -9,7 +9,7 @@
 
 #include "cli/call.h"
 #include "cli/common/alloc_stub.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace cli {
 
@@ -61,7 +61,7 @@ struct HostVolumeStub {
 };
 
 // Creates the volume of a file, or registers its directory if `registers`, and waits until it is ready.
-core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume volume, bool registers);
+core::Result<int> make_host_volume(const Call& call, core::model::DynamicHostVolume volume, bool registers);
 // Volumes whose id or name begins with `typed`, which may be empty.
 core::Result<std::vector<HostVolumeStub>> host_volumes(const Call& call, const std::string& typed);
 // The one that `typed` names; no value: there is none. Errc::conflict if it names several.

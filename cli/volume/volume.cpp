@@ -174,7 +174,7 @@ Api::Parameters in_namespace(const Call& call, const std::string& ns) {
 
 core::Result<int> register_volume(Call& call) {
   TRY(const auto file, volume_in_file(call));
-  if (const auto* host = std::get_if<core::model::MadeVolume>(&file))
+  if (const auto* host = std::get_if<core::model::DynamicHostVolume>(&file))
     return make_host_volume(call, *host, true);
   TRY(const auto request, volume_request(call, std::get<VolumeFile>(file)));
   TRY(call.put("Error registering volume", "/v1/volume/csi/" + path_id(request.id), request.body,
@@ -194,7 +194,7 @@ struct CreatedVolumes {
 core::Result<int> create_volume(Call& call) {
   constexpr std::string_view kFailing = "Error creating volume";
   TRY(const auto file, volume_in_file(call));
-  if (const auto* host = std::get_if<core::model::MadeVolume>(&file))
+  if (const auto* host = std::get_if<core::model::DynamicHostVolume>(&file))
     return make_host_volume(call, *host, false);
   TRY(const auto request, volume_request(call, std::get<VolumeFile>(file)));
   TRY(const auto reply, call.put(kFailing, "/v1/volume/csi/" + path_id(request.id) + "/create", request.body,

@@ -36,7 +36,7 @@ void read_capabilities(BodyReader& in, std::vector<core::model::CsiCapability>& 
   });
 }
 
-void read_host_volume(BodyReader& in, core::model::MadeVolume& out) {
+void read_host_volume(BodyReader& in, core::model::DynamicHostVolume& out) {
   in.attribute("id", out.id);
   in.attribute("namespace", out.ns);
   in.attribute("name", out.name);
@@ -84,7 +84,7 @@ void read_csi_volume(BodyReader& in, VolumeFile& out) {
 
 core::Result<AnyVolume> parse_volume(const std::string& text, const std::string& name) {
   VolumeFile csi;
-  core::model::MadeVolume host;
+  core::model::DynamicHostVolume host;
   csi.ns.clear();
   host.ns.clear();
   std::string type = "csi";

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "core/model/job/resources/csi.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace cli {
 
@@ -21,7 +21,7 @@ struct VolumeFile : core::model::CsiVolume {
   }
 };
 
-using AnyVolume = std::variant<VolumeFile, core::model::MadeVolume>;  // type "csi", type "host"
+using AnyVolume = std::variant<VolumeFile, core::model::DynamicHostVolume>;  // type "csi", type "host"
 // The namespace is empty if the file names none.
 core::Result<AnyVolume> parse_volume(const std::string& text, const std::string& name);
 

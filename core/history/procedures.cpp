@@ -2,7 +2,7 @@
 #include "core/history/procedures.h"
 
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/procedures/adapters.h"
 
 namespace core::history {
@@ -20,17 +20,20 @@ void say_procedure(const procedures::Procedure& procedure, HistoryEntries& out) 
              (procedure.error.empty() ? "" : ": " + procedure.error);
 }
 
-std::string change_of_volume(const model::MadeVolume* was, const model::MadeVolume* now) {
+std::string change_of_volume(const model::DynamicHostVolume* was, const model::DynamicHostVolume* now) {
   if (now == nullptr)
-    return was->state != model::MadeVolumeState::deleting ? "forgotten" : was->purge ? "purged" : "deleted";
+    return was->state != model::DynamicHostVolumeState::deleting ? "forgotten"
+           : was->purge                                          ? "purged"
+                                                                 : "deleted";
   if (now->origin && (was == nullptr || was->generation.id != now->generation.id))
     return now->origin->trash.empty() ? "adopted the copy on node " + now->node.text.substr(0, 8)
                                       : "undeleted from the trash entry " + now->origin->trash.substr(0, 8);
   if (was == nullptr) return "created";
   if (was->backup != now->backup) return now->backup ? "backup block set" : "backup block removed";
   if (was->standby != now->standby) return now->standby ? "standby block set" : "standby block removed";
-  return now->state == model::MadeVolumeState::deleting && was->state != now->state ? "deletion requested"
-                                                                                    : "";
+  return now->state == model::DynamicHostVolumeState::deleting && was->state != now->state
+             ? "deletion requested"
+             : "";
 }
 
 }  // namespace
@@ -44,8 +47,8 @@ void say_procedures(const model::Record* was, const model::Record* now, HistoryE
 }
 
 void say_volume(const model::Record* was, const model::Record* now, HistoryEntries& out) {
-  const auto* before = was != nullptr ? model::contents_of<model::MadeVolume>(*was) : nullptr;
-  const auto* after = now != nullptr ? model::contents_of<model::MadeVolume>(*now) : nullptr;
+  const auto* before = was != nullptr ? model::contents_of<model::DynamicHostVolume>(*was) : nullptr;
+  const auto* after = now != nullptr ? model::contents_of<model::DynamicHostVolume>(*now) : nullptr;
   const auto* volume = after != nullptr ? after : before;
   const auto what = volume != nullptr ? change_of_volume(before, after) : "";
   if (what.empty()) return;

@@ -7,7 +7,7 @@
 #include "core/base/feature.h"
 #include "core/leader/feature_table.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::leader {
 namespace {

@@ -50,7 +50,7 @@ std::string VolumeUse::refusal(const std::string& ns, const std::vector<model::V
     const bool missing = offered == node_.host_volumes.end();
     if (missing && !request.create) return "host volume " + request.source + " is gone";
     if (!missing && !offered->second.id.empty()) {
-      const auto volume = model::find_made_volume(view_, ns, offered->second.id);
+      const auto volume = model::find_dynamic_host_volume(view_, ns, offered->second.id);
       if (!volume || volume->node != node_.id) return "host volume " + request.source + " is gone";
       if (auto why = model::refusal(*volume, request); !why.empty()) return why;
     }

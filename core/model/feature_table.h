@@ -9,7 +9,7 @@
 #include "core/base/feature.h"
 #include "core/model/log/level_walk.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -66,9 +66,9 @@ struct FeatureTable {
   void (*walk_event)(const Event&, LevelWalk&) = nullptr;
   // Visits each copy of a host volume that may have writes which a restored state does not know. `current` is
   // the state's volume, or null if it has none.
-  void (*each_rival_copy)(const StateView&,
-                          const std::function<void(const MadeVolume& copy, const MadeVolume* current)>&) =
-      nullptr;
+  void (*each_rival_copy)(
+      const StateView&,
+      const std::function<void(const DynamicHostVolume& copy, const DynamicHostVolume* current)>&) = nullptr;
 };
 
 }  // namespace core::model

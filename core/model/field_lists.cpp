@@ -13,7 +13,7 @@
 #include "core/model/job/task.h"
 #include "core/model/job/template.h"
 #include "core/model/node/node.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core {
 
@@ -36,7 +36,7 @@ FIELDS_HERE(model::Deployment)
 FIELDS_HERE(model::CsiPluginInfo)
 FIELDS_HERE(model::CsiVolume)
 FIELDS_HERE(model::Template)
-FIELDS_HERE(model::MadeVolume)
+FIELDS_HERE(model::DynamicHostVolume)
 FIELDS_HERE(model::ServiceRegistration)
 FIELDS_HERE(model::Plan)
 

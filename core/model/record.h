@@ -32,7 +32,7 @@ enum class RecordKind : std::uint8_t {
   acl_auth_method,   // core/model/access/auth_method.h
   acl_binding_rule,
   scaling_events,     // of one job: core/model/job/job_records.h
-  host_volume,        // made by command, named "NAMESPACE/ID": core/model/volume/made_volume.h
+  host_volume,        // made by command, named "NAMESPACE/ID": core/model/volume/dynamic_host_volume.h
   host_volume_claim,  // likewise
   cluster,            // facts about the cluster that only servers write, from kLevel3 on:
                       // core/model/settings/cluster_level.h

@@ -13,7 +13,7 @@
 #include "core/base/json_members.h"
 #include "core/health/problem.h"
 #include "core/leader/problems/tracker.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/procedures/procedure.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/cluster/takeover.h"
@@ -84,7 +84,7 @@ struct FeatureTable {
   void (*warn_of_purge)(const NodeId&, const model::StateView&, Answer&) = nullptr;
   // Removes what is not credible from a node's report about an allocation.
   void (*check_report)(model::TaskStates&, const model::Allocation&, const model::StateView&) = nullptr;
-  void (*describe_volume)(JsonMembers&, const model::MadeVolume&, const model::StateView&) = nullptr;
+  void (*describe_volume)(JsonMembers&, const model::DynamicHostVolume&, const model::StateView&) = nullptr;
   // A text that changes whenever the node has to fetch the list of its images again.
   std::string (*stamp_images)(const model::StateView&, const NodeId&) = nullptr;
 
@@ -95,7 +95,7 @@ struct FeatureTable {
   std::string (*remedy_for_plan)(const model::StateView&, const model::Job&,
                                  const model::TaskGroup&) = nullptr;
   // Whether the leader would give the volume up once its node is gone.
-  bool (*gives_up_volume)(const model::StateView&, const model::MadeVolume&) = nullptr;
+  bool (*gives_up_volume)(const model::StateView&, const model::DynamicHostVolume&) = nullptr;
   // Corrects and completes what the loss of these nodes would cost.
   void (*add_losses)(const model::StateView& before, const model::StateView& after, const std::set<NodeId>&,
                      Losses&) = nullptr;

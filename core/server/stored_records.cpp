@@ -16,8 +16,8 @@
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/model/volume/instance_volumes.h"
-#include "core/model/volume/made_volume.h"
 #include "core/model/volume/volume_history.h"
 #include "core/server/cluster/autopilot_settings.h"
 #include "core/server/cluster/backups.h"
@@ -62,7 +62,7 @@ std::any contents_by_kind(const model::Record& record) {
     case scaling_events:
       return contents_as<model::ScalingHistory>(record);
     case host_volume:
-      return contents_as<model::MadeVolume>(record);
+      return contents_as<model::DynamicHostVolume>(record);
     case host_volume_claim:
       return contents_as<model::VolumeClaim>(record);
     case job_attachments:

@@ -99,7 +99,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
       const auto self = weak.lock();
       if (!self) return;
       self->room = true;
-      self->pour();
+      self->send_waiting();
     });
     reply.on_cancelled([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->on_unheard();
@@ -112,7 +112,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
     const auto on = connection.lock();
     if (!finished && (!on || on->closed))
       return break_off({core::Errc::unavailable, "the connection is lost"});
-    pour();
+    send_waiting();
   }
 
   void add(Waiting next) {
@@ -120,8 +120,8 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
     waiting.push_back(std::move(next));
   }
 
-  void pour() {
-    while (!waiting.empty() && pour_from(waiting.front())) {
+  void send_waiting() {
+    while (!waiting.empty() && send_from(waiting.front())) {
       if (waiting.front().done) written.push_back(std::move(waiting.front().done));
       waiting.pop_front();
     }
@@ -130,7 +130,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
   }
 
   // True: all of it is sent.
-  bool pour_from(Waiting& next) {
+  bool send_from(Waiting& next) {
     if (next.last && outgoing) std::exchange(outgoing, std::nullopt)->end();
     if (next.sent < next.piece.size() && !outgoing)
       break_off({core::Errc::unavailable, "the tunnel is closed"});
@@ -201,13 +201,13 @@ class TunnelLayer final : public uv::Layer {
   void write(std::vector<uv::Buffer> pieces, uv::Done<core::Unit> done) override {
     for (auto& piece : pieces) end_->add({.piece = std::move(piece)});
     if (done) end_->add({.piece = uv::Buffer(core::Bytes()), .done = std::move(done)});
-    end_->pour();
+    end_->send_waiting();
   }
   std::size_t queued_bytes() const override { return end_->waiting_bytes; }
   void on_drained(std::function<void()> fn) override { end_->drained = std::move(fn); }
   void shutdown(uv::Done<core::Unit> done) override {
     end_->add({.piece = uv::Buffer(core::Bytes()), .done = std::move(done), .last = true});
-    end_->pour();
+    end_->send_waiting();
   }
   uv::Stream* below() override { return nullptr; }
 

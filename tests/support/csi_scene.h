@@ -44,20 +44,23 @@ inline core::model::CsiVolume csi_volume(const std::string& id, const std::strin
   return volume;
 }
 
-inline core::model::Volume csi_wish(const std::string& source, const std::string& access_mode = kReadWrite) {
-  core::model::Volume wish;
-  wish.name = "data";
-  wish.type = "csi";
-  wish.source = source;
-  wish.access_mode = access_mode;
-  wish.attachment_mode = "file-system";
-  wish.read_only = core::model::only_reads(access_mode);
-  return wish;
+inline core::model::Volume csi_volume_request(const std::string& source,
+                                              const std::string& access_mode = kReadWrite) {
+  core::model::Volume request;
+  request.name = "data";
+  request.type = "csi";
+  request.source = source;
+  request.access_mode = access_mode;
+  request.attachment_mode = "file-system";
+  request.read_only = core::model::only_reads(access_mode);
+  return request;
 }
 
 // Adds the volume request to the job's first group.
-inline auto asking_for(core::model::Volume wish) {
-  return [wish = std::move(wish)](core::model::Job& job) { job.groups.at(0).volumes = {{"data", wish}}; };
+inline auto asking_for(core::model::Volume request) {
+  return [request = std::move(request)](core::model::Job& job) {
+    job.groups.at(0).volumes = {{"data", request}};
+  };
 }
 
 }  // namespace test

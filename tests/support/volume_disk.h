@@ -13,7 +13,7 @@ namespace test {
 class MemoryVolumeDisk : public core::client::volumes::Disk {
  public:
   using Data = std::set<std::uint64_t>;
-  using Volume = core::model::MadeVolume;
+  using Volume = core::model::DynamicHostVolume;
   using Mark = core::model::VolumeMark;
   using Known = core::client::volumes::KnownVolume;
   struct Trashed {

@@ -18,6 +18,8 @@ from agents import PROGRAM, Count
 from commands import TRANSCRIPT, fits
 
 DIFFERENCES = Path('tests/surface/released.txt')
+# The names that enums had in earlier releases, with their present ones.
+RENAMED_ENUMS = {'MadeVolumeState': 'DynamicHostVolumeState', 'BackupWish': 'BackupOperation'}
 # The commit of each release, and the variable that names its program.
 RELEASES = {'0.4': ('35355046', 'NOMAD_RELEASE_04_BIN'), '0.5': ('ace2b1f1', 'NOMAD_RELEASED_BIN')}
 # A release's tests know one program. They start their agents with these two words, and no command of theirs does.
@@ -90,6 +92,7 @@ def words_at(*commit: str) -> dict[str, set[str]]:
 def unlisted_words(commit: str) -> list[str]:
     """The transcripts meet only a few of the words that a command may be sent."""
     then, listed = words_at(commit), re.findall('^enum (.*)', DIFFERENCES.read_text(), re.M)
+    then = {re.sub(r'^\w+', lambda name: RENAMED_ENUMS.get(name[0], name[0]), enum): words for enum, words in then.items()}
     return [f'{enum}: {sorted(words - then[enum])}' for enum, words in words_at().items() if words - then.get(enum, words) and enum not in listed]
 
 

@@ -70,7 +70,8 @@ KeptContainers::KeptContainers(net::uv::Loop& loop, std::string state_dir, core:
       log_(std::move(logger)),
       removals_(loop, {.name = "kept-removal"}),
       machine_(
-          loop, [this](Keeper::Output& out) { carry_out(out); }, read_kept_records(state_dir_), loop.now()) {
+          loop, [this](ContainerTracker::Output& out) { carry_out(out); }, read_kept_records(state_dir_),
+          loop.now()) {
   machine_.tell(core::client::Woke{});
 }
 
@@ -86,34 +87,35 @@ std::unique_ptr<KeptContainers::Use> KeptContainers::resume(const TaskSpec& spec
 }
 
 std::unique_ptr<KeptContainers::Use> KeptContainers::use(KeptContainer container) {
-  machine_.tell(Keeper::Taken{container});
-  auto release = lifetime_.guard([this, name = container.name] { machine_.tell(Keeper::Released{name}); });
+  machine_.tell(ContainerTracker::Taken{container});
+  auto release =
+      lifetime_.guard([this, name = container.name] { machine_.tell(ContainerTracker::Released{name}); });
   return std::make_unique<Use>(KeptDirectory{state_dir_, std::move(container)}, std::move(release));
 }
 
 void KeptContainers::drop_all(std::function<void()> done) {
   dropped_ = std::move(done);
-  machine_.tell_soon(Keeper::DropAll{});
+  machine_.tell_soon(ContainerTracker::DropAll{});
 }
 
-void KeptContainers::carry_out(Keeper::Output& out) {
+void KeptContainers::carry_out(ContainerTracker::Output& out) {
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
   if (out.dropped) std::exchange(dropped_, {})();
 }
 
 void KeptContainers::begin(core::CallId call, const core::model::FindObsoleteContainers& request) {
-  ask_(request,
-       [reply = machine_.reply_to<Keeper::Replied>(call)](const core::Result<core::Bytes>& answer) mutable {
-         reply(answer.ok() ? core::from_json<std::vector<std::string>>(*answer) : answer.error());
-       });
+  ask_(request, [reply = machine_.reply_to<ContainerTracker::Replied>(call)](
+                    const core::Result<core::Bytes>& answer) mutable {
+    reply(answer.ok() ? core::from_json<std::vector<std::string>>(*answer) : answer.error());
+  });
 }
 
-void KeptContainers::begin(core::CallId call, const Keeper::Remove& request) {
+void KeptContainers::begin(core::CallId call, const ContainerTracker::Remove& request) {
   const KeptDirectory kept{state_dir_, request.container};
   const net::uv::Done<core::Unit> reply =
       [log = log_, name = kept.record.name,
-       answer = machine_.reply_to<Keeper::Replied>(call)](const core::Status& removed) mutable {
+       answer = machine_.reply_to<ContainerTracker::Replied>(call)](const core::Status& removed) mutable {
         if (!removed.ok())
           LOG(log, warn, "cannot remove an obsolete container; will retry", {"container", name},
               {"error", removed.error()});

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out the requests of core::client::container::Keeper.
+// Carries out the requests of core::client::container::ContainerTracker.
 //
 //   <state_dir>/kept/<name>/record   a KeptContainer; beside it, what its driver keeps
 #pragma once
 
 #include "agent/client/driver.h"
 #include "core/base/log.h"
-#include "core/client/container/keeper.h"
+#include "core/client/container/tracker.h"
 #include "net/uv/lazy_worker.h"
 #include "net/uv/step_driver.h"
 
@@ -51,11 +51,11 @@ class KeptContainers {
   void drop_all(std::function<void()> done);
 
  private:
-  using Keeper = core::client::container::Keeper;
+  using ContainerTracker = core::client::container::ContainerTracker;
   std::unique_ptr<Use> use(core::model::KeptContainer container);
-  void carry_out(Keeper::Output& out);
+  void carry_out(ContainerTracker::Output& out);
   void begin(core::CallId call, const core::model::FindObsoleteContainers& request);
-  void begin(core::CallId call, const Keeper::Remove& request);
+  void begin(core::CallId call, const ContainerTracker::Remove& request);
 
   std::string state_dir_;
   core::Logger log_;
@@ -63,7 +63,7 @@ class KeptContainers {
   std::map<std::string, Remove> removers_;
   std::function<void()> dropped_;
   net::uv::LazyWorker removals_;
-  net::uv::StepDriver<Keeper> machine_;
+  net::uv::StepDriver<ContainerTracker> machine_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -101,7 +101,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
 
   // If the client has fallen behind the ring, ends the stream: events are missing, and the client must
   // start again.
-  void pour() {
+  void send_from_ring() {
     if (hub_ == nullptr || full_ || behind_) return;
     auto& ring = hub_->ring_;
     if (next_ < ring.first() || expired()) return end();
@@ -155,14 +155,14 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     call_.responder().on_drained([weak = weak_from_this()] {
       const auto self = weak.lock();
       if (!self || self->hub_ == nullptr || !std::exchange(self->full_, false)) return;
-      self->behind_ ? self->catch_up() : self->pour();
+      self->behind_ ? self->catch_up() : self->send_from_ring();
     });
     end_with_token();
   }
   void begin_in_ring(core::Index from, bool missed) {
     next_ = hub_->ring_.from(from);
     start(missed);
-    pour();
+    send_from_ring();
   }
 
   void catch_up() {
@@ -171,7 +171,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
       for (next_ = ring.first(); next_ < ring.end() && ring.at(next_).index() < *behind_;) ++next_;
       --hub_->catching_up_;
       behind_.reset();
-      return pour();
+      return send_from_ring();
     }
     hub_->history_->events(*behind_, [weak = weak_from_this()](const core::Result<History::Events>& found) {
       if (const auto self = weak.lock(); self && self->hub_ != nullptr) self->send_past(found);
@@ -276,7 +276,7 @@ void EventHub::pulse_soon() {
 void EventHub::pulse() {
   if (due_.empty()) begin_pass();
   for (spent_ = {}; !due_.empty() && spent_ < core::limits::kTurnSlice; due_.pop_front())
-    due_.front()->pour();
+    due_.front()->send_from_ring();
   if (!due_.empty() || std::ranges::any_of(streams_, &Stream::has_work)) return pulse_soon();
   served_ = ring_.end();
   if (std::ranges::none_of(streams_, &Stream::is_draining)) ring_.trim();

@@ -51,11 +51,11 @@ function dispatch(view, {ID: id, Namespace: namespace, ParameterizedJob: wants})
         'job dispatch', ...meta(given).map(([name, value]) => `-meta=${name}=${value}`), id,
         given.input && 'FILE'),
     run: async (given) => {
-      const wish = {
+      const dispatchRequest = {
         Meta: Object.fromEntries(meta(given)),
         Payload: given.input ? toBase64(given.input) : null
       };
-      const {DispatchedJobID: instance} = await change('PUT', view.own('/dispatch'), wish);
+      const {DispatchedJobID: instance} = await change('PUT', view.own('/dispatch'), dispatchRequest);
       m.route.set(jobPath(instance, namespace));
     },
   });

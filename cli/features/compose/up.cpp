@@ -9,7 +9,7 @@
 #include "cli/features/compose/ps.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/ingress/job_urls.h"
-#include "core/features/ingress/wishes.h"
+#include "core/features/ingress/requested_routes.h"
 
 namespace cli::compose {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "agent/run.h"
 #include "cli/common/restore_text.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace cli::enroll {
 namespace {
@@ -108,9 +108,10 @@ void explain_trial(const Call& call) {
 
 void print_next_step(const Call& call, const Backup& backup) {
   bool backed_up = false;
-  core::model::each_made_volume(*backup.state.view, [&](const core::model::MadeVolume& volume, const auto&) {
-    backed_up |= volume.backup.has_value();
-  });
+  core::model::each_dynamic_host_volume(*backup.state.view,
+                                        [&](const core::model::DynamicHostVolume& volume, const auto&) {
+                                          backed_up |= volume.backup.has_value();
+                                        });
   if (backed_up)
     call.out("\nNext, bring back the volumes of the lost machines:\n\n    nomad volume restore -lost");
 }

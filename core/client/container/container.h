@@ -5,8 +5,8 @@
 //   attach ────────────────────────────────────────────────────────────────^ │
 //                 Finished <─ Removing <─ DrainingLogs <─ RecordingExit <─ [ConfirmingExit]
 //
-// A kept container (keeper.h) is not removed. Its start has Finding before JoiningNetwork, and Reusing in the
-// place of Creating if it exists.
+// A kept container (tracker.h) is not removed. Its start has Finding before JoiningNetwork, and Reusing in
+// the place of Creating if it exists.
 //
 // Decisions rest on what the engine says about the container, never on a lost connection: while the engine
 // is away the question is repeated. The container's name is derived from the task, so a task cannot run

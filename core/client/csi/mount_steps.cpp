@@ -20,7 +20,7 @@ MountSteps::MountSteps(AllocId alloc, std::string name, std::string ns, std::str
 // Secrets from the claim are not stored on disk, so a volume that is not mounted must be claimed again.
 MountSteps::MountSteps(MountRecord record, bool there)
     : record_(std::move(record)),
-      reached_(record_.mounted && there ? Reached::mounted : Reached::wished),
+      reached_(record_.mounted && there ? Reached::mounted : Reached::requested),
       begun_(record_.claimed()) {}
 
 MountStep MountSteps::next(bool shared) const { return wanted_ ? next_up() : next_down(shared); }
@@ -31,7 +31,7 @@ MountStep MountSteps::next_up() const {
     case Reached::claimed:
     case Reached::published:
       return MountStep::note;
-    case Reached::wished:
+    case Reached::requested:
       return MountStep::claim;
     case Reached::prepared:
       return record_.staged_first ? MountStep::stage : MountStep::publish;
@@ -57,7 +57,7 @@ void MountSteps::done(MountStep step) {
       return;
     case MountStep::note:
       begun_ |= reached_ == Reached::claimed;
-      reached_ = reached_ == Reached::nothing   ? Reached::wished
+      reached_ = reached_ == Reached::nothing   ? Reached::requested
                  : reached_ == Reached::claimed ? Reached::prepared
                                                 : Reached::mounted;
       return;

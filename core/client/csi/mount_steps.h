@@ -75,7 +75,7 @@ class MountSteps {
   const MountRecord& record() const { return record_; }
 
  private:
-  enum class Reached { nothing, wished, claimed, prepared, staged, published, mounted };
+  enum class Reached { nothing, requested, claimed, prepared, staged, published, mounted };
   enum class Undone { nothing, unpublished, unstaged, released, all };
   MountStep next_up() const;
   MountStep next_down(bool shared) const;

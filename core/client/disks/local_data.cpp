@@ -5,7 +5,7 @@
 
 #include "core/client/client.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::client {
 namespace {

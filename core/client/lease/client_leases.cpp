@@ -4,7 +4,7 @@
 #include "core/client/client.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/stop_time.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::client {
 namespace {

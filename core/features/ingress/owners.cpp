@@ -110,10 +110,10 @@ std::string Owners::port_refusal(std::int64_t port, const std::string& ns) const
              : over_limit(limits::kIngressPortsMax, "ports in a cluster");
 }
 
-Claim Owners::grant(const model::JobKey& job, const Wishes& wishes) {
+Claim Owners::grant(const model::JobKey& job, const RequestedRoutes& requested) {
   Claim out{.job = job};
   std::size_t seen = 0;
-  for (const auto& [host, secure] : wishes.hosts) {
+  for (const auto& [host, secure] : requested.hosts) {
     if (++seen > limits::kIngressHostsMax) {
       out.withheld[host] = over_limit(limits::kIngressHostsMax, "hosts in a job");
       break;
@@ -124,7 +124,7 @@ Claim Owners::grant(const model::JobKey& job, const Wishes& wishes) {
       out.hosts[host] = secure;
   }
   seen = 0;
-  for (const auto port : wishes.tcp_ports) {
+  for (const auto port : requested.tcp_ports) {
     if (++seen > limits::kIngressJobPortsMax) {
       out.withheld[port_name(port)] = over_limit(limits::kIngressJobPortsMax, "ports in a job");
       break;
@@ -140,26 +140,27 @@ Claim Owners::grant(const model::JobKey& job, const Wishes& wishes) {
   const auto first_of = [](const auto& all, std::size_t count) {
     return std::vector(all.begin(), std::next(all.begin(), static_cast<long>(std::min(all.size(), count))));
   };
-  out.entries = first_of(wishes.entries, 2 * limits::kIngressHostsMax);
-  out.faults = first_of(wishes.faults, limits::kIngressRoutersMax);
+  out.entries = first_of(requested.entries, 2 * limits::kIngressHostsMax);
+  out.faults = first_of(requested.faults, limits::kIngressRoutersMax);
   add(out);
   return out;
 }
 
-std::optional<Wishes> present_wishes(const model::StateView& view, const model::JobKey& key, bool enabled) {
+std::optional<RequestedRoutes> current_requested_routes(const model::StateView& view,
+                                                        const model::JobKey& key, bool enabled) {
   const auto job = view.job(key);
   if (!job || job->stop || job->starts_others() || (job->ends() && job->status == model::JobStatus::dead))
     return std::nullopt;
   const bool blocks = std::any_of(job->groups.begin(), job->groups.end(), model::has_ingress_block);
   if (!blocks && !(enabled && asks_for_ingress(*job))) return std::nullopt;
-  auto out = wishes_of(*job, tags_while(enabled));
+  auto out = requested_routes(*job, tags_while(enabled));
   if (!enabled) return out;
   // Instances of an earlier version keep their hosts until they are gone.
   std::set<std::pair<std::string, std::vector<std::string>>> registered;
   for (const auto& alloc : view.pick_of(key, model::is_live))
     for (const auto& service : view.services_of(alloc->id))
       if (model::enables_traefik(service->tags)) registered.emplace(service->service_name, service->tags);
-  for (const auto& [name, tags] : registered) add_tag_wishes(name, tags, out);
+  for (const auto& [name, tags] : registered) add_tag_routes(name, tags, out);
   // A host whose tag has a variable is known only from running instances. While the job has none, it keeps
   // the hosts of its stored claim, so that no other namespace takes them.
   if (const auto before = out.incomplete && registered.empty() ? find_claim(view, key) : std::nullopt) {
@@ -173,18 +174,18 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
   std::vector<std::string> warnings;
   if (!asks_for_ingress(job)) return warnings;
   const auto tags = tags_while(settings_of(view).enabled);
-  const auto wishes = wishes_of(job, tags);
-  if (wishes.entries.empty() && wishes.faults.empty()) return warnings;
+  const auto requested = requested_routes(job, tags);
+  if (requested.entries.empty() && requested.faults.empty()) return warnings;
   const auto book = Book::of(view);
   Owners owners(book);
   // The leader may not have stored the claim of a job that was registered a moment ago.
   const auto revision = view.record(kRevisionRecord);
   view.each_job([&](const model::JobPtr& other) {
     if ((revision && other->job_modify_index < revision->modify_index) || other->ns == job.ns) return;
-    if (const auto asked = present_wishes(view, model::key(*other), book.settings.enabled))
+    if (const auto asked = current_requested_routes(view, model::key(*other), book.settings.enabled))
       owners.grant(model::key(*other), *asked);
   });
-  const auto claim = owners.grant(model::key(job), wishes);
+  const auto claim = owners.grant(model::key(job), requested);
   if (!claim.withheld.empty())
     return Error{Errc::rejected,
                  "ingress: " + claim.withheld.begin()->first + " " + claim.withheld.begin()->second};
@@ -194,7 +195,7 @@ Result<std::vector<std::string>> check_job(const model::Job& job, const model::S
   add_redirect_warnings(job, warnings);
   if (tags == WithTags::yes) add_alias_warnings(job, warnings);
   add_clear_text_warnings(job, view, warnings);
-  if (!book.settings.enabled && !wishes.entries.empty())
+  if (!book.settings.enabled && !requested.entries.empty())
     warnings.emplace_back(
         "The job has an ingress block, but the ingress is off. Start it with: nomad ingress enable -email "
         "ADDRESS");

@@ -18,7 +18,7 @@ class Owners {
   explicit Owners(const Book& book);
   // Grants the job the requested hosts and ports that no other namespace owns. Later calls take this grant
   // into account.
-  Claim grant(const model::JobKey& job, const Wishes& wishes);
+  Claim grant(const model::JobKey& job, const RequestedRoutes& requested);
 
  private:
   void add(const Claim& claim);
@@ -33,7 +33,8 @@ class Owners {
 
 // The hosts and ports that the job and its registered instances request now. Tags count only while the
 // ingress is enabled, since they may be meant for another proxy. Unset if the job needs no claim.
-std::optional<Wishes> present_wishes(const model::StateView& view, const model::JobKey& job, bool enabled);
+std::optional<RequestedRoutes> current_requested_routes(const model::StateView& view,
+                                                        const model::JobKey& job, bool enabled);
 
 // For a job that is being registered: Errc::rejected if it cannot get a host or a port, else its warnings.
 Result<std::vector<std::string>> check_job(const model::Job& job, const model::StateView& view);

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/features/ingress/wishes.h"
+#include "core/features/ingress/requested_routes.h"
 #include "core/model/view.h"
 
 namespace core::ingress {

@@ -156,14 +156,14 @@ Report report_of(const model::StateView& view, WallTime now) {
 }
 
 JobReport report_of(const model::StateView& view, const model::JobKey& job, WallTime now) {
-  const auto wishes = present_wishes(view, job, settings_of(view).enabled);
-  if (!wishes) return {.ns = job.ns, .job = job.id.text};
+  const auto requested = current_requested_routes(view, job, settings_of(view).enabled);
+  if (!requested) return {.ns = job.ns, .job = job.id.text};
   const auto book = Book::of(view);
   const auto* judged = model::stored_health(view, job);
   const bool settled = judged != nullptr && judged->health != model::Health::deploying &&
                        judged->job_modify_index == view.job(job)->job_modify_index;
   const auto routing = settled ? routing_of(view, book) : Routing{};
-  return job_report(view, book, settled ? &routing : nullptr, Owners(book).grant(job, *wishes), now);
+  return job_report(view, book, settled ? &routing : nullptr, Owners(book).grant(job, *requested), now);
 }
 
 std::vector<health::Suspicion> problems_of(const model::StateView& view, WallTime now) {

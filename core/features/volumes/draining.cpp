@@ -16,7 +16,7 @@ void add_moves_to_drain(const model::StateView& view, const model::Node& node,
   model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
     if (move.source != node.id || move.stage == model::MoveStage::done) return;
     for (const auto& volume : move.volumes) {
-      const auto now = model::find_made_volume(view, move.ns, volume.id);
+      const auto now = model::find_dynamic_host_volume(view, move.ns, volume.id);
       const bool stays = now && now->node == node.id && now->move.empty();
       if (!move.failed())
         rest.moving.push_back(volume.id);
@@ -32,7 +32,7 @@ void add_moves_to_drain(const model::StateView& view, const model::Node& node,
 bool has_rival_copy(const model::StateView& view, const NodeId& node) {
   const auto* report = view.get<model::NodeCopies>(node.text);
   return report != nullptr && std::ranges::any_of(report->copies, [&](const model::VolumeMark& mark) {
-           return mark.rivals(view.get<model::MadeVolume>(mark.volume.ns + "/" + mark.volume.id), node,
+           return mark.rivals(view.get<model::DynamicHostVolume>(mark.volume.ns + "/" + mark.volume.id), node,
                               model::Epochs::of(view).current());
          });
 }

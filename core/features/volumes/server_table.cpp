@@ -55,7 +55,7 @@ constexpr ProblemSource kVolumeProblems[] = {{leader::ProblemTracker::Part::volu
 
 Command cancel_move(const procedures::Procedure& move) { return CancelVolumeMove{move.ns, move.subject_id}; }
 Command cancel_run(const procedures::Procedure& run) {
-  return RunVolumeBackup{BackupWish::cancel, run.ns, run.subject_id, run.id};
+  return RunVolumeBackup{BackupOperation::cancel, run.ns, run.subject_id, run.id};
 }
 Command cancel_failover(const procedures::Procedure& failover) {
   return FailOverVolume{failover.ns, failover.subject_id, failover.id, true};
@@ -93,7 +93,7 @@ void add_order_watches(const model::Change& change, const Topics& watched, std::
     std::ranges::for_each(backups->nodes, add);
   if (const auto* copies = model::contents_of<model::NodeCopies>(*record)) add(copies->node);
   if (record->kind == model::RecordKind::host_volume)
-    add(model::volume_or_failed<model::MadeVolume>(*record).node);
+    add(model::volume_or_failed<model::DynamicHostVolume>(*record).node);
   if (const auto* standby = model::contents_of<model::VolumeStandby>(*record)) {
     add(standby->primary);
     add(standby->node);

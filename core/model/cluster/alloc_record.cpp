@@ -19,7 +19,7 @@ using StatesPtr = std::shared_ptr<const PackedStates>;
 std::uint16_t transition_bits(const DesiredTransition& transition) {
   unsigned bits = 0, shift = 0;
   DesiredTransition::fields([&](const char*, auto member, auto...) {
-    if (const auto& wish = transition.*member) bits |= (*wish ? 3U : 1U) << shift;
+    if (const auto& value = transition.*member) bits |= (*value ? 3U : 1U) << shift;
     shift += 2;
   });
   return static_cast<std::uint16_t>(bits);

@@ -6,7 +6,7 @@
 
 #include "core/model/view.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 namespace {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The `ingress` block of a service: requests from outside that the cluster's proxies pass to its instances.
 // A block has either a `host` or a `tcp_port`, and a service may have several blocks. A service can ask for
-// the same with Traefik's tags (core/features/ingress/tags.h). core/features/ingress/wishes.h gives the URLs
-// of a job.
+// the same with Traefik's tags (core/features/ingress/tags.h). core/features/ingress/requested_routes.h gives
+// the URLs of a job.
 #pragma once
 
 #include <cstdint>

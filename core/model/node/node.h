@@ -54,8 +54,8 @@ using Drivers = std::map<std::string, DriverInfo>;
 struct HostVolume {
   std::string name, path;
   bool read_only = false;
-  std::string id =
-      {};  // of a volume that was made by command (core/model/volume/made_volume.h); empty: it is configured
+  std::string id = {};  // of a volume that was made by command (core/model/volume/dynamic_host_volume.h);
+                        // empty: it is configured
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &HostVolume::name);

@@ -12,7 +12,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 namespace {
@@ -53,14 +53,14 @@ void add_later_facts(const StateView& replaced, const StateView& restored, Resto
     down.insert(open->down_before.begin(), open->down_before.end());
     roll.later_volumes = open->later_volumes;
   }
-  const auto note = [&](const MadeVolume& volume) {
-    const auto* saved = restored.get<MadeVolume>(volume.ns + "/" + volume.id);
+  const auto note = [&](const DynamicHostVolume& volume) {
+    const auto* saved = restored.get<DynamicHostVolume>(volume.ns + "/" + volume.id);
     if (replaced.node(volume.node) && (saved == nullptr || saved->generation.id != volume.generation.id))
       roll.later_volumes[volume.node].push_back(volume.ns + "/" + volume.name);
   };
-  replaced.each<MadeVolume>(note);
+  replaced.each<DynamicHostVolume>(note);
   call_hooks(&Feature::model, &FeatureTable::each_rival_copy, replaced,
-             [&](const MadeVolume& copy, const MadeVolume*) { note(copy); });
+             [&](const DynamicHostVolume& copy, const DynamicHostVolume*) { note(copy); });
   replaced.each_node([&](const NodePtr& node) {
     const auto saved = restored.node(node->id);
     if (node->status != NodeStatus::down) down.erase(node->id);
@@ -140,7 +140,7 @@ RestoreHold::RestoreHold(const StateView& view, const NodeId& node) : view_(view
 
 void RestoreHold::read_reports() {
   call_hooks(&Feature::model, &FeatureTable::each_rival_copy, view_,
-             [&](const MadeVolume& copy, const MadeVolume* volume) {
+             [&](const DynamicHostVolume& copy, const DynamicHostVolume* volume) {
                if (volume == nullptr)
                  forgotten_.emplace(copy.ns + "/" + copy.name, copy.node);
                else if (volume->node == node_)
@@ -188,7 +188,7 @@ std::optional<Predecessor> RestoreHold::of_host_volumes(const Allocation& alloc)
     const auto volume = alloc.ns + "/" + name;
     // The snapshot may have brought back a volume that was deleted, and then made anew.
     const auto record =
-        forgotten_.contains(volume) ? view_.record(made_volume_key(alloc.ns, offered.id)) : nullptr;
+        forgotten_.contains(volume) ? view_.record(dynamic_host_volume_key(alloc.ns, offered.id)) : nullptr;
     const bool has_successor = record && record->create_index < view_.record(kEpochsRecord)->create_index &&
                                !alloc.job->everywhere(alloc.task_group);
     if (has_successor || forked_.contains(volume))

@@ -5,7 +5,7 @@
 #include "core/base/text/ascii.h"
 #include "core/model/job/containers.h"
 #include "core/model/job/validation.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/model/volume/seeding.h"
 
 namespace core::model {

@@ -13,7 +13,7 @@ namespace core::model {
 namespace {
 
 bool stands_for_first_instance(const Job& job, const std::string& plain, const StateView& view) {
-  const auto is_of_project = [&](const MadeVolume& volume) {
+  const auto is_of_project = [&](const DynamicHostVolume& volume) {
     const auto creator = view.job({job.ns, volume.created_by});
     return is_indexed_name_of(plain, volume.name, volume.created_by.text) &&
            (!creator || properties_of(*creator).has_instance_volumes);
@@ -50,7 +50,7 @@ void resolve_plain_volume_names(Job& job, const StateView& view) {
         request.source += "[0]";
 }
 
-bool may_be_unwritten(const MadeVolume& volume) {
+bool may_be_unwritten(const DynamicHostVolume& volume) {
   return volume.is_mkdir() && !volume.created_by.empty() && volume.generation.id.empty() && !volume.filled &&
          !volume.pinned && !volume.backup && !volume.standby;
 }

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/model/node/node.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -19,7 +19,7 @@ bool is_indexed_name_of(const std::string& plain, const std::string& name, const
 // Writes the index into the job's requests for such volumes.
 void resolve_plain_volume_names(Job& job, const StateView& view);
 // False once a move, a restore or an operator has put data into it.
-bool may_be_unwritten(const MadeVolume& volume);
+bool may_be_unwritten(const DynamicHostVolume& volume);
 
 // The report is an attribute of the node: the epoch, and the ids of the volumes. So it ends with the agent's
 // next registration, also one of release 0.4, and restored servers know that theirs is outdated.

@@ -40,12 +40,14 @@ OwnVolumes own_volumes(const Job& job, const TaskGroup& group, std::string_view 
   return out;
 }
 
-std::vector<MadeVolume> volumes_named(const StateView& view, std::string_view ns, std::string_view name) {
-  std::vector<MadeVolume> out;
+std::vector<DynamicHostVolume> volumes_named(const StateView& view, std::string_view ns,
+                                             std::string_view name) {
+  std::vector<DynamicHostVolume> out;
   view.each_record(RecordKind::host_volume, [&](const RecordPtr& record) {
-    if (const auto* stored = contents_of<MadeVolume>(*record); stored != nullptr && stored->name != name)
+    if (const auto* stored = contents_of<DynamicHostVolume>(*record);
+        stored != nullptr && stored->name != name)
       return;
-    auto volume = volume_or_failed<MadeVolume>(*record);
+    auto volume = volume_or_failed<DynamicHostVolume>(*record);
     if (volume.ns == ns && volume.name == name && stands_for_creation(volume))
       out.push_back(std::move(volume));
   });

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -22,11 +22,12 @@ OwnVolumes own_volumes(const Job& job, const TaskGroup& group, std::string_view 
 
 // Whether a `create` block has to use this volume instead of making one. One that a job could not create has
 // no data, and is replaced.
-inline bool stands_for_creation(const MadeVolume& volume) {
-  return volume.state != MadeVolumeState::failed || volume.created_by.empty() ||
+inline bool stands_for_creation(const DynamicHostVolume& volume) {
+  return volume.state != DynamicHostVolumeState::failed || volume.created_by.empty() ||
          !volume.generation.id.empty();
 }
 // The volumes of this name for which stands_for_creation() holds. Goes through all volumes.
-std::vector<MadeVolume> volumes_named(const StateView& view, std::string_view ns, std::string_view name);
+std::vector<DynamicHostVolume> volumes_named(const StateView& view, std::string_view ns,
+                                             std::string_view name);
 
 }  // namespace core::model

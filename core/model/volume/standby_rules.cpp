@@ -7,7 +7,7 @@
 namespace core::model {
 
 // A node counts as down only after its heartbeats have been missed, and its copy ages meanwhile.
-Status validate_standby(const MadeVolume& volume) {
+Status validate_standby(const DynamicHostVolume& volume) {
   const auto& policy = *volume.standby;
   if (policy.every < limits::kStandbyEveryMin || policy.every > limits::kStandbyEveryMax)
     return invalid("standby: every must be from 1s to 24h");
@@ -20,7 +20,7 @@ Status validate_standby(const MadeVolume& volume) {
   return why.empty() ? ok_status() : invalid("standby: " + why);
 }
 
-std::string unfit_for_standby(const MadeVolume& volume) {
+std::string unfit_for_standby(const DynamicHostVolume& volume) {
   if (!volume.is_mkdir()) return "volume " + quoted(volume.name) + " is not of the plugin mkdir";
   return volume.pinned ? "volume " + quoted(volume.name) + " is pinned to a node whose paths its job uses"
                        : "";

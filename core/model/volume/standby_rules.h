@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -12,9 +12,9 @@ namespace core::model {
 inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
 
 // REQUIRES: the volume has a `standby` block.
-Status validate_standby(const MadeVolume& volume);
+Status validate_standby(const DynamicHostVolume& volume);
 // Each returns why there can be no standby; empty if there can.
-std::string unfit_for_standby(const MadeVolume& volume);
+std::string unfit_for_standby(const DynamicHostVolume& volume);
 std::string unfit_for_standby(const Node& node);
 
 }  // namespace core::model

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -49,7 +49,7 @@ VolumeHistory volume_history(const State& state, const Job& job, const std::stri
     const auto node = host_volume_request(*alloc, name) != nullptr ? state.node(alloc->node_id) : nullptr;
     if (!node || !node->host_volumes.contains(name)) continue;
     const auto& id = node->host_volumes.at(name).id;
-    const auto volume = state.record(made_volume_key(job.ns, id));
+    const auto volume = state.record(dynamic_host_volume_key(job.ns, id));
     if (volume && volume->create_index < alloc->create_index) out.add(*alloc, id);
   }
   return out;

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::sched {
 namespace {
@@ -63,7 +63,7 @@ std::string HostVolumeNeeds::refusal(Need& need, const model::Node& node) {
                ? "host volume " + request.source + " is in the node's configuration, and cannot be sticky"
                : std::string();
   }
-  const auto volume = model::find_made_volume(view_, ns_, id);
+  const auto volume = model::find_dynamic_host_volume(view_, ns_, id);
   if (!volume || volume->node != node.id) return kNoSuchVolume;  // it is in another namespace, or has moved
   if (need.claimed && *need.claimed != id)
     return "host volume " + request.source + " is not the one that the allocation had before";
@@ -73,14 +73,14 @@ std::string HostVolumeNeeds::refusal(Need& need, const model::Node& node) {
   return model::refusal(*volume, request);
 }
 
-bool HostVolumeNeeds::is_empty_twin(Need& need, const model::MadeVolume& volume) {
+bool HostVolumeNeeds::is_empty_twin(Need& need, const model::DynamicHostVolume& volume) {
   if (volume.plugin_id.empty() || volume.filled || need.request.allow_empty.value_or(false) ||
       job_.everywhere(group_) || need.claimed == volume.id)
     return false;
   if (!need.history) {
     need.history = model::volume_history(view_, job_, need.request.source);
     std::erase_if(need.history->volumes, [&](const std::string& id) {
-      const auto known = model::find_made_volume(view_, ns_, id);
+      const auto known = model::find_dynamic_host_volume(view_, ns_, id);
       return !known || !model::stands_for_creation(*known);
     });
   }

@@ -47,7 +47,7 @@ class HostVolumeNeeds {
     std::optional<model::VolumeHistory> history;  // read when first needed; only volumes that exist
   };
   std::string refusal(Need& need, const model::Node& node);
-  bool is_empty_twin(Need& need, const model::MadeVolume& volume);
+  bool is_empty_twin(Need& need, const model::DynamicHostVolume& volume);
   bool may_begin_anew(const Need& need, std::string_view instance) const;
 
   const model::StateView& view_;

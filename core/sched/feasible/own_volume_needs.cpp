@@ -12,13 +12,13 @@ namespace core::sched {
 namespace {
 
 // The history saves the search through all volumes, unless the volume is new.
-std::vector<model::MadeVolume> existing_volumes(const model::StateView& view, const model::Job& job,
-                                                const std::string& name) {
-  std::vector<model::MadeVolume> out;
+std::vector<model::DynamicHostVolume> existing_volumes(const model::StateView& view, const model::Job& job,
+                                                       const std::string& name) {
+  std::vector<model::DynamicHostVolume> out;
   const auto record = view.record(model::volume_history_key(job.ns, model::history_owner(job), name));
   if (const auto history = record ? model::stored_history(*record) : std::nullopt)
     for (const auto& id : history->volumes)
-      if (auto volume = model::find_made_volume(view, job.ns, id);
+      if (auto volume = model::find_dynamic_host_volume(view, job.ns, id);
           volume && model::stands_for_creation(*volume))
         out.push_back(std::move(*volume));
   return out.empty() ? model::volumes_named(view, job.ns, name) : out;
@@ -77,14 +77,15 @@ OwnVolumeNeeds::OwnVolumeNeeds(const model::StateView& view, const model::Job& j
 
 bool OwnVolumeNeeds::creates(const std::string& name, const model::Node& node) const {
   const auto& volumes = existing_.at(name);
-  return own_.on_each_node ? std::ranges::count(volumes, node.id, &model::MadeVolume::node) == 0
+  return own_.on_each_node ? std::ranges::count(volumes, node.id, &model::DynamicHostVolume::node) == 0
                            : volumes.empty();
 }
 
 bool OwnVolumeNeeds::provides(const std::string& name, const model::Node& node) const {
   const auto volumes = existing_.find(name);
   if (volumes == existing_.end()) return false;
-  return creates(name, node) || std::ranges::any_of(volumes->second, [&](const model::MadeVolume& volume) {
+  return creates(name, node) ||
+         std::ranges::any_of(volumes->second, [&](const model::DynamicHostVolume& volume) {
            return volume.node == node.id && model::is_being_created(volume);
          });
 }
@@ -104,7 +105,8 @@ bool OwnVolumeNeeds::has_room(const model::Node& node) const {
 std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
   for (const auto& [name, request] : own_.volumes) {
     if (!creates(name, node)) {
-      if (!bound_.empty() && std::ranges::count(existing_.at(name), node.id, &model::MadeVolume::node) == 0)
+      if (!bound_.empty() &&
+          std::ranges::count(existing_.at(name), node.id, &model::DynamicHostVolume::node) == 0)
         return "host volume " + name + ", which the job also uses, is on another node";
       continue;
     }

@@ -33,7 +33,7 @@ class OwnVolumeNeeds {
   const model::Job& job_;
   model::OwnVolumes own_;
   bool after_restore_ = false;
-  std::map<std::string, std::vector<model::MadeVolume>> existing_;  // by name
+  std::map<std::string, std::vector<model::DynamicHostVolume>> existing_;  // by name
   std::vector<const model::TaskGroup*> bound_;
   model::Amount of_bound_;  // zero if they have only one allocation
 };

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/sched/feasible/feasible.h"
 
 namespace core::sched {

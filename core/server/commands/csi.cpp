@@ -140,7 +140,7 @@ Result<Prepared> list_storage(const ChangeCsiVolume& command, const Setting& s) 
   return Prepared(Write{std::move(event), Answer{}});
 }
 
-const model::Volume* wish_of(const model::Allocation& alloc, const std::string& name) {
+const model::Volume* csi_request_of(const model::Allocation& alloc, const std::string& name) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return nullptr;
   const auto found = group->volumes.find(name);
@@ -242,7 +242,7 @@ Result<Prepared> prepare(const ClaimCsiVolume& command, Setting& s) {
   const auto alloc = s.view.alloc(command.alloc);
   if (!alloc || alloc->node_id != command.node || alloc->client_terminal())
     return Error{Errc::not_found, "allocation not found"};
-  const auto* const request = wish_of(*alloc, command.volume);
+  const auto* const request = csi_request_of(*alloc, command.volume);
   if (request == nullptr)
     return Error{Errc::not_found, "the group has no CSI volume " + quoted(command.volume)};
   const auto id = model::volume_source_of(*request, alloc->name);

@@ -13,7 +13,7 @@
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/cluster/autopilot_settings.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/commands/record_commands.h"
@@ -129,7 +129,8 @@ Status check_empty(const std::string& ns, const Setting& s) {
   };
   bool volumes = false, variables = false;
   model::each_csi_volume(s.view, [&](const auto& volume, const auto&) { volumes |= volume.ns == ns; });
-  model::each_made_volume(s.view, [&](const auto& volume, const auto&) { volumes |= volume.ns == ns; });
+  model::each_dynamic_host_volume(s.view,
+                                  [&](const auto& volume, const auto&) { volumes |= volume.ns == ns; });
   s.view.each_variable([&](const auto& variable) {
     variables |= variable->key.ns == ns && !model::is_internal(variable->key);
   });

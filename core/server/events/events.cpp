@@ -146,7 +146,7 @@ class Teller {
     const auto topic = topic_of(record.kind).topic;
     if (topic.empty()) return;
     if (record.kind == RecordKind::csi_volume) return volume(record, type);
-    if (record.kind == RecordKind::host_volume) return made_volume(record, type);
+    if (record.kind == RecordKind::host_volume) return dynamic_host_volume(record, type);
     if (const auto* health = model::contents_of<model::JobHealth>(record))
       return add(topic, type, health->job_id.text, health->ns, {}, "{\"JobHealth\":" + record.doc.text + "}");
     auto doc = record.doc.text;
@@ -176,8 +176,8 @@ class Teller {
         "{\"Volume\":" + to_json(volume) + "}");
   }
 
-  void made_volume(const model::Record& record, std::string_view type) {
-    auto volume = model::volume_or_failed<model::MadeVolume>(record);
+  void dynamic_host_volume(const model::Record& record, std::string_view type) {
+    auto volume = model::volume_or_failed<model::DynamicHostVolume>(record);
     volume.before = {};
     add("HostVolume", type, volume.id, volume.ns, {volume.id, volume.name, volume.plugin_id},
         "{\"Volume\":" + to_json(volume) + "}");

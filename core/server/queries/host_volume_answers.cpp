@@ -9,25 +9,25 @@
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
 
-using model::MadeVolume;
-using model::MadeVolumeState;
+using model::DynamicHostVolume;
+using model::DynamicHostVolumeState;
 
 // The API has no words for what is stored as "deleting" and "failed", nor for a volume that its node does not
 // offer: the node is away, or could not make the volume again when it started.
-std::string_view shown_state(const MadeVolume& volume, const model::StateView& view) {
-  if (volume.state == MadeVolumeState::pending) return "pending";
+std::string_view shown_state(const DynamicHostVolume& volume, const model::StateView& view) {
+  if (volume.state == DynamicHostVolumeState::pending) return "pending";
   const auto node = view.node(volume.node);
   const bool there = node && !node->away() && node->host_volumes.contains(volume.name);
-  return there && volume.state == MadeVolumeState::ready ? "ready" : "unavailable";
+  return there && volume.state == DynamicHostVolumeState::ready ? "ready" : "unavailable";
 }
 
-std::vector<model::AllocPtr> mounting_allocs(const MadeVolume& volume, const model::StateView& view) {
+std::vector<model::AllocPtr> mounting_allocs(const DynamicHostVolume& volume, const model::StateView& view) {
   auto all = view.pick_on(volume.node, model::holds_room);
   std::erase_if(all, [&](const model::AllocPtr& alloc) {
     return alloc->ns != volume.ns || model::host_volume_request(*alloc, volume.name) == nullptr;
@@ -35,13 +35,13 @@ std::vector<model::AllocPtr> mounting_allocs(const MadeVolume& volume, const mod
   return all;
 }
 
-void add_users(JsonMembers& out, const MadeVolume& volume, const model::StateView& view) {
+void add_users(JsonMembers& out, const DynamicHostVolume& volume, const model::StateView& view) {
   std::set<std::string> jobs;
   for (const auto& alloc : mounting_allocs(volume, view)) jobs.insert(alloc->job_id.text);
   if (!jobs.empty()) out.add("UsedByJobs", std::vector(jobs.begin(), jobs.end()));
 }
 
-void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& record,
+void add_stub(JsonMembers& out, const DynamicHostVolume& volume, const model::Record& record,
               const model::StateView& view) {
   out.add("ID", volume.id)
       .add("Name", volume.name)
@@ -62,7 +62,7 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
   if (!volume.move.empty()) out.add("MoveID", volume.move);
 }
 
-void write_users(json::Writer& w, const MadeVolume& volume, const model::StateView& view) {
+void write_users(json::Writer& w, const DynamicHostVolume& volume, const model::StateView& view) {
   w.begin_array();
   for (const auto& alloc : mounting_allocs(volume, view))
     w.raw(model::alloc_stub_to_api(*alloc, alloc->job->type));
@@ -89,7 +89,7 @@ Result<QueryAnswer> page_of(model::RecordKind kind, const model::StateView& view
   view.each_record(kind, [&](const model::RecordPtr& record) {
     if (!status.ok() || (query.ns != "*" && !record->name.starts_with(query.ns + "/"))) return;
     auto decoded = model::decode_record<T>(*record);
-    if constexpr (std::is_same_v<T, MadeVolume>)
+    if constexpr (std::is_same_v<T, DynamicHostVolume>)
       if (!decoded.ok()) decoded = model::volume_or_failed<T>(*record);
     if (!decoded.ok()) status = decoded.error();
     if (!decoded.ok() || !is(*decoded)) return;
@@ -127,26 +127,26 @@ Result<QueryAnswer> page_of(model::RecordKind kind, const model::StateView& view
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListHostVolumes& request,
                                 const Query& query) {
-  const auto is = [&](const MadeVolume& volume) {
+  const auto is = [&](const DynamicHostVolume& volume) {
     return (volume.id.starts_with(query.prefix) || volume.name.starts_with(query.prefix)) &&
            volume.node.text.starts_with(request.node) &&
            (request.node_pool.empty() || volume.node_pool == request.node_pool);
   };
-  const auto write = [&](JsonMembers& out, const MadeVolume& volume, const model::Record& record) {
+  const auto write = [&](JsonMembers& out, const DynamicHostVolume& volume, const model::Record& record) {
     add_stub(out, volume, record, view);
   };
-  return page_of<MadeVolume>(model::RecordKind::host_volume, view, query, is, write);
+  return page_of<DynamicHostVolume>(model::RecordKind::host_volume, view, query, is, write);
 }
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const GetHostVolume& request,
                                 const Query& query) {
-  const auto record = view.record(model::made_volume_key(query.ns, request.id));
+  const auto record = view.record(model::dynamic_host_volume_key(query.ns, request.id));
   if (!record) {
     QueryAnswer none;
     none.index = std::max(view.records_index(), Index{1});
     return none;
   }
-  const auto volume = model::volume_or_failed<MadeVolume>(*record);
+  const auto volume = model::volume_or_failed<DynamicHostVolume>(*record);
   json::Writer w;
   {
     JsonMembers out(w);

@@ -8,7 +8,7 @@
 #include <map>
 
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/feature_table.h"
 
 namespace core::server {

@@ -161,11 +161,12 @@ class Simulation {
     open_jobs_on(found->id);
     std::vector<model::Fact> facts{model::NodeRemoved{found->id, found}};
     // The leader would give these up.
-    model::each_made_volume(before_, [&](const model::MadeVolume& volume, const model::RecordPtr& record) {
-      if (volume.node == found->id &&
-          any_hook(&Feature::server, &FeatureTable::gives_up_volume, before_, volume))
-        facts.emplace_back(model::RecordRemoved{record});
-    });
+    model::each_dynamic_host_volume(
+        before_, [&](const model::DynamicHostVolume& volume, const model::RecordPtr& record) {
+          if (volume.node == found->id &&
+              any_hook(&Feature::server, &FeatureTable::gives_up_volume, before_, volume))
+            facts.emplace_back(model::RecordRemoved{record});
+        });
     copy_.put(std::move(facts));
     removed_.insert(found->id);
     return Unit{};

@@ -10,10 +10,10 @@ namespace {
 
 // Refuses to adopt a forgotten volume if its job has just created an empty replacement, since the job would
 // keep using the empty one.
-Status check_adopted_volume(const model::MadeVolume& volume, const Draft& draft) {
+Status check_adopted_volume(const model::DynamicHostVolume& volume, const Draft& draft) {
   const auto job = draft.job({volume.ns, volume.created_by});
   const auto is_stand_in = [&](const model::Record& record) {
-    const auto other = model::volume_or_failed<model::MadeVolume>(record);
+    const auto other = model::volume_or_failed<model::DynamicHostVolume>(record);
     return other.ns == volume.ns && other.name == volume.name && other.created_by == volume.created_by;
   };
   if (job && !job->any_group_everywhere() && draft.any_record(model::RecordKind::host_volume, is_stand_in))
@@ -24,7 +24,7 @@ Status check_adopted_volume(const model::MadeVolume& volume, const Draft& draft)
 
 // Withdraws the volume from its old node, and marks that node's NodeCopies as outdated. That change makes the
 // node fetch new orders, even if it did not offer the volume.
-void take_volume_from_node(const model::MadeVolume& volume, Draft& draft) {
+void take_volume_from_node(const model::DynamicHostVolume& volume, Draft& draft) {
   withdraw_host_volume(volume, draft);
   const auto record = draft.record(model::NodeCopies::kPlace.key(volume.node.text));
   const auto* stored = record ? model::contents_of<model::NodeCopies>(*record) : nullptr;
@@ -42,7 +42,7 @@ Status check_backup_step(const model::VolumeBackupsChanged& event, const model::
   if (index_of(backups) != event.backups_index || index_of(volume) != event.volume_index)
     return core::Error{core::Errc::conflict, "volume " + event.id + " was changed meanwhile"};
   if (!volume) return event.volume ? check_adopted_volume(*event.volume, draft) : core::ok_status();
-  const auto stored = model::volume_or_failed<model::MadeVolume>(*volume);
+  const auto stored = model::volume_or_failed<model::DynamicHostVolume>(*volume);
   bool used = false;
   if (event.unused)
     draft.each_alloc_on(stored.node, [&](const model::Allocation& alloc) {
@@ -58,10 +58,10 @@ Status check_backup_step(const model::VolumeBackupsChanged& event, const model::
 
 Status apply(model::VolumeBackupsChanged event, Draft& draft, Applied& applied) {
   const auto backups = draft.record(model::volume_backups_key(event.ns, event.id));
-  const auto volume = draft.record(model::made_volume_key(event.ns, event.id));
+  const auto volume = draft.record(model::dynamic_host_volume_key(event.ns, event.id));
   TRY(check_backup_step(event, backups, volume, draft));
   if (event.volume && volume) {
-    const auto stored = model::volume_or_failed<model::MadeVolume>(*volume);
+    const auto stored = model::volume_or_failed<model::DynamicHostVolume>(*volume);
     if (event.volume->node != stored.node) take_volume_from_node(stored, draft);
     event.volume->modify_time = draft.time();
     draft.put(model::to_record(*event.volume));

@@ -15,14 +15,15 @@ using model::VolumeMove;
 
 core::Error move_conflict(const std::string& why) { return {core::Errc::conflict, why}; }
 
-std::optional<model::MadeVolume> current_volume(const model::MadeVolume& earlier, const Draft& draft) {
-  const auto record = draft.record(model::made_volume_key(earlier.ns, earlier.id));
-  return record ? std::optional(model::volume_or_failed<model::MadeVolume>(*record)) : std::nullopt;
+std::optional<model::DynamicHostVolume> current_volume(const model::DynamicHostVolume& earlier,
+                                                       const Draft& draft) {
+  const auto record = draft.record(model::dynamic_host_volume_key(earlier.ns, earlier.id));
+  return record ? std::optional(model::volume_or_failed<model::DynamicHostVolume>(*record)) : std::nullopt;
 }
 
 // The current records of the volumes that still belong to the move.
-std::vector<model::MadeVolume> volumes_in_move(const VolumeMove& move, const Draft& draft) {
-  std::vector<model::MadeVolume> out;
+std::vector<model::DynamicHostVolume> volumes_in_move(const VolumeMove& move, const Draft& draft) {
+  std::vector<model::DynamicHostVolume> out;
   for (const auto& earlier : move.volumes)
     if (auto volume = current_volume(earlier, draft); volume && volume->move == move.id)
       out.push_back(std::move(*volume));
@@ -80,7 +81,7 @@ void stop_for_move(VolumeMove& move, const std::vector<core::AllocId>& allocs, D
   set_transitions(marks, draft);
 }
 
-void change_moved_volume(model::MadeVolume volume, const VolumeMove& move,
+void change_moved_volume(model::DynamicHostVolume volume, const VolumeMove& move,
                          const model::VolumeMoveAdvanced& event, Draft& draft) {
   if (event.to == MoveStage::stopping) {
     volume.hold = model::VolumeHold::move;
@@ -116,7 +117,7 @@ Status check_volume_moves(const std::vector<VolumeMove>& moves, const Draft& dra
       return move_conflict("the move has begun already");
     for (const auto& earlier : move.volumes) {
       const auto volume = current_volume(earlier, draft);
-      if (!volume || volume->node != move.source || volume->state != model::MadeVolumeState::ready ||
+      if (!volume || volume->node != move.source || volume->state != model::DynamicHostVolumeState::ready ||
           volume->host_path != earlier.host_path || !volume->move.empty() || volume->is_held() ||
           volume->generation != earlier.generation)
         return move_conflict("volume " + earlier.id + " was changed meanwhile");

@@ -2,7 +2,7 @@
 // Host volumes that are made by command. What depends on the order of the log is decided here: whether a name
 // is free on the node, and whether a volume is in use.
 #include "core/model/stored_record.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -10,11 +10,11 @@ namespace {
 
 using core::Errc;
 using core::Error;
-using model::MadeVolume;
-using model::MadeVolumeState;
+using model::DynamicHostVolume;
+using model::DynamicHostVolumeState;
 using model::RecordKind;
 
-Status check_no_users(const MadeVolume& volume, const Draft& draft) {
+Status check_no_users(const DynamicHostVolume& volume, const Draft& draft) {
   std::string users;
   draft.each_alloc_on(volume.node, [&](const model::Allocation& alloc) {
     if (alloc.ns != volume.ns || !model::host_volume_request(alloc, volume.name)) return;
@@ -24,9 +24,9 @@ Status check_no_users(const MadeVolume& volume, const Draft& draft) {
   return Error{Errc::rejected, "volume " + volume.id + " in use by allocations: [" + users + "]"};
 }
 
-Status check_name_is_free(const MadeVolume& volume, const Draft& draft) {
+Status check_name_is_free(const DynamicHostVolume& volume, const Draft& draft) {
   const bool taken = draft.any_record(RecordKind::host_volume, [&](const model::Record& record) {
-    const auto other = model::volume_or_failed<MadeVolume>(record);
+    const auto other = model::volume_or_failed<DynamicHostVolume>(record);
     return other.node == volume.node && other.name == volume.name && other.id != volume.id;
   });
   if (!taken) return core::ok_status();
@@ -34,17 +34,17 @@ Status check_name_is_free(const MadeVolume& volume, const Draft& draft) {
                "node " + volume.node.text + " has a host volume " + core::quoted(volume.name) + " already"};
 }
 
-Status check_made(const MadeVolume& volume, core::Index replaces, const Draft& draft) {
-  const auto stored = draft.record(model::made_volume_key(volume.ns, volume.id));
+Status check_made(const DynamicHostVolume& volume, core::Index replaces, const Draft& draft) {
+  const auto stored = draft.record(model::dynamic_host_volume_key(volume.ns, volume.id));
   if ((stored ? stored->modify_index : core::Index{}) != replaces)
     return Error{Errc::conflict, "volume " + volume.id + " was changed meanwhile"};
-  if (volume.state == MadeVolumeState::deleting) return check_no_users(volume, draft);
+  if (volume.state == DynamicHostVolumeState::deleting) return check_no_users(volume, draft);
   return stored ? core::ok_status() : check_name_is_free(volume, draft);
 }
 
 // The node offers the volume from the moment it is ready, so that a scheduler that sees one sees both. But a
 // volume of the node's configuration, which has no id, keeps its name.
-void offer(const MadeVolume& volume, Draft& draft) {
+void offer(const DynamicHostVolume& volume, Draft& draft) {
   const auto node = draft.node(volume.node);
   if (!node) return;
   const model::HostVolume offered{volume.name, volume.host_path, false, volume.id};
@@ -56,7 +56,7 @@ void offer(const MadeVolume& volume, Draft& draft) {
   draft.put(std::move(next), Extent::whole);
 }
 
-void withdraw(const MadeVolume& volume, Draft& draft) {
+void withdraw(const DynamicHostVolume& volume, Draft& draft) {
   const auto node = draft.node(volume.node);
   if (!node) return;
   const auto offered = node->host_volumes.find(volume.name);
@@ -66,11 +66,11 @@ void withdraw(const MadeVolume& volume, Draft& draft) {
   draft.put(std::move(next), Extent::whole);
 }
 
-void put_made(MadeVolume volume, Draft& draft) {
+void put_made(DynamicHostVolume volume, Draft& draft) {
   if (!volume.create_time.set()) volume.create_time = draft.time();
   volume.modify_time = draft.time();
   ensure_namespace(volume.ns, draft);
-  if (volume.state == MadeVolumeState::ready) offer(volume, draft);
+  if (volume.state == DynamicHostVolumeState::ready) offer(volume, draft);
   draft.put(model::to_record(volume));
 }
 
@@ -87,9 +87,9 @@ void remove_claims(Draft& draft, const std::function<bool(const model::VolumeCla
 
 }  // namespace
 
-void put_host_volume(model::MadeVolume volume, Draft& draft) { put_made(std::move(volume), draft); }
-void withdraw_host_volume(const model::MadeVolume& volume, Draft& draft) { withdraw(volume, draft); }
-Status check_volume_name_is_free(const model::MadeVolume& volume, const Draft& draft) {
+void put_host_volume(model::DynamicHostVolume volume, Draft& draft) { put_made(std::move(volume), draft); }
+void withdraw_host_volume(const model::DynamicHostVolume& volume, Draft& draft) { withdraw(volume, draft); }
+Status check_volume_name_is_free(const model::DynamicHostVolume& volume, const Draft& draft) {
   return check_name_is_free(volume, draft);
 }
 
@@ -102,7 +102,7 @@ Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied) {
     const auto stored = draft.record(removed);
     if (!stored) continue;
     if (removed.kind == RecordKind::host_volume) {
-      const auto volume = model::volume_or_failed<MadeVolume>(*stored);
+      const auto volume = model::volume_or_failed<DynamicHostVolume>(*stored);
       withdraw(volume, draft);
       remove_claims(draft, [&](const auto& claim) { return claim.volume_id == volume.id; });
     } else if (const auto claim = model::decode_record<model::VolumeClaim>(*stored); claim.ok()) {

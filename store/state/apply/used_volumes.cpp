@@ -28,9 +28,9 @@ std::string create_own_volume(const model::Allocation& alloc, const std::string&
   bool taken = false;
   std::vector<model::RecordKey> failed;
   draft.any_record(model::RecordKind::host_volume, [&](const model::Record& record) {
-    const auto* stored = model::contents_of<model::MadeVolume>(record);
+    const auto* stored = model::contents_of<model::DynamicHostVolume>(record);
     if (stored != nullptr && stored->name != name) return false;
-    const auto other = model::volume_or_failed<model::MadeVolume>(record);
+    const auto other = model::volume_or_failed<model::DynamicHostVolume>(record);
     const bool own = other.ns == alloc.ns, near = other.node == alloc.node_id;
     if (other.name != name || (!near && (!own || on_each_node))) return false;
     if (own && !model::stands_for_creation(other))
@@ -57,7 +57,7 @@ void add_to_history(const model::Allocation& alloc, const std::string& name, con
   if (id.empty() || alloc.job->everywhere(alloc.task_group)) return;
   auto history = model::volume_history(draft, *alloc.job, name);
   std::erase_if(history.volumes, [&](const std::string& known) {
-    return !draft.record(model::made_volume_key(alloc.ns, known));
+    return !draft.record(model::dynamic_host_volume_key(alloc.ns, known));
   });
   history.add(alloc, id);
   draft.put(model::to_record(history));
@@ -98,7 +98,7 @@ void prune_volume_histories(Draft& draft) {
     const auto history = model::stored_history(record);
     if (!history || draft.job({history->ns, history->job})) return false;
     const auto exists = [&](const std::string& id) {
-      return draft.record(model::made_volume_key(history->ns, id)) != nullptr;
+      return draft.record(model::dynamic_host_volume_key(history->ns, id)) != nullptr;
     };
     if (std::ranges::any_of(history->volumes, exists))
       purged.emplace_back(record.modify_index, key(record));

@@ -60,12 +60,12 @@ class StorageNode {
   // Fetches the controller's next task, and reports it as done.
   cs::CsiWork next_work() {
     for (;;) {
-      cs::FetchCsiWork wish;
-      wish.node = node_.id;
-      wish.secret_id = node_.secret_id;
-      wish.min_index = seen_;
-      wish.wait = std::chrono::seconds(10);
-      const auto answer = ask(wish);
+      cs::FetchCsiWork request;
+      request.node = node_.id;
+      request.secret_id = node_.secret_id;
+      request.min_index = seen_;
+      request.wait = std::chrono::seconds(10);
+      const auto answer = ask(request);
       REQUIRE(answer.ok());
       auto fetched = core::from_json<cs::FetchedCsiWork>(*answer);
       REQUIRE(fetched.ok());

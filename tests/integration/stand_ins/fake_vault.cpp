@@ -23,7 +23,7 @@ using net::http::Method;
 using net::http::Request;
 using net::http::Response;
 
-class SecretKeeper {
+class FakeVaultSecrets {
  public:
   Response answer(const Request& request) {
     const auto& path = request.path;
@@ -118,9 +118,9 @@ class SecretKeeper {
 [[noreturn]] void serve_vault(int port, const std::string& files) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   net::uv::Loop loop;
-  SecretKeeper keeper;
+  FakeVaultSecrets vault_secrets;
   const auto answer = [&](const Request& request, const net::http::Responder& responder) {
-    responder.send(keeper.answer(request));
+    responder.send(vault_secrets.answer(request));
   };
   const auto tls = net::tls::Context::of_server(
       {.cert_file = files + "/vault.pem", .key_file = files + "/vault-key.pem", .ca_file = {}});

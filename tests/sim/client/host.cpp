@@ -59,10 +59,11 @@ Host::Host(Machine& machine)
       setup_(
           world_, [this](AllocSetup::Output& out) { carry_out(out); }, core::Logger{}),
       prefetches_(world_, [this](Prefetches::Output& out) { carry_out(out); }),
-      keeper_(
-          world_, [this](Keeper::Output& out) { carry_out(out); }, kept_records(machine), world_.now()) {
+      tracker_(
+          world_, [this](ContainerTracker::Output& out) { carry_out(out); }, kept_records(machine),
+          world_.now()) {
   world_.say("the agent starts");
-  keeper_.tell(cc::Woke{});
+  tracker_.tell(cc::Woke{});
   Mounts::Begin begin;
   for (const auto& [id, runner] : client_.allocs()) {
     if (!runner.done()) begin.live.insert(id);
@@ -87,7 +88,7 @@ std::string Host::leftover() const {
   if (!logins_.empty()) return "the record of a Consul token";
   if (!engine_images_.empty() || !own_images_.empty() || !prefetches_.machine().empty())
     return "a prefetch or the use of an image";
-  if (!keeper_.machine().empty()) return "a kept container";
+  if (!tracker_.machine().empty()) return "a kept container";
   if (!services_.machine().empty()) return "a service or a check";
   return setup_.machine().empty() && mounts_.machine().size() == 0 ? "" : "the setup of an allocation";
 }

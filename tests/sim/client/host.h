@@ -9,8 +9,8 @@
 
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
-#include "core/client/container/keeper.h"
 #include "core/client/container/oci_run.h"
+#include "core/client/container/tracker.h"
 #include "core/client/services/services.h"
 #include "core/client/start/prefetches.h"
 #include "tests/sim/client/hooks_host.h"
@@ -32,7 +32,7 @@ class Host {
  private:
   using AllocSetup = core::client::AllocSetup;
   using Container = core::client::container::Container;
-  using Keeper = core::client::container::Keeper;
+  using ContainerTracker = core::client::container::ContainerTracker;
   using Mounts = core::client::csi::Mounts;
   using OciRun = core::client::container::OciRun;
   using Prefetches = core::client::Prefetches;
@@ -83,7 +83,7 @@ class Host {
   void take_kept(const core::client::StartTask& order, bool attaches);
   void release_kept(const TaskId& task);
   void write_kept(const core::client::StartTask& order, const core::client::container::Request& request);
-  void carry_out(Keeper::Output& out);
+  void carry_out(ContainerTracker::Output& out);
   void carry_out(Prefetches::Output& out);
   std::shared_ptr<void> rehearse(const Prefetches::Rehearse& request, const Done<Prefetches::Outcome>& done);
 
@@ -112,8 +112,8 @@ class Host {
   std::map<TaskId, std::unique_ptr<Stepper<Container>>> containers_;
   std::map<TaskId, std::unique_ptr<Stepper<OciRun>>> oci_runs_;
   Stepper<Prefetches> prefetches_;
-  std::map<TaskId, Keeper::Kept> kept_;  // in use
-  Stepper<Keeper> keeper_;
+  std::map<TaskId, ContainerTracker::Kept> kept_;  // in use
+  Stepper<ContainerTracker> tracker_;
 };
 
 }  // namespace sim::client

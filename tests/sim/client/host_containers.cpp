@@ -70,16 +70,16 @@ void Host::supervise(const cc::StartTask& order, bool attached) {
 void Host::take_kept(const cc::StartTask& order, bool attaches) {
   release_kept(order.task);
   if (const auto& name = order.alloc->name; name[name.find('.') - 1] % 2 != 0) return;
-  const Keeper::Kept wanted{.name = Engine::name_of(order.task),
-                            .task = order.task.task,
-                            .instance = order.alloc->name,
-                            .alloc = order.task.alloc};
-  const auto chosen = attaches ? keeper_.machine().own(wanted) : keeper_.machine().choose(wanted);
-  if (chosen) keeper_.tell(Keeper::Taken{kept_[order.task] = *chosen});
+  const ContainerTracker::Kept wanted{.name = Engine::name_of(order.task),
+                                      .task = order.task.task,
+                                      .instance = order.alloc->name,
+                                      .alloc = order.task.alloc};
+  const auto chosen = attaches ? tracker_.machine().own(wanted) : tracker_.machine().choose(wanted);
+  if (chosen) tracker_.tell(ContainerTracker::Taken{kept_[order.task] = *chosen});
 }
 
 void Host::release_kept(const TaskId& task) {
-  if (const auto used = kept_.extract(task)) keeper_.tell(Keeper::Released{used.mapped().name});
+  if (const auto used = kept_.extract(task)) tracker_.tell(ContainerTracker::Released{used.mapped().name});
 }
 
 // What the agent writes before it sends the request.
@@ -94,13 +94,13 @@ void Host::write_kept(const cc::StartTask& order, const cc::container::Request& 
 }
 
 // These servers answer late, and do not wait for the next allocation of an instance.
-void Host::carry_out(Keeper::Output& out) {
+void Host::carry_out(ContainerTracker::Output& out) {
   for (const auto& call : out.calls.started) {
-    const Done<Keeper::Response> reply = keeper_.reply_to<Keeper::Replied>(call.id);
-    if (const auto* removal = std::get_if<Keeper::Remove>(&call.request)) {
+    const Done<ContainerTracker::Response> reply = tracker_.reply_to<ContainerTracker::Replied>(call.id);
+    if (const auto* removal = std::get_if<ContainerTracker::Remove>(&call.request)) {
       const auto removed = machine_.engine.remove_kept(removal->container.name);
       if (removed.ok()) machine_.kept.erase(removal->container.name);
-      removed.ok() ? reply(Keeper::Response()) : reply(removed.error());
+      removed.ok() ? reply(ContainerTracker::Response()) : reply(removed.error());
       continue;
     }
     std::vector<std::string> obsolete;
@@ -108,7 +108,7 @@ void Host::carry_out(Keeper::Output& out) {
     for (const auto& kept : std::get<core::model::FindObsoleteContainers>(call.request).idle)
       if (!allocs.contains(kept.alloc) || allocs.at(kept.alloc).terminal()) obsolete.push_back(kept.name);
     timers_.in(timers_.rng().jitter(5s), [this, reply, obsolete] {
-      machine_.servers.away() ? reply(no_server()) : reply(Keeper::Response(obsolete));
+      machine_.servers.away() ? reply(no_server()) : reply(ContainerTracker::Response(obsolete));
     });
   }
 }

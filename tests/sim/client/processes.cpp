@@ -8,7 +8,7 @@
 namespace sim::client {
 
 using namespace std::chrono_literals;
-using core::client::LeaseKeeper;
+using core::client::LeaseWatchdog;
 using core::client::TaskId;
 
 void Processes::start(const core::client::StartTask& order) {
@@ -27,20 +27,20 @@ void Processes::kill(const core::client::KillTask& order) {
 
 void Processes::renew(const core::client::TaskLease& renewed) {
   if (runs(renewed.task))
-    keep_lease(renewed.task, processes_.at(renewed.task).back().run, LeaseKeeper::Renewed{renewed.lease});
+    keep_lease(renewed.task, processes_.at(renewed.task).back().run, LeaseWatchdog::Renewed{renewed.lease});
 }
 
-void Processes::keep_lease(const TaskId& task, std::uint64_t run, const LeaseKeeper::Input& input) {
+void Processes::keep_lease(const TaskId& task, std::uint64_t run, const LeaseWatchdog::Input& input) {
   auto& process = *find(task, run);
   if (process.ended) return;
   const auto before = process.lease.next_deadline();
   const auto due = process.lease.step(input, world_.now());
   process.result.interrupted = process.lease.ran_out();
-  if (due == LeaseKeeper::Output::kill) return end(task, run, 137);
-  if (due == LeaseKeeper::Output::signal && rng_.chance(500)) end_in(rng_.jitter(1s), task, run, 130);
+  if (due == LeaseWatchdog::Output::kill) return end(task, run, 137);
+  if (due == LeaseWatchdog::Output::signal && rng_.chance(500)) end_in(rng_.jitter(1s), task, run, 130);
   if (const auto next = process.lease.next_deadline(); next && next != before)
     world_.after(std::max(*next - world_.now(), core::Duration{}),
-                 [this, task, run] { keep_lease(task, run, LeaseKeeper::Woke{}); });
+                 [this, task, run] { keep_lease(task, run, LeaseWatchdog::Woke{}); });
 }
 
 void Processes::end_in(core::Duration delay, const TaskId& task, std::uint64_t run, std::int64_t code) {

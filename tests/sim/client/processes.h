@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/client/io.h"
-#include "core/client/lease/keeper.h"
+#include "core/client/lease/watchdog.h"
 #include "tests/sim/world.h"
 
 namespace sim::client {
@@ -19,7 +19,7 @@ struct Process {
   std::optional<core::Instant> ended = {};
   core::client::ExitResult result = {};
   std::function<void(const Process&)> on_end = {};
-  core::client::LeaseKeeper lease = {};
+  core::client::LeaseWatchdog lease = {};
 };
 
 class Processes {
@@ -51,7 +51,7 @@ class Processes {
 
  private:
   void keep_lease(const core::client::TaskId& task, std::uint64_t run,
-                  const core::client::LeaseKeeper::Input& input);
+                  const core::client::LeaseWatchdog::Input& input);
 
   World& world_;
   core::Rng rng_;

@@ -90,7 +90,7 @@ void Agent::step(const cc::Input& input) {
   groups_.follow(out);
   for (const auto& transition : out.transitions) volumes_.after_start(transition);
   for (const auto& [task, lease] : out.leases)
-    machine_.keep_lease(task.alloc, cc::LeaseKeeper::Renewed{lease});
+    machine_.keep_lease(task.alloc, cc::LeaseWatchdog::Renewed{lease});
   for (const auto& action : out.save.then)
     if (const auto* kill = std::get_if<cc::KillTask>(&action); kill != nullptr && removed_)
       machine_.fleet.require(check_plugin_stops_last(*client_.alloc(kill->task.alloc)->alloc(), machine_));
@@ -175,7 +175,7 @@ void Agent::launch_allowed() {
   const auto order = launches_.extract(allowed).mapped();
   machine_.launch(order);
   if (!world_.broken().empty()) return;
-  machine_.keep_lease(order.task.alloc, cc::LeaseKeeper::Renewed{client_.lease(order.task)});
+  machine_.keep_lease(order.task.alloc, cc::LeaseWatchdog::Renewed{client_.lease(order.task)});
   watch(order.task, *machine_.processes.find(order.task, order.run));
   feed(cc::TaskStarted{order.task, order.run, {"{}"}});
 }

@@ -225,10 +225,10 @@ std::string Ingress::check_converged() const {
   for (const auto* ns : kIngressNamespaces)
     for (const auto* id : kIngressJobs) {
       const core::model::JobKey job{ns, {id}};
-      const auto wishes = ingress::present_wishes(state, job, book.settings.enabled);
+      const auto requested = ingress::current_requested_routes(state, job, book.settings.enabled);
       const auto claim = book.claims.find(job);
-      if (wishes.has_value() != (claim != book.claims.end()) ||
-          (wishes && ingress::Owners(book).grant(job, *wishes) != claim->second))
+      if (requested.has_value() != (claim != book.claims.end()) ||
+          (requested && ingress::Owners(book).grant(job, *requested) != claim->second))
         return std::string("the claim of ") + ns + "/" + id + " is outdated";
     }
   for (const auto& [host, ns] : book.wanted()) {

@@ -129,22 +129,22 @@ void Machine::launch(const core::client::StartTask& order) {
   if (has_host_volumes(service_of(*order.alloc))) fleet.volumes.write(*this, *order.alloc);
 }
 
-void Machine::keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input) {
-  using Keeper = core::client::LeaseKeeper;
+void Machine::keep_lease(const core::AllocId& alloc, const core::client::LeaseWatchdog::Input& input) {
+  using Watchdog = core::client::LeaseWatchdog;
   const auto order = launched.find(alloc);
   if (order == launched.end() || !processes.runs(order->second.task)) return;
   auto& world = fleet.world;
-  auto& keeper = leases.at(alloc);
-  const auto before = keeper.next_deadline();
-  const auto output = keeper.step(input, world.now());
+  auto& watchdog = leases.at(alloc);
+  const auto before = watchdog.next_deadline();
+  const auto output = watchdog.step(input, world.now());
   const auto& [task, run, placed] = order->second;
-  if (output != Keeper::Output::nothing && lapsed_runs.emplace(alloc, run).second)
+  if (output != Watchdog::Output::nothing && lapsed_runs.emplace(alloc, run).second)
     world.say("the lease of " + label(*placed) + " has run out");
-  if (output == Keeper::Output::kill) return processes.end(task, run, 137);
-  if (output == Keeper::Output::signal && world.rng().chance(500)) return processes.end(task, run, 130);
-  if (const auto next = keeper.next_deadline(); next && next != before)
+  if (output == Watchdog::Output::kill) return processes.end(task, run, 137);
+  if (output == Watchdog::Output::signal && world.rng().chance(500)) return processes.end(task, run, 130);
+  if (const auto next = watchdog.next_deadline(); next && next != before)
     world.after(std::max(*next - world.now(), core::Duration(1)),
-                [this, alloc] { keep_lease(alloc, Keeper::Woke{}); });
+                [this, alloc] { keep_lease(alloc, Watchdog::Woke{}); });
 }
 
 std::vector<core::model::AllocPtr> Machine::running() const {

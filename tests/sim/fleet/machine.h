@@ -9,7 +9,7 @@
 #include <string>
 
 #include "core/client/csi/mount_steps.h"
-#include "core/client/lease/keeper.h"
+#include "core/client/lease/watchdog.h"
 #include "core/features/network/client/names/names.h"
 #include "core/features/volumes/client/backups/io.h"
 #include "core/features/volumes/client/reconcile.h"
@@ -46,7 +46,7 @@ struct Machine {
   // Starts the process of a task, and fails the run if that breaks an invariant.
   void launch(const core::client::StartTask& order);
   // Gives the supervisor of the allocation's process an input; nothing happens if there is no process.
-  void keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input);
+  void keep_lease(const core::AllocId& alloc, const core::client::LeaseWatchdog::Input& input);
   // The allocations that have a process.
   std::vector<core::model::AllocPtr> running() const;
   bool runs(Service service) const;
@@ -86,8 +86,8 @@ struct Machine {
   std::map<core::AllocId, core::model::Ipv4> group_addresses;  // in the cluster network
   std::uint64_t leases_given = 0;
   client::Processes processes;
-  std::map<core::AllocId, core::client::StartTask> launched;  // the last start of each
-  std::map<core::AllocId, core::client::LeaseKeeper> leases;  // of those
+  std::map<core::AllocId, core::client::StartTask> launched;    // the last start of each
+  std::map<core::AllocId, core::client::LeaseWatchdog> leases;  // of those
   using Runs = std::set<std::pair<core::AllocId, std::uint64_t>>;
   Runs lost_runs, lapsed_runs;  // ended by a power failure, and by their lease
   std::uint64_t boots = 0;

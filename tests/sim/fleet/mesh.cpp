@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 namespace mesh = core::client::mesh;
 
-constexpr const char *kMeshRange = "10.224.0.0/20", *kWishedSubnet = "10.224.3.0/24";
+constexpr const char *kMeshRange = "10.224.0.0/20", *kRequestedSubnet = "10.224.3.0/24";
 constexpr int kNarrowPath = 1290;
 constexpr int kSecondsToCutOff = 5, kSecondsToReport = 25;
 // A node may hear of a change as late as its faults last.
@@ -63,7 +63,7 @@ void Mesh::set_up() {
     auto& host = sites_.empty()       ? hosts_.add(machine->node.id, {"198.51.100.1", "198.51.101.1"})
                  : sites_.size() == 2 ? hosts_.add(machine->node.id, {"192.168.0.2"}, "203.0.113.9")
                                       : hosts_.add(machine->node.id, {"198.51.100." + number});
-    if (fleet_.world.rng().chance(500)) host.disk.subnet = kWishedSubnet;
+    if (fleet_.world.rng().chance(500)) host.disk.subnet = kRequestedSubnet;
     sites_.push_back(std::make_unique<Site>(Site{*machine, host, 0, nullptr}));
   }
   hosts_.dead_addresses.insert("198.51.100.1");

@@ -47,7 +47,7 @@ void Operator::register_work() {
        {Service::plugin, Service::migrating, Service::sticky, Service::leased, Service::host})
     run(service);
   for (std::size_t i = 0; i < 2; ++i) {
-    auto volume = test::made_volume(i, kVolume, std::string(core::model::kOneWriter));
+    auto volume = test::dynamic_host_volume(i, kVolume, std::string(core::model::kOneWriter));
     volume.node = fleet_.machines[i]->node.id;
     fleet_.insist(core::server::ChangeHostVolume{.volume = volume});
   }

@@ -107,11 +107,12 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
   const auto node = [this, &machine] { return fleet_.observed.state().node(machine.node.id); };
   const bool with_volumes = rng.chance(400) && fleet_.observed.level() >= core::kLevel4;
   std::vector<std::string> volumes;
-  core::model::each_made_volume(fleet_.observed.state(), [&](const core::model::MadeVolume& volume,
-                                                             const auto&) {
-    if (with_volumes && volume.node == machine.node.id && !volume.host_path.empty() && volume.move.empty())
-      volumes.push_back(volume.id);
-  });
+  core::model::each_dynamic_host_volume(fleet_.observed.state(),
+                                        [&](const core::model::DynamicHostVolume& volume, const auto&) {
+                                          if (with_volumes && volume.node == machine.node.id &&
+                                              !volume.host_path.empty() && volume.move.empty())
+                                            volumes.push_back(volume.id);
+                                        });
   const auto ended = [=, this, &machine, begun = fleet_.world.now(), restores = fleet_.observed.restores(),
                       pause = rng.jitter(kOutOfServiceMost)] {
     fleet_.world.say("the drain of " + machine.name + " has ended");

@@ -21,7 +21,7 @@ void add_storage(Service service, std::uint64_t edition, core::model::TaskGroup&
     group.tasks[0].csi_plugin_config = std::string(R"({"ID":"disks","Type":"monolith"})");
   if (service == Service::migrating || service == Service::sticky)
     group.ephemeral_disk = {.sticky = true, .migrate = service == Service::migrating};
-  if (service == Service::csi) group.volumes[kVolume] = test::csi_wish(kVolume);
+  if (service == Service::csi) group.volumes[kVolume] = test::csi_volume_request(kVolume);
   if (service != Service::host) return;
   group.volumes[kVolume] = test::host_volume_command(kVolume, std::string(core::model::kOneWriter));
   group.volumes[kVolume].sticky = edition % 2 == 0;

@@ -23,7 +23,7 @@
 namespace agent::client {
 namespace {
 
-using core::client::LeaseKeeper;
+using core::client::LeaseWatchdog;
 
 constexpr int kGuardSocket = 3;
 constexpr int kEngineRetryMs = 1000;
@@ -45,7 +45,7 @@ class ContainerGuard {
   int signal_;
   int tethered_ = 0;  // the container's process
   bool signaled_ = false;
-  LeaseKeeper keeper_;
+  LeaseWatchdog watchdog_;
   std::optional<core::client::Lease> lease_;
   core::Duration kill_timeout_{};
 };
@@ -53,12 +53,12 @@ class ContainerGuard {
 void ContainerGuard::run(int signals) {
   for (bool killing = false;;) {
     pollfd ready[] = {{kGuardSocket, POLLIN, 0}, {signals, POLLIN, 0}};
-    ::poll(ready, 2, killing ? kEngineRetryMs : lease_wait_ms(keeper_));
+    ::poll(ready, 2, killing ? kEngineRetryMs : lease_wait_ms(watchdog_));
     if (!hear_agent() || !hear_signals(signals)) return;
-    const auto due = keeper_.step(LeaseKeeper::Woke{}, boot_time());
-    if (due != LeaseKeeper::Output::nothing) ::close(::open(mark_.c_str(), O_WRONLY | O_CREAT, 0600));
-    if (due == LeaseKeeper::Output::signal && !signaled_) (void)send(signal_);
-    killing = killing || due == LeaseKeeper::Output::kill;
+    const auto due = watchdog_.step(LeaseWatchdog::Woke{}, boot_time());
+    if (due != LeaseWatchdog::Output::nothing) ::close(::open(mark_.c_str(), O_WRONLY | O_CREAT, 0600));
+    if (due == LeaseWatchdog::Output::signal && !signaled_) (void)send(signal_);
+    killing = killing || due == LeaseWatchdog::Output::kill;
     if (killing && send(SIGKILL)) return;
   }
 }
@@ -71,7 +71,7 @@ bool ContainerGuard::hear_agent() {
     signaled_ = signaled_ || note->signaled;
     if (note->signaled) continue;
     if (note->signal == 0) {
-      (void)keeper_.step(LeaseKeeper::Renewed{note->lease()}, boot_time());
+      (void)watchdog_.step(LeaseWatchdog::Renewed{note->lease()}, boot_time());
       lease_ = note->lease();
       continue;
     }
@@ -90,8 +90,9 @@ bool ContainerGuard::hear_agent() {
 bool ContainerGuard::hear_signals(int signals) {
   for (signalfd_siginfo info{}; ::read(signals, &info, sizeof info) == sizeof info;)
     if (info.ssi_signo == SIGTERM)
-      (void)keeper_.step(LeaseKeeper::Renewed{core::client::ending_early(lease_, boot_time(), kill_timeout_)},
-                         boot_time());
+      (void)watchdog_.step(
+          LeaseWatchdog::Renewed{core::client::ending_early(lease_, boot_time(), kill_timeout_)},
+          boot_time());
   for (int status = 0; tethered_ != 0;) {
     const int found = ::waitpid(tethered_, &status, WNOHANG | __WALL);
     if (found == 0) break;

@@ -79,8 +79,8 @@ std::optional<LeaseNote> receive_lease_note(int socket) {
   return std::nullopt;
 }
 
-int lease_wait_ms(const core::client::LeaseKeeper& keeper) {
-  const auto deadline = keeper.next_deadline();
+int lease_wait_ms(const core::client::LeaseWatchdog& watchdog) {
+  const auto deadline = watchdog.next_deadline();
   if (!deadline) return -1;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(*deadline - boot_time());
   return static_cast<int>(std::clamp(left, std::chrono::milliseconds(0), kLeaseLook).count());

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "agent/client/posix.h"
-#include "core/client/lease/keeper.h"
+#include "core/client/lease/watchdog.h"
 
 namespace agent::client {
 
@@ -43,7 +43,7 @@ core::Status send_lease_note(const std::string& control_dir, const LeaseNote& no
 // Nothing if no note waits.
 std::optional<LeaseNote> receive_lease_note(int socket);
 
-// The timeout for a poll() that ends at the keeper's deadline; -1 if it has none.
-int lease_wait_ms(const core::client::LeaseKeeper& keeper);
+// The timeout for a poll() that ends at the watchdog's deadline; -1 if it has none.
+int lease_wait_ms(const core::client::LeaseWatchdog& watchdog);
 
 }  // namespace agent::client

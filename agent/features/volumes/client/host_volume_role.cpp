@@ -30,8 +30,8 @@ void HostVolumeRole::prepare(core::model::Node& node) {
           {"volume", volume.name}, {"id", id});
   core::client::volumes::put_offers(offers, node);
   awaiting_dumps_ = core::client::volumes::awaiting_dumps(*tools_.disk);
-  keeper_.emplace(
-      tools_.loop, [this](Keeper::Output& out) { carry_out(out); }, node.id, std::move(offers),
+  syncer_.emplace(
+      tools_.loop, [this](Syncer::Output& out) { carry_out(out); }, node.id, std::move(offers),
       tools_.disk->has_files(), log_);
 }
 
@@ -40,28 +40,28 @@ void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
   outlets_ = std::move(outlets);
   primary_.emplace(tools_, node, standby_lease_, log_);
   replicas_.emplace(
-      tools_, node, [this] { keeper_->tell(Keeper::Imported{}); }, log_);
+      tools_, node, [this] { syncer_->tell(Syncer::Imported{}); }, log_);
   moves_.emplace(tools_, node, *replicas_, log_);
   watch_.emplace(tools_.loop, tools_.disk, node);
   node.copy_source()->find_volume = [this](const std::string& id,
                                            bool last) -> core::Result<copy::CopySource::Offer> {
-    TRY(const auto path, keeper_->machine().source_of(id, last));
+    TRY(const auto path, syncer_->machine().source_of(id, last));
     return copy::CopySource::Offer{{copy::Tree{place_of_host_volume(path, node_->node())}}};
   };
   node.find_volume = [this](const std::string& ns, const std::string& name) -> std::optional<paths::Place> {
-    for (const auto& [id, volume] : keeper_->machine().offers())
+    for (const auto& [id, volume] : syncer_->machine().offers())
       if (volume.ns == ns && volume.name == name)
         return place_of_host_volume(volume.host_path, node_->node());
     return std::nullopt;
   };
   node.check_start = [this](const core::model::Allocation& alloc) {
-    auto sound = core::client::volumes::check_copies(*tools_.disk, keeper_->machine().offers(), alloc);
-    if (!sound.ok()) keeper_->tell(Keeper::CopyRefused{});
+    auto sound = core::client::volumes::check_copies(*tools_.disk, syncer_->machine().offers(), alloc);
+    if (!sound.ok()) syncer_->tell(Syncer::CopyRefused{});
     return sound;
   };
   node.follow_allocs([this](const core::AllocId&, const core::client::AllocRunner*) { close_users(); });
-  keeper_->tell(Keeper::Wake{});
-  tools_.link.follow_volumes([this](const std::string& stamp) { keeper_->tell(Keeper::Hinted{stamp}); });
+  syncer_->tell(Syncer::Wake{});
+  tools_.link.follow_volumes([this](const std::string& stamp) { syncer_->tell(Syncer::Hinted{stamp}); });
   close_users();
 }
 
@@ -69,26 +69,27 @@ void HostVolumeRole::announce_stop(std::function<void()> done) {
   primary_->announce_stop([this, done = std::move(done)] { replicas_->announce_stop(done); });
 }
 
-void HostVolumeRole::serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body,
+void HostVolumeRole::serve_transfer(transfer::NodeEnd::Request request, core::Bytes body,
                                     net::uv::Done<core::Bytes> done) {
   const auto message = transfer::decode_message(body);
   if (!message.ok()) return done(message.error());
   const auto step = message->step;
-  if (const auto own = node_->node().host_volumes.find(wish.name);
-      own != node_->node().host_volumes.end() && !node_->find_volume(wish.ns, wish.name))
+  if (const auto own = node_->node().host_volumes.find(request.name);
+      own != node_->node().host_volumes.end() && !node_->find_volume(request.ns, request.name))
     return done(core::Error{core::Errc::conflict, "another host volume of this node has that name"});
-  wish.node = node_->node().id;
-  wish.in_use = core::client::volumes::names_in_use(node_->runners()).contains({wish.ns, wish.name});
-  for (const auto& [id, volume] : keeper_->machine().offers())
-    if (volume.ns == wish.ns && volume.name == wish.name) wish.offered = volume;
+  request.node = node_->node().id;
+  request.in_use = core::client::volumes::names_in_use(node_->runners()).contains({request.ns, request.name});
+  for (const auto& [id, volume] : syncer_->machine().offers())
+    if (volume.ns == request.ns && volume.name == request.name) request.offered = volume;
   tools_.worker.submit(
-      [end = transfers_, wish, place = node_->find_volume(wish.ns, wish.name).value_or(paths::Place{}),
-       body = std::move(body), now = tools_.loop.wall()] { return end->answer(wish, place, body, now); },
-      [this, step, imports = wish.imports, done = std::move(done)](core::Result<core::Bytes> answer) {
+      [end = transfers_, request,
+       place = node_->find_volume(request.ns, request.name).value_or(paths::Place{}), body = std::move(body),
+       now = tools_.loop.wall()] { return end->answer(request, place, body, now); },
+      [this, step, imports = request.imports, done = std::move(done)](core::Result<core::Bytes> answer) {
         // At `begin`, this starts the periodic passes, which remove the data of an abandoned import. At
         // `finish`, it reports the new trash entry.
         if (imports && (step == transfer::Step::begin || step == transfer::Step::finish))
-          keeper_->tell(Keeper::Imported{});
+          syncer_->tell(Syncer::Imported{});
         done(std::move(answer));
       });
 }
@@ -114,7 +115,7 @@ MakeStep HostVolumeRole::step() {
     net::uv::Lifetime lifetime;
   };
   return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
-    if (watch_) watch_->on_starting(spec, keeper_->machine().offers());
+    if (watch_) watch_->on_starting(spec, syncer_->machine().offers());
     const auto ports = ports_to_close(*spec.alloc);
     if (!ports) return nullptr;
     auto closing = std::make_unique<Closing>();
@@ -133,8 +134,8 @@ MakeStep HostVolumeRole::standby_step() {
   };
 }
 
-void HostVolumeRole::carry_out(Keeper::Output& out) {
-  if (out.offers) watch_->follow(*out.offers, keeper_->machine().epoch());
+void HostVolumeRole::carry_out(Syncer::Output& out) {
+  if (out.offers) watch_->follow(*out.offers, syncer_->machine().epoch());
   if (out.offers)
     node_->change_node(
         [&](core::model::Node& node) { return core::client::volumes::put_offers(*out.offers, node); }, true);
@@ -151,7 +152,7 @@ void HostVolumeRole::carry_out(Keeper::Output& out) {
   outlets_.backups(*out.orders);
 }
 
-void HostVolumeRole::start(core::CallId call, const Keeper::Request& request) {
+void HostVolumeRole::start(core::CallId call, const Syncer::Request& request) {
   if (const auto* pass = std::get_if<core::client::volumes::Pass>(&request))
     tools_.worker.submit(
         [disk = tools_.disk, pass = *pass, in_use = core::client::volumes::names_in_use(node_->runners()),
@@ -160,15 +161,15 @@ void HostVolumeRole::start(core::CallId call, const Keeper::Request& request) {
           transfers->tidy(now);
           return reconcile(*disk, pass, in_use, now);
         },
-        keeper_->reply_to<Keeper::Replied>(call));
+        syncer_->reply_to<Syncer::Replied>(call));
   else if (const auto* report = std::get_if<core::model::OrderReport>(&request))
-    tools_.report(*report, keeper_->reply_to<Keeper::Replied>(call));
-  else if (std::holds_alternative<Keeper::Fetch>(request))
+    tools_.report(*report, syncer_->reply_to<Syncer::Replied>(call));
+  else if (std::holds_alternative<Syncer::Fetch>(request))
     tools_.fetch<core::model::NodeOrders>(core::server::FetchOrders{},
-                                          keeper_->reply_to<Keeper::Replied>(call));
+                                          syncer_->reply_to<Syncer::Replied>(call));
   else
     tools_.fetch<std::vector<core::model::BackupOrder>>(core::server::FetchBackupOrders{},
-                                                        keeper_->reply_to<Keeper::Replied>(call));
+                                                        syncer_->reply_to<Syncer::Replied>(call));
 }
 
 }  // namespace agent::client

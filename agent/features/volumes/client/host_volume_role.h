@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out what core::client::volumes::Keeper decides, and passes the orders on to moves, standbys and
+// Carries out what core::client::volumes::Syncer decides, and passes the orders on to moves, standbys and
 // backups.
 #pragma once
 
@@ -14,7 +14,7 @@
 #include "agent/features/volumes/client/primary_role.h"
 #include "agent/features/volumes/client/transfer/node_end.h"
 #include "agent/features/volumes/client/watch_role.h"
-#include "core/features/volumes/client/keeper.h"
+#include "core/features/volumes/client/syncer.h"
 
 namespace agent::client {
 
@@ -40,16 +40,16 @@ class HostVolumeRole {
   // See PrimaryRole and ReplicaRole. REQUIRES: serve() was called.
   void announce_stop(std::function<void()> done);
   // Answers a request of `volume import` or `export`. REQUIRES: serve() was called.
-  void serve_transfer(transfer::NodeEnd::Wish wish, core::Bytes body, net::uv::Done<core::Bytes> done);
+  void serve_transfer(transfer::NodeEnd::Request request, core::Bytes body, net::uv::Done<core::Bytes> done);
   VolumeTools& tools() { return tools_; }
   // After VolumeDisk::add_to_trash().
-  void report_trash() { keeper_->tell(Keeper::Imported{}); }
+  void report_trash() { syncer_->tell(Syncer::Imported{}); }
 
  private:
-  using Keeper = core::client::volumes::Keeper;
+  using Syncer = core::client::volumes::Syncer;
 
-  void carry_out(Keeper::Output& out);
-  void start(core::CallId call, const Keeper::Request& request);
+  void carry_out(Syncer::Output& out);
+  void start(core::CallId call, const Syncer::Request& request);
   void close_users();
   std::optional<fw::Endpoint> ports_to_close(const core::model::Allocation& alloc) const;
 
@@ -61,7 +61,7 @@ class HostVolumeRole {
   Outlets outlets_;
   core::client::volumes::Names awaiting_dumps_;
   std::set<std::string> closed_;
-  std::optional<net::uv::StepDriver<Keeper>> keeper_;
+  std::optional<net::uv::StepDriver<Syncer>> syncer_;
   std::optional<PrimaryRole> primary_;
   std::optional<ReplicaRole> replicas_;
   std::optional<MoveRole> moves_;

@@ -169,7 +169,7 @@ std::vector<VolumeDisk::KnownVolume> VolumeDisk::known() {
   return out;
 }
 
-std::string VolumeDisk::link_of(const MadeVolume& volume) const {
+std::string VolumeDisk::link_of(const DynamicHostVolume& volume) const {
   return hidden_ + "/by-name/" + core::model::repository_name(volume.ns, volume.name);
 }
 
@@ -185,12 +185,12 @@ core::Status VolumeDisk::remember(const KnownVolume& volume) {
   return posix::replace_file(state_, volume.id + kJsonFile, w.take(), true);
 }
 
-void VolumeDisk::forget(const MadeVolume& volume) {
+void VolumeDisk::forget(const DynamicHostVolume& volume) {
   ::unlink(link_of(volume).c_str());
   ::unlink((state_ + "/" + volume.id + kJsonFile).c_str());
 }
 
-core::Result<core::client::volumes::Directory> VolumeDisk::look(const MadeVolume& volume) {
+core::Result<core::client::volumes::Directory> VolumeDisk::look(const DynamicHostVolume& volume) {
   TRY(check_volume_id(volume.id));
   core::client::volumes::Directory out{volume.is_mkdir() ? volumes_ + "/" + volume.id : volume.host_path};
   // A dangling link into the pool counts as an existing, faulty directory. Its data may still exist, and the
@@ -212,7 +212,7 @@ core::Result<core::client::volumes::Directory> VolumeDisk::look(const MadeVolume
   return out;
 }
 
-core::Result<core::client::volumes::Made> VolumeDisk::make(const MadeVolume& volume) {
+core::Result<core::client::volumes::Made> VolumeDisk::make(const DynamicHostVolume& volume) {
   TRY(auto made, plugins_.make(volume));
   if (volume.is_mkdir() && volume.host_path.empty()) {
     TRY(make_folder("/marks"));

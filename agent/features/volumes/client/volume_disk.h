@@ -12,7 +12,7 @@ namespace agent::client {
 
 class VolumeDisk : public core::client::volumes::Disk {
  public:
-  using MadeVolume = core::model::MadeVolume;
+  using DynamicHostVolume = core::model::DynamicHostVolume;
   using Mark = core::model::VolumeMark;
   using KnownVolume = core::client::volumes::KnownVolume;
 
@@ -34,18 +34,18 @@ class VolumeDisk : public core::client::volumes::Disk {
   void remove_mark(const std::string& id) override;
   std::vector<KnownVolume> known() override;
   core::Status remember(const KnownVolume& volume) override;
-  void forget(const MadeVolume& volume) override;
-  core::Result<core::client::volumes::Directory> look(const MadeVolume& volume) override;
-  core::Result<core::client::volumes::Made> make(const MadeVolume& volume) override;
+  void forget(const DynamicHostVolume& volume) override;
+  core::Result<core::client::volumes::Directory> look(const DynamicHostVolume& volume) override;
+  core::Result<core::client::volumes::Made> make(const DynamicHostVolume& volume) override;
   core::Result<std::string> baseline(const std::string& id) override;
   core::Status put_baseline(const std::string& id, const std::string& text) override;
 
   // volume_scan.cpp
-  core::Result<core::client::volumes::ScannedTree> scan(const MadeVolume& volume) override;
+  core::Result<core::client::volumes::ScannedTree> scan(const DynamicHostVolume& volume) override;
 
   // volume_trash.cpp
   core::Result<std::vector<core::model::TrashEntry>> trash() override;
-  core::Status take_from_trash(const std::string& entry, const MadeVolume& volume) override;
+  core::Status take_from_trash(const std::string& entry, const DynamicHostVolume& volume) override;
   unsigned free_percent() override;
   // Makes an entry of what `fill` writes into an open directory. One other thread may call this at any time.
   core::Status add_to_trash(core::model::TrashEntry entry,
@@ -54,7 +54,7 @@ class VolumeDisk : public core::client::volumes::Disk {
  private:
   core::Status move_to_trash(core::model::TrashEntry entry) override;
   core::Status erase_entry(const std::string& entry) override;
-  core::Status erase_volume(const MadeVolume& volume) override;
+  core::Status erase_volume(const DynamicHostVolume& volume) override;
 
   core::Result<std::string> list_in_trash(core::model::TrashEntry entry, const std::string& like) const;
   // A directory, or a link into the pool with its directory.
@@ -62,7 +62,7 @@ class VolumeDisk : public core::client::volumes::Disk {
   core::Status make_folder(const std::string& name) const;
   // The names of its JSON files, without their ending. None if the folder does not exist.
   core::Result<std::vector<std::string>> records_in(const std::string& name) const;
-  std::string link_of(const MadeVolume& volume) const;
+  std::string link_of(const DynamicHostVolume& volume) const;
   static core::Status sync_directory(const std::string& path);
 
   VolumePlugins plugins_;

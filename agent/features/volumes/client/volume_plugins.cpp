@@ -23,7 +23,7 @@ using core::Errc;
 using core::Error;
 using core::Result;
 using core::Status;
-using core::model::MadeVolume;
+using core::model::DynamicHostVolume;
 
 constexpr const char* kMkdir = core::model::kMkdirPlugin;
 constexpr const char* kMkdirVersion = "0.0.1";  // as in Nomad
@@ -89,9 +89,10 @@ struct FolderRules {
 
 // Parses the parameters of "mkdir". For a volume that is being changed, only the changed parameters are
 // returned.
-Result<FolderRules> folder_rules(const MadeVolume& volume) {
+Result<FolderRules> folder_rules(const DynamicHostVolume& volume) {
   FolderRules out;
-  auto before = volume.before.given() ? core::from_json<MadeVolume>(volume.before.text) : MadeVolume{};
+  auto before =
+      volume.before.given() ? core::from_json<DynamicHostVolume>(volume.before.text) : DynamicHostVolume{};
   for (const auto& [name, text] : volume.parameters) {
     if (before.ok() && before->parameters.contains(name) && before->parameters.at(name) == text) continue;
     const auto wrong = core::invalid("parameter " + name + " of plugin mkdir: " + core::quoted(text));
@@ -123,7 +124,7 @@ Status follow_rules(const std::string& path, const FolderRules& rules) {
 }
 
 // A directory that exists is left as its tasks have it, unless its parameters are being changed.
-Result<VolumePlugins::Made> make_folder(const std::string& root, const MadeVolume& volume) {
+Result<VolumePlugins::Made> make_folder(const std::string& root, const DynamicHostVolume& volume) {
   TRY(const auto rules, folder_rules(volume));
   TRY(posix::make_directories(root, kPassableFolder));
   TRY(const auto folder, real_folder(root));
@@ -173,7 +174,7 @@ std::map<std::string, std::string> VolumePlugins::versions(core::Logger& log) co
 
 // The program is one in the plugins' directory: its name was checked by the servers, and is checked here
 // again, because it becomes part of a path.
-core::Result<VolumePlugins::Made> VolumePlugins::ask(const MadeVolume& volume,
+core::Result<VolumePlugins::Made> VolumePlugins::ask(const DynamicHostVolume& volume,
                                                      const std::string& operation) const {
   if (!core::model::is_volume_plugin(volume.plugin_id) ||
       !is_program(places_.plugins + "/" + volume.plugin_id))
@@ -218,7 +219,7 @@ core::Status VolumePlugins::check_directory(const std::string& path) const {
   return core::ok_status();
 }
 
-core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) const {
+core::Result<VolumePlugins::Made> VolumePlugins::make(const DynamicHostVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id == kMkdir) return make_folder(places_.volumes, volume);
   if (volume.plugin_id.empty()) {
@@ -236,7 +237,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
   return made;
 }
 
-core::Status VolumePlugins::ask_to_delete(const MadeVolume& volume) const {
+core::Status VolumePlugins::ask_to_delete(const DynamicHostVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id.empty()) return core::ok_status();
   TRY(ask(volume, "delete"));

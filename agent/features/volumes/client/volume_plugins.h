@@ -35,15 +35,15 @@ class VolumePlugins {
 
   using Made = core::client::volumes::Made;
   // Safe to repeat. For a registered volume, only checks that its directory is there.
-  core::Result<Made> make(const core::model::MadeVolume& volume) const;
+  core::Result<Made> make(const core::model::DynamicHostVolume& volume) const;
   // For the volume of a program. The directory of a registered volume stays.
-  core::Status ask_to_delete(const core::model::MadeVolume& volume) const;
+  core::Status ask_to_delete(const core::model::DynamicHostVolume& volume) const;
   // Called when the agent stops. Ends all waits for plugin programs soon, including those in copies of this
   // object.
   void leave() const;
 
  private:
-  core::Result<Made> ask(const core::model::MadeVolume& volume, const std::string& operation) const;
+  core::Result<Made> ask(const core::model::DynamicHostVolume& volume, const std::string& operation) const;
   core::Status check_directory(const std::string& path) const;
 
   VolumePlaces places_;

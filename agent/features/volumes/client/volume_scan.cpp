@@ -59,7 +59,7 @@ struct TreeScan {
 }  // namespace
 
 // The owner of the top directory does not count: engines set it at each start on an empty volume.
-core::Result<core::client::volumes::ScannedTree> VolumeDisk::scan(const MadeVolume& volume) {
+core::Result<core::client::volumes::ScannedTree> VolumeDisk::scan(const DynamicHostVolume& volume) {
   TRY(const auto place, look(volume));
   TRY(const auto root, posix::open_directory(place.path));
   TreeScan tree;

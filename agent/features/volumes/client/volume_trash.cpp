@@ -113,7 +113,7 @@ core::Status VolumeDisk::add_to_trash(core::model::TrashEntry entry,
   return core::ok_status();
 }
 
-core::Status VolumeDisk::take_from_trash(const std::string& entry, const MadeVolume& volume) {
+core::Status VolumeDisk::take_from_trash(const std::string& entry, const DynamicHostVolume& volume) {
   TRY(rename_directory(hidden_ + "/trash/" + entry, volumes_ + "/" + volume.id));
   TRY(sync_directory(volumes_));
   return sync_directory(hidden_ + "/trash");
@@ -127,7 +127,7 @@ core::Status VolumeDisk::erase_entry(const std::string& entry) {
   return erase_data(hidden_ + "/trash", entry + ".erased");
 }
 
-core::Status VolumeDisk::erase_volume(const MadeVolume& volume) {
+core::Status VolumeDisk::erase_volume(const DynamicHostVolume& volume) {
   TRY(volume.is_mkdir() ? erase_data(volumes_, volume.id) : plugins_.ask_to_delete(volume));
   LOG(log_, info, "host volume deleted", {"volume", volume.name}, {"id", volume.id});
   return core::ok_status();

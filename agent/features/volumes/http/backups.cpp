@@ -34,8 +34,8 @@ struct RefreshBackupsBody {
   }
 };
 
-cs::RunVolumeBackup backup_command(const Call& call, cs::BackupWish wish) {
-  return {.wish = wish, .ns = call.ns(), .volume = call.id(), .run = net::secure::random_uuid()};
+cs::RunVolumeBackup backup_command(const Call& call, cs::BackupOperation operation) {
+  return {.operation = operation, .ns = call.ns(), .volume = call.id(), .run = net::secure::random_uuid()};
 }
 
 // A conflict means that the leader or a node has changed the record at the same moment.
@@ -54,7 +54,7 @@ template <class Then>
 void with_volume_backups(const Call& call, Then then) {
   call.api().gateway.current_state([call, then](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
-    const auto volume = core::model::find_made_volume(**view, call.ns(), call.id());
+    const auto volume = core::model::find_dynamic_host_volume(**view, call.ns(), call.id());
     if (!volume) return call.fail(404, "volume not found");
     const auto backups = cs::backups_of(**view, *volume, call.api().streams.loop.wall());
     if (!backups) return call.fail(400, "volume " + core::quoted(volume->name) + " has no `backup` block");
@@ -82,19 +82,19 @@ void list_volume_backups(const Call& call) {
 }
 
 void back_up_volume(const Call& call) {
-  begin_backup_run(call, backup_command(call, cs::BackupWish::backup));
+  begin_backup_run(call, backup_command(call, cs::BackupOperation::backup));
 }
 
 void take_over_backups(const Call& call) {
-  begin_backup_run(call, backup_command(call, cs::BackupWish::take_over));
+  begin_backup_run(call, backup_command(call, cs::BackupOperation::take_over));
 }
 
 void end_volume_backups(const Call& call) {
-  begin_backup_run(call, backup_command(call, cs::BackupWish::forget));
+  begin_backup_run(call, backup_command(call, cs::BackupOperation::forget));
 }
 
 void cancel_volume_backup(const Call& call) {
-  begin_backup_run(call, backup_command(call, cs::BackupWish::cancel));
+  begin_backup_run(call, backup_command(call, cs::BackupOperation::cancel));
 }
 
 // Supplying a password needs host-volume-register: anyone who knows a repository's password can put files
@@ -102,7 +102,7 @@ void cancel_volume_backup(const Call& call) {
 core::Status refresh_volume_backups(const Call& call) {
   TRY(const auto body,
       call.request().body.empty() ? RefreshBackupsBody{} : body_as<RefreshBackupsBody>(call));
-  auto command = backup_command(call, cs::BackupWish::list);
+  auto command = backup_command(call, cs::BackupOperation::list);
   command.node = body.node;
   if (body.password.empty()) return begin_backup_run(call, command), core::ok_status();
   if (!may(call.asker(), Right::host_volume_register, call.ns()))
@@ -122,7 +122,7 @@ core::Status refresh_volume_backups(const Call& call) {
 
 core::Status restore_volume(const Call& call) {
   TRY(const auto body, call.request().body.empty() ? RestoreVolumeBody{} : body_as<RestoreVolumeBody>(call));
-  auto command = backup_command(call, cs::BackupWish::restore);
+  auto command = backup_command(call, cs::BackupOperation::restore);
   command.backup = body.backup;
   command.node = body.node;
   begin_backup_run(call, command);

@@ -9,7 +9,7 @@
 #include "agent/http/streams.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/job/resources/backup_policy.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
 
@@ -26,7 +26,7 @@ using core::server::QueryAnswer;
 constexpr core::Duration kNodeWait = std::chrono::minutes(2), kLookAgain = std::chrono::seconds(30);
 
 // The members of a volume that an API client may set.
-struct WantedVolume : model::MadeVolume {
+struct WantedVolume : model::DynamicHostVolume {
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &WantedVolume::id);

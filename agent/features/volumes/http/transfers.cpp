@@ -10,17 +10,17 @@ namespace agent::http {
 namespace {
 
 // The asker reads or writes the volume's files, so it must be allowed to mount the volume that way.
-core::Status transfer_on_node(const Call& asked, core::client::volumes::TransferWish wish) {
-  wish.ns = asked.ns();
-  wish.name = asked.request().query.get("name").value_or("");
-  if (wish.name.empty() || wish.ns == "*")
+core::Status transfer_on_node(const Call& asked, core::client::volumes::TransferRequest request) {
+  request.ns = asked.ns();
+  request.name = asked.request().query.get("name").value_or("");
+  if (request.name.empty() || request.ns == "*")
     return core::invalid("the request must name a volume of one namespace");
-  if (!asked.asker().free() && !asked.asker().identity->rights.volume(wish.name, !wish.imports))
+  if (!asked.asker().free() && !asked.asker().identity->rights.volume(request.name, !request.imports))
     return permission_denied(asked.asker(), "a rule for the host volume");
-  with_node(asked, [wish](const Call& call, OwnNode& own) {
+  with_node(asked, [request](const Call& call, OwnNode& own) {
     auto* const role = client::find_role<client::VolumesRole>(own.node);
     if (role == nullptr) return call.fail({core::Errc::unsupported, "this node has no host volumes"});
-    role->volumes().serve_transfer(wish, call.request().body, [call](core::Result<core::Bytes> answer) {
+    role->volumes().serve_transfer(request, call.request().body, [call](core::Result<core::Bytes> answer) {
       if (!answer.ok()) return call.fail(answer.error());
       auto response = Response::empty(200);
       response.headers.set("Content-Type", "application/octet-stream");
@@ -37,15 +37,15 @@ core::Status transfer_on_node(const Call& asked, core::client::volumes::Transfer
 // already, before any data is sent. `setuid` needs node:write, since a set-user-id program gives privileges
 // on the node.
 core::Status import_host_volume(const Call& call) {
-  core::client::volumes::TransferWish wish{.imports = true};
-  TRY(wish.replace, bool_parameter(call.request(), "replace", false));
-  TRY(wish.setuid, bool_parameter(call.request(), "setuid", false));
-  wish.job = core::JobId{std::string(call.request().query.get("job").value_or(""))};
+  core::client::volumes::TransferRequest request{.imports = true};
+  TRY(request.replace, bool_parameter(call.request(), "replace", false));
+  TRY(request.setuid, bool_parameter(call.request(), "setuid", false));
+  request.job = core::JobId{std::string(call.request().query.get("job").value_or(""))};
   for (const auto right :
-       {Right::host_volume_delete, wish.setuid ? Right::node_write : Right::host_volume_create})
+       {Right::host_volume_delete, request.setuid ? Right::node_write : Right::host_volume_create})
     if (!may(call.asker(), right, call.ns()))
       return permission_denied(call.asker(), describe(right, call.ns()));
-  return transfer_on_node(call, std::move(wish));
+  return transfer_on_node(call, std::move(request));
 }
 
 core::Status export_host_volume(const Call& call) {

@@ -8,7 +8,7 @@
 #include "core/base/text/ascii.h"
 #include "core/features/compose/job/images.h"
 #include "core/features/compose/read/read.h"
-#include "core/features/ingress/wishes.h"
+#include "core/features/ingress/requested_routes.h"
 
 namespace core::compose {
 namespace {
@@ -74,7 +74,8 @@ struct DomainComparison {
 };
 
 DomainComparison compare_domains(const model::Job& registered, const model::Job& next) {
-  const auto served = ingress::wishes_of(registered).hosts, wanted = ingress::wishes_of(next).hosts;
+  const auto served = ingress::requested_routes(registered).hosts,
+             wanted = ingress::requested_routes(next).hosts;
   if (served.empty() || wanted.empty()) return {};
   if (std::ranges::any_of(served, [&](const auto& host) { return wanted.contains(host.first); }))
     return {true};

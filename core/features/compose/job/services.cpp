@@ -6,7 +6,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/features/compose/job/draft.h"
-#include "core/features/ingress/wishes.h"
+#include "core/features/ingress/requested_routes.h"
 #include "core/model/network/routed_ports.h"
 
 namespace core::compose::drafting {
@@ -114,9 +114,9 @@ void draft_tags(Draft& draft, Service& service, ServedPorts& ports) {
     if (port == 0 && ascii::lower(key).ends_with(".loadbalancer.server.port"))
       port = parse_integer<std::uint16_t>(label->text).value_or(0);
   }
-  ingress::Wishes wishes;
-  ingress::add_tag_wishes(service.name, written, wishes);
-  for (const auto& fault : wishes.faults)
+  ingress::RequestedRoutes requested;
+  ingress::add_tag_routes(service.name, written, requested);
+  for (const auto& fault : requested.faults)
     draft.warn(*enable->second, "the ingress leaves out a part of the labels: " + fault);
   if (port == 0)
     port = usual_port(draft, service, *enable->second,

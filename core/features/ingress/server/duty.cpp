@@ -150,8 +150,8 @@ void IngressDuty::settle_claims(Round& round) {
   for (const auto& [age, key] : by_age) {
     if (out.records.size() + out.removed.size() >= kClaimsPerEvent) return;
     const auto stored = round.book.claims.find(key);
-    if (const auto wishes = ingress::present_wishes(view, key, round.book.settings.enabled)) {
-      const auto claim = owners.grant(key, *wishes);
+    if (const auto requested = ingress::current_requested_routes(view, key, round.book.settings.enabled)) {
+      const auto claim = owners.grant(key, *requested);
       if (stored != round.book.claims.end() && stored->second == claim)
         changed_.erase(key);
       else

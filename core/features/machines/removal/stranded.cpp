@@ -17,7 +17,7 @@
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::server {
 namespace {
@@ -64,8 +64,9 @@ void add_host_volumes(const model::StateView& view, const NodeId& id,
               (!node || node->away() ? ", which `" + copy->command + "` brings back" : "");
     out.push_back({StrandedKind::host_volume, ns, name, std::move(text)});
   };
-  model::each_made_volume(view, [&](const model::MadeVolume& volume, const model::RecordPtr&) {
-    if (volume.node != id || volume.host_path.empty() || volume.state == model::MadeVolumeState::deleting)
+  model::each_dynamic_host_volume(view, [&](const model::DynamicHostVolume& volume, const model::RecordPtr&) {
+    if (volume.node != id || volume.host_path.empty() ||
+        volume.state == model::DynamicHostVolumeState::deleting)
       return;
     for (const auto& move : moves.moves)
       if (move.has_volume(volume.id))

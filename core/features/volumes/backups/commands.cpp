@@ -18,7 +18,7 @@ constexpr std::size_t kReportedTextBytes = 1024;
 Error backup_refused(std::string why) { return {Errc::rejected, std::move(why)}; }
 
 // Any node of the volume's pool can read the repository. It gets the password and the keys for that.
-Result<NodeId> listing_node(const std::string& typed, const model::MadeVolume& volume,
+Result<NodeId> listing_node(const std::string& typed, const model::DynamicHostVolume& volume,
                             const model::StateView& view) {
   auto out = volume.node;
   const auto may_read = [&](const model::Node& node) {
@@ -42,8 +42,9 @@ Status check_may_save(BackupStep& step, const model::StateView& view) {
   if (model::is_trial(view)) return backup_refused("this is a trial cluster, which only reads backups");
   if (step.backups().torn) return backup_refused(which + " has an unfinished restore");
   if (step.volume().hold == model::VolumeHold::fork) return backup_refused(which + " has copies that differ");
-  return step.volume().state == model::MadeVolumeState::ready ? ok_status()
-                                                              : backup_refused(which + " is not ready");
+  return step.volume().state == model::DynamicHostVolumeState::ready
+             ? ok_status()
+             : backup_refused(which + " is not ready");
 }
 
 void note_read_back(std::uint32_t parts, model::VolumeBackups& all, WallTime now) {
@@ -54,21 +55,22 @@ void note_read_back(std::uint32_t parts, model::VolumeBackups& all, WallTime now
 
 // Ends the current run if the request may preempt it, and fails otherwise. A restore is preempted only by a
 // cancellation, or by another restore while it is stuck.
-Status preempt_run(BackupWish wish, BackupStep& step, const Setting& s) {
+Status preempt_run(BackupOperation operation, BackupStep& step, const Setting& s) {
   const auto& run = step.backups().run;
   if (!run)
-    return wish == BackupWish::cancel ? backup_refused("no backup or restore is under way") : ok_status();
+    return operation == BackupOperation::cancel ? backup_refused("no backup or restore is under way")
+                                                : ok_status();
   const bool stuck = !run->trouble.empty() || !unfit_for_backups(s.view, run->node).empty();
   const bool changes_files = run->stage == BackupStage::switching || run->stage == BackupStage::placing;
-  const bool gives_way = wish == BackupWish::cancel    ? !changes_files
-                         : run->restores()             ? wish == BackupWish::restore && stuck
-                         : wish == BackupWish::restore ? true
-                                                       : run->scheduled;
+  const bool gives_way = operation == BackupOperation::cancel ? !changes_files
+                         : run->restores()                    ? operation == BackupOperation::restore && stuck
+                         : operation == BackupOperation::restore ? true
+                                                                 : run->scheduled;
   if (!gives_way)
     return Error{Errc::in_use, "volume " + quoted(step.volume().name) + " is being " +
                                    (run->restores() ? "restored" : "backed up") + " (" +
                                    std::string(to_word(run->stage)) + ")"};
-  step.drop(wish == BackupWish::cancel ? "it was canceled" : "another request took its place");
+  step.drop(operation == BackupOperation::cancel ? "it was canceled" : "another request took its place");
   return ok_status();
 }
 
@@ -149,30 +151,30 @@ Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s) {
   if (!is_uuid(command.run)) return invalid("the id of a run must be a UUID");
   TRY(auto step, BackupStep::of(s, command.ns, command.volume));
   const auto& volume = step.volume();
-  if (command.wish >= BackupWish::take_over && model::cluster_level(s.view) < kLevel5)
+  if (command.operation >= BackupOperation::take_over && model::cluster_level(s.view) < kLevel5)
     return backup_refused("all servers must have release " + release_of(kLevel5) + " first");
-  if (command.wish == BackupWish::forget) {
+  if (command.operation == BackupOperation::forget) {
     if (!std::exchange(step.backups().ended, false))
       return backup_refused("volume " + quoted(volume.name) + " still has a `backup` block");
     return Prepared(Write{std::move(step).take(), Answer{}});
   }
   const auto earlier_run = step.backups().run ? step.run().id : "";
-  TRY(preempt_run(command.wish, step, s));
-  if (command.wish == BackupWish::cancel) return Prepared(Write{std::move(step).take(), Answer{}});
+  TRY(preempt_run(command.operation, step, s));
+  if (command.operation == BackupOperation::cancel) return Prepared(Write{std::move(step).take(), Answer{}});
   TRY(procedures::check_unlocked(s.view, {{volume.id}}, earlier_run));
-  if (volume.state == model::MadeVolumeState::deleting)
+  if (volume.state == model::DynamicHostVolumeState::deleting)
     return backup_refused("volume " + quoted(volume.name) + " is being deleted");
-  if (command.wish == BackupWish::restore) {
+  if (command.operation == BackupOperation::restore) {
     Answer answer;
     TRY(answer.warnings, begin_restore(command, step, s));
     return Prepared(Write{std::move(step).take(), std::move(answer)});
   }
-  const bool saves = command.wish != BackupWish::list;
+  const bool saves = command.operation != BackupOperation::list;
   if (saves) TRY(check_may_save(step, s.view));
   TRY(const auto node, saves ? Result<NodeId>(volume.node) : listing_node(command.node, volume, s.view));
   if (const auto why = unfit_for_backups(s.view, node); !why.empty()) return backup_refused(why);
   step.begin(command.run, saves ? BackupStage::saving : BackupStage::listing, node, false);
-  step.run().takes_over = command.wish == BackupWish::take_over;
+  step.run().takes_over = command.operation == BackupOperation::take_over;
   return Prepared(Write{std::move(step).take(), Answer{}});
 }
 

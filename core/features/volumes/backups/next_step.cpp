@@ -13,7 +13,7 @@ constexpr Duration kFeedingFaultTimeout = 10s;
 
 // True if the volume is held as a fork, or its node has reported a fault of the copy. No task starts on such
 // a volume, so no dump can be loaded.
-bool has_faulty_copy(const model::MadeVolume& volume, const model::StateView& view) {
+bool has_faulty_copy(const model::DynamicHostVolume& volume, const model::StateView& view) {
   if (volume.hold == model::VolumeHold::fork) return true;
   const auto* report = view.get<model::NodeCopies>(volume.node.text);
   return report != nullptr && std::ranges::any_of(report->copies, [&](const model::VolumeMark& copy) {
@@ -53,11 +53,12 @@ NextStep next_in_run(Turn& turn) {
     step->end("no task can get the volume; see `nomad why`");
   } else if (run.stage != BackupStage::placing) {
     return {};
-  } else if (volume.state == model::MadeVolumeState::pending) {
+  } else if (volume.state == model::DynamicHostVolumeState::pending) {
     return {.look_again = 100ms};
   } else {
-    volume.state == model::MadeVolumeState::ready ? step->placed()
-                                                  : step->end("the node cannot offer it: " + volume.failure);
+    volume.state == model::DynamicHostVolumeState::ready
+        ? step->placed()
+        : step->end("the node cannot offer it: " + volume.failure);
   }
   return {std::move(*step).take()};
 }

@@ -49,7 +49,7 @@ Result<std::vector<model::BackupOrder>> backup_orders(const model::StateView& vi
                                                       const OpenVariableBytes& open) {
   std::vector<model::BackupOrder> orders;
   model::each_backup_run(view, node, [&](const model::VolumeBackups& backups) {
-    auto volume = model::find_made_volume(view, backups.ns, backups.volume);
+    auto volume = model::find_dynamic_host_volume(view, backups.ns, backups.volume);
     if (!volume || backups.run->epoch != model::Epochs::of(view).current()) return;
     volume->backup = backups.policy;
     const bool reached = !backups.policy.to.starts_with('/') || backups.seen_on == node;

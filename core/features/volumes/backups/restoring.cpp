@@ -36,7 +36,7 @@ std::string choice_label(const model::VolumeBackups& all, const VolumeBackup& ba
 
 // A volume that was made in the place of a lost one is soon backed up, with nothing but what its task has set
 // up. Those backups stay when it gets the earlier volume's data from the trash.
-Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model::MadeVolume& volume,
+Result<VolumeBackup> newest_backup(const model::VolumeBackups& all, const model::DynamicHostVolume& volume,
                                    WallTime now) {
   auto backups = all.backups;
   std::stable_partition(backups.begin(), backups.end(),
@@ -74,11 +74,12 @@ Result<VolumeBackup> backup_named(BackupStep& step, const std::string& typed, Wa
 // The groups that have their data in a volume, and the nodes that can take it with them.
 class VolumeHomes {
  public:
-  VolumeHomes(const model::StateView& view, const model::MadeVolume& volume)
+  VolumeHomes(const model::StateView& view, const model::DynamicHostVolume& volume)
       : view_(view), volume_(volume), fleet_(view) {
     for (sched::HostIndex host = 0; host < fleet_.hosts().size(); ++host)
       hosts_[fleet_.hosts()[host].node->id] = host;
-    view.each<model::MadeVolume>([&](const model::MadeVolume& other) { made_.insert(other.name); });
+    view.each<model::DynamicHostVolume>(
+        [&](const model::DynamicHostVolume& other) { made_.insert(other.name); });
     view.each_job([&](const model::JobPtr& job) {
       if (job->ns != volume.ns || job->stop || (job->ends() && job->status == model::JobStatus::dead)) return;
       for (const auto& group : job->groups) {
@@ -86,7 +87,7 @@ class VolumeHomes {
         const auto history = model::volume_history(view, *job, volume.name);
         if (!history.volumes.empty() && !history.has(volume.id)) continue;
         groups_.emplace_back(job, &group);
-        guests_.emplace_back(fleet_, without_made_volumes(*job), group.name);
+        guests_.emplace_back(fleet_, without_dynamic_host_volumes(*job), group.name);
       }
     });
   }
@@ -112,7 +113,7 @@ class VolumeHomes {
   // The node that has or gets other volumes of its jobs; else the one with the fewest volumes.
   Result<NodeId> choose() {
     std::map<NodeId, std::pair<int, int>> ranks;
-    view_.each<model::MadeVolume>([&](const model::MadeVolume& other) {
+    view_.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& other) {
       const auto run = model::running_restore(view_, other);
       auto& rank = ranks[run ? run->node : other.node];
       ++rank.second;
@@ -162,7 +163,7 @@ class VolumeHomes {
   }
 
   // The group's other volumes may be restored next, so only those of nodes' configurations count.
-  model::Job without_made_volumes(model::Job job) const {
+  model::Job without_dynamic_host_volumes(model::Job job) const {
     for (auto& one : job.groups)
       std::erase_if(one.volumes, [&](const auto& named) {
         const auto& request = named.second;
@@ -173,7 +174,7 @@ class VolumeHomes {
   }
 
   const model::StateView& view_;
-  const model::MadeVolume& volume_;
+  const model::DynamicHostVolume& volume_;
   sched::Fleet fleet_;
   std::map<NodeId, sched::HostIndex> hosts_;
   std::set<std::string> made_;
@@ -181,8 +182,8 @@ class VolumeHomes {
   std::vector<std::pair<model::JobPtr, const model::TaskGroup*>> groups_;
 };
 
-Result<NodeId> restore_target(const std::string& typed, const model::MadeVolume& volume, VolumeHomes& homes,
-                              const model::StateView& view) {
+Result<NodeId> restore_target(const std::string& typed, const model::DynamicHostVolume& volume,
+                              VolumeHomes& homes, const model::StateView& view) {
   const auto unfit = unfit_for_backups(view, volume.node);
   if (typed == kAnyNode && !unfit.empty()) return homes.choose();
   if (!typed.empty() && typed != kAnyNode) {
@@ -194,12 +195,12 @@ Result<NodeId> restore_target(const std::string& typed, const model::MadeVolume&
   }
   if (!unfit.empty())
     return restore_refused(unfit + (typed.empty() ? ": name another node to restore the volume on" : ""));
-  if (volume.state != model::MadeVolumeState::ready && volume.generation.id.empty())
+  if (volume.state != model::DynamicHostVolumeState::ready && volume.generation.id.empty())
     return restore_refused("volume " + quoted(volume.name) + " is not ready");
   return volume.node;
 }
 
-bool has_lost_copy(const model::MadeVolume& volume, const model::StateView& view) {
+bool has_lost_copy(const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto node = view.node(volume.node);
   return node && !node->host_volumes.contains(volume.name) && volume.is_mkdir() &&
          std::min(model::cluster_level(view), model::node_level(*node)) >= kLevel5;
@@ -207,7 +208,7 @@ bool has_lost_copy(const model::MadeVolume& volume, const model::StateView& view
 
 // After the loss of a node or its disk, the newest backup is not the newest data. A standby that is down may
 // be lost too, so it only causes a warning.
-Result<std::vector<std::string>> check_no_newer_standby(const model::MadeVolume& volume,
+Result<std::vector<std::string>> check_no_newer_standby(const model::DynamicHostVolume& volume,
                                                         const model::VolumeBackups& all,
                                                         const model::StateView& view) {
   const auto node = view.node(volume.node);
@@ -237,7 +238,7 @@ Status begin_fetching(Result<VolumeBackup> chosen, BackupStep& step, const Setti
   TRY(auto backup, std::move(chosen));
   auto& run = step.run();
   const bool is_dump = backup.kind == model::BackupKind::dump;
-  run.anew = run.node == run.from && (step.volume().state != model::MadeVolumeState::ready ||
+  run.anew = run.node == run.from && (step.volume().state != model::DynamicHostVolumeState::ready ||
                                       (is_dump && has_lost_copy(step.volume(), s.view)));
   if (is_dump && step.backups().policy.restore_command.empty())
     return restore_refused("the backup is a dump, and the volume's `backup` block has no restore_command");

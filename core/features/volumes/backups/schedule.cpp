@@ -15,7 +15,7 @@ namespace core::server {
 namespace {
 
 using model::BackupStage;
-using model::MadeVolumeState;
+using model::DynamicHostVolumeState;
 
 constexpr Duration kBackupSlotRetryDelay = 2s, kNextSlice = 200ms;
 // The longest wait for a backup that is not due yet, since the wall clock may jump meanwhile.
@@ -23,7 +23,7 @@ constexpr Duration kIdleCheckInterval = 5min;
 constexpr std::size_t kVolumesPerStep = 100;
 
 // The policy of a volume that a job has created follows that job, unless an operator has set one.
-model::MadeVolume following_its_job(model::MadeVolume volume, const model::StateView& view) {
+model::DynamicHostVolume following_its_job(model::DynamicHostVolume volume, const model::StateView& view) {
   if (volume.created_by.empty()) return volume;
   auto job = view.job({volume.ns, volume.created_by});
   if (!job || job->ends())
@@ -61,7 +61,7 @@ void BackupSchedule::note(const model::Record& record, bool removed, Instant now
       running_[name] = {backups->run->node, repository_of(*backups)};
     removed ? void(known_.erase(name)) : void(known_.insert(name));
     look_by(name, now);
-  } else if (const auto* volume = model::contents_of<model::MadeVolume>(record)) {
+  } else if (const auto* volume = model::contents_of<model::DynamicHostVolume>(record)) {
     if (const model::JobKey job{volume->ns, volume->created_by}; !job.id.empty()) {
       removed ? void(created_[job].erase(name)) : void(created_[job].insert(name));
       if (created_[job].empty()) created_.erase(job);
@@ -109,8 +109,9 @@ BackupSchedule::Next BackupSchedule::look_at(const std::string& name, Setting& s
                                     .volume_index = volume_record ? volume_record->modify_index : Index{}};
   const auto* backups = stored ? model::contents_of<model::VolumeBackups>(*stored) : nullptr;
   if (backups == nullptr || !backups->run) running_.erase(name);
-  if (const auto* volume = volume_record ? model::contents_of<model::MadeVolume>(*volume_record) : nullptr;
-      volume != nullptr && volume->state == MadeVolumeState::ready)
+  if (const auto* volume =
+          volume_record ? model::contents_of<model::DynamicHostVolume>(*volume_record) : nullptr;
+      volume != nullptr && volume->state == DynamicHostVolumeState::ready)
     if (auto wanted = following_its_job(*volume, s.view); wanted.backup != volume->backup ||
                                                           wanted.standby != volume->standby ||
                                                           wanted.created_by != volume->created_by) {
@@ -132,7 +133,7 @@ BackupSchedule::Next BackupSchedule::look_at(const std::string& name, Setting& s
 BackupSchedule::Next BackupSchedule::begin_due(const std::string& name, BackupStep step, Setting& s) {
   const auto& volume = step.volume();
   const auto& backups = step.backups();
-  if (volume.state != MadeVolumeState::ready || !volume.move.empty() ||
+  if (volume.state != DynamicHostVolumeState::ready || !volume.move.empty() ||
       volume.hold == model::VolumeHold::fork)
     return {};
   auto at = backups.listed ? next_backup_at(backups, recovery_key_of(s.view), s.now) : s.now;

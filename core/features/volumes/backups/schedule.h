@@ -43,7 +43,7 @@ class BackupSchedule {
   Next look_at(const std::string& key, Setting& s);
   Next begin_due(const std::string& key, BackupStep step, Setting& s);
   void look_by(const std::string& name, Instant at) {
-    agenda.look_by(model::MadeVolume::kPlace.key(name), at);
+    agenda.look_by(model::DynamicHostVolume::kPlace.key(name), at);
   }
 
   // Volumes are named as their records are: "NAMESPACE/ID".

@@ -63,8 +63,8 @@ std::optional<WallTime> next_backup_at(const model::VolumeBackups& backups, cons
 }
 
 // A run goes on under the policy with which it began.
-std::optional<model::VolumeBackups> backups_of(const model::StateView& view, const model::MadeVolume& volume,
-                                               WallTime now) {
+std::optional<model::VolumeBackups> backups_of(const model::StateView& view,
+                                               const model::DynamicHostVolume& volume, WallTime now) {
   const auto record = view.record(model::volume_backups_key(volume.ns, volume.id));
   const auto* stored = record ? model::contents_of<model::VolumeBackups>(*record) : nullptr;
   const auto epoch = model::Epochs::of(view).current();
@@ -110,10 +110,11 @@ std::string why_run_is_over(BackupStep& step, const model::StateView& view) {
           run.elsewhere() ? procedures::check_unlocked(view, {{volume.id, run.node}}, run.id) : ok_status();
       !free.ok())
     return free.error().detail;
-  return volume.state == model::MadeVolumeState::deleting ? "the volume is being deleted" : "";
+  return volume.state == model::DynamicHostVolumeState::deleting ? "the volume is being deleted" : "";
 }
 
-void stop_volume_users(const model::MadeVolume& volume, model::VolumeBackupsChanged& event, Setting& s) {
+void stop_volume_users(const model::DynamicHostVolume& volume, model::VolumeBackupsChanged& event,
+                       Setting& s) {
   std::set<model::JobKey> jobs;
   for (const auto& alloc : model::volume_users(s.view, volume)) {
     if (alloc->terminal() || alloc->desired_transition.migrate.value_or(false)) continue;
@@ -123,11 +124,11 @@ void stop_volume_users(const model::MadeVolume& volume, model::VolumeBackupsChan
   }
 }
 
-Status check_name_is_free_on(const model::Node& node, const model::MadeVolume& volume,
+Status check_name_is_free_on(const model::Node& node, const model::DynamicHostVolume& volume,
                              const model::StateView& view) {
   const auto offered = node.host_volumes.find(volume.name);
   bool taken = offered != node.host_volumes.end() && offered->second.id.empty();
-  view.each<model::MadeVolume>([&](const model::MadeVolume& other) {
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& other) {
     taken = taken || (other.node == node.id && other.name == volume.name && other.id != volume.id);
   });
   if (!taken) return ok_status();
@@ -136,9 +137,9 @@ Status check_name_is_free_on(const model::Node& node, const model::MadeVolume& v
 }
 
 Result<BackupStep> BackupStep::of(Setting& s, const std::string& ns, const std::string& id) {
-  const auto volume = s.view.record(model::made_volume_key(ns, id));
+  const auto volume = s.view.record(model::dynamic_host_volume_key(ns, id));
   if (!volume) return Error{Errc::not_found, "no such volume: " + id};
-  BackupStep step(s, model::volume_or_failed<model::MadeVolume>(*volume));
+  BackupStep step(s, model::volume_or_failed<model::DynamicHostVolume>(*volume));
   const auto stored = s.view.record(model::volume_backups_key(ns, id));
   step.event_ = {.ns = ns,
                  .id = id,
@@ -161,7 +162,7 @@ model::VolumeBackupsChanged BackupStep::take() && {
   return std::move(event_);
 }
 
-model::MadeVolume& BackupStep::change_volume() {
+model::DynamicHostVolume& BackupStep::change_volume() {
   return event_.volume ? *event_.volume : event_.volume.emplace(volume_);
 }
 
@@ -300,7 +301,7 @@ void BackupStep::take_listing(model::BackupReport report) {
     if (surplus && std::ssize(run().expired) < limits::kVolumeBackupsListedMax)
       run().expired.push_back(one.id);
     if (surplus || !one.complete || std::ssize(shown) >= limits::kVolumeBackupsListedMax) continue;
-    if (own || !s_->view.record(model::made_volume_key(volume_.ns, one.volume)))
+    if (own || !s_->view.record(model::dynamic_host_volume_key(volume_.ns, one.volume)))
       shown.push_back(std::move(one));
   }
   const auto newest = std::ranges::find(shown, volume_.id, &model::VolumeBackup::volume);

@@ -16,15 +16,15 @@ std::optional<WallTime> next_backup_at(const model::VolumeBackups& backups, cons
 // The public half of the cluster's recovery key; empty if it has none.
 std::string recovery_key_of(const model::StateView& view);
 // The volume's VolumeBackups record, updated for its current policy. Unset if the volume has no backups.
-std::optional<model::VolumeBackups> backups_of(const model::StateView& view, const model::MadeVolume& volume,
-                                               WallTime now);
+std::optional<model::VolumeBackups> backups_of(const model::StateView& view,
+                                               const model::DynamicHostVolume& volume, WallTime now);
 
 class BackupStep {
  public:
   // Errc::not_found: there is no such volume; rejected: it has no `backup` block.
   static Result<BackupStep> of(Setting& s, const std::string& ns, const std::string& id);
 
-  const model::MadeVolume& volume() const { return volume_; }
+  const model::DynamicHostVolume& volume() const { return volume_; }
   model::VolumeBackups& backups() { return *event_.backups; }
   // REQUIRES: a run is in progress.
   model::BackupRun& run() { return *backups().run; }
@@ -52,12 +52,12 @@ class BackupStep {
   model::VolumeBackupsChanged take() &&;
 
  private:
-  BackupStep(Setting& s, model::MadeVolume volume) : s_(&s), volume_(std::move(volume)) {}
-  model::MadeVolume& change_volume();
+  BackupStep(Setting& s, model::DynamicHostVolume volume) : s_(&s), volume_(std::move(volume)) {}
+  model::DynamicHostVolume& change_volume();
   void release();
 
   Setting* s_;
-  model::MadeVolume volume_;
+  model::DynamicHostVolume volume_;
   model::VolumeBackupsChanged event_;
 };
 
@@ -67,9 +67,10 @@ std::string why_run_is_over(BackupStep& step, const model::StateView& view);
 std::string unfit_for_backups(const model::StateView& view, const NodeId& node);
 
 // Adds to the event the users of the volume that were not told to stop yet.
-void stop_volume_users(const model::MadeVolume& volume, model::VolumeBackupsChanged& event, Setting& s);
+void stop_volume_users(const model::DynamicHostVolume& volume, model::VolumeBackupsChanged& event,
+                       Setting& s);
 // Errc::rejected if the node has another volume of that name.
-Status check_name_is_free_on(const model::Node& node, const model::MadeVolume& volume,
+Status check_name_is_free_on(const model::Node& node, const model::DynamicHostVolume& volume,
                              const model::StateView& view);
 // next_step.cpp
 NextStep next_in_run(Turn& turn);

@@ -14,7 +14,7 @@
 
 namespace core::server {
 
-enum class BackupWish {
+enum class BackupOperation {
   list,
   backup,
   restore,
@@ -22,7 +22,7 @@ enum class BackupWish {
   take_over,  // a backup that accepts the repository as it is
   forget      // confirms that the backups have ended
 };
-constexpr std::array<std::string_view, 6> words(BackupWish) {
+constexpr std::array<std::string_view, 6> words(BackupOperation) {
   return {"list", "backup", "restore", "cancel", "take-over", "forget"};
 }
 
@@ -34,14 +34,14 @@ struct RunVolumeBackup {
   static constexpr const char* kName = "HostVolume.Backup";
   static constexpr std::uint16_t kMethod = 193;
   static constexpr FeatureLevel kSince = kLevel4;
-  BackupWish wish = BackupWish::backup;
+  BackupOperation operation = BackupOperation::backup;
   std::string ns, volume;
   std::string run;          // its id, a new UUID
   std::string backup = {};  // restore: the beginning of its id; empty: the newest
   std::string node = {};    // list, restore: a name, the beginning of an id, or kAnyNode; empty: the volume's
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Wish", &RunVolumeBackup::wish);
+    visit("Wish", &RunVolumeBackup::operation);
     visit("Namespace", &RunVolumeBackup::ns);
     visit("VolumeID", &RunVolumeBackup::volume);
     visit("RunID", &RunVolumeBackup::run);

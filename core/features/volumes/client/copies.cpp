@@ -7,7 +7,7 @@ namespace core::client::volumes {
 
 namespace {
 
-using model::MadeVolume;
+using model::DynamicHostVolume;
 using model::MarkState;
 using model::TrashReason;
 using model::VolumeMark;
@@ -16,8 +16,8 @@ Error forbidden(std::string why) { return {Errc::conflict, std::move(why)}; }
 
 // Builds a mark for the volume. Fields that change independently of the data are reset, so that they cause no
 // rewrite of the mark.
-VolumeMark mark_for(MadeVolume volume, MarkState state, Index epoch, std::string procedure = {}) {
-  volume.state = model::MadeVolumeState::ready;
+VolumeMark mark_for(DynamicHostVolume volume, MarkState state, Index epoch, std::string procedure = {}) {
+  volume.state = model::DynamicHostVolumeState::ready;
   volume.hold = model::VolumeHold::none;
   volume.move = volume.failure = "";
   volume.before = {};
@@ -31,7 +31,8 @@ Error other_generation() { return forbidden("its copy is of another generation t
 // Checks that the marked copy is the volume's current data. A `leaving` copy is ordered again if the servers
 // have undone the move, and then it is current. It is also ordered again if they were restored and have
 // forgotten the move, and then the target may have newer data.
-Status check_current(const VolumeMark& mark, const MadeVolume& volume, const model::NodeOrders* orders) {
+Status check_current(const VolumeMark& mark, const DynamicHostVolume& volume,
+                     const model::NodeOrders* orders) {
   if (mark.is_tombstone()) return forbidden("its data has left this node, or was deleted");
   if (mark.generation().id != volume.generation.id) return other_generation();
   if (mark.state == MarkState::partial || mark.state == MarkState::torn)
@@ -59,7 +60,7 @@ bool is_stand_in(const Directory& directory, const std::optional<VolumeMark>& ma
               : was_marked;
 }
 
-Error not_for_copy(const MadeVolume& volume, const std::string& path) {
+Error not_for_copy(const DynamicHostVolume& volume, const std::string& path) {
   return forbidden("the target already has data of volume " + quoted(volume.name) + " in " + path +
                    ", which is not overwritten; remove it, or choose another node");
 }
@@ -67,7 +68,7 @@ Error not_for_copy(const MadeVolume& volume, const std::string& path) {
 }  // namespace
 
 // A tombstone is written last, so data beside it was put there by an operator.
-Result<std::optional<VolumeMark>> Copies::mark_of(const MadeVolume& volume) {
+Result<std::optional<VolumeMark>> Copies::mark_of(const DynamicHostVolume& volume) {
   TRY(auto mark, disk_.mark(volume.id));
   if (mark && mark->volume.name.empty()) {
     const auto path = std::exchange(mark->volume, volume).host_path;
@@ -80,7 +81,7 @@ Result<std::optional<VolumeMark>> Copies::mark_of(const MadeVolume& volume) {
   return mark;
 }
 
-Result<VolumeMark> Copies::found(const MadeVolume& volume) {
+Result<VolumeMark> Copies::found(const DynamicHostVolume& volume) {
   TRY(const auto stored, mark_of(volume));
   auto mark = stored.value_or(mark_for(volume, MarkState::live, {}));
   if (!mark.has_writes() || !mark.volume.is_mkdir()) return mark;
@@ -107,7 +108,7 @@ Status Copies::undelete(const VolumeMark& wanted, const std::string& id, bool in
   return disk_.take_from_trash(id, volume);
 }
 
-Status Copies::adopt(const MadeVolume& volume, const Circumstances& at) {
+Status Copies::adopt(const DynamicHostVolume& volume, const Circumstances& at) {
   TRY(const auto marked, mark_of(volume));
   TRY(const auto present, found(volume));
   if (marked && present.has_writes() && present.generation().id == volume.generation.id) return ok_status();
@@ -118,7 +119,7 @@ Status Copies::adopt(const MadeVolume& volume, const Circumstances& at) {
   return disk_.put_mark(wanted);
 }
 
-Result<Made> Copies::offer(const MadeVolume& volume, const Circumstances& at) {
+Result<Made> Copies::offer(const DynamicHostVolume& volume, const Circumstances& at) {
   if (volume.origin && at.orders != nullptr) TRY(adopt(volume, at));
   TRY(const auto mark, mark_of(volume));
   if (mark) TRY(check_current(*mark, volume, at.orders));
@@ -148,11 +149,11 @@ Result<Made> Copies::offer(const MadeVolume& volume, const Circumstances& at) {
   const auto marked = disk_.put_mark(next);
   if (mark && (mark->state != next.state || mark->epoch != next.epoch)) TRY(Status(marked));
   const auto remembered = disk_.remember({next.volume, mark || marked.ok()});
-  if (volume.state == model::MadeVolumeState::pending) TRY(Status(remembered));
+  if (volume.state == model::DynamicHostVolumeState::pending) TRY(Status(remembered));
   return made;
 }
 
-Status Copies::confirm(const MadeVolume& volume) {
+Status Copies::confirm(const DynamicHostVolume& volume) {
   const auto known = disk_.known();
   const Made made{volume.host_path};
   const auto is_it = [&](const KnownVolume& one) { return one.id == volume.id && one.marked; };
@@ -160,7 +161,7 @@ Status Copies::confirm(const MadeVolume& volume) {
   return offered.ok() ? ok_status() : within("the volume is not available on its node", offered.error());
 }
 
-Status Copies::remove(const MadeVolume& volume) {
+Status Copies::remove(const DynamicHostVolume& volume) {
   TRY(auto copy, found(volume));
   if (copy.is_tombstone()) return ok_status();
   if (copy.generation().id != volume.generation.id) return other_generation();
@@ -181,7 +182,7 @@ Status Copies::abandon(const VolumeMark& copy) {
   return trash_.put(copy, copy.volume.is_mkdir() ? TrashReason::abandoned : TrashReason::replaced);
 }
 
-Result<std::string> Copies::leave(const model::VolumeMove& move, const MadeVolume& volume) {
+Result<std::string> Copies::leave(const model::VolumeMove& move, const DynamicHostVolume& volume) {
   TRY(auto copy, found(volume));
   if (copy.state == MarkState::leaving && copy.procedure == move.id) return copy.volume.host_path;
   TRY(confirm(volume));
@@ -194,7 +195,7 @@ Result<std::string> Copies::leave(const model::VolumeMove& move, const MadeVolum
 }
 
 // The directory must be new or empty. Else it is from an earlier time, or is storage that both nodes share.
-Result<model::MovedVolume> Copies::prepare(const model::VolumeMove& move, const MadeVolume& source) {
+Result<model::MovedVolume> Copies::prepare(const model::VolumeMove& move, const DynamicHostVolume& source) {
   const auto volume = model::volume_on_target(move, source);
   TRY(const auto mark, mark_of(volume));
   const bool begun = mark && mark->procedure == move.id && !mark->was_live();
@@ -214,7 +215,7 @@ Result<model::MovedVolume> Copies::prepare(const model::VolumeMove& move, const 
   return model::MovedVolume{volume.id, made.path, made.capacity};
 }
 
-Status Copies::seal(const model::VolumeMove& move, const MadeVolume& volume) {
+Status Copies::seal(const model::VolumeMove& move, const DynamicHostVolume& volume) {
   TRY(auto mark, mark_of(model::volume_on_target(move, volume)));
   if (!mark || mark->procedure != move.id || mark->was_live())
     return forbidden("the copy of volume " + quoted(volume.name) + " no longer belongs to the move");
@@ -222,7 +223,7 @@ Status Copies::seal(const model::VolumeMove& move, const MadeVolume& volume) {
   return disk_.put_mark(*mark);
 }
 
-Status Copies::discard(const model::VolumeMove& move, const MadeVolume& volume) {
+Status Copies::discard(const model::VolumeMove& move, const DynamicHostVolume& volume) {
   ASSERT(!move.before_switch());
   TRY(const auto mark, mark_of(move.failed() ? model::volume_on_target(move, volume) : volume));
   if (!mark || mark->procedure != move.id) return ok_status();

@@ -29,26 +29,26 @@ class Copies {
 
   // Makes the volume ready for tasks, if the copy is of its generation. A directory without a mark is
   // adopted. Errc::in_use: its data is to be replaced, and a task still has it.
-  Result<Made> offer(const model::MadeVolume& volume, const Circumstances& at);
+  Result<Made> offer(const model::DynamicHostVolume& volume, const Circumstances& at);
   // Returns the copy's mark, or a `live` mark if it has none. The state is `gone` if the directory is
   // missing.
-  Result<model::VolumeMark> found(const model::MadeVolume& volume);
+  Result<model::VolumeMark> found(const model::DynamicHostVolume& volume);
   // Succeeds if this node's copy is the current one, so that it may be backed up.
-  Status confirm(const model::MadeVolume& volume);
+  Status confirm(const model::DynamicHostVolume& volume);
   // REQUIRES for these: the volume is neither offered nor in use.
-  Status remove(const model::MadeVolume& volume);
+  Status remove(const model::DynamicHostVolume& volume);
   // Discards a copy that no task has ever used, and whose move or restore has ended.
   Status abandon(const model::VolumeMark& copy);
 
   // ---- moves; `volume` is as the source has it ----
 
   // On the source, before the last pass. Returns the copy's path.
-  Result<std::string> leave(const model::VolumeMove& move, const model::MadeVolume& volume);
+  Result<std::string> leave(const model::VolumeMove& move, const model::DynamicHostVolume& volume);
   // On the target: before the first pass, and after the last.
-  Result<model::MovedVolume> prepare(const model::VolumeMove& move, const model::MadeVolume& volume);
-  Status seal(const model::VolumeMove& move, const model::MadeVolume& volume);
+  Result<model::MovedVolume> prepare(const model::VolumeMove& move, const model::DynamicHostVolume& volume);
+  Status seal(const model::VolumeMove& move, const model::DynamicHostVolume& volume);
   // Does nothing unless the copy still belongs to the move.
-  Status discard(const model::VolumeMove& move, const model::MadeVolume& volume);
+  Status discard(const model::VolumeMove& move, const model::DynamicHostVolume& volume);
 
   // ---- restores ----
 
@@ -62,8 +62,8 @@ class Copies {
                            const std::function<Result<Switched>()>& exchange);
 
  private:
-  Result<std::optional<model::VolumeMark>> mark_of(const model::MadeVolume& volume);
-  Status adopt(const model::MadeVolume& volume, const Circumstances& at);
+  Result<std::optional<model::VolumeMark>> mark_of(const model::DynamicHostVolume& volume);
+  Status adopt(const model::DynamicHostVolume& volume, const Circumstances& at);
   Status undelete(const model::VolumeMark& wanted, const std::string& entry, bool in_use);
 
   Disk& disk_;

@@ -31,11 +31,11 @@ struct ScannedTree {
 
 // The record of a volume in the agent's state directory, which may be on another disk than the volume and its
 // mark.
-struct KnownVolume : model::MadeVolume {
+struct KnownVolume : model::DynamicHostVolume {
   bool marked = false;
   template <class Visit>
   static void fields(Visit&& visit) {
-    MadeVolume::fields(visit);
+    DynamicHostVolume::fields(visit);
     visit("Marked", &KnownVolume::marked);
   }
 };
@@ -53,19 +53,19 @@ class Disk {
   // The stored records let a starting agent offer its volumes before it has reached a server.
   virtual std::vector<KnownVolume> known() = 0;
   virtual Status remember(const KnownVolume& volume) = 0;
-  virtual void forget(const model::MadeVolume& volume) = 0;
+  virtual void forget(const model::DynamicHostVolume& volume) = 0;
 
   // The directory that "mkdir" has for the volume; for another plugin, its host path.
-  virtual Result<Directory> look(const model::MadeVolume& volume) = 0;
+  virtual Result<Directory> look(const model::DynamicHostVolume& volume) = 0;
   // Asks the plugin. Safe to repeat. "mkdir" makes a directory only for a volume without a host path.
-  virtual Result<Made> make(const model::MadeVolume& volume) = 0;
+  virtual Result<Made> make(const model::DynamicHostVolume& volume) = 0;
   virtual Result<std::vector<model::TrashEntry>> trash() = 0;
-  virtual Status take_from_trash(const std::string& entry, const model::MadeVolume& volume) = 0;
+  virtual Status take_from_trash(const std::string& entry, const model::DynamicHostVolume& volume) = 0;
   virtual unsigned free_percent() = 0;
 
   // For unwritten.h, and also from a second thread. A large tree is an error. A baseline is empty if there is
   // none, and is removed with the mark.
-  virtual Result<ScannedTree> scan(const model::MadeVolume& volume) = 0;
+  virtual Result<ScannedTree> scan(const model::DynamicHostVolume& volume) = 0;
   virtual Result<std::string> baseline(const std::string& id) = 0;
   virtual Status put_baseline(const std::string& id, const std::string& text) = 0;
 
@@ -76,7 +76,7 @@ class Disk {
   virtual Status move_to_trash(model::TrashEntry entry) = 0;
   virtual Status erase_entry(const std::string& entry) = 0;
   // The directory of a registered volume stays.
-  virtual Status erase_volume(const model::MadeVolume& volume) = 0;
+  virtual Status erase_volume(const model::DynamicHostVolume& volume) = 0;
 };
 
 }  // namespace core::client::volumes

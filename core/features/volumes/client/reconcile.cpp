@@ -11,9 +11,10 @@ namespace core::client::volumes {
 
 namespace {
 
-using model::MadeVolumeState;
+using model::DynamicHostVolumeState;
 
-const model::VolumeMove* move_in_last_pass(const model::NodeOrders& orders, const model::MadeVolume& listed) {
+const model::VolumeMove* move_in_last_pass(const model::NodeOrders& orders,
+                                           const model::DynamicHostVolume& listed) {
   for (const auto& order : orders.moves)
     if (order.move.id == listed.move && order.move.stage == model::MoveStage::finishing) return &order.move;
   return nullptr;
@@ -68,9 +69,11 @@ class Reconciler {
   }
 
  private:
-  bool is_in_use(const model::MadeVolume& volume) const { return in_use_.contains({volume.ns, volume.name}); }
+  bool is_in_use(const model::DynamicHostVolume& volume) const {
+    return in_use_.contains({volume.ns, volume.name});
+  }
 
-  void note(const model::MadeVolume& volume, const Status& status) {
+  void note(const model::DynamicHostVolume& volume, const Status& status) {
     if (!status.ok()) out_.errors.push_back("volume " + quoted(volume.name) + ": " + status.error().detail);
   }
 
@@ -94,9 +97,9 @@ class Reconciler {
     if (is_being_switched(orders_, volume.id) ||
         (volume.hold == model::VolumeHold::restore && !orders_.has_all_backups) ||
         (answered != pass_.answered.end() && answered->second == listed.change) ||
-        volume.state == MadeVolumeState::failed)
+        volume.state == DynamicHostVolumeState::failed)
       return keep_offer(volume.id), ok_status();
-    if (volume.state == MadeVolumeState::deleting) {
+    if (volume.state == DynamicHostVolumeState::deleting) {
       auto removed = is_in_use(volume) ? Error{Errc::in_use, "an allocation still uses the volume"}
                                        : copies_.remove(volume);
       out_.results.push_back(
@@ -114,7 +117,7 @@ class Reconciler {
 
   Status offer(const model::NodeVolume& listed) {
     const auto& volume = listed.volume;
-    const bool pending = volume.state == MadeVolumeState::pending;
+    const bool pending = volume.state == DynamicHostVolumeState::pending;
     const auto offered = pass_.offers.find(volume.id);
     const Made as_offered{offered == pass_.offers.end() ? "" : offered->second.host_path};
     const auto made =
@@ -139,7 +142,7 @@ class Reconciler {
     return error;
   }
 
-  Status report_fault(const model::MadeVolume& volume, const std::string& why) {
+  Status report_fault(const model::DynamicHostVolume& volume, const std::string& why) {
     TRY(auto copy, copies_.found(volume));
     // A restore has replaced the volume's data here, and the servers have forgotten it.
     if (copy.state == model::MarkState::verified && !is_at_work(copy.procedure) &&
@@ -163,7 +166,7 @@ class Reconciler {
 
   // An outdated copy stays in the trash until an operator removes it. A copy that has only the files of its
   // image may expire.
-  model::TrashReason reason_for_outdated(const model::MadeVolume& volume) const {
+  model::TrashReason reason_for_outdated(const model::DynamicHostVolume& volume) const {
     return !is_in_use(volume) && inspect(disk_, volume, std::nullopt) == Contents::unwritten
                ? model::TrashReason::deleted
                : model::TrashReason::replaced;
@@ -233,9 +236,9 @@ class Reconciler {
 
 }  // namespace
 
-bool may_offer(const model::NodeOrders& orders, const model::MadeVolume& copy) {
+bool may_offer(const model::NodeOrders& orders, const model::DynamicHostVolume& copy) {
   const auto* listed = orders.volume(copy.id);
-  return listed != nullptr && listed->state != MadeVolumeState::deleting &&
+  return listed != nullptr && listed->state != DynamicHostVolumeState::deleting &&
          listed->generation.id == copy.generation.id && move_in_last_pass(orders, *listed) == nullptr &&
          !is_being_switched(orders, copy.id);
 }

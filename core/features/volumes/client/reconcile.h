@@ -16,7 +16,7 @@ namespace core::client::volumes {
 
 using Orders = std::shared_ptr<const model::NodeOrders>;
 // The volumes that tasks may have, by id, with this node's path.
-using Offers = std::map<std::string, model::MadeVolume>;
+using Offers = std::map<std::string, model::DynamicHostVolume>;
 // Volumes as allocations ask for them: the namespace and the name.
 using Names = std::set<std::pair<std::string, std::string>>;
 
@@ -39,7 +39,7 @@ struct Passed {
 };
 
 // Whether the orders let tasks have this copy. Its mark may still forbid it.
-bool may_offer(const model::NodeOrders& orders, const model::MadeVolume& copy);
+bool may_offer(const model::NodeOrders& orders, const model::DynamicHostVolume& copy);
 // `in_use`: the volumes of allocations that had not ended. It must be computed while the node offers no more
 // than Pass::offers.
 Result<Passed> reconcile(Disk& disk, const Pass& pass, const Names& in_use, WallTime now);

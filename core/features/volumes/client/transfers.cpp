@@ -6,38 +6,38 @@
 
 namespace core::client::volumes {
 
-Status check_transfer(Disk& disk, const TransferWish& wish) {
+Status check_transfer(Disk& disk, const TransferRequest& request) {
   const auto refused = [&](std::string_view why) {
-    return Error{Errc::conflict, "volume " + core::quoted(wish.name) + " " + std::string(why)};
+    return Error{Errc::conflict, "volume " + core::quoted(request.name) + " " + std::string(why)};
   };
-  if (wish.in_use && wish.imports) return refused("is in use; stop the jobs that mount it");
-  if (wish.in_use && !wish.live)
+  if (request.in_use && request.imports) return refused("is in use; stop the jobs that mount it");
+  if (request.in_use && !request.live)
     return refused("is in use, so its files may not fit together; stop the jobs that mount it, or add -live");
-  if (!wish.offered && wish.imports)
-    return model::validate(imported_volume(wish, "00000000-0000-0000-0000-000000000000"), false);
-  if (!wish.offered)
-    return Error{Errc::not_found, "this node offers no host volume " + core::quoted(wish.name)};
-  const auto& volume = *wish.offered;
+  if (!request.offered && request.imports)
+    return model::validate(imported_volume(request, "00000000-0000-0000-0000-000000000000"), false);
+  if (!request.offered)
+    return Error{Errc::not_found, "this node offers no host volume " + core::quoted(request.name)};
+  const auto& volume = *request.offered;
   if (volume.is_held() || !volume.move.empty())
     return refused(to_word(volume.is_held() ? volume.hold : model::VolumeHold::move));
-  if (!wish.imports) return Copies(disk, {}).confirm(volume);
+  if (!request.imports) return Copies(disk, {}).confirm(volume);
   if (!volume.is_mkdir()) return refused("is not of the plugin mkdir, which alone takes an import");
   TRY(const auto directory, disk.look(volume));
-  if (directory.empty || wish.replace) return ok_status();
+  if (directory.empty || request.replace) return ok_status();
   return refused("is not empty; with -replace its present data goes to the trash");
 }
 
 // Builds the volume as a job's `create` block would.
-model::MadeVolume imported_volume(const TransferWish& wish, std::string id) {
+model::DynamicHostVolume imported_volume(const TransferRequest& request, std::string id) {
   model::Job job;
-  job.ns = wish.ns;
-  job.id = wish.job;
-  model::Volume request;
-  request.create.emplace().parameters = {{"mode", "0755"}};
-  auto volume = model::volume_to_create(job, request, wish.name);
+  job.ns = request.ns;
+  job.id = request.job;
+  model::Volume block;
+  block.create.emplace().parameters = {{"mode", "0755"}};
+  auto volume = model::volume_to_create(job, block, request.name);
   volume.id = std::move(id);
-  volume.node = wish.node;
-  volume.state = model::MadeVolumeState::ready;
+  volume.node = request.node;
+  volume.state = model::DynamicHostVolumeState::ready;
   return volume;
 }
 
@@ -54,7 +54,7 @@ model::TrashEntry superseded_entry(const std::string& ns, const std::string& vol
 
 // If the agent dies before the data is in the trash, the next pass finds a verified copy without a procedure,
 // and moves it there.
-Result<std::string> shelve_import(Disk& disk, model::MadeVolume volume, WallTime now,
+Result<std::string> shelve_import(Disk& disk, model::DynamicHostVolume volume, WallTime now,
                                   const std::function<Status(const std::string&)>& fill) {
   TRY(const auto directory, disk.look(volume));
   volume.host_path = directory.path;

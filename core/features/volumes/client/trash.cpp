@@ -5,7 +5,7 @@
 
 namespace core::client::volumes {
 
-std::string Trash::entry_id(const model::MadeVolume& volume, std::string_view cause) {
+std::string Trash::entry_id(const model::DynamicHostVolume& volume, std::string_view cause) {
   return to_hex(digest({volume.id, "\n", cause}));
 }
 

@@ -24,7 +24,7 @@ class Trash {
   // erases the sources of moves.
   Status tidy(const model::NodeOrders& orders);
 
-  static std::string entry_id(const model::MadeVolume& volume, std::string_view cause);
+  static std::string entry_id(const model::DynamicHostVolume& volume, std::string_view cause);
 
  private:
   Status leave_tombstone(model::VolumeMark copy);

@@ -5,7 +5,7 @@
 
 namespace core::client::volumes {
 
-Contents inspect(Disk& disk, const model::MadeVolume& volume, const std::optional<Filling>& filling) {
+Contents inspect(Disk& disk, const model::DynamicHostVolume& volume, const std::optional<Filling>& filling) {
   if (!model::may_be_unwritten(volume)) return Contents::written;
   const auto baseline = disk.baseline(volume.id);
   if (!baseline.ok() || *baseline == kWritten || (baseline->empty() && !filling)) return Contents::written;

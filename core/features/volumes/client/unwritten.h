@@ -22,6 +22,6 @@ struct Filling {
 enum class Contents { unwritten, being_filled, written };
 
 // Also stores the baseline. A volume that has none, and no `filling`, is not scanned.
-Contents inspect(Disk& disk, const model::MadeVolume& volume, const std::optional<Filling>& filling);
+Contents inspect(Disk& disk, const model::DynamicHostVolume& volume, const std::optional<Filling>& filling);
 
 }  // namespace core::client::volumes

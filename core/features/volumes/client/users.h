@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the keeper's decisions mean for the node and its allocations.
+// What the Syncer's decisions mean for the node and its allocations.
 #pragma once
 
 #include <map>

@@ -27,7 +27,7 @@ class VolumeMover {
   // Makes the directory for the copy. Answered by MovedVolume.
   struct Prepare {
     model::VolumeMove move;
-    model::MadeVolume volume;
+    model::DynamicHostVolume volume;
   };
   // One pass, which makes the copy equal to the source and durable. Answered by Sent.
   struct Copy {
@@ -42,11 +42,11 @@ class VolumeMover {
   // These three are answered by Unit.
   struct Seal {
     model::VolumeMove move;
-    model::MadeVolume volume;
+    model::DynamicHostVolume volume;
   };
   struct Discard {
     model::VolumeMove move;
-    model::MadeVolume volume;
+    model::DynamicHostVolume volume;
   };
   struct Tell {
     model::MoveResult result;

@@ -17,7 +17,7 @@ namespace core::client::volumes {
 class WriteWatch {
  public:
   struct Watched {
-    model::MadeVolume volume;
+    model::DynamicHostVolume volume;
     std::optional<Filling> filling = {};
     TaskId filler = {};
   };

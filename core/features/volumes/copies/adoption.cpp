@@ -10,7 +10,7 @@ namespace core::server {
 
 namespace {
 
-model::Generation adopted_generation(const Survey& survey, const model::MadeVolume& data, Setting& s) {
+model::Generation adopted_generation(const Survey& survey, const model::DynamicHostVolume& data, Setting& s) {
   const auto epoch = model::Epochs::of(s.view).current();
   auto out = data.generation.successor(make_uuid(s.rng), epoch);
   for (const auto& rival : survey.rivals) out.replace(rival.mark->generation(), epoch);
@@ -22,8 +22,8 @@ model::Generation adopted_generation(const Survey& survey, const model::MadeVolu
 
 }  // namespace
 
-model::VolumeBackupsChanged changing_volume(model::MadeVolume volume, const model::StateView& view) {
-  const auto key = model::made_volume_key(volume.ns, volume.id);
+model::VolumeBackupsChanged changing_volume(model::DynamicHostVolume volume, const model::StateView& view) {
+  const auto key = model::dynamic_host_volume_key(volume.ns, volume.id);
   const auto stored = view.record(key),
              backups = view.record(model::volume_backups_key(volume.ns, volume.id));
   model::VolumeBackupsChanged event{.ns = volume.ns,
@@ -36,7 +36,7 @@ model::VolumeBackupsChanged changing_volume(model::MadeVolume volume, const mode
 }
 
 Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId& node_id,
-                                             const model::MadeVolume& data, model::VolumeOrigin origin,
+                                             const model::DynamicHostVolume& data, model::VolumeOrigin origin,
                                              Setting& s, const std::string& procedure) {
   ASSERT(model::cluster_level(s.view) >= kLevel5);
   const auto* before = survey.volume;
@@ -54,7 +54,7 @@ Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId&
   if (std::exchange(volume.plugin_id, data.plugin_id) != data.plugin_id) volume.parameters = data.parameters;
   if (volume.id != data.id && !volume.backup) volume.backup = data.backup;
   volume.host_path = data.host_path;
-  volume.state = model::MadeVolumeState::pending;
+  volume.state = model::DynamicHostVolumeState::pending;
   volume.hold = model::VolumeHold::none;
   volume.filled = true;
   volume.purge = false;

@@ -12,9 +12,9 @@ namespace core::server {
 // The volume is pending until the node has marked the data, and the users of other data stop.
 // `procedure`: the id of one that holds the volume's lock, and names the generation.
 Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId& node,
-                                             const model::MadeVolume& data, model::VolumeOrigin origin,
+                                             const model::DynamicHostVolume& data, model::VolumeOrigin origin,
                                              Setting& s, const std::string& procedure = {});
 // The event that stores `volume`, and leaves its backups as they are.
-model::VolumeBackupsChanged changing_volume(model::MadeVolume volume, const model::StateView& view);
+model::VolumeBackupsChanged changing_volume(model::DynamicHostVolume volume, const model::StateView& view);
 
 }  // namespace core::server

@@ -38,14 +38,15 @@ Result<ListedTrash> trash_entry(const std::string& ns, const std::string& id, co
 }
 
 Survey survey_of(const std::string& ns, const std::string& id, const model::StateView& view) {
-  const auto key = model::made_volume_key(ns, id);
+  const auto key = model::dynamic_host_volume_key(ns, id);
   auto out = survey_copies(view)[key];
-  out.volume = view.get<model::MadeVolume>(key.name);
+  out.volume = view.get<model::DynamicHostVolume>(key.name);
   return out;
 }
 
-Result<Prepared> adopt_for_operator(const Survey& survey, const NodeId& id, const model::MadeVolume& data,
-                                    model::VolumeOrigin origin, Setting& s) {
+Result<Prepared> adopt_for_operator(const Survey& survey, const NodeId& id,
+                                    const model::DynamicHostVolume& data, model::VolumeOrigin origin,
+                                    Setting& s) {
   if (const auto node = s.view.node(id); node && node->away())
     return Error{Errc::rejected, "node " + node->name + " is down"};
   TRY(procedures::check_unlocked(s.view, {{.node = id}}));
@@ -84,7 +85,7 @@ void add_copy_orders(const model::StateView& view, const NodeId& node, model::No
   out.reported = report->digest;
   out.erasing = report->erasing;
   for (const auto& mark : report->copies) {
-    const auto* volume = view.get<model::MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
+    const auto* volume = view.get<model::DynamicHostVolume>(mark.volume.ns + "/" + mark.volume.id);
     if (volume != nullptr && volume->node != node && mark.has_writes())
       out.elsewhere[volume->id] = volume->generation;
     // The replacement of a given-up volume has another id. A made-up successor generation tells the node that
@@ -124,7 +125,7 @@ Result<Prepared> prepare(const AdoptCopy& command, Setting& s) {
   if (data == nullptr)
     return Error{Errc::rejected, "that node has no copy of volume " + quoted(survey.volume->name) +
                                      "; `nomad volume trash` lists earlier ones"};
-  if (data == survey.volume && survey.rivals.empty() && data->state == model::MadeVolumeState::ready)
+  if (data == survey.volume && survey.rivals.empty() && data->state == model::DynamicHostVolumeState::ready)
     return Prepared(Answer{});
   return adopt_for_operator(survey, command.node, *data, {data->generation.id}, s);
 }

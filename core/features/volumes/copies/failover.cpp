@@ -30,15 +30,15 @@ std::vector<model::Event> giving_up_unwritten(const model::Node& node, Setting& 
   std::vector<model::Event> out;
   if (model::cluster_level(s.view) < kLevel5) return out;
   const auto epoch = model::Epochs::of(s.view).current();
-  const auto is_unwritten = [&](const model::MadeVolume& volume) {
+  const auto is_unwritten = [&](const model::DynamicHostVolume& volume) {
     return model::may_be_unwritten(volume) && model::is_reported_unwritten(node, epoch, volume.id) &&
-           volume.state == model::MadeVolumeState::ready && !volume.is_held() && volume.move.empty() &&
+           volume.state == model::DynamicHostVolumeState::ready && !volume.is_held() && volume.move.empty() &&
            procedures::check_unlocked(s.view, {{volume.id}}).ok();
   };
   for (const auto& volumes : replaceable_volumes(s.view, node.id, is_unwritten, s.rng)) {
     model::RecordsChanged event;
     for (const auto& volume : volumes) {
-      const auto key = model::made_volume_key(volume.ns, volume.id);
+      const auto key = model::dynamic_host_volume_key(volume.ns, volume.id);
       event.only_if.push_back({key, s.view.record(key)->modify_index});
       event.removed.push_back(key);
       event.records.push_back(
@@ -59,7 +59,7 @@ std::vector<model::Event> settling_given_up(const model::StateView& view, WallTi
                          : view.get<model::NodeCopies>(volume.node.text) != nullptr
                              ? volume.in_trash
                              : now - volume.time.at > limits::kTombstoneKept;
-    if (settled || view.record(model::made_volume_key(volume.ns, volume.id))) {
+    if (settled || view.record(model::dynamic_host_volume_key(volume.ns, volume.id))) {
       event.removed.push_back(model::GivenUpVolume::kPlace.key(volume.id));
     } else if (entry != nullptr && !volume.in_trash) {
       auto seen = volume;

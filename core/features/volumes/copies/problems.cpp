@@ -18,7 +18,7 @@ constexpr Duration kOldCopyProblemDelay = 2min;
 
 std::string places_of_copies(const Survey& survey, const model::StateView& view) {
   std::set<std::string> places;
-  const auto add = [&](const NodeId& id, const model::MadeVolume& volume) {
+  const auto add = [&](const NodeId& id, const model::DynamicHostVolume& volume) {
     if (const auto node = view.node(id)) places.insert(node->name + ":" + volume.host_path);
   };
   if (survey.volume != nullptr && (survey.own == nullptr || survey.own->has_writes()))
@@ -29,8 +29,8 @@ std::string places_of_copies(const Survey& survey, const model::StateView& view)
   return out;
 }
 
-health::Problem volume_problem(const model::MadeVolume& volume, health::CauseKind cause, const char* what,
-                               std::string detail, std::string remedy) {
+health::Problem volume_problem(const model::DynamicHostVolume& volume, health::CauseKind cause,
+                               const char* what, std::string detail, std::string remedy) {
   return {
       .id = "volume/" + volume.ns + "/" + volume.name + "/" + volume.id.substr(0, 8),
       .kind = health::ObjectKind::volume,
@@ -71,7 +71,7 @@ std::optional<health::Suspicion> problem_of_given_up(const model::GivenUpVolume&
 }
 
 // The part of a remedy that names the volume's standby or backups.
-std::string use_of_spare_copy(const model::MadeVolume& volume, const model::StateView& view) {
+std::string use_of_spare_copy(const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto run = [&](const char* verb) {
     return "run `" + model::volume_command(verb, volume.ns, volume.id) + "`, ";
   };

@@ -38,7 +38,7 @@ class Surveyor {
     if (own && survey.rivals.empty() && own->mark->is_tombstone())
       for (const auto& copy : survey.copies) consider_abandoned(copy, survey);
     if (!survey.heir || survey.volume == nullptr) return;
-    view_.each<model::MadeVolume>([&](const model::MadeVolume& other) {
+    view_.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& other) {
       if (other.node == survey.heir->report->node && other.name == survey.volume->name &&
           other.id != survey.volume->id)
         survey.namesake = &other;
@@ -51,7 +51,7 @@ class Surveyor {
     return report != nullptr && report->epoch == epoch_;
   }
 
-  bool is_rival(const FoundCopy& copy, const model::MadeVolume* volume) const {
+  bool is_rival(const FoundCopy& copy, const model::DynamicHostVolume* volume) const {
     return copy.mark->rivals(volume, copy.report->node, epoch_);
   }
 
@@ -124,11 +124,11 @@ class Surveyor {
     bool taken = false;
     const auto job = view_.job({volume.ns, volume.created_by});
     const bool has_twins = job && job->any_group_everywhere();
-    const auto note = [&](const model::MadeVolume& other) {
+    const auto note = [&](const model::DynamicHostVolume& other) {
       taken = taken || (other.name == volume.name && other.id != volume.id &&
                         (other.node == node->id || (other.ns == volume.ns && !has_twins)));
     };
-    view_.each<model::MadeVolume>(note);
+    view_.each<model::DynamicHostVolume>(note);
     view_.each<model::NodeCopies>([&](const model::NodeCopies& report) {
       for (const auto& other : report.copies)
         if (is_rival({&report, &other}, nullptr)) note(other.volume);
@@ -149,14 +149,15 @@ std::map<model::RecordKey, Survey> survey_copies(const model::StateView& view) {
   view.each<model::NodeCopies>([&](const model::NodeCopies& report) {
     if (report.copies.empty() || !view.node(report.node)) return;
     for (const auto& mark : report.copies)
-      out[model::made_volume_key(mark.volume.ns, mark.volume.id)].copies.push_back({&report, &mark});
+      out[model::dynamic_host_volume_key(mark.volume.ns, mark.volume.id)].copies.push_back({&report, &mark});
   });
-  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
-    if (volume.hold == model::VolumeHold::fork) out.try_emplace(model::made_volume_key(volume.ns, volume.id));
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
+    if (volume.hold == model::VolumeHold::fork)
+      out.try_emplace(model::dynamic_host_volume_key(volume.ns, volume.id));
   });
   const Surveyor surveyor(view);
   for (auto& [key, survey] : out) {
-    survey.volume = view.get<model::MadeVolume>(key.name);
+    survey.volume = view.get<model::DynamicHostVolume>(key.name);
     surveyor.judge(survey);
   }
   return out;

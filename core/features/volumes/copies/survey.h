@@ -18,14 +18,14 @@ struct FoundCopy {
 };
 
 struct Survey {
-  const model::MadeVolume* volume = nullptr;  // null: the state does not have it
+  const model::DynamicHostVolume* volume = nullptr;  // null: the state does not have it
   std::vector<FoundCopy> copies = {};
   const model::VolumeMark* own = nullptr;  // the faulty copy that the volume's own node reports, if any
   std::vector<FoundCopy> rivals = {};      // copies that may have writes which the volume lacks
   std::optional<FoundCopy> heir = {};      // the copy with all writes, which the leader adopts automatically
   std::string heir_entry = {};             // the trash entry with the heir's data, if it is in the trash
   // Another volume with the same name on the heir's node. It blocks the adoption.
-  const model::MadeVolume* namesake = nullptr;
+  const model::DynamicHostVolume* namesake = nullptr;
 };
 
 // By the key of the volume's record. Only volumes that some report names, or that are held as a fork.

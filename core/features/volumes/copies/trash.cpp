@@ -18,7 +18,7 @@ std::vector<ListedTrash> listed_trash(const model::StateView& view) {
     for (const auto& entry : report.trash) add(entry);
     for (const auto& mark : report.copies) {
       const auto& volume = mark.volume;
-      if (mark.has_writes() && !view.record(model::made_volume_key(volume.ns, volume.id)))
+      if (mark.has_writes() && !view.record(model::dynamic_host_volume_key(volume.ns, volume.id)))
         add({.id = to_hex(digest({volume.id, node->id.text})),
              .volume = volume,
              .reason = model::TrashReason::forgotten,

@@ -11,7 +11,7 @@ namespace {
 
 // After a restore of the servers, a node that has not answered yet may still have its volumes. The forced
 // removal of a silent node tries to move them, which is undone once the node is gone.
-void add_loss(JsonMembers& out, const model::MadeVolume& volume, const model::StateView& view) {
+void add_loss(JsonMembers& out, const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto node = view.node(volume.node);
   bool moving = false;
   if (!node)
@@ -32,7 +32,8 @@ void add_loss(JsonMembers& out, const model::MadeVolume& volume, const model::St
 }
 
 // A volume without a block has a standby too if a group uses it together with one that has.
-void add_standby_status(JsonMembers& out, const model::MadeVolume& volume, const model::StateView& view) {
+void add_standby_status(JsonMembers& out, const model::DynamicHostVolume& volume,
+                        const model::StateView& view) {
   const auto* standby = model::standby_of(view, volume);
   if (standby == nullptr) return;
   const bool usable = model::is_usable(view, *standby);
@@ -51,7 +52,7 @@ void add_standby_status(JsonMembers& out, const model::MadeVolume& volume, const
 
 }  // namespace
 
-void describe_volume(JsonMembers& out, const model::MadeVolume& volume, const model::StateView& view) {
+void describe_volume(JsonMembers& out, const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto* backups = view.get<model::VolumeBackups>(volume.ns + "/" + volume.id);
   if (backups != nullptr && backups->saved.at.set()) out.add("NewestBackup", backups->saved);
   add_loss(out, volume, view);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Requests about host volumes that are made by command (core/model/volume/made_volume.h).
+// Requests about host volumes that are made by command (core/model/volume/dynamic_host_volume.h).
 //
 //   ChangeHostVolume: create ──> pending ── FetchOrders ── ReportHostVolume ──> ready
 //   ChangeHostVolume: remove ──> deleting ─ FetchOrders ── ReportHostVolume ──> (gone)
@@ -37,8 +37,8 @@ struct ChangeHostVolume {
   static constexpr std::uint16_t kMethod = 90;
   static constexpr FeatureLevel kSince = kLevel2;
   HostVolumeOperation operation = HostVolumeOperation::create;
-  model::MadeVolume volume;  // remove, give_back: namespace and id; remove: `purge`
-  bool force = false;        // remove: also if its node is away, which then keeps the data
+  model::DynamicHostVolume volume;  // remove, give_back: namespace and id; remove: `purge`
+  bool force = false;               // remove: also if its node is away, which then keeps the data
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Wish", &ChangeHostVolume::operation);

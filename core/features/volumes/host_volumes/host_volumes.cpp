@@ -18,32 +18,32 @@
 namespace core::server {
 namespace {
 
+using model::DynamicHostVolume;
+using model::DynamicHostVolumeState;
 using model::HostVolumesChanged;
-using model::MadeVolume;
-using model::MadeVolumeState;
 
 // `replaces`: modify index of the record with the old contents; 0: the volume is new.
-Prepared write_volume(MadeVolume volume, Index replaces = {}) {
+Prepared write_volume(DynamicHostVolume volume, Index replaces = {}) {
   HostVolumesChanged event;
   event.volume = std::move(volume);
   event.replaces = replaces;
   return Write{std::move(event), Answer{}};
 }
 
-Result<model::RecordPtr> known_made_volume(const MadeVolume& wanted, const Setting& s) {
-  auto record = s.view.record(model::made_volume_key(wanted.ns, wanted.id));
+Result<model::RecordPtr> known_dynamic_host_volume(const DynamicHostVolume& wanted, const Setting& s) {
+  auto record = s.view.record(model::dynamic_host_volume_key(wanted.ns, wanted.id));
   if (!record) return Error{Errc::not_found, "no such volume: " + wanted.id};
   return record;
 }
 
-Status check_namespace(const MadeVolume& volume, const Setting& s) {
+Status check_namespace(const DynamicHostVolume& volume, const Setting& s) {
   if (s.view.record({model::RecordKind::name_space, volume.ns})) return ok_status();
   return Error{Errc::rejected,
                "volume " + quoted(volume.name) + " is in nonexistent namespace " + quoted(volume.ns)};
 }
 
 // Why the volume cannot be made on the node; empty if it can.
-std::string unfit(const MadeVolume& volume, const std::vector<sched::Predicate>& rules,
+std::string unfit(const DynamicHostVolume& volume, const std::vector<sched::Predicate>& rules,
                   const model::Node& node, bool has_name) {
   if (!node.takes_work()) return "not ready or not eligible";
   if (!volume.node_pool.empty() && volume.node_pool != model::kAllPools && node.node_pool != volume.node_pool)
@@ -68,7 +68,7 @@ struct NodeLoad {
 };
 std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Setting& s) {
   std::map<NodeId, NodeLoad> out;
-  model::each_made_volume(s.view, [&](const MadeVolume& volume, const auto&) {
+  model::each_dynamic_host_volume(s.view, [&](const DynamicHostVolume& volume, const auto&) {
     auto& load = out[volume.node];
     ++load.volumes;
     load.has_name = load.has_name || volume.name == name;
@@ -81,7 +81,7 @@ std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Settin
 
 // A node that fits, if possible suits the jobs that ask for the volume, and has the fewest volumes. Chosen at
 // random, so that volumes of one name that are made at the same time rarely meet on a node.
-Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
+Result<model::NodePtr> choose_node(const DynamicHostVolume& volume, Setting& s) {
   std::vector<sched::Predicate> rules;
   for (const auto& constraint : volume.constraints) rules.emplace_back(constraint);
   auto loads = volumes_by_node(volume.name, s);
@@ -108,14 +108,14 @@ Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
   return Error{Errc::rejected, "no node is eligible for the volume " + quoted(volume.name) + why};
 }
 
-void set_default_capability(MadeVolume& volume) {
+void set_default_capability(DynamicHostVolume& volume) {
   if (volume.capabilities.empty())
     volume.capabilities = {{std::string(model::kHostAccessModes[1]), std::string(model::kFileSystem)}};
   for (auto& capability : volume.capabilities)
     if (capability.attachment_mode.empty()) capability.attachment_mode = model::kFileSystem;
 }
 
-std::string twin_warning(const MadeVolume& twin, const Setting& s) {
+std::string twin_warning(const DynamicHostVolume& twin, const Setting& s) {
   const auto node = s.view.node(twin.node);
   return "a host volume " + quoted(twin.name) + " already exists on node " +
          (node ? node->name : twin.node.text) + " (ID " + twin.id +
@@ -124,7 +124,7 @@ std::string twin_warning(const MadeVolume& twin, const Setting& s) {
          "start on it. To change a volume, give its ID; to move it, use `nomad volume move`";
 }
 
-Result<Prepared> create(MadeVolume volume, Setting& s) {
+Result<Prepared> create(DynamicHostVolume volume, Setting& s) {
   set_default_capability(volume);
   // Only the node may set the path, since a plugin later deletes whatever is there.
   volume.host_path.clear();
@@ -140,7 +140,7 @@ Result<Prepared> create(MadeVolume volume, Setting& s) {
   return prepared;
 }
 
-Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
+Result<Prepared> enroll_folder(DynamicHostVolume volume, Setting& s) {
   set_default_capability(volume);
   volume.plugin_id.clear();
   TRY(model::validate(volume, true));
@@ -160,11 +160,11 @@ Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
 }
 
 // The volume stays where it is. Its plugin is asked to make it again, with the new capacity and parameters.
-Result<Prepared> change(MadeVolume wanted, Setting& s) {
-  TRY(const auto record, known_made_volume(wanted, s));
-  const auto stored = model::volume_or_failed<MadeVolume>(*record);
+Result<Prepared> change(DynamicHostVolume wanted, Setting& s) {
+  TRY(const auto record, known_dynamic_host_volume(wanted, s));
+  const auto stored = model::volume_or_failed<DynamicHostVolume>(*record);
   TRY(procedures::check_unlocked(s.view, {{stored.id}}));
-  if (stored.state != MadeVolumeState::ready)
+  if (stored.state != DynamicHostVolumeState::ready)
     return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
                                      ", and cannot be changed now"};
   const auto keeps = [&](const std::string& now, const std::string& then, const char* what) -> Status {
@@ -189,7 +189,7 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
   if (!wanted.capabilities.empty()) next.capabilities = std::move(wanted.capabilities);
   set_default_capability(next);
   TRY(model::validate(next, next.plugin_id.empty()));
-  next.state = MadeVolumeState::pending;
+  next.state = DynamicHostVolumeState::pending;
   next.failure.clear();
   next.before = {to_json(stored)};
   const bool ends_backups = stored.backup && !next.backup && stored.created_by.empty();
@@ -206,28 +206,28 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
 
 // Whether allocations use it depends on the order of the log: the state machine checks that.
 Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) {
-  TRY(const auto record, known_made_volume(command.volume, s));
-  auto volume = model::volume_or_failed<MadeVolume>(*record);
+  TRY(const auto record, known_dynamic_host_volume(command.volume, s));
+  auto volume = model::volume_or_failed<DynamicHostVolume>(*record);
   const auto node = s.view.node(volume.node);
   const bool there = node && !node->away();
-  if (!there && !command.force && volume.state != MadeVolumeState::failed)
+  if (!there && !command.force && volume.state != DynamicHostVolumeState::failed)
     return Error{Errc::rejected, "node " + volume.node.text + (node ? " is down" : " no longer exists") +
                                      ": with -force the volume is forgotten, and its data stays there"};
   if (!there && command.volume.purge)
     return Error{Errc::rejected, "the data cannot be purged while its node is away"};
-  if (!there || volume.state == MadeVolumeState::failed) {
+  if (!there || volume.state == DynamicHostVolumeState::failed) {
     HostVolumesChanged event;
-    event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
+    event.removed.push_back(model::dynamic_host_volume_key(volume.ns, volume.id));
     return Prepared(Write{std::move(event), Answer{}});
   }
   TRY(procedures::check_unlocked(s.view, {{volume.id}}));
   volume.purge = command.volume.purge;
-  volume.state = MadeVolumeState::deleting;
+  volume.state = DynamicHostVolumeState::deleting;
   volume.failure.clear();
   return write_volume(std::move(volume), record->modify_index);
 }
 
-Result<Prepared> give_back(const MadeVolume& wanted, const Setting& s) {
+Result<Prepared> give_back(const DynamicHostVolume& wanted, const Setting& s) {
   const auto claim = model::volume_claim_key(wanted.ns, wanted.id);
   if (!s.view.record(claim)) return Error{Errc::not_found, "no such volume claim: " + wanted.id};
   HostVolumesChanged event;
@@ -236,17 +236,18 @@ Result<Prepared> give_back(const MadeVolume& wanted, const Setting& s) {
 }
 
 // The new state of a volume that its node could not make, change or delete.
-MadeVolume failed(MadeVolume volume, const std::string& why) {
+DynamicHostVolume failed(DynamicHostVolume volume, const std::string& why) {
   if (volume.before.given()) {
     const auto hold = volume.hold;
-    if (auto before = from_json<MadeVolume>(volume.before.text); before.ok()) volume = std::move(*before);
+    if (auto before = from_json<DynamicHostVolume>(volume.before.text); before.ok())
+      volume = std::move(*before);
     volume.hold = hold;
-    volume.state = MadeVolumeState::ready;
+    volume.state = DynamicHostVolumeState::ready;
   } else {
-    volume.state =
-        volume.state == MadeVolumeState::deleting ? MadeVolumeState::ready : MadeVolumeState::failed;
+    volume.state = volume.state == DynamicHostVolumeState::deleting ? DynamicHostVolumeState::ready
+                                                                    : DynamicHostVolumeState::failed;
   }
-  if (volume.origin) volume.state = MadeVolumeState::pending;
+  if (volume.origin) volume.state = DynamicHostVolumeState::pending;
   volume.purge = false;
   volume.failure = why.substr(0, limits::kVolumeErrorBytesMax);
   return volume;
@@ -258,10 +259,10 @@ model::NodeOrders orders_for(const model::StateView& view, const NodeId& node) {
   model::NodeOrders out;
   view.each_record(model::RecordKind::host_volume, [&](const model::RecordPtr& record) {
     // Every node asks after every change of a record: the volumes of others are not even copied.
-    if (const auto* stored = model::contents_of<MadeVolume>(*record);
+    if (const auto* stored = model::contents_of<DynamicHostVolume>(*record);
         stored != nullptr && stored->node != node)
       return;
-    auto volume = model::volume_or_failed<MadeVolume>(*record);
+    auto volume = model::volume_or_failed<DynamicHostVolume>(*record);
     if (volume.node != node) return;
     out.stamp += volume.id + "@" + to_string(record->modify_index) + " ";
     out.volumes.push_back({std::move(volume), record->modify_index});
@@ -291,21 +292,21 @@ Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s) {
 
 Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
-  const auto record = s.view.record(model::made_volume_key(command.ns, command.id));
+  const auto record = s.view.record(model::dynamic_host_volume_key(command.ns, command.id));
   if (!record || record->modify_index != command.change) return Prepared(Answer{});
-  auto volume = model::volume_or_failed<MadeVolume>(*record);
+  auto volume = model::volume_or_failed<DynamicHostVolume>(*record);
   if (volume.node != node->id) return Error{Errc::denied, "volume " + command.id + " is not on this node"};
-  const bool pending = volume.state == MadeVolumeState::pending;
+  const bool pending = volume.state == DynamicHostVolumeState::pending;
   // An operator has moved the node's volumes to another directory.
-  if (volume.state == MadeVolumeState::ready && volume.move.empty() && command.error.empty() &&
+  if (volume.state == DynamicHostVolumeState::ready && volume.move.empty() && command.error.empty() &&
       std::exchange(volume.host_path, command.host_path) != command.host_path)
     return write_volume(std::move(volume), record->modify_index);
-  if (!pending && volume.state != MadeVolumeState::deleting) return Prepared(Answer{});
+  if (!pending && volume.state != DynamicHostVolumeState::deleting) return Prepared(Answer{});
   if (!command.error.empty())
     return write_volume(failed(std::move(volume), command.error), record->modify_index);
   HostVolumesChanged event;
   if (pending) {
-    volume.state = MadeVolumeState::ready;
+    volume.state = DynamicHostVolumeState::ready;
     volume.failure.clear();
     volume.before = {};
     volume.origin.reset();
@@ -315,13 +316,13 @@ Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
     event.replaces = record->modify_index;
     if (node->takes_work()) event.evals = make_arrival_evals(*node, node->modify_index, s);
   } else {
-    event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
+    event.removed.push_back(model::dynamic_host_volume_key(volume.ns, volume.id));
   }
   return Prepared(Write{std::move(event), Answer{}});
 }
 
 bool names_unknown_order(const ReportHostVolume& command, const model::StateView& view) {
-  const auto record = view.record(model::made_volume_key(command.ns, command.id));
+  const auto record = view.record(model::dynamic_host_volume_key(command.ns, command.id));
   return !record || record->modify_index < command.change;
 }
 

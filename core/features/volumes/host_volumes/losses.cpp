@@ -34,8 +34,9 @@ void add_losses_of_standbys(const model::StateView& before, const model::StateVi
         (primary && !primary->away()))
       return;
     for (const auto& member : standby.members)
-      if (const auto volume = model::find_made_volume(before, standby.ns, member.id);
-          volume && volume->node == standby.primary && volume->state != model::MadeVolumeState::deleting)
+      if (const auto volume = model::find_dynamic_host_volume(before, standby.ns, member.id);
+          volume && volume->node == standby.primary &&
+          volume->state != model::DynamicHostVolumeState::deleting)
         out.volumes.push_back({volume->ns, volume->name, health::newest_copy(after, *volume)});
   });
 }
@@ -50,9 +51,9 @@ void add_volume_losses(const model::StateView& view, const model::StateView& aft
       (fails_over(view, *job, group, nodes) ? loss.interrupted : loss.stopped).push_back(std::move(group));
     std::ranges::sort(loss.interrupted);
   }
-  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
     if (nodes.contains(volume.node) && !volume.host_path.empty() &&
-        volume.state != model::MadeVolumeState::deleting && !health::is_unwritten_volume(view, volume))
+        volume.state != model::DynamicHostVolumeState::deleting && !health::is_unwritten_volume(view, volume))
       out.volumes.push_back({volume.ns, volume.name, health::newest_copy(after, volume), volume.pinned});
   });
   add_losses_of_standbys(view, after, nodes, out);

@@ -32,7 +32,7 @@ std::string repository_name(std::string_view ns, std::string_view volume_name) {
   return as_repository_part(ns) + "/" + as_repository_part(volume_name);
 }
 
-MadeVolume restored_volume(MadeVolume volume, const BackupRun& run) {
+DynamicHostVolume restored_volume(DynamicHostVolume volume, const BackupRun& run) {
   if (run.generation) volume.generation = *run.generation;
   volume.origin.reset();
   if (!run.elsewhere()) return volume;
@@ -43,7 +43,7 @@ MadeVolume restored_volume(MadeVolume volume, const BackupRun& run) {
   volume.capacity = 0;
   volume.failure.clear();
   volume.before = {};
-  volume.state = MadeVolumeState::pending;
+  volume.state = DynamicHostVolumeState::pending;
   return volume;
 }
 
@@ -77,7 +77,7 @@ const VolumeCreation* creation_of(const Job& job, const std::string& name) {
   return out;
 }
 
-bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view) {
+bool passes_to(const DynamicHostVolume& volume, const Job& job, const StateView& view) {
   if (volume.created_by.empty() || volume.pinned || job.ends()) return false;
   const auto creator = view.job({volume.ns, volume.created_by});
   return !creator || (creator->ends() && !volume.backup);
@@ -89,7 +89,7 @@ std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& v
     for (const auto& one : group.volumes) {
       const auto& request = one.second;
       if (!request.create) continue;
-      view.each<MadeVolume>([&](const MadeVolume& volume) {
+      view.each<DynamicHostVolume>([&](const DynamicHostVolume& volume) {
         if (volume.ns != job.ns || !creates_volume(request, volume.name)) return;
         const bool follows = (volume.created_by == job.id || passes_to(volume, job, view)) &&
                              !(volume.backup && volume.backup->by_operator);
@@ -120,7 +120,7 @@ Record to_record(const VolumeBackups& backups) {
           .modify_index = {}};
 }
 
-std::optional<BackupRun> running_restore(const StateView& view, const MadeVolume& volume) {
+std::optional<BackupRun> running_restore(const StateView& view, const DynamicHostVolume& volume) {
   const auto record = view.record(volume_backups_key(volume.ns, volume.id));
   const auto* backups = record ? contents_of<VolumeBackups>(*record) : nullptr;
   return backups != nullptr && backups->run && backups->run->restores() ? backups->run : std::nullopt;

@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -210,7 +210,7 @@ struct RepositoryOwner {
 // The order for the node that does the work of a run. It contains secrets, and is never stored.
 struct BackupOrder {
   BackupRun run = {};
-  MadeVolume volume = {};  // with the run's policy
+  DynamicHostVolume volume = {};  // with the run's policy
   // Repository passwords. The first is this cluster's, and is used for a new repository. A second one is the
   // password of a lost cluster, supplied by an operator.
   std::vector<std::string> passwords = {};
@@ -276,7 +276,7 @@ inline constexpr std::string_view kBackupStamp = "backup:";
 // "NAMESPACE/NAME" below the policy's place. Characters that a path or a URL would misread are "~XX".
 std::string repository_name(std::string_view ns, std::string_view volume_name);
 // The volume with the node and the generation that the run gives it.
-MadeVolume restored_volume(MadeVolume volume, const BackupRun& run);
+DynamicHostVolume restored_volume(DynamicHostVolume volume, const BackupRun& run);
 // Visits the records with a run in which the node works.
 void each_backup_run(const StateView& view, const NodeId& node,
                      const std::function<void(const VolumeBackups&)>& visit);
@@ -291,14 +291,14 @@ const VolumeCreation* creation_of(const Job& job, const std::string& name);
 // True if `job` takes over the volume from the job that created it, given that `job` has a `create` block for
 // it. A one-off task may have been the volume's first user. So a job that is no batch job takes over an
 // unpinned volume if its creator is gone, or is a batch job and has set no backups.
-bool passes_to(const MadeVolume& volume, const Job& job, const StateView& view);
+bool passes_to(const DynamicHostVolume& volume, const Job& job, const StateView& view);
 // Warnings for a job whose `backup` blocks have no effect, or that ends the backups of a volume.
 std::vector<std::string> unused_backup_blocks(const Job& job, const StateView& view);
 
 RecordKey volume_backups_key(std::string_view ns, std::string_view volume_id);
 Record to_record(const VolumeBackups& backups);
 // The restore of the volume that is under way, if there is one.
-std::optional<BackupRun> running_restore(const StateView& view, const MadeVolume& volume);
+std::optional<BackupRun> running_restore(const StateView& view, const DynamicHostVolume& volume);
 
 }  // namespace core::model
 

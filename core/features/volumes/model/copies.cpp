@@ -14,7 +14,7 @@ namespace core::model {
 
 // A mark that names another node is ignored: it is in a shared directory, or on a disk that was moved between
 // machines. The servers forget a generation on another node only when they are restored from a snapshot.
-bool VolumeMark::rivals(const MadeVolume* current, const NodeId& on, Index now) const {
+bool VolumeMark::rivals(const DynamicHostVolume* current, const NodeId& on, Index now) const {
   if (!has_writes() || volume.node != on) return false;
   if (current == nullptr) return epoch < now && !dropped;
   if (generation().id == current->generation.id || is_superseded_by(current->generation)) return false;
@@ -22,13 +22,14 @@ bool VolumeMark::rivals(const MadeVolume* current, const NodeId& on, Index now) 
          (epoch == now && current->generation.supersedes(generation().id, {}));
 }
 
-void each_rival_copy(const StateView& view,
-                     const std::function<void(const MadeVolume& copy, const MadeVolume* current)>& visit) {
+void each_rival_copy(
+    const StateView& view,
+    const std::function<void(const DynamicHostVolume& copy, const DynamicHostVolume* current)>& visit) {
   const auto epochs = view.record(kEpochsRecord);
   if (!epochs) return;
   view.each<NodeCopies>([&](const NodeCopies& report) {
     for (const auto& mark : report.copies)
-      if (const auto* volume = view.get<MadeVolume>(mark.volume.ns + "/" + mark.volume.id);
+      if (const auto* volume = view.get<DynamicHostVolume>(mark.volume.ns + "/" + mark.volume.id);
           mark.rivals(volume, report.node, epochs->create_index) && view.node(report.node))
         visit(mark.volume, volume);
   });

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -28,7 +28,7 @@ constexpr std::array<std::string_view, 7> words(MarkState) {
 }
 
 struct VolumeMark {
-  MadeVolume volume = {};  // with the node, path and generation of this copy
+  DynamicHostVolume volume = {};  // with the node, path and generation of this copy
   MarkState state = MarkState::live;
   std::string cluster = {};
   Index epoch = {};            // the last epoch in which the servers let tasks use this copy
@@ -69,7 +69,7 @@ struct VolumeMark {
   // True if this copy, reported by the node `on`, may contain writes that the volume `current` lacks and that
   // were not discarded on purpose. `now` is the current epoch. `current` is null if the state has no such
   // volume.
-  bool rivals(const MadeVolume* current, const NodeId& on, Index now) const;
+  bool rivals(const DynamicHostVolume* current, const NodeId& on, Index now) const;
 };
 
 enum class TrashReason {
@@ -86,7 +86,7 @@ constexpr std::array<std::string_view, 6> words(TrashReason) {
 
 struct TrashEntry {
   std::string id = {};
-  MadeVolume volume = {};
+  DynamicHostVolume volume = {};
   TrashReason reason = TrashReason::deleted;
   Timestamp time = {}, expires = {};  // `expires` is unset if the entry never expires
   std::string path = {};
@@ -133,8 +133,9 @@ Record to_record(const NodeCopies& copies);
 
 // Visits each reported copy that may have writes which the restored servers do not know. `current` is the
 // state's volume, or null if it has none.
-void each_rival_copy(const StateView& view,
-                     const std::function<void(const MadeVolume& copy, const MadeVolume* current)>& visit);
+void each_rival_copy(
+    const StateView& view,
+    const std::function<void(const DynamicHostVolume& copy, const DynamicHostVolume* current)>& visit);
 
 }  // namespace core::model
 

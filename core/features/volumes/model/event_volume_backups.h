@@ -21,9 +21,9 @@ struct VolumeBackupsChanged {
   static constexpr bool kSparesNodes = true;
   std::string ns, id;  // of the volume
   Index backups_index, volume_index;
-  std::optional<VolumeBackups> backups = {};  // unset: the record is removed
-  std::optional<MadeVolume> volume = {};      // unset: it stays as it is. An adoption may create it.
-  bool unused = false;                        // also refused while an allocation has the volume
+  std::optional<VolumeBackups> backups = {};     // unset: the record is removed
+  std::optional<DynamicHostVolume> volume = {};  // unset: it stays as it is. An adoption may create it.
+  bool unused = false;                           // also refused while an allocation has the volume
   std::vector<AllocId> stop = {};
   std::vector<Evaluation> evals = {};
   template <class Visit>

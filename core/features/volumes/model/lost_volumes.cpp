@@ -21,11 +21,11 @@ namespace {
 
 constexpr const char* kRestoreLost = "nomad volume restore -lost";
 
-const model::VolumeBackups* backups_of(const model::StateView& view, const model::MadeVolume& volume) {
+const model::VolumeBackups* backups_of(const model::StateView& view, const model::DynamicHostVolume& volume) {
   return view.get<model::VolumeBackups>(model::volume_backups_key(volume.ns, volume.id).name);
 }
 
-std::optional<SpareCopy> newest_backup(const model::StateView& view, const model::MadeVolume& volume) {
+std::optional<SpareCopy> newest_backup(const model::StateView& view, const model::DynamicHostVolume& volume) {
   const auto* all = backups_of(view, volume);
   if (all == nullptr) return std::nullopt;
   // As a restore chooses.
@@ -58,7 +58,7 @@ bool is_newer_than_standby(const SpareCopy& backup, const model::StandbyStatus& 
 }
 
 // A sentence about what is left if the standby's node stays down.
-std::string without_standby(const model::StateView& view, const model::MadeVolume& volume,
+std::string without_standby(const model::StateView& view, const model::DynamicHostVolume& volume,
                             const model::Node& holder) {
   const auto lost = "If " + holder.name + " is lost too, ";
   if (const auto backup = newest_backup(view, volume))
@@ -68,7 +68,8 @@ std::string without_standby(const model::StateView& view, const model::MadeVolum
 }
 
 // A sentence about the volume, and the command that lets its jobs go on.
-std::pair<std::string, std::string> way_out(const model::StateView& view, const model::MadeVolume& volume) {
+std::pair<std::string, std::string> way_out(const model::StateView& view,
+                                            const model::DynamicHostVolume& volume) {
   const auto node = view.node(volume.node);
   const auto where =
       fmt::format("Volume {} is on {}", volume.name, node ? "node " + node->name : "a node that is gone");
@@ -90,7 +91,7 @@ std::pair<std::string, std::string> way_out(const model::StateView& view, const 
 
 }  // namespace
 
-std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume) {
+std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::DynamicHostVolume& volume) {
   auto backup = newest_backup(view, volume);
   const auto* standby = model::standby_of(view, volume);
   const auto holder = standby_holder(view, standby);
@@ -105,7 +106,7 @@ std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::
   return out;
 }
 
-bool is_unwritten_volume(const model::StateView& view, const model::MadeVolume& volume) {
+bool is_unwritten_volume(const model::StateView& view, const model::DynamicHostVolume& volume) {
   const auto node = view.node(volume.node);
   return node && model::may_be_unwritten(volume) &&
          model::is_reported_unwritten(*node, model::Epochs::of(view).current(), volume.id);
@@ -117,7 +118,7 @@ std::string lost_volumes_remedy(const model::StateView& view, const model::Job& 
   std::string out, under_way;
   std::set<std::string> commands;
   std::size_t count = 0;
-  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
     if (const auto node = view.node(volume.node); volume.ns != job.ns || (node && !node->away())) return;
     if (std::ranges::none_of(groups,
                              [&](const auto* group) { return has_data_in(view, job, *group, volume); }) ||

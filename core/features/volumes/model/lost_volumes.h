@@ -8,16 +8,16 @@
 #include <vector>
 
 #include "core/health/spare_copy.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::health {
 
 // The newest copy of the volume off its node that the servers know.
-std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::MadeVolume& volume);
+std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::DynamicHostVolume& volume);
 
 // True if the volume's node has reported that it contains only the files of its image. A new volume can then
 // replace it.
-bool is_unwritten_volume(const model::StateView& view, const model::MadeVolume& volume);
+bool is_unwritten_volume(const model::StateView& view, const model::DynamicHostVolume& volume);
 
 // The remedy for groups of the job whose data is on nodes that are down or gone. Empty if no group has such
 // data.

@@ -18,7 +18,7 @@
 namespace core::model {
 
 struct NodeVolume {
-  MadeVolume volume;
+  DynamicHostVolume volume;
   Index change;  // the record's modify index, which a report names
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -66,7 +66,7 @@ struct NodeOrders {
   }
 
   // Null if it is not listed.
-  const MadeVolume* volume(std::string_view id) const {
+  const DynamicHostVolume* volume(std::string_view id) const {
     const auto found =
         std::ranges::find_if(volumes, [&](const NodeVolume& one) { return one.volume.id == id; });
     return found == volumes.end() ? nullptr : &found->volume;

@@ -14,13 +14,13 @@
 namespace core::health {
 namespace {
 
-using GroupVolumes = std::vector<const model::MadeVolume*>;
+using GroupVolumes = std::vector<const model::DynamicHostVolume*>;
 
 GroupVolumes volumes_within_reach(const model::StateView& view, const model::Job& job,
                                   const model::TaskGroup& group) {
   GroupVolumes out;
   if (group.volumes.size() < 2) return out;
-  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
     if (const auto node = view.node(volume.node);
         volume.ns == job.ns && node && !node->away() && has_data_in(view, job, group, volume))
       out.push_back(&volume);
@@ -29,7 +29,7 @@ GroupVolumes volumes_within_reach(const model::StateView& view, const model::Job
 }
 
 std::string split_among(const GroupVolumes& all, const model::Job& job, const model::TaskGroup& group,
-                        const model::MadeVolume& volume, const model::Node& node) {
+                        const model::DynamicHostVolume& volume, const model::Node& node) {
   std::vector<std::string> names, commands;
   const auto instance = model::name_index(volume.name);
   for (const auto* other : all) {
@@ -48,7 +48,7 @@ std::string split_among(const GroupVolumes& all, const model::Job& job, const mo
 }  // namespace
 
 bool has_data_in(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
-                 const model::MadeVolume& volume) {
+                 const model::DynamicHostVolume& volume) {
   if (job.everywhere(group) || !model::asks_for_volume(group, volume.name) ||
       std::cmp_greater_equal(model::name_index(volume.name).value_or(0), group.count.value_or(1)))
     return false;
@@ -57,7 +57,7 @@ bool has_data_in(const model::StateView& view, const model::Job& job, const mode
 }
 
 std::string split_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
-                       const model::MadeVolume& volume, const model::Node& node) {
+                       const model::DynamicHostVolume& volume, const model::Node& node) {
   return split_among(volumes_within_reach(view, job, group), job, group, volume, node);
 }
 
@@ -65,7 +65,7 @@ std::string split_volumes_remedy(const model::StateView& view, const model::Job&
                                  const std::vector<const model::TaskGroup*>& groups) {
   for (const auto* group : groups) {
     auto all = volumes_within_reach(view, job, *group);
-    std::ranges::stable_sort(all, std::ranges::greater(), &model::MadeVolume::modify_time);
+    std::ranges::stable_sort(all, std::ranges::greater(), &model::DynamicHostVolume::modify_time);
     for (std::size_t i = 0; i < std::min(all.size(), limits::kLostVolumesNamedMax); ++i)
       if (auto text = split_among(all, job, *group, *all[i], *view.node(all[i]->node)); !text.empty())
         return text;

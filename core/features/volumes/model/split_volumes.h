@@ -6,17 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::health {
 
 bool has_data_in(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
-                 const model::MadeVolume& volume);
+                 const model::DynamicHostVolume& volume);
 
 // Says that the group cannot run with `volume` on `node`, and how its other volumes get there. Empty if no
 // node that is up keeps one of them.
 std::string split_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
-                       const model::MadeVolume& volume, const model::Node& node);
+                       const model::DynamicHostVolume& volume, const model::Node& node);
 
 // split_text() for the first of these groups whose volumes are on different nodes. It advises moving the
 // others to the most recently modified volume.

@@ -31,7 +31,7 @@ Record to_record(const VolumeStandby& standby) {
   return {key.kind, std::move(key.name), {to_compact_json(standby)}, {}, {}};
 }
 
-const VolumeStandby* standby_of(const StateView& view, const MadeVolume& volume) {
+const VolumeStandby* standby_of(const StateView& view, const DynamicHostVolume& volume) {
   const VolumeStandby* out = nullptr;
   view.each<VolumeStandby>([&](const VolumeStandby& one) {
     if (one.has_volume(volume.id) && (one.primary == volume.node || one.is_fenced())) out = &one;
@@ -44,7 +44,7 @@ bool is_usable(const StateView& view, const VolumeStandby& standby) {
   return node && !node->away() && standby.has_copy();
 }
 
-const VolumeStandby* usable_standby(const StateView& view, const MadeVolume& volume) {
+const VolumeStandby* usable_standby(const StateView& view, const DynamicHostVolume& volume) {
   const auto* standby = standby_of(view, volume);
   return standby != nullptr && is_usable(view, *standby) ? standby : nullptr;
 }

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/base/limits/standby.h"
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 #include "core/model/volume/standby_rules.h"
 
 namespace core::model {
@@ -38,7 +38,7 @@ struct StandbyMember {
   friend bool operator==(const StandbyMember&, const StandbyMember&) = default;
 };
 using StandbyMembers = std::vector<StandbyMember>;
-inline StandbyMember member_for(const MadeVolume& volume) {
+inline StandbyMember member_for(const DynamicHostVolume& volume) {
   return {volume.id, volume.name, volume.generation.id};
 }
 bool has_all(const StandbyMembers& copied, const StandbyMembers& wanted);
@@ -149,8 +149,8 @@ struct VolumeStandby {
 struct StandbyOrder {
   VolumeStandby standby = {};
   Index epoch = {};
-  std::vector<MadeVolume> volumes = {};  // only the standby gets these two
-  std::string token = {};                // for the primary's agent
+  std::vector<DynamicHostVolume> volumes = {};  // only the standby gets these two
+  std::string token = {};                       // for the primary's agent
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Standby", &StandbyOrder::standby);
@@ -187,9 +187,9 @@ inline Duration current_within(const StandbyPolicy& policy) { return 2 * policy.
 
 Record to_record(const VolumeStandby& standby);
 // Null if there is none.
-const VolumeStandby* standby_of(const StateView& view, const MadeVolume& volume);
+const VolumeStandby* standby_of(const StateView& view, const DynamicHostVolume& volume);
 // Like standby_of(), but null unless the standby's node is up and has a copy.
-const VolumeStandby* usable_standby(const StateView& view, const MadeVolume& volume);
+const VolumeStandby* usable_standby(const StateView& view, const DynamicHostVolume& volume);
 bool is_usable(const StateView& view, const VolumeStandby& standby);
 // One line for people: "on node b, with a copy that is at most 30s old".
 std::string standby_text(const StateView& view, const VolumeStandby& standby);

@@ -14,11 +14,11 @@ namespace {
 // What is left of the longest lease when the agent has stopped: the last extension is some seconds old.
 constexpr Duration kGraceWithinLease = limits::kStandbyLease - 5s;
 
-Error no_standby_for(const MadeVolume& volume, const std::string& why) {
+Error no_standby_for(const DynamicHostVolume& volume, const std::string& why) {
   return {Errc::rejected, "volume " + quoted(volume.name) + " cannot get a standby: " + why};
 }
 
-Status check_may_get_standby(const MadeVolume& volume, const StateView& view) {
+Status check_may_get_standby(const DynamicHostVolume& volume, const StateView& view) {
   if (volume.standby) return ok_status();
   if (const auto why = unfit_for_standby(volume); !why.empty()) return no_standby_for(volume, why);
   const auto node = view.node(volume.node);
@@ -33,7 +33,7 @@ void each_creation(const Job& job, Visit visit) {
       if (request.create) visit(group, request);
 }
 
-bool follows_job(const MadeVolume& volume, const Job& job, const StateView& view) {
+bool follows_job(const DynamicHostVolume& volume, const Job& job, const StateView& view) {
   return volume.created_by == job.id || passes_to(volume, job, view);
 }
 
@@ -61,7 +61,8 @@ std::set<const TaskGroup*> leased_groups(const Job& job, const StateView& view) 
   });
   view.each<VolumeStandby>([&](const VolumeStandby& standby) {
     for (const auto& member : standby.members)
-      if (const auto volume = standby.ns == job.ns ? find_made_volume(view, job.ns, member.id) : std::nullopt;
+      if (const auto volume =
+              standby.ns == job.ns ? find_dynamic_host_volume(view, job.ns, member.id) : std::nullopt;
           volume && (creation_of(job, volume->name) == nullptr || !follows_job(*volume, job, view)))
         sources.insert(volume->name);
   });
@@ -107,7 +108,7 @@ Status check_standby_blocks(const Job& job, const StateView& view) {
     status = check_can_fail_over(job, group, request);
   });
   if (!any) return status;
-  view.each<MadeVolume>([&](const MadeVolume& volume) {
+  view.each<DynamicHostVolume>([&](const DynamicHostVolume& volume) {
     const auto* creation = volume.ns == job.ns && status.ok() ? creation_of(job, volume.name) : nullptr;
     if (creation == nullptr || !creation->standby || volume.standby) return;
     if (follows_job(volume, job, view))
@@ -126,7 +127,7 @@ std::vector<std::string> ended_standbys(const Job& job, const StateView& view) {
   bool creates = false;
   each_creation(job, [&](const TaskGroup&, const Volume&) { creates = true; });
   if (!creates) return out;
-  view.each<MadeVolume>([&](const MadeVolume& volume) {
+  view.each<DynamicHostVolume>([&](const DynamicHostVolume& volume) {
     const auto* creation = volume.standby && volume.ns == job.ns ? creation_of(job, volume.name) : nullptr;
     if (creation != nullptr && !creation->standby && follows_job(volume, job, view))
       out.push_back("The standby of volume " + quoted(volume.name) +
@@ -135,7 +136,7 @@ std::vector<std::string> ended_standbys(const Job& job, const StateView& view) {
   return out;
 }
 
-Result<std::optional<StandbyPolicy>> changed_standby(const MadeVolume& stored,
+Result<std::optional<StandbyPolicy>> changed_standby(const DynamicHostVolume& stored,
                                                      const std::optional<StandbyPolicy>& wanted,
                                                      const StateView& view) {
   const auto job = view.job({stored.ns, stored.created_by});

@@ -18,7 +18,7 @@ std::vector<std::string> ended_standbys(const Job& job, const StateView& view);
 // period.
 std::vector<std::string> graces_beyond_lease(const Job& job, const StateView& view);
 // The block that the volume has after a change by a volume file.
-Result<std::optional<StandbyPolicy>> changed_standby(const MadeVolume& stored,
+Result<std::optional<StandbyPolicy>> changed_standby(const DynamicHostVolume& stored,
                                                      const std::optional<StandbyPolicy>& wanted,
                                                      const StateView& view);
 

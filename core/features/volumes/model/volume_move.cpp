@@ -8,11 +8,12 @@
 namespace core::model {
 
 bool VolumeMove::has_volume(std::string_view volume_id) const {
-  return std::ranges::any_of(volumes, [&](const MadeVolume& volume) { return volume.id == volume_id; });
+  return std::ranges::any_of(volumes,
+                             [&](const DynamicHostVolume& volume) { return volume.id == volume_id; });
 }
 
 bool VolumeMove::is_used_by(const Allocation& alloc) const {
-  return alloc.ns == ns && std::ranges::any_of(volumes, [&](const MadeVolume& volume) {
+  return alloc.ns == ns && std::ranges::any_of(volumes, [&](const DynamicHostVolume& volume) {
            return host_volume_request(alloc, volume.name) != nullptr;
          });
 }
@@ -34,7 +35,7 @@ const NodeId& discarding_node(const VolumeMove& move) {
   return move.failed() ? move.target : move.source;
 }
 
-MadeVolume volume_on_target(const VolumeMove& move, MadeVolume volume) {
+DynamicHostVolume volume_on_target(const VolumeMove& move, DynamicHostVolume volume) {
   volume.node = move.target;
   volume.host_path.clear();
   if (move.epoch) volume.generation = volume.generation.successor(move.id, *move.epoch);

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::model {
 
@@ -36,7 +36,7 @@ constexpr std::array<std::string_view, 8> words(MoveStage) {
 struct VolumeMove {
   static constexpr RecordPlace kPlace{RecordKind::volume_move};
   std::string id, ns;
-  std::vector<MadeVolume> volumes;  // as they were on the source
+  std::vector<DynamicHostVolume> volumes;  // as they were on the source
   NodeId source, target;
   std::string source_name, target_name;
   MoveStage stage = MoveStage::copying;
@@ -121,7 +121,7 @@ NodeId working_node(const VolumeMove& move);
 // The node that is to delete its copy. REQUIRES: !move.before_switch().
 const NodeId& discarding_node(const VolumeMove& move);
 // The volume as the target's plugin is to make it. A registered directory becomes a volume of "mkdir".
-MadeVolume volume_on_target(const VolumeMove& move, MadeVolume volume);
+DynamicHostVolume volume_on_target(const VolumeMove& move, DynamicHostVolume volume);
 
 RecordKey volume_move_key(std::string_view ns, std::string_view id);
 Record to_record(const VolumeMove& move);

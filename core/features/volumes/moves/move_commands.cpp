@@ -16,8 +16,9 @@ namespace {
 
 using model::MoveStage;
 
-Result<model::MadeVolume> volume_to_move(const std::string& ns, const std::string& id, const Setting& s) {
-  auto volume = model::find_made_volume(s.view, ns, id);
+Result<model::DynamicHostVolume> volume_to_move(const std::string& ns, const std::string& id,
+                                                const Setting& s) {
+  auto volume = model::find_dynamic_host_volume(s.view, ns, id);
   if (!volume) return Error{Errc::not_found, "no such volume: " + id};
   return std::move(*volume);
 }

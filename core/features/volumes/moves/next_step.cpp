@@ -34,8 +34,8 @@ bool has_restarted(const AllocId& id, const model::StateView& view) {
 // True if a restore has put a volume back on the node whose copy the move is about to discard. The move must
 // then not delete that directory.
 bool is_restored_on_discarding_node(const model::VolumeMove& move, const model::StateView& view) {
-  return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& earlier_volume) {
-    const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
+  return std::ranges::any_of(move.volumes, [&](const model::DynamicHostVolume& earlier_volume) {
+    const auto volume = model::find_dynamic_host_volume(view, move.ns, earlier_volume.id);
     return volume && volume->node == model::discarding_node(move);
   });
 }
@@ -43,14 +43,14 @@ bool is_restored_on_discarding_node(const model::VolumeMove& move, const model::
 bool has_left_target(const model::VolumeMove& move, const model::StateView& view) {
   const auto target = view.node(move.target);
   return target && target->away() &&
-         std::ranges::all_of(move.volumes, [&](const model::MadeVolume& earlier_volume) {
-           const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
+         std::ranges::all_of(move.volumes, [&](const model::DynamicHostVolume& earlier_volume) {
+           const auto volume = model::find_dynamic_host_volume(view, move.ns, earlier_volume.id);
            return !volume || volume->node != move.target;
          });
 }
 
 bool is_source_locked(const model::VolumeMove& move, const model::StateView& view) {
-  return std::ranges::any_of(move.volumes, [&](const model::MadeVolume& volume) {
+  return std::ranges::any_of(move.volumes, [&](const model::DynamicHostVolume& volume) {
     return !procedures::check_unlocked(view, {{volume.id, move.source}}, move.id).ok();
   });
 }
@@ -59,7 +59,7 @@ std::string why_to_undo(const model::VolumeMove& move, Turn& turn) {
   const auto& view = turn.s.view;
   if (is_from_snapshot(move, view)) return "the cluster's state was restored meanwhile";
   for (const auto& earlier_volume : move.volumes)
-    if (const auto volume = model::find_made_volume(view, move.ns, earlier_volume.id);
+    if (const auto volume = model::find_dynamic_host_volume(view, move.ns, earlier_volume.id);
         !volume || volume->move != move.id)
       return "volume " + quoted(earlier_volume.name) + " was deleted";
   if (const auto* report = view.get<model::NodeCopies>(move.source.text))

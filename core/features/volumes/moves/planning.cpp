@@ -18,7 +18,7 @@
 namespace core::server {
 namespace {
 
-using model::MadeVolume;
+using model::DynamicHostVolume;
 using model::VolumeMove;
 
 Error unmovable(std::string why) { return {Errc::rejected, std::move(why)}; }
@@ -53,7 +53,7 @@ class MovePlanner {
  public:
   MovePlanner(const model::StateView& view, model::NodePtr source, Rng& rng, const std::string& without = {})
       : view_(view), source_(std::move(source)), rng_(rng), fleet_(view) {
-    model::each_made_volume(view, [&](const MadeVolume& volume, const auto&) {
+    model::each_dynamic_host_volume(view, [&](const DynamicHostVolume& volume, const auto&) {
       names_[volume.node].insert(volume.name);
       if (volume.node == source_->id) here_.emplace(volume.name, volume);
     });
@@ -69,11 +69,11 @@ class MovePlanner {
         add_user(volume_user(alloc->job, *group, alloc->name));
   }
 
-  const std::map<std::string, MadeVolume>& volumes() const { return here_; }
+  const std::map<std::string, DynamicHostVolume>& volumes() const { return here_; }
 
-  MoveLoad load_of(const MadeVolume& first) const { return load_of(std::vector{first}); }
+  MoveLoad load_of(const DynamicHostVolume& first) const { return load_of(std::vector{first}); }
 
-  MoveLoad load_of(std::vector<MadeVolume> first) const {
+  MoveLoad load_of(std::vector<DynamicHostVolume> first) const {
     MoveLoad load;
     auto& move = load.move;
     move.ns = first.at(0).ns;
@@ -107,7 +107,8 @@ class MovePlanner {
       if (const auto* backups = view_.get<model::VolumeBackups>(volume.ns + "/" + volume.id);
           backups != nullptr && backups->unfilled)
         return unmovable(which + " has an unfinished restore");
-      if (volume.state != model::MadeVolumeState::ready || !source_->host_volumes.contains(volume.name))
+      if (volume.state != model::DynamicHostVolumeState::ready ||
+          !source_->host_volumes.contains(volume.name))
         return unmovable(which + " is not ready");
     }
     return ok_status();
@@ -258,7 +259,7 @@ class MovePlanner {
       const auto moves = [&](const auto& one) {
         return model::asks_for_host(one.second) &&
                (one.second.per_alloc ||
-                std::ranges::count(load.move.volumes, one.second.source, &MadeVolume::name) > 0);
+                std::ranges::count(load.move.volumes, one.second.source, &DynamicHostVolume::name) > 0);
       };
       if (fresh)
         for (auto& group : guest.job.groups) std::erase_if(group.volumes, moves);
@@ -312,7 +313,7 @@ class MovePlanner {
   model::NodePtr source_;
   Rng& rng_;
   sched::Fleet fleet_;
-  std::map<std::string, MadeVolume> here_;  // by name
+  std::map<std::string, DynamicHostVolume> here_;  // by name
   std::vector<VolumeUser> users_;
   std::multimap<std::string, std::size_t> users_of_;  // by the name of a volume
   std::map<NodeId, std::set<std::string>> names_;     // of the volumes that a node has, or will get
@@ -343,14 +344,15 @@ bool is_of_instances(const MoveLoad& load, const model::StateView& view) {
 NodeMoves plan_moves_off(const model::StateView& view, const NodeId& node, Rng& rng, bool only_of_instances) {
   NodeMoves out;
   bool any = false;
-  model::each_made_volume(view,
-                          [&](const MadeVolume& volume, const auto&) { any = any || volume.node == node; });
+  model::each_dynamic_host_volume(
+      view, [&](const DynamicHostVolume& volume, const auto&) { any = any || volume.node == node; });
   auto source = view.node(node);
   if (!any || !source) return out;
   MovePlanner planner(view, std::move(source), rng);
   std::set<std::string> planned;
   for (const auto& [name, volume] : planner.volumes()) {
-    const bool has_data = !volume.host_path.empty() && volume.state != model::MadeVolumeState::deleting;
+    const bool has_data =
+        !volume.host_path.empty() && volume.state != model::DynamicHostVolumeState::deleting;
     if (!has_data || !volume.move.empty() || planned.contains(volume.id)) continue;
     const auto load = planner.load_of(volume);
     if (only_of_instances && !is_of_instances(load, view)) continue;
@@ -372,7 +374,7 @@ NodeMoves plan_moves_off(const model::StateView& view, const NodeId& node, Rng& 
 
 }  // namespace
 
-Result<VolumeMove> plan_volume_move(const model::StateView& view, const MadeVolume& volume,
+Result<VolumeMove> plan_volume_move(const model::StateView& view, const DynamicHostVolume& volume,
                                     const NodeId& target, Rng& rng) {
   auto source = view.node(volume.node);
   if (!source) return unmovable("its node " + volume.node.text + " no longer exists");
@@ -389,13 +391,13 @@ NodeMoves plan_instance_moves(const model::StateView& view, const NodeId& node, 
   return plan_moves_off(view, node, rng, true);
 }
 
-std::vector<std::vector<MadeVolume>> replaceable_volumes(
+std::vector<std::vector<DynamicHostVolume>> replaceable_volumes(
     const model::StateView& view, const NodeId& node,
-    const std::function<bool(const MadeVolume&)>& dispensable, Rng& rng) {
-  std::vector<std::vector<MadeVolume>> out;
+    const std::function<bool(const DynamicHostVolume&)>& dispensable, Rng& rng) {
+  std::vector<std::vector<DynamicHostVolume>> out;
   bool any = false;
-  view.each<MadeVolume>(
-      [&](const MadeVolume& volume) { any = any || (volume.node == node && dispensable(volume)); });
+  view.each<DynamicHostVolume>(
+      [&](const DynamicHostVolume& volume) { any = any || (volume.node == node && dispensable(volume)); });
   auto source = view.node(node);
   if (!any || !source) return out;
   MovePlanner planner(view, std::move(source), rng);
@@ -414,8 +416,8 @@ std::vector<std::vector<MadeVolume>> replaceable_volumes(
   return out;
 }
 
-StandbyPlan plan_standby(const model::StateView& view, std::vector<MadeVolume> volumes, const NodeId& present,
-                         Rng& rng) {
+StandbyPlan plan_standby(const model::StateView& view, std::vector<DynamicHostVolume> volumes,
+                         const NodeId& present, Rng& rng) {
   const auto source = view.node(volumes.at(0).node);
   MovePlanner planner(view, source, rng);
   const auto load = planner.load_of(std::move(volumes));

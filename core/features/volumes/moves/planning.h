@@ -14,8 +14,9 @@ namespace core::server {
 
 // The move of the volume, and of all that a group uses together with it. `target` may be empty.
 // Errc::rejected says why there is none.
-Result<model::VolumeMove> plan_volume_move(const model::StateView& view, const model::MadeVolume& volume,
-                                           const NodeId& target, Rng& rng);
+Result<model::VolumeMove> plan_volume_move(const model::StateView& view,
+                                           const model::DynamicHostVolume& volume, const NodeId& target,
+                                           Rng& rng);
 
 struct NodeMoves {
   std::vector<model::VolumeMove> moves;      // without those that have begun
@@ -28,19 +29,19 @@ NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng&
 // only if no group uses them together with other volumes.
 NodeMoves plan_instance_moves(const model::StateView& view, const NodeId& node, Rng& rng);
 // The sets of such volumes that are all `dispensable`, and whose running jobs another node could take.
-std::vector<std::vector<model::MadeVolume>> replaceable_volumes(
+std::vector<std::vector<model::DynamicHostVolume>> replaceable_volumes(
     const model::StateView& view, const NodeId& node,
-    const std::function<bool(const model::MadeVolume&)>& dispensable, Rng& rng);
+    const std::function<bool(const model::DynamicHostVolume&)>& dispensable, Rng& rng);
 
 struct StandbyPlan {
-  std::vector<model::MadeVolume> volumes;  // with all that a group uses together with them
-  bool possible = false;                   // these volumes can have a standby at all
-  NodeId node = {};                        // a node that could take the volumes; may be empty
-  std::string obstacle = {};               // why the present standby could not, or why there is none
+  std::vector<model::DynamicHostVolume> volumes;  // with all that a group uses together with them
+  bool possible = false;                          // these volumes can have a standby at all
+  NodeId node = {};                               // a node that could take the volumes; may be empty
+  std::string obstacle = {};                      // why the present standby could not, or why there is none
 };
 // Chooses a standby among the nodes to which the volumes could move, preferring `present`. REQUIRES: the
 // volumes are on one node, which exists.
-StandbyPlan plan_standby(const model::StateView& view, std::vector<model::MadeVolume> volumes,
+StandbyPlan plan_standby(const model::StateView& view, std::vector<model::DynamicHostVolume> volumes,
                          const NodeId& present, Rng& rng);
 
 // Whether a move that has begun is still right: jobs and nodes may have changed while it copied.

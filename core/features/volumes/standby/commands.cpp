@@ -71,7 +71,7 @@ void add_standby_orders(const model::StateView& view, const NodeId& node, model:
     auto& order = out.standbys.emplace_back(model::StandbyOrder{*standby, out.epoch});
     if (standby->node != node) return;
     for (const auto& member : standby->members)
-      if (auto volume = model::find_made_volume(view, standby->ns, member.id))
+      if (auto volume = model::find_dynamic_host_volume(view, standby->ns, member.id))
         order.volumes.push_back(std::move(*volume));
     if (const auto primary = view.node(standby->primary))
       order.token = data_token(primary->secret_id, AllocId{standby->pairing});
@@ -81,7 +81,7 @@ void add_standby_orders(const model::StateView& view, const NodeId& node, model:
 
 Result<Prepared> prepare(const FailOverVolume& command, Setting& s) {
   if (!is_uuid(command.id)) return invalid("the id of a failover must be a UUID");
-  const auto volume = model::find_made_volume(s.view, command.ns, command.volume);
+  const auto volume = model::find_dynamic_host_volume(s.view, command.ns, command.volume);
   if (!volume) return Error{Errc::not_found, "no such volume: " + command.volume};
   const auto* stored = model::standby_of(s.view, *volume);
   if (stored == nullptr)

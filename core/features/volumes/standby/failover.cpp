@@ -17,9 +17,10 @@ using model::VolumeStandby;
 
 constexpr Duration kFailoverPollInterval = 250ms;
 
-const model::MadeVolume* volume_of_member(const VolumeStandby& standby, const model::StandbyMember& member,
-                                          const model::StateView& view) {
-  return view.get<model::MadeVolume>(standby.ns + "/" + member.id);
+const model::DynamicHostVolume* volume_of_member(const VolumeStandby& standby,
+                                                 const model::StandbyMember& member,
+                                                 const model::StateView& view) {
+  return view.get<model::DynamicHostVolume>(standby.ns + "/" + member.id);
 }
 
 bool is_primary_down(const VolumeStandby& standby, const model::StateView& view) {
@@ -34,7 +35,8 @@ Status check_member(const VolumeStandby& standby, const model::StandbyMember& me
     return Error{Errc::rejected, "volume " + quoted(member.name) + " " + std::string(why)};
   };
   const auto* volume = volume_of_member(standby, member, view);
-  if (volume == nullptr || volume->state == model::MadeVolumeState::deleting) return refused("was deleted");
+  if (volume == nullptr || volume->state == model::DynamicHostVolumeState::deleting)
+    return refused("was deleted");
   if (volume->node != standby.primary || volume->generation.id != member.generation)
     return refused("has got other data since it was copied");
   TRY(procedures::check_unlocked(view, {{member.id}, {member.id, standby.node}},
@@ -189,7 +191,7 @@ void add_standby(model::RecordsChanged& event, const VolumeStandby& standby, con
   add_condition(event, key(event.records.emplace_back(model::to_record(standby))), view);
   if (standby.is_fenced())
     for (const auto& member : standby.members)
-      add_condition(event, model::made_volume_key(standby.ns, member.id), view);
+      add_condition(event, model::dynamic_host_volume_key(standby.ns, member.id), view);
 }
 
 model::RecordsChanged storing_standby(const VolumeStandby& standby, const model::StateView& view) {

@@ -15,10 +15,10 @@ namespace {
 // Each primary is checked periodically, since changes of jobs and of other nodes affect which standby fits.
 constexpr Duration kStandbyCheckInterval = 15s, kLaggingCheckInterval = 2s, kVolumeBatchDelay = 50ms;
 
-bool asks_for_standby(const model::MadeVolume& volume) { return volume.standby.has_value(); }
+bool asks_for_standby(const model::DynamicHostVolume& volume) { return volume.standby.has_value(); }
 
 // An automatic failover loses writes to all of the volumes, so each block must allow it.
-void set_members(model::VolumeStandby& standby, std::vector<model::MadeVolume> volumes) {
+void set_members(model::VolumeStandby& standby, std::vector<model::DynamicHostVolume> volumes) {
   std::stable_partition(volumes.begin(), volumes.end(), asks_for_standby);
   auto& policy = standby.policy = *volumes.at(0).standby;
   standby.members.clear();
@@ -36,7 +36,7 @@ void set_members(model::VolumeStandby& standby, std::vector<model::MadeVolume> v
 void StandbyPlanner::rebuild(const model::StateView& view, Instant now) {
   *this = StandbyPlanner();
   view.each<model::VolumeStandby>([&](const auto& standby) { agenda.look_by(standby.primary, now); });
-  view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
+  view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
     if (volume.standby) agenda.look_by(volume.node, now);
   });
 }
@@ -49,7 +49,7 @@ void StandbyPlanner::on_change(const model::Change& change, Instant now) {
   if (record == nullptr) return;
   if (const auto* standby = model::contents_of<model::VolumeStandby>(*record))
     agenda.look_by(standby->primary, now + kVolumeBatchDelay);
-  if (const auto* volume = model::contents_of<model::MadeVolume>(*record);
+  if (const auto* volume = model::contents_of<model::DynamicHostVolume>(*record);
       volume != nullptr && (volume->standby || agenda.contains(volume->node)))
     agenda.look_by(volume->node, now + kVolumeBatchDelay);
 }
@@ -68,9 +68,10 @@ std::vector<model::Event> StandbyPlanner::advance(Setting& s, Instant now) {
 // Updates the standby records of a node's volumes. A set of volumes grows when a group uses more volumes
 // together, and is not split when that job is purged.
 model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, Instant now) {
-  std::map<std::string, const model::MadeVolume*> left;
-  s.view.each<model::MadeVolume>([&](const model::MadeVolume& volume) {
-    if (volume.node == node && volume.state != model::MadeVolumeState::failed) left[volume.id] = &volume;
+  std::map<std::string, const model::DynamicHostVolume*> left;
+  s.view.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& volume) {
+    if (volume.node == node && volume.state != model::DynamicHostVolumeState::failed)
+      left[volume.id] = &volume;
   });
   std::vector<model::VolumeStandby> sets;
   s.view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {

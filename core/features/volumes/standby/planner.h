@@ -24,7 +24,7 @@ class StandbyPlanner {
   leader::Agenda<NodeId> agenda;
 
  private:
-  using Volumes = std::vector<model::MadeVolume>;
+  using Volumes = std::vector<model::DynamicHostVolume>;
   model::RecordsChanged look_at(const NodeId& node, Setting& s, Instant now);
   model::VolumeStandby planned(model::VolumeStandby standby, Volumes volumes, Setting& s, Instant now);
 

@@ -8,7 +8,8 @@
 // the
 //   set are created at once, on a node that suits all of its groups.
 // - A group that runs on every node gets a volume on each node. With `per_alloc`, each instance gets its own.
-// - The volume is an ordinary one (core/model/volume/made_volume.h). MadeVolume::created_by names the job.
+// - The volume is an ordinary one (core/model/volume/dynamic_host_volume.h). DynamicHostVolume::created_by
+// names the job.
 #pragma once
 
 #include <map>

@@ -11,7 +11,7 @@ bool VolumeLedger::is_given_up(const core::model::VolumeMark& copy) const {
   const auto& state = fleet_.observed.state();
   const auto until = given_up_.find({copy.volume.id, copy.generation().id});
   if (until == given_up_.end() || copy.epoch > until->second) return false;
-  const auto volume = core::model::find_made_volume(state, copy.volume.ns, copy.volume.id);
+  const auto volume = core::model::find_dynamic_host_volume(state, copy.volume.ns, copy.volume.id);
   return !volume || volume->generation.id != copy.generation().id ||
          volume->hold == core::model::VolumeHold::restore ||
          copy.epoch != core::model::Epochs::of(state).current();
@@ -53,7 +53,7 @@ void VolumeLedger::write(Machine& machine, const core::model::Allocation& alloc,
   }
 }
 
-void VolumeLedger::give_up(const core::model::MadeVolume& volume, const Store& kept) {
+void VolumeLedger::give_up(const core::model::DynamicHostVolume& volume, const Store& kept) {
   commanded_.insert(volume.name);
   std::erase_if(expected_[volume.name],
                 [&](const auto& one) { return one.second == volume.id && !kept.contains(one.first); });
@@ -63,14 +63,14 @@ void VolumeLedger::give_up(const core::model::MadeVolume& volume, const Store& k
   }
 }
 
-void VolumeLedger::give_up(const core::model::MadeVolume& volume) {
+void VolumeLedger::give_up(const core::model::DynamicHostVolume& volume) {
   auto gone = volume;
   gone.generation =
       volume.generation.successor("", core::model::Epochs::of(fleet_.observed.state()).current());
   give_up(gone, {});
 }
 
-void VolumeLedger::fence(const core::model::MadeVolume& volume) {
+void VolumeLedger::fence(const core::model::DynamicHostVolume& volume) {
   fenced_.emplace(volume.id, volume.origin->generation,
                   core::model::Epochs::of(fleet_.observed.state()).current());
 }

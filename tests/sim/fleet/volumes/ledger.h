@@ -33,13 +33,13 @@ class VolumeLedger {
   void write(Machine& machine, const core::model::Allocation& alloc, bool surely = false);
   // A command has said that only `kept` stays in the volume, and that the ancestors of its generation are
   // given up.
-  void give_up(const core::model::MadeVolume& volume, const Store& kept);
+  void give_up(const core::model::DynamicHostVolume& volume, const Store& kept);
   // The same for the deletion of a volume, which leaves others of its name alone.
-  void give_up(const core::model::MadeVolume& volume);
+  void give_up(const core::model::DynamicHostVolume& volume);
   // The same for a machine that is removed by force: the writes that no other machine has.
   void give_up_lost(const std::string& name);
   // A failover has begun this generation, so no task writes to the last one again.
-  void fence(const core::model::MadeVolume& volume);
+  void fence(const core::model::DynamicHostVolume& volume);
   // A command has said that this data may be destroyed.
   void waive(const Store& data) { waived_.insert(data.begin(), data.end()); }
   // Fails the run if that was the last copy of a write.

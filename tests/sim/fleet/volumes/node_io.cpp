@@ -31,21 +31,21 @@ VolumeIo::VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Te
     : machine_(machine),
       tools_{machine, process, link},
       tell_(std::move(tell)),
-      keeper_(
+      syncer_(
           machine.fleet.world,
-          [this](Keeper::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
+          [this](Syncer::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
           machine.node.id, offer_at_start(machine),
           !machine.volumes.marked.empty() || !machine.standby_orders.empty(), core::Logger{}),
       mover_(
           machine.fleet.world,
           [this](Mover::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
           machine.node.id, core::Logger{}) {
-  process.in({}, [this] { keeper_.tell(Keeper::Wake{}); });
-  link.on_stamp = [this](const std::string& stamp) { keeper_.tell(Keeper::Hinted{stamp}); };
+  process.in({}, [this] { syncer_.tell(Syncer::Wake{}); });
+  link.on_stamp = [this](const std::string& stamp) { syncer_.tell(Syncer::Hinted{stamp}); };
 }
 
 void VolumeIo::before_start(const core::client::StartTask& order) {
-  for (const auto& one : volumes::starts_on(machine_.volumes, keeper_.machine().offers(), *order.alloc,
+  for (const auto& one : volumes::starts_on(machine_.volumes, syncer_.machine().offers(), *order.alloc,
                                             order.task.task, machine_.agent->client().allocs())) {
     watch_.tell(one);
     if (one.empty && tools_.process.rng().chance(500))
@@ -66,8 +66,8 @@ void VolumeIo::carry_out(const Watch::Output& out) {
   if (core::model::put_unwritten(out.epoch, out.unwritten, machine_.node)) machine_.agent->change_node();
 }
 
-void VolumeIo::carry_out(const Keeper::Output& out) {
-  if (out.offers) watch_.tell(Watch::Offered{*out.offers, keeper_.machine().epoch()});
+void VolumeIo::carry_out(const Syncer::Output& out) {
+  if (out.offers) watch_.tell(Watch::Offered{*out.offers, syncer_.machine().epoch()});
   if (out.offers && volumes::put_offers(*out.offers, machine_.node)) machine_.agent->change_node();
   for (const auto& stop : volumes::stops_for(out.superseded, machine_.agent->client().allocs())) tell_(stop);
   for (const auto& call : out.calls.started) start(call.id, call.request);
@@ -79,8 +79,8 @@ void VolumeIo::carry_out(const Keeper::Output& out) {
   backups_.follow(*out.orders);
 }
 
-void VolumeIo::start(core::CallId call, const Keeper::Request& request) {
-  const auto reply = keeper_.reply_to<Keeper::Replied>(call);
+void VolumeIo::start(core::CallId call, const Syncer::Request& request) {
+  const auto reply = syncer_.reply_to<Syncer::Replied>(call);
   if (const auto* report = std::get_if<core::model::OrderReport>(&request))
     return tools_.report(*report, reply);
   if (const auto* pass = std::get_if<volumes::Pass>(&request))
@@ -91,7 +91,7 @@ void VolumeIo::start(core::CallId call, const Keeper::Request& request) {
             machine_.fleet.world.say(machine_.name + ": " + error);
           reply(passed);
         });
-  tools_.link.read_current([this, reply, all = std::holds_alternative<Keeper::Fetch>(request)](
+  tools_.link.read_current([this, reply, all = std::holds_alternative<Syncer::Fetch>(request)](
                                const core::Result<std::shared_ptr<const Link::View>>& view) {
     if (!view.ok()) return reply(core::Status(view.error()));
     if (!all) {
@@ -129,7 +129,7 @@ core::Result<Store> VolumeIo::read_source(const Mover::Copy& pass) const {
   const bool hidden = &source == machine_.fleet.machines.front().get() && !pass.through_servers;
   if (!source.answers() || machine_.cut_off || hidden)
     return core::Error{core::Errc::unavailable, "the source does not answer"};
-  TRY(source.agent->volumes().keeper_.machine().source_of(pass.order.move.id + "." + pass.volume.id,
+  TRY(source.agent->volumes().syncer_.machine().source_of(pass.order.move.id + "." + pass.volume.id,
                                                           pass.last));
   return source.volumes.directories.at(pass.volume.id);
 }

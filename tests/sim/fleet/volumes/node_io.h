@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out the calls of an agent's Keeper, VolumeMover and WriteWatch. It decides nothing.
+// Carries out the calls of an agent's Syncer, VolumeMover and WriteWatch. It decides nothing.
 #pragma once
 
-#include "core/features/volumes/client/keeper.h"
+#include "core/features/volumes/client/syncer.h"
 #include "core/features/volumes/client/volume_mover.h"
 #include "core/features/volumes/client/write_watch.h"
 #include "tests/sim/fleet/volumes/backup_io.h"
@@ -20,12 +20,12 @@ class VolumeIo {
   StandbyIo& standbys() { return standbys_; }
 
  private:
-  using Keeper = core::client::volumes::Keeper;
+  using Syncer = core::client::volumes::Syncer;
   using Mover = core::client::VolumeMover;
   using Watch = core::client::volumes::WriteWatch;
 
-  void carry_out(const Keeper::Output& out);
-  void start(core::CallId call, const Keeper::Request& request);
+  void carry_out(const Syncer::Output& out);
+  void start(core::CallId call, const Syncer::Request& request);
   void carry_out(const Mover::Output& out);
   void carry_out(const Watch::Output& out);
   void copy(core::CallId call, const Mover::Copy& pass);
@@ -35,13 +35,13 @@ class VolumeIo {
   VolumeTools tools_;
   Link::Tell tell_;
   std::set<core::CallId> passes_;  // that are not cancelled
-  client::Stepper<core::client::volumes::Keeper> keeper_;
+  client::Stepper<core::client::volumes::Syncer> syncer_;
   client::Stepper<core::client::VolumeMover> mover_;
   client::Stepper<core::client::volumes::WriteWatch> watch_{
       machine_.fleet.world,
       [this](Watch::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); }};
   BackupIo backups_{tools_};
-  StandbyIo standbys_{tools_, [this] { keeper_.tell(Keeper::Imported{}); }};
+  StandbyIo standbys_{tools_, [this] { syncer_.tell(Syncer::Imported{}); }};
 };
 
 }  // namespace sim::fleet

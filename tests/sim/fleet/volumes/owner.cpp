@@ -11,7 +11,7 @@
 namespace sim::fleet {
 
 using namespace std::chrono_literals;
-using core::server::BackupWish;
+using core::server::BackupOperation;
 
 VolumeOwner::VolumeOwner(Fleet& fleet, Mishaps& mishaps, Operator& cluster_operator, Archive& archive,
                          std::optional<Pair> pair)
@@ -44,12 +44,12 @@ void VolumeOwner::ask(const std::string& what, Command command) {
   });
 }
 
-void VolumeOwner::ask(BackupWish wish, const Volume& volume, const core::NodeId& node) {
+void VolumeOwner::ask(BackupOperation operation, const Volume& volume, const core::NodeId& node) {
   auto& rng = fleet_.world.rng();
-  core::server::RunVolumeBackup command{wish, volume.ns, volume.id, core::make_uuid(rng), "", node.text};
+  core::server::RunVolumeBackup command{operation, volume.ns, volume.id, core::make_uuid(rng), "", node.text};
   if (const auto* all = backups_of(volume); all != nullptr && !all->backups.empty() && rng.chance(400))
     command.backup = all->backups[rng.below(all->backups.size())].id;
-  ask(std::string(core::to_word(wish)) + " " + volume.name, std::move(command));
+  ask(std::string(core::to_word(operation)) + " " + volume.name, std::move(command));
 }
 
 // Each edition renames the group, and changes or drops the policy.
@@ -95,10 +95,10 @@ void VolumeOwner::on_volume(const Volume& volume, bool removed) {
     fleet_.world.say("the leader gives up " + volume.name + " on " + machine_name(volume.node));
     given_up_[volume.id] = volume;
   }
-  if (removed || volume.state == core::model::MadeVolumeState::deleting) {
+  if (removed || volume.state == core::model::DynamicHostVolumeState::deleting) {
     fleet_.world.say("volume " + volume.name + " " + volume.id.substr(0, 8) +
                      (removed ? " is gone" : " is being deleted"));
-    if (volume.state != core::model::MadeVolumeState::failed) fleet_.volumes.give_up(volume);
+    if (volume.state != core::model::DynamicHostVolumeState::failed) fleet_.volumes.give_up(volume);
     if (volume.purge && disk.directories.contains(volume.id))
       fleet_.volumes.waive(disk.directories.at(volume.id));
   }

@@ -28,7 +28,7 @@ class VolumeOwner {
   std::string check_converged() const;
 
  private:
-  using Volume = core::model::MadeVolume;
+  using Volume = core::model::DynamicHostVolume;
 
   const core::model::StateView& state() const { return fleet_.observed.state(); }
   const core::model::VolumeBackups* backups_of(const Volume& volume) const {
@@ -39,7 +39,7 @@ class VolumeOwner {
     return fleet_.machines[rng.below(fleet_.machines.size())]->node.id;
   }
   void ask(const std::string& what, Command command);
-  void ask(core::server::BackupWish wish, const Volume& volume, const core::NodeId& node = {});
+  void ask(core::server::BackupOperation operation, const Volume& volume, const core::NodeId& node = {});
   void register_job(Service service);
   void on_record(const core::model::Record& record, bool removed);
   void on_volume(const Volume& volume, bool removed);

@@ -12,7 +12,7 @@ namespace sim::fleet {
 namespace {
 
 using namespace std::chrono_literals;
-using core::server::BackupWish;
+using core::server::BackupOperation;
 
 constexpr int kLooksBeforeRepair = 15;
 constexpr core::Duration kBackupAgeMost = 90s;
@@ -38,7 +38,7 @@ void VolumeOwner::look() {
 void VolumeOwner::replace_lost(const Volume& volume) {
   const auto kind = fleet_.world.rng().below(100);
   if (kind < 40 && volume.standby) act(Action::failover, volume, {});
-  if (kind < 20 && volume.backup) ask(BackupWish::restore, volume, {core::server::kAnyNode});
+  if (kind < 20 && volume.backup) ask(BackupOperation::restore, volume, {core::server::kAnyNode});
   if (kind >= 97 && !volume.is_held()) deleting_[volume.id] = volume;
 }
 
@@ -68,19 +68,19 @@ void VolumeOwner::keep_jobs() {
 // A job is stopped for the deletion of its volume.
 void VolumeOwner::go_on_deleting() {
   std::erase_if(deleting_, [&](const auto& one) {
-    return !core::model::find_made_volume(state(), one.second.ns, one.first);
+    return !core::model::find_dynamic_host_volume(state(), one.second.ns, one.first);
   });
   for (const auto& [id, volume] : deleting_) {
     if (const auto job = state().job({volume.ns, volume.created_by}); job && !job->stop)
       ask("stop " + job->id.text, core::server::DeregisterJob{.job = key(*job)});
     else if (const auto run = core::model::running_restore(state(), volume);
              run && run->stage == core::model::BackupStage::feeding)
-      ask(BackupWish::cancel, volume);
+      ask(BackupOperation::cancel, volume);
     else if (fleet_.world.rng().chance(400))
       ask("delete " + volume.name,
           core::server::ChangeHostVolume{
               core::server::HostVolumeOperation::remove, volume,
-              !state().node(core::model::find_made_volume(state(), volume.ns, id)->node)});
+              !state().node(core::model::find_dynamic_host_volume(state(), volume.ns, id)->node)});
   }
 }
 
@@ -112,7 +112,7 @@ void VolumeOwner::repair(const core::server::Survey& survey) {
                core::server::AdoptCopy{volume.ns, volume.id, nodes[rng.below(nodes.size())]});
   }
   const auto kind = rng.below(4);
-  if (kind < 2 && volume.backup) return ask(BackupWish::restore, volume);
+  if (kind < 2 && volume.backup) return ask(BackupOperation::restore, volume);
   if (kind == 3 && !volume.created_by.empty()) return void(deleting_[volume.id] = volume);
   if (trash.empty()) return undelete(volume.name, false);
   choosing_[volume.name] = fleet_.world.now();
@@ -133,12 +133,12 @@ void VolumeOwner::repair_backups(const Volume& volume, const core::model::Volume
   }
   if (all.run || !rng.chance(200)) return;
   if (const auto node = state().node(volume.node); (!node || node->away()) && fleet_.troubled)
-    return ask(BackupWish::restore, volume, {core::server::kAnyNode});
+    return ask(BackupOperation::restore, volume, {core::server::kAnyNode});
   if (all.torn && rng.chance(100)) return void(deleting_[volume.id] = volume);
-  if (all.torn) return ask(BackupWish::restore, volume);
+  if (all.torn) return ask(BackupOperation::restore, volume);
   if (!all.error.empty() && repository.rotten) repository.vanish();
-  if (!all.error.empty() && repository.has_vanished) return ask(BackupWish::take_over, volume);
-  if (all.incomplete) ask(BackupWish::backup, volume);
+  if (!all.error.empty() && repository.has_vanished) return ask(BackupOperation::take_over, volume);
+  if (all.incomplete) ask(BackupOperation::backup, volume);
 }
 
 std::string VolumeOwner::check_backups(const Volume& volume) const {

@@ -21,9 +21,9 @@ void VolumeOwner::act(Action action, const Volume& volume, const core::NodeId& n
                  core::server::MoveVolume{volume.ns, volume.id, core::make_uuid(rng),
                                           node == volume.node ? core::NodeId{} : node});
     case Action::backup:
-      return ask(core::server::BackupWish::backup, volume, node);
+      return ask(core::server::BackupOperation::backup, volume, node);
     case Action::restore:
-      return ask(core::server::BackupWish::restore, volume, node);
+      return ask(core::server::BackupOperation::restore, volume, node);
     case Action::removal:
       return operator_.take_away(*fleet_.machine_of(node), rng);
     case Action::deletion:
@@ -64,7 +64,8 @@ std::string VolumeOwner::seek_pair() {
     else if (pair_->kind == Kind::failover)
       act(Action::failover, volume, {});
     else if (pair_->kind == Kind::backup)
-      ask(pair_->stage == "listing" ? core::server::BackupWish::list : core::server::BackupWish::backup,
+      ask(pair_->stage == "listing" ? core::server::BackupOperation::list
+                                    : core::server::BackupOperation::backup,
           volume);
     else
       act(pair_->kind == Kind::move ? Action::move : Action::restore, volume, any_node(fleet_.world.rng()));

@@ -50,7 +50,7 @@ core::Result<backups::Response> Repository::take(const backups::Work& work) {
   return backups::Response();
 }
 
-std::string Repository::drill(const core::model::MadeVolume& volume) {
+std::string Repository::drill(const core::model::DynamicHostVolume& volume) {
   if (!owner || !volume.backup) return "";
   const auto before = changes;
   const core::model::BackupOrder order{

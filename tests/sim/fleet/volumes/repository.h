@@ -24,7 +24,7 @@ struct Repository {
                                        bool sound);
   void vanish() { *this = {.changes = changes + 1, .has_vanished = true}; }
   // A second cluster that has the password makes a backup of its own. Returns a breach, if any.
-  std::string drill(const core::model::MadeVolume& volume);
+  std::string drill(const core::model::DynamicHostVolume& volume);
 
   std::uint64_t changes = 0;
   bool has_vanished = false, exists = false, rotten = false;

@@ -90,7 +90,7 @@ TEST_CASE("a file of type host describes a directory on a node", "[cli][volumes]
                                         "volume.hcl");
   INFO((parsed.ok() ? std::string() : parsed.error().detail));
   REQUIRE(parsed.ok());
-  const auto& volume = std::get<core::model::MadeVolume>(*parsed);
+  const auto& volume = std::get<core::model::DynamicHostVolume>(*parsed);
   CHECK(volume.name == "data");
   CHECK(volume.plugin_id == "mkdir");
   CHECK(volume.node_pool == "big");

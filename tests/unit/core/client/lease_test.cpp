@@ -2,7 +2,7 @@
 // Leases, and starts after a pause or a restart of the agent.
 #include <catch2/catch.hpp>
 
-#include "core/client/lease/keeper.h"
+#include "core/client/lease/watchdog.h"
 #include "core/model/alloc/stop_time.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/unit/core/client/node.h"
@@ -95,20 +95,20 @@ TEST_CASE("a stop gives a task no time beyond its lease", "[client][lease]") {
 }
 
 TEST_CASE("a lease that has run out signals, then kills, and is not renewed", "[client][lease]") {
-  using Output = LeaseKeeper::Output;
+  using Output = LeaseWatchdog::Output;
   const Instant ends(10s);
-  LeaseKeeper keeper;
-  CHECK(keeper.step(LeaseKeeper::Renewed{Lease{ends, 4s}}, {}) == Output::nothing);
-  CHECK(keeper.step(LeaseKeeper::Woke{}, ends - 1ms) == Output::nothing);
+  LeaseWatchdog watchdog;
+  CHECK(watchdog.step(LeaseWatchdog::Renewed{Lease{ends, 4s}}, {}) == Output::nothing);
+  CHECK(watchdog.step(LeaseWatchdog::Woke{}, ends - 1ms) == Output::nothing);
   SECTION("on time") {
-    CHECK(keeper.step(LeaseKeeper::Woke{}, ends) == Output::signal);
-    CHECK(keeper.step(LeaseKeeper::Renewed{Lease{ends + 60s, 4s}}, ends) == Output::nothing);
-    CHECK(keeper.step(LeaseKeeper::Woke{}, ends + 4s) == Output::kill);
+    CHECK(watchdog.step(LeaseWatchdog::Woke{}, ends) == Output::signal);
+    CHECK(watchdog.step(LeaseWatchdog::Renewed{Lease{ends + 60s, 4s}}, ends) == Output::nothing);
+    CHECK(watchdog.step(LeaseWatchdog::Woke{}, ends + 4s) == Output::kill);
   }
-  SECTION("after a suspension") { CHECK(keeper.step(LeaseKeeper::Woke{}, ends + 1h) == Output::kill); }
+  SECTION("after a suspension") { CHECK(watchdog.step(LeaseWatchdog::Woke{}, ends + 1h) == Output::kill); }
   SECTION("unless it was taken back") {
-    CHECK(keeper.step(LeaseKeeper::Renewed{}, ends - 1ms) == Output::nothing);
-    CHECK(keeper.step(LeaseKeeper::Woke{}, ends + 1h) == Output::nothing);
+    CHECK(watchdog.step(LeaseWatchdog::Renewed{}, ends - 1ms) == Output::nothing);
+    CHECK(watchdog.step(LeaseWatchdog::Woke{}, ends + 1h) == Output::nothing);
   }
 }
 

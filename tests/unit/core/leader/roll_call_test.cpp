@@ -45,7 +45,7 @@ struct RollScene {
   }
   bool holds(bool writes) {
     auto job = test::JobBuilder().group("g", 1).build();
-    if (writes) test::asking_for(test::csi_wish("disk"))(job);
+    if (writes) test::asking_for(test::csi_volume_request("disk"))(job);
     const auto alloc =
         AllocBuilder(std::make_shared<const Job>(std::move(job)), one).client(ClientStatus::running).share();
     return RestoreHold(*cluster.snapshot(), one->id).of(*alloc).has_value();
@@ -148,7 +148,7 @@ TEST_CASE("the plan of a restore lists what differs", "[leader][restore]") {
 TEST_CASE("a volume that the snapshot lacks is not created again before its node has reported",
           "[leader][restore]") {
   RollScene restored, replaced;
-  const auto volume = test::on(replaced.two->id, test::made_volume(1));
+  const auto volume = test::on(replaced.two->id, test::dynamic_host_volume(1));
   replaced.put(RecordRemoved{replaced.cluster.snapshot()->record(kRestoreRollRecord)});
   replaced.put(RecordChanged{server::stored_record(level_record(kLevel5))});
   replaced.put(RecordChanged{server::stored_record(to_record(volume))});

@@ -16,8 +16,8 @@ namespace {
 
 using Counts = std::map<std::string, std::int64_t>;
 
-JobBuilder storing(Volume wish, std::int64_t count = 1) {
-  return JobBuilder("db").group("db", count).task("server").with(test::asking_for(std::move(wish)));
+JobBuilder storing(Volume request, std::int64_t count = 1) {
+  return JobBuilder("db").group("db", count).task("server").with(test::asking_for(std::move(request)));
 }
 
 void add_volume(SmallCluster& world, const CsiVolume& volume) {
@@ -38,7 +38,7 @@ TEST_CASE("a group goes where the plugin of its volume is", "[sched][csi]") {
   SmallCluster world;
   world.add(NodeBuilder(1));
   world.add(NodeBuilder(2).with(test::with_disks()));
-  const auto job = world.add(storing(test::csi_wish("data")));
+  const auto job = world.add(storing(test::csi_volume_request("data")));
   SECTION("but nowhere without the volume") {
     CHECK(refusals(world, job) == Counts{{"missing CSI Volume data", 2}});
   }
@@ -55,7 +55,7 @@ TEST_CASE("a group goes where the plugin of its volume is", "[sched][csi]") {
 
 TEST_CASE("a node is passed over that cannot have the volume", "[sched][csi]") {
   SmallCluster world;
-  const auto job = world.add(storing(test::csi_wish("data")));
+  const auto job = world.add(storing(test::csi_volume_request("data")));
   auto volume = test::csi_volume("data");
   SECTION("its plugin does not answer") {
     world.add(NodeBuilder(1).with(test::with_disks()).with([](Node& node) {
@@ -96,9 +96,9 @@ TEST_CASE("a node is passed over that cannot have the volume", "[sched][csi]") {
 TEST_CASE("instances are placed each by its own volume", "[sched][csi]") {
   SmallCluster world;
   world.add(NodeBuilder(1).datacenter("dc1").with(test::with_disks()));
-  auto wish = test::csi_wish("data");
-  wish.per_alloc = true;
-  const auto job = world.add(storing(wish, 2));
+  auto request = test::csi_volume_request("data");
+  request.per_alloc = true;
+  const auto job = world.add(storing(request, 2));
   add_volume(world, test::csi_volume("data[1]"));
   const auto decision = world.run(*job);
   const auto live = world.live(*job);

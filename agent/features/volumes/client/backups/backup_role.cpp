@@ -82,7 +82,7 @@ void BackupRole::serve(NodeDriver& node) {
 }
 
 // An allocation that has yet to start a task counts too, since a restore must wait for it.
-backups::Users BackupRole::users_of(const core::model::MadeVolume& volume) const {
+backups::Users BackupRole::users_of(const core::model::DynamicHostVolume& volume) const {
   backups::Users users;
   for (const auto& one : node_->runners()) {
     const auto& runner = one.second;

@@ -46,7 +46,7 @@ class BackupRole {
   void carry_out(core::client::backups::Output& out);
   void start(core::CallId call, const core::client::backups::Request& request);
   bool may_start(const core::client::TaskId& task) const;
-  core::client::backups::Users users_of(const core::model::MadeVolume& volume) const;
+  core::client::backups::Users users_of(const core::model::DynamicHostVolume& volume) const;
   core::Status pause(const Work& work);
 
   // steps.cpp

@@ -24,13 +24,13 @@ NodeEnd::NodeEnd(std::shared_ptr<core::client::volumes::Disk> disk, std::string 
       volumes_(std::move(volumes)),
       imports_(volumes_ + "/" + kHiddenVolumeFolder + "/imports/") {}
 
-core::Result<core::Bytes> NodeEnd::answer(const Wish& wish, const paths::Place& place, core::ByteView body,
-                                          core::WallTime now) {
+core::Result<core::Bytes> NodeEnd::answer(const Request& request, const paths::Place& place,
+                                          core::ByteView body, core::WallTime now) {
   TRY(const auto message, decode_message(body));
-  TRY(check_transfer(*disk_, wish));
+  TRY(check_transfer(*disk_, request));
   // A volume has one import at a time, and any number of exports.
-  const auto key = core::to_hex(
-      core::digest({wish.ns, "\n", wish.name, wish.imports ? "" : "\n", wish.imports ? "" : message.secret}));
+  const auto key = core::to_hex(core::digest(
+      {request.ns, "\n", request.name, request.imports ? "" : "\n", request.imports ? "" : message.secret}));
   if (message.step == Step::begin) {
     attempts_.erase(key);
     if (attempts_.size() >= core::limits::kTransfersMax)
@@ -43,14 +43,14 @@ core::Result<core::Bytes> NodeEnd::answer(const Wish& wish, const paths::Place& 
     return core::Error{core::Errc::conflict,
                        "the node has restarted, or another transfer has taken the place of this one"};
   attempt->second.used = now;
-  auto done = carry_out(wish, place, key, message, now);
+  auto done = carry_out(request, place, key, message, now);
   if (!done.ok() || message.step == Step::finish) attempts_.erase(key);
   // An import that has filled the disk is removed at once, so that the node's tasks can write again.
   if (!done.ok() && done.error().code == core::Errc::no_space) (void)paths::remove_tree(imports_ + key);
   return done;
 }
 
-core::Result<core::Bytes> NodeEnd::carry_out(const Wish& wish, const paths::Place& place,
+core::Result<core::Bytes> NodeEnd::carry_out(const Request& request, const paths::Place& place,
                                              const std::string& key, Message message, core::WallTime now) {
   auto& attempt = attempts_.at(key);
   if (attempt.pieces.size() + message.data.size() > core::limits::kTransferMessageBytesMax)
@@ -59,16 +59,16 @@ core::Result<core::Bytes> NodeEnd::carry_out(const Wish& wish, const paths::Plac
   if (message.step == Step::piece) return core::Bytes();
   const auto data = std::exchange(attempt.pieces, {});
   message.data = data;
-  if (!wish.imports) return give(attempt, wish, copy::Tree{place}, message);
-  if (message.step == Step::finish) return finish_import(attempt, wish, key, data == kVerifies, now);
+  if (!request.imports) return give(attempt, request, copy::Tree{place}, message);
+  if (message.step == Step::finish) return finish_import(attempt, request, key, data == kVerifies, now);
   if (message.step != Step::begin) return receive(attempt, message);
-  TRY(begin_import(attempt, wish, key));
+  TRY(begin_import(attempt, request, key));
   return core::Bytes();
 }
 
 // The directory "data" gets the times and the mode of the source. So the time of the attempt, which tidy()
 // needs, is kept as the mtime of its parent.
-core::Status NodeEnd::begin_import(Attempt& attempt, const Wish& wish, const std::string& key) const {
+core::Status NodeEnd::begin_import(Attempt& attempt, const Request& request, const std::string& key) const {
   if (volumes_.empty()) return core::Error{core::Errc::unsupported, "this node has no directory for volumes"};
   const auto folder = imports_ + key;
   TRY(posix::make_directories(volumes_, 0711));
@@ -76,7 +76,8 @@ core::Status NodeEnd::begin_import(Attempt& attempt, const Wish& wish, const std
   TRY(posix::make_directories(folder + "/data", 0700));
   TRY(const auto opened, posix::open_directory(folder));
   if (::futimens(opened.number(), nullptr) != 0) return posix::failure("touch " + folder);
-  return attempt.receiver.emplace(copy::Tree{{folder + "/data", ""}}, attempt.secret, !wish.setuid).begin();
+  return attempt.receiver.emplace(copy::Tree{{folder + "/data", ""}}, attempt.secret, !request.setuid)
+      .begin();
 }
 
 core::Result<core::Bytes> NodeEnd::receive(Attempt& attempt, const Message& message) {
@@ -99,25 +100,27 @@ core::Result<core::Bytes> NodeEnd::receive(Attempt& attempt, const Message& mess
   return out;
 }
 
-core::Result<core::Bytes> NodeEnd::finish_import(Attempt& attempt, const Wish& wish, const std::string& key,
-                                                 bool verifies, core::WallTime now) const {
+core::Result<core::Bytes> NodeEnd::finish_import(Attempt& attempt, const Request& request,
+                                                 const std::string& key, bool verifies,
+                                                 core::WallTime now) const {
   if (!attempt.listed || !attempt.wanted.empty()) return out_of_turn();
   TRY(attempt.receiver->finish(verifies));
   const auto data = imports_ + key + "/data";
   const auto fill = [&](const std::string& path) {
     return ::rename(data.c_str(), path.c_str()) == 0 ? core::ok_status() : posix::failure("move " + data);
   };
-  TRY(const auto entry, shelve_import(*disk_, imported_volume(wish, net::secure::random_uuid()), now, fill));
+  TRY(const auto entry,
+      shelve_import(*disk_, imported_volume(request, net::secure::random_uuid()), now, fill));
   (void)paths::remove_tree(imports_ + key);
   core::Bytes out;
   add_to_list(out, entry);
-  add_to_list(out, wish.offered || wish.replace ? kReplaces : "");
+  add_to_list(out, request.offered || request.replace ? kReplaces : "");
   return out;
 }
 
-core::Result<core::Bytes> NodeEnd::give(Attempt& attempt, const Wish& wish, const copy::Tree& tree,
+core::Result<core::Bytes> NodeEnd::give(Attempt& attempt, const Request& request, const copy::Tree& tree,
                                         const Message& message) {
-  const auto present = wish.offered->id + wish.offered->generation.id;
+  const auto present = request.offered->id + request.offered->generation.id;
   if (message.step == Step::begin) {
     attempt.exported = present;
     attempt.sender.emplace(attempt.secret);
@@ -126,8 +129,8 @@ core::Result<core::Bytes> NodeEnd::give(Attempt& attempt, const Wish& wish, cons
     return core::Error{core::Errc::conflict, "the volume has been replaced meanwhile"};
   if (message.step == Step::begin || message.step == Step::finish) return stamp_of_tree(tree);
   if (message.step != Step::ask) return out_of_turn();
-  TRY(const auto request, copy::decode_request(message.data));
-  return attempt.sender->answer(request, {tree});
+  TRY(const auto asked, copy::decode_request(message.data));
+  return attempt.sender->answer(asked, {tree});
 }
 
 void NodeEnd::tidy(core::WallTime now) {

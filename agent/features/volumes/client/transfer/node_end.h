@@ -18,13 +18,13 @@ namespace agent::client::transfer {
 
 class NodeEnd {
  public:
-  using Wish = core::client::volumes::TransferWish;
+  using Request = core::client::volumes::TransferRequest;
 
   // `volumes`: the directory of the node's volumes; empty if it has none.
   NodeEnd(std::shared_ptr<core::client::volumes::Disk> disk, std::string volumes);
 
   // `place`: of the offered volume.
-  core::Result<core::Bytes> answer(const Wish& wish, const paths::Place& place, core::ByteView body,
+  core::Result<core::Bytes> answer(const Request& request, const paths::Place& place, core::ByteView body,
                                    core::WallTime now);
   // Forgets the attempts that nobody continues, and after a longer time their data.
   void tidy(core::WallTime now);
@@ -40,13 +40,13 @@ class NodeEnd {
     std::optional<copy::TreeSender> sender = {};
     std::string exported = {};  // the volume's ID and generation
   };
-  core::Result<core::Bytes> carry_out(const Wish& wish, const paths::Place& place, const std::string& key,
-                                      Message message, core::WallTime now);
-  core::Status begin_import(Attempt& attempt, const Wish& wish, const std::string& key) const;
-  core::Result<core::Bytes> finish_import(Attempt& attempt, const Wish& wish, const std::string& key,
+  core::Result<core::Bytes> carry_out(const Request& request, const paths::Place& place,
+                                      const std::string& key, Message message, core::WallTime now);
+  core::Status begin_import(Attempt& attempt, const Request& request, const std::string& key) const;
+  core::Result<core::Bytes> finish_import(Attempt& attempt, const Request& request, const std::string& key,
                                           bool verifies, core::WallTime now) const;
   static core::Result<core::Bytes> receive(Attempt& attempt, const Message& message);
-  static core::Result<core::Bytes> give(Attempt& attempt, const Wish& wish, const copy::Tree& tree,
+  static core::Result<core::Bytes> give(Attempt& attempt, const Request& request, const copy::Tree& tree,
                                         const Message& message);
 
   std::shared_ptr<core::client::volumes::Disk> disk_;

@@ -117,7 +117,7 @@ std::string bucket_url(const model::BackupPlace& place, const std::string& regio
          "/" + place.path;
 }
 
-std::string repository_address(const model::BackupPlace& place, const model::MadeVolume& volume,
+std::string repository_address(const model::BackupPlace& place, const model::DynamicHostVolume& volume,
                                const std::string& region) {
   return (place.is_s3() ? "s3:" + bucket_url(place, region) : place.path) + "/" +
          model::repository_name(volume.ns, volume.name);

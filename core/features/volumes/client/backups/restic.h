@@ -20,7 +20,7 @@ inline constexpr const char* kWorkplacesInVolume = ".nomad-restore";
 // The place that `to` names. `endpoint`, unless it is empty, takes the place of Amazon's for "s3://".
 Result<model::BackupPlace> place_at_endpoint(const std::string& to, std::string_view endpoint);
 // What restic takes as the repository. `region`: of the credentials.
-std::string repository_address(const model::BackupPlace& place, const model::MadeVolume& volume,
+std::string repository_address(const model::BackupPlace& place, const model::DynamicHostVolume& volume,
                                const std::string& region);
 // The URL of the place's bucket and prefix, and the region for which requests to it are signed.
 std::string bucket_url(const model::BackupPlace& place, const std::string& region);

@@ -27,7 +27,7 @@ Result<model::VolumeMark> current_mark(volumes::Disk& disk, const model::Standby
   return std::move(*mark);
 }
 
-model::TrashEntry expiring_entry(model::MadeVolume volume, model::TrashReason reason, WallTime now) {
+model::TrashEntry expiring_entry(model::DynamicHostVolume volume, model::TrashReason reason, WallTime now) {
   const auto id = volumes::Trash::entry_id(volume, "standby " + std::to_string(now.ns));
   return {.id = id,
           .volume = std::move(volume),

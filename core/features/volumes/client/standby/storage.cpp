@@ -37,7 +37,7 @@ volumes::Names unplanned_volumes(const model::NodeOrders& orders, const NodeId& 
     const auto has_it = [&](const auto& order) {
       return order.standby.primary == self && order.standby.has_volume(volume.id);
     };
-    if (!volume.standby || volume.state == model::MadeVolumeState::failed ||
+    if (!volume.standby || volume.state == model::DynamicHostVolumeState::failed ||
         std::ranges::any_of(orders.standbys, has_it))
       continue;
     out.emplace(volume.ns, volume.name);

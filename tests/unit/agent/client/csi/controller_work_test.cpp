@@ -18,7 +18,7 @@ struct Rig {
   ControllerWork work{t.loop, servers, [this](const std::string&) { return std::optional(dir / "csi.sock"); },
                       core::Logger()};
 
-  static CsiWork wish(CsiVerb verb) {
+  static CsiWork work_request(CsiVerb verb) {
     CsiWork out;
     out.id = "w1";
     out.verb = verb;
@@ -52,7 +52,7 @@ struct Rig {
 TEST_CASE("A controller makes a volume and says which") {
   Rig rig;
   rig.reply("CreateVolume", CreateVolume::Response{{10, "disk-8", {{"k", "v"}}, {{{{"zone", "a"}}}}}});
-  const auto report = rig.outcome(Rig::wish(CsiVerb::create));
+  const auto report = rig.outcome(Rig::work_request(CsiVerb::create));
   CHECK(report.error.empty());
   CHECK(report.external_id == "disk-8");
   CHECK(report.capacity == 10);
@@ -77,7 +77,7 @@ TEST_CASE("A controller attaches a volume to a node, and detaches it") {
         can ? ControllerCan::publish_read_only : ControllerCan::publish_unpublish_volume;
     rig.reply("ControllerGetCapabilities", capabilities);
     rig.reply("ControllerPublishVolume", ControllerPublishVolume::Response{{{"lun", "3"}}});
-    CHECK(rig.outcome(Rig::wish(CsiVerb::attach)).publish_context == Texts{{"lun", "3"}});
+    CHECK(rig.outcome(Rig::work_request(CsiVerb::attach)).publish_context == Texts{{"lun", "3"}});
     const auto asked = rig.plugin.asked<ControllerPublishVolume>();
     CHECK(asked.node_id == "n-1");
     CHECK(asked.read_only == can);
@@ -85,14 +85,15 @@ TEST_CASE("A controller attaches a volume to a node, and detaches it") {
   }
   SECTION("detach, also where nothing is attached") {
     rig.plugin.replies["ControllerUnpublishVolume"] = {.status = "5"};
-    CHECK(rig.outcome(Rig::wish(CsiVerb::detach)).error.empty());
+    CHECK(rig.outcome(Rig::work_request(CsiVerb::detach)).error.empty());
   }
 }
 
 TEST_CASE("What went wrong is reported without secrets") {
   Rig rig;
   rig.plugin.replies["DeleteVolume"] = {.status = "9", .text = "in use, hunter2"};
-  CHECK(rig.outcome(Rig::wish(CsiVerb::remove)).error == "DeleteVolume: failed precondition: in use, ***");
+  CHECK(rig.outcome(Rig::work_request(CsiVerb::remove)).error ==
+        "DeleteVolume: failed precondition: in use, ***");
 }
 
 TEST_CASE("A volume is only as good as the plugin confirms") {
@@ -114,7 +115,7 @@ TEST_CASE("A volume is only as good as the plugin confirms") {
     answer.confirmed = ValidateVolumeCapabilities::Confirmed{{all}};
   }
   rig.reply("ValidateVolumeCapabilities", answer);
-  CHECK(rig.outcome(Rig::wish(CsiVerb::validate)).error == expected);
+  CHECK(rig.outcome(Rig::work_request(CsiVerb::validate)).error == expected);
 }
 
 TEST_CASE("A controller lists the volumes of its storage") {
@@ -123,9 +124,9 @@ TEST_CASE("A controller lists the volumes of its storage") {
   answer.entries = {{{10, "disk-7", {}, {}}, ListVolumes::VolumeStatus{{"n-1"}, {{true, "on fire"}}}}};
   answer.next_token = "8";
   rig.reply("ListVolumes", answer);
-  auto wish = Rig::wish(CsiVerb::list);
-  wish.max_entries = 1;
-  const auto report = rig.outcome(wish);
+  auto work_request = Rig::work_request(CsiVerb::list);
+  work_request.max_entries = 1;
+  const auto report = rig.outcome(work_request);
   CHECK(rig.plugin.asked<ListVolumes>().max_entries == 1);
   CHECK(report.next_token == "8");
   REQUIRE(report.volumes.size() == 1);

@@ -52,11 +52,11 @@ struct Rig {
     auto job = std::make_shared<core::model::Job>();
     core::model::TaskGroup group;
     group.name = "g";
-    core::model::Volume wish;
-    wish.name = "data";
-    wish.type = "csi";
-    wish.source = "vol";
-    group.volumes["data"] = wish;
+    core::model::Volume request;
+    request.name = "data";
+    request.type = "csi";
+    request.source = "vol";
+    group.volumes["data"] = request;
     job->groups = {group};
     auto out = std::make_shared<core::model::Allocation>();
     out->id = {id};

@@ -25,7 +25,7 @@ struct TransferRig {
   std::shared_ptr<agent::client::VolumeDisk> disk = std::make_shared<agent::client::VolumeDisk>(
       agent::client::VolumePlaces{root / "volumes", "", {}}, root / "state", core::Logger());
   ends::NodeEnd node{disk, root / "volumes"};
-  ends::NodeEnd::Wish wish{.ns = "default", .name = "data", .imports = true, .job = {"shop"}};
+  ends::NodeEnd::Request request{.ns = "default", .name = "data", .imports = true, .job = {"shop"}};
   core::WallTime now = core::WallTime{} + std::chrono::seconds(std::time(nullptr));
   agent::Transfer transfer;
   agent::TransferProgress progress;
@@ -36,7 +36,7 @@ struct TransferRig {
     transfer.ask = [this](const core::Bytes& body) -> core::Result<core::Bytes> {
       REQUIRE(body.size() <= core::limits::kHttpBodyBytesMax);
       TRY(before_request());
-      return node.answer(wish, {wish.offered ? wish.offered->host_path : "", ""}, body, now);
+      return node.answer(request, {request.offered ? request.offered->host_path : "", ""}, body, now);
     };
     shell("mkdir from");
   }
@@ -75,10 +75,10 @@ struct TransferRig {
   }
   // Makes "from" the node's volume.
   void offer() {
-    wish.offered = core::client::volumes::imported_volume(wish, net::secure::random_uuid());
-    wish.offered->host_path = root / ("volumes/" + wish.offered->id);
-    shell("mkdir -p volumes; mv from " + wish.offered->host_path + "; ln -s " + wish.offered->host_path +
-          " from");
+    request.offered = core::client::volumes::imported_volume(request, net::secure::random_uuid());
+    request.offered->host_path = root / ("volumes/" + request.offered->id);
+    shell("mkdir -p volumes; mv from " + request.offered->host_path + "; ln -s " +
+          request.offered->host_path + " from");
   }
   void break_after(std::uint64_t bytes) {
     before_request = [this, bytes]() -> core::Status {
@@ -132,7 +132,7 @@ TEST_CASE("an interrupted export continues, and its archive can be imported", "[
   TransferRig rig;
   rig.fill();
   rig.offer();
-  rig.wish.imports = false;
+  rig.request.imports = false;
   const std::string target = GENERATE("to", "to.tar");
   rig.break_after(20'000'000);
   REQUIRE_FALSE(rig.export_to(target).ok());
@@ -143,7 +143,7 @@ TEST_CASE("an interrupted export continues, and its archive can be imported", "[
     rig.shell(
         "mkdir to; tar -C to --xattrs --warning=none -xpf to.tar; [ $(stat -c %s to.tar) -lt 41000000 ]");
   rig.check_same(rig.root / "to");
-  rig.wish.imports = rig.wish.replace = true;
+  rig.request.imports = rig.request.replace = true;
   rig.check_same(rig.imported(target));
 }
 
@@ -155,7 +155,7 @@ TEST_CASE("a transfer fails if its source changes meanwhile, unless it is live",
   CHECK(rig.import("from").ok() == rig.transfer.live);
   CHECK(rig.disk->trash()->size() == (rig.transfer.live ? 1 : 0));
   rig.offer();
-  rig.wish.imports = false;
+  rig.request.imports = false;
   CHECK(rig.export_to("to.tar").ok() == rig.transfer.live);
 }
 
@@ -165,13 +165,13 @@ TEST_CASE("an import is refused while the volume has data, a user or a procedure
   CHECK(rig.import("from")->replaces);
   rig.shell("echo old >from/file");
   CHECK_THAT(rig.import("from").error().detail, Contains("-replace"));
-  rig.wish.replace = true;
-  rig.wish.offered->hold = core::model::VolumeHold::restore;
+  rig.request.replace = true;
+  rig.request.offered->hold = core::model::VolumeHold::restore;
   CHECK_THAT(rig.import("from").error().detail, Contains("is being restored"));
-  rig.wish.offered->hold = core::model::VolumeHold::none;
-  rig.transfer.confirm = [&] { return rig.wish.in_use = true, core::ok_status(); };
+  rig.request.offered->hold = core::model::VolumeHold::none;
+  rig.transfer.confirm = [&] { return rig.request.in_use = true, core::ok_status(); };
   CHECK_THAT(rig.import("from").error().detail, Contains("in use"));
-  rig.wish.imports = false;
+  rig.request.imports = false;
   CHECK_THAT(rig.export_to("to").error().detail, Contains("-live"));
   CHECK(rig.disk->trash()->size() == 1);
 }
@@ -198,13 +198,13 @@ TEST_CASE("a faulty archive is refused before the node is asked", "[volume]") {
 
 TEST_CASE("an archive may have any order, and keeps a set-user-id bit only on request", "[volume]") {
   TransferRig rig;
-  rig.wish.setuid = GENERATE(false, true);
+  rig.request.setuid = GENERATE(false, true);
   rig.shell(
       "cd from; mkdir -p a/b; echo x >a/b/z; chmod 4755 a/b/z; ln a/b/z a/b/c; chmod 0710 a;"
       "tar --no-recursion -czf ../any.tar a/b/z a/b/c a");
   rig.shell("cd " + rig.imported("any.tar") +
             "; [ \"$(echo $(stat -c %a . a a/b a/b/c) $(stat -c %h a/b/z))\" = '755 710 755 " +
-            (rig.wish.setuid ? "4755" : "755") + " 2' ]");
+            (rig.request.setuid ? "4755" : "755") + " 2' ]");
   CHECK(rig.progress.privileged == 2);
 }
 

@@ -34,7 +34,7 @@ struct PluginFolder {
   }
   // The error of a volume that the plugin does not make.
   std::string refused(const std::string& plugin, std::map<std::string, std::string> parameters = {}) const {
-    auto volume = test::made_volume(1);
+    auto volume = test::dynamic_host_volume(1);
     volume.plugin_id = plugin;
     volume.parameters = std::move(parameters);
     const auto made = plugins.make(volume);
@@ -47,7 +47,7 @@ struct PluginFolder {
 TEST_CASE("mkdir makes a directory with the wanted mode, which goes to the trash with its data",
           "[client][volumes]") {
   PluginFolder f;
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   volume.parameters = {{"mode", "0750"}};
   const auto made = f.plugins.make(volume);
   REQUIRE(made.ok());
@@ -87,7 +87,7 @@ esac)");
   f.write("broken", "exit 1");
   CHECK(f.plugins.versions(f.log) ==
         std::map<std::string, std::string>{{"folders", "1.2.3"}, {"mkdir", "0.0.1"}});
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   volume.plugin_id = "folders";
   volume.capacity_min = 1000;
   const auto made = f.plugins.make(volume);
@@ -135,7 +135,7 @@ TEST_CASE("an agent that stops does not wait for a program that hangs", "[client
 
 TEST_CASE("a registered directory has to be there, and is not the agent's", "[client][volumes]") {
   PluginFolder f;
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   volume.plugin_id.clear();
   const auto refused = [&](const std::string& path) {
     volume.host_path = path;
@@ -158,20 +158,20 @@ TEST_CASE("a registered directory has to be there, and is not the agent's", "[cl
 TEST_CASE("records of volumes are read again, and others are left out", "[client][volumes]") {
   PluginFolder f;
   CHECK(f.disk.known().empty());
-  REQUIRE(f.disk.remember({test::made_volume(1)}).ok());
-  REQUIRE(f.disk.remember({test::made_volume(2)}).ok());
+  REQUIRE(f.disk.remember({test::dynamic_host_volume(1)}).ok());
+  REQUIRE(f.disk.remember({test::dynamic_host_volume(2)}).ok());
   REQUIRE(posix::replace_file(f.dir / "records", "x.json", "{", false).ok());
   CHECK(f.disk.known().size() == 2);
-  f.disk.forget(test::made_volume(1));
-  f.disk.forget(test::made_volume(1));
+  f.disk.forget(test::dynamic_host_volume(1));
+  f.disk.forget(test::dynamic_host_volume(1));
   const auto left = f.disk.known();
   REQUIRE(left.size() == 1);
-  CHECK(left[0].id == test::made_volume(2).id);
+  CHECK(left[0].id == test::dynamic_host_volume(2).id);
 }
 
 TEST_CASE("a change of a volume sets only the parameters that change", "[client][volumes]") {
   const PluginFolder f;
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   volume.parameters = {{"mode", "0750"}};
   const auto path = f.plugins.make(volume).value().path;
   REQUIRE(::chmod(path.c_str(), 0711) == 0);
@@ -186,7 +186,7 @@ TEST_CASE("a change of a volume sets only the parameters that change", "[client]
 
 TEST_CASE("a damaged mark allows nothing", "[client][volumes]") {
   PluginFolder f;
-  const auto volume = test::made_volume(1);
+  const auto volume = test::dynamic_host_volume(1);
   const core::model::NodeOrders orders;
   REQUIRE(f.copies.offer(volume, {&orders}).ok());
   CHECK(posix::exists(f.dir / "volumes/.nomad/by-name/default/data"));

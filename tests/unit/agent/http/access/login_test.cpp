@@ -63,10 +63,10 @@ class Registry : public FakeGateway {
   std::map<std::string, model::Items> variables;  // by path
 
  private:
-  core::Status change(cs::ChangeRecords wish) {
+  core::Status change(cs::ChangeRecords request) {
     cs::Setting setting{
         .view = state, .rng = rng_, .eval_ids = ids_, .now = loop_.wall(), .region = "global"};
-    TRY(auto prepared, cs::prepare(std::move(wish), setting));
+    TRY(auto prepared, cs::prepare(std::move(request), setting));
     auto event = std::get<cs::Write>(std::move(prepared)).event.as<model::RecordsChanged>();
     const core::Index index{state.index().value + 1};
     for (auto& record : event.records)

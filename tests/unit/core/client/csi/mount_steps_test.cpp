@@ -91,7 +91,7 @@ TEST_CASE("A restarted agent finds what is mounted and does the rest again") {
   MountSteps over(before.record(), false);
   over.give_up();
   CHECK(walk(over) == "unpublish unstage release forget");
-  MountSteps wish(fresh().record(), false);
-  wish.give_up();
-  CHECK(walk(wish) == "release forget");
+  MountSteps requested(fresh().record(), false);
+  requested.give_up();
+  CHECK(walk(requested) == "release forget");
 }

@@ -192,13 +192,13 @@ TEST_CASE("host volumes are stranded if they were made, or are written to", "[re
   CHECK(s.kinds().empty());
   s.run(test::JobBuilder("db").count(1).with(test::asking_for(test::host_volume_command())).share());
   CHECK(s.kinds() == std::vector{StrandedKind::host_volume});
-  s.store(to_record(test::on(s.node->id, test::made_volume(1, "idle"))));
+  s.store(to_record(test::on(s.node->id, test::dynamic_host_volume(1, "idle"))));
   CHECK(s.kinds().size() == 2);
 }
 
 TEST_CASE("the volumes of a machine whose node was collected need force", "[removal]") {
   RemovalScene s;
-  s.store(to_record(test::on(s.node->id, test::made_volume(1, "orders"))));
+  s.store(to_record(test::on(s.node->id, test::dynamic_host_volume(1, "orders"))));
   s.state.apply({Change{.index = s.state.index().next(), .fact = NodeRemoved{s.node->id, s.node}}});
   const bool knows_node = GENERATE(false, true);
   if (!knows_node) s.machine.node = {};

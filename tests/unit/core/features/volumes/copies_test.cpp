@@ -17,7 +17,7 @@ namespace {
 struct GuardingNode {
   test::MemoryVolumeDisk disk;
   NodeId self{test::uuid(1)};
-  MadeVolume volume = test::on(self, test::made_volume(1));
+  DynamicHostVolume volume = test::on(self, test::dynamic_host_volume(1));
   NodeOrders orders{.has_all_backups = true, .has_generations = true};
   VolumeMove move;
   WallTime now{1'800'000'000'000'000'000};
@@ -50,7 +50,7 @@ TEST_CASE("a node neither offers nor deletes a copy of another generation", "[cl
   GuardingNode node;
   node.volume.generation = node.volume.generation.successor(test::uuid(5), {});
   CHECK_FALSE(node.offers());
-  node.volume.state = MadeVolumeState::deleting;
+  node.volume.state = DynamicHostVolumeState::deleting;
   node.volume.purge = true;
   CHECK_FALSE(node.pass().results.at(0).error.empty());
   CHECK(node.disk.directories.at(node.volume.id).contains(1));
@@ -66,7 +66,7 @@ TEST_CASE("no empty directory stands in for a volume", "[client][volumes]") {
     node.put_into_trash(TrashReason::moved);
     node.pass();
     node.listed = true;
-    node.volume.state = MadeVolumeState::pending;
+    node.volume.state = DynamicHostVolumeState::pending;
     node.volume.host_path.clear();
   }
   const auto passed = node.pass();
@@ -137,7 +137,7 @@ TEST_CASE("an undelete that replaces a volume survives a crash at each point", "
   node.volume.id = test::uuid(6);
   node.disk.directories[node.volume.id] = {2};
   REQUIRE(node.offers());
-  node.volume.state = MadeVolumeState::pending;
+  node.volume.state = DynamicHostVolumeState::pending;
   node.volume.origin = {.trash = node.disk.trashed.begin()->first};
   node.volume.generation = node.volume.generation.successor(test::uuid(5), {});
   int changes = GENERATE(range(0, 7));

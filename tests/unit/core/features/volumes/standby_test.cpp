@@ -14,7 +14,7 @@ namespace {
 // A step function whose calls stay open until the test answers them.
 template <class Machine>
 struct PairedNode {
-  model::NodeOrders orders{.volumes = {{test::made_volume(1), {}}}, .standbys = {{}}};
+  model::NodeOrders orders{.volumes = {{test::dynamic_host_volume(1), {}}}, .standbys = {{}}};
   model::VolumeStandby& standby = orders.standbys[0].standby;
   std::optional<Machine> machine;
   Instant now{1h};

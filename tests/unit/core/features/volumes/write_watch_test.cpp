@@ -15,7 +15,7 @@ namespace {
 // The container starts at the time 10.
 struct WatchingNode {
   test::MemoryVolumeDisk disk;
-  model::MadeVolume volume = test::on(NodeId{test::uuid(1)}, test::made_volume(1));
+  model::DynamicHostVolume volume = test::on(NodeId{test::uuid(1)}, test::dynamic_host_volume(1));
   test::MemoryVolumeDisk::Data& data = disk.directories[volume.id];
   client::TaskId task{AllocId{test::uuid(2)}, "web"};
   std::optional<WriteWatch> watch;

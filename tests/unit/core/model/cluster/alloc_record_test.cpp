@@ -107,7 +107,7 @@ class DrawnAllocs {
     maybe(out.client_description, text());
     maybe(out.task_states, states());
     DesiredTransition::fields(
-        [&](const char*, auto wish, auto...) { maybe(out.desired_transition.*wish, flag()); });
+        [&](const char*, auto flag_member, auto...) { maybe(out.desired_transition.*flag_member, flag()); });
     maybe(out.previous_allocation, AllocId{some(2) == 0 ? id() : ""});
     // Successors have higher ids here, so that they form no circle.
     maybe(out.next_allocation,

@@ -13,7 +13,7 @@ namespace {
 
 const AllocId kFirst{"alloc-1"}, kSecond{"alloc-2"};
 
-CsiClaim wish_on(const std::string& node, bool write, const std::string& access_mode) {
+CsiClaim claim_request_on(const std::string& node, bool write, const std::string& access_mode) {
   CsiClaim claim;
   claim.node.text = node;
   claim.write = write;
@@ -23,8 +23,8 @@ CsiClaim wish_on(const std::string& node, bool write, const std::string& access_
 
 bool shares(const std::string& access_mode, bool first_writes, bool second_writes, const char* second_node) {
   auto volume = test::csi_volume("v", access_mode);
-  take_csi_claim(volume, kFirst, wish_on("a", first_writes, access_mode));
-  return csi_refusal(volume, wish_on(second_node, second_writes, access_mode),
+  take_csi_claim(volume, kFirst, claim_request_on("a", first_writes, access_mode));
+  return csi_refusal(volume, claim_request_on(second_node, second_writes, access_mode),
                      [](const auto&) { return false; })
       .empty();
 }
@@ -46,22 +46,22 @@ TEST_CASE("a volume's access mode says who may have it at once", "[model][csi]")
 TEST_CASE("a volume cannot be claimed in a mode that it does not support", "[model][csi]") {
   const auto none = [](const auto&) { return false; };
   auto volume = test::csi_volume("v", "multi-node-reader-only");
-  CHECK(csi_refusal(volume, wish_on("a", false, "multi-node-multi-writer"), none) ==
+  CHECK(csi_refusal(volume, claim_request_on("a", false, "multi-node-multi-writer"), none) ==
         "CSI volume v is unschedulable or has exhausted its available reader claims");
-  CHECK(csi_refusal(volume, wish_on("a", true, "multi-node-reader-only"), none) ==
+  CHECK(csi_refusal(volume, claim_request_on("a", true, "multi-node-reader-only"), none) ==
         "CSI volume v is unschedulable or is read-only");
   volume.state = CsiVolumeState::creating;
-  CHECK_FALSE(csi_refusal(volume, wish_on("a", false, "multi-node-reader-only"), none).empty());
+  CHECK_FALSE(csi_refusal(volume, claim_request_on("a", false, "multi-node-reader-only"), none).empty());
 }
 
 TEST_CASE("a controller attaches a volume once for a node, and detaches it after the last", "[model][csi]") {
   constexpr const char* kMany = "multi-node-multi-writer";
   auto volume = test::csi_volume("v", kMany);
   volume.controller_required = true;
-  take_csi_claim(volume, kFirst, wish_on("a", true, kMany));
+  take_csi_claim(volume, kFirst, claim_request_on("a", true, kMany));
   CHECK(volume.claims.at(kFirst).state == CsiClaimState::attaching);
   finish_csi_attach(volume, kFirst, {{"device", "/dev/sdb"}}, "");
-  take_csi_claim(volume, kSecond, wish_on("a", true, kMany));
+  take_csi_claim(volume, kSecond, claim_request_on("a", true, kMany));
   CHECK(volume.claims.at(kSecond).state == CsiClaimState::taken);
   CHECK(volume.claims.at(kSecond).publish_context.at("device") == "/dev/sdb");
 
@@ -79,19 +79,21 @@ TEST_CASE("a controller attaches a volume once for a node, and detaches it after
 TEST_CASE("a claim that could not be attached holds nothing, and may be made again", "[model][csi]") {
   auto volume = test::csi_volume("v");
   volume.controller_required = true;
-  take_csi_claim(volume, kFirst, wish_on("a", true, test::kReadWrite));
+  take_csi_claim(volume, kFirst, claim_request_on("a", true, test::kReadWrite));
   finish_csi_attach(volume, kFirst, {}, "no such disk");
-  CHECK(csi_refusal(volume, wish_on("b", true, test::kReadWrite), [](const auto&) { return false; }).empty());
-  take_csi_claim(volume, kFirst, wish_on("a", true, test::kReadWrite));
+  CHECK(csi_refusal(volume, claim_request_on("b", true, test::kReadWrite), [](const auto&) {
+          return false;
+        }).empty());
+  take_csi_claim(volume, kFirst, claim_request_on("a", true, test::kReadWrite));
   CHECK(volume.claims.at(kFirst).state == CsiClaimState::attaching);
   CHECK(volume.claims.at(kFirst).failure.empty());
 }
 
 TEST_CASE("instances have volumes of their own by their numbers", "[model][csi]") {
-  auto wish = test::csi_wish("data");
-  CHECK(volume_source_of(wish, "web.api[2]") == "data");
-  wish.per_alloc = true;
-  CHECK(volume_source_of(wish, "web.api[2]") == "data[2]");
+  auto request = test::csi_volume_request("data");
+  CHECK(volume_source_of(request, "web.api[2]") == "data");
+  request.per_alloc = true;
+  CHECK(volume_source_of(request, "web.api[2]") == "data[2]");
 }
 
 TEST_CASE("each volume's secrets have a path that variables may have", "[model][csi]") {

@@ -20,9 +20,9 @@ namespace {
 
 struct Scene : test::SmallCluster {
   // "web.g[0] moved a -> b", sorted by name; what found no place as "web.g lacks 2".
-  std::vector<std::string> result(Simulate wish) {
-    wish.now = now();
-    const auto simulated = simulate(state(), std::move(wish));
+  std::vector<std::string> result(Simulate request) {
+    request.now = now();
+    const auto simulated = simulate(state(), std::move(request));
     if (!simulated.ok()) return {simulated.error().detail};
     std::vector<std::string> out;
     for (const auto& alloc : simulated->allocs)
@@ -122,11 +122,11 @@ TEST_CASE("the loss of a node is told with its volume's newest copy, before and 
   const auto store = [&](Record record) {
     s.state().apply({{s.state().index().next(), RecordChanged{stored_record(std::move(record))}}});
   };
-  MadeVolume volume;
+  DynamicHostVolume volume;
   volume.id = test::uuid(9);
   volume.name = "data";
   volume.host_path = "/data";
-  volume.state = MadeVolumeState::ready;
+  volume.state = DynamicHostVolumeState::ready;
   volume.capabilities = {{"single-node-writer", "file-system"}};
   volume.node = s.add(NodeBuilder(1).with([&](Node& node) {
                    node.name = "a";

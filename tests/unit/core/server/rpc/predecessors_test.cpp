@@ -79,7 +79,8 @@ TEST_CASE("the next writer of a CSI volume waits for the last one even if its no
           "[server][assignment]") {
   const std::string mode =
       GENERATE("single-node-writer", "multi-node-single-writer", "multi-node-multi-writer");
-  Moving m(test::JobBuilder().task("t").with(test::asking_for(test::csi_wish("data", mode))).share());
+  Moving m(
+      test::JobBuilder().task("t").with(test::asking_for(test::csi_volume_request("data", mode))).share());
   auto volume = test::csi_volume("data", mode);
   volume.claims[m.old].node = m.from->id;
   volume.claims[m.old].write = true;

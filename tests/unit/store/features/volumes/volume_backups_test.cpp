@@ -25,13 +25,13 @@
 
 using namespace core;
 using namespace core::model;
-using core::server::BackupWish;
+using core::server::BackupOperation;
 namespace steps = core::client::backups;
 
 namespace {
 
-MadeVolume backed_volume() {
-  auto volume = test::on(NodeId{test::uuid(1)}, test::made_volume(1));
+DynamicHostVolume backed_volume() {
+  auto volume = test::on(NodeId{test::uuid(1)}, test::dynamic_host_volume(1));
   volume.backup = BackupPolicy{.every = 1h, .keep = 2, .to = "/backups"};
   return volume;
 }
@@ -86,8 +86,8 @@ struct BackupScene : test::Fed {
     }
     return ok_status();
   }
-  Status ask(BackupWish wish, const std::string& node = "") {
-    return submit(server::RunVolumeBackup{wish, "default", volume().id, make_uuid(rng), "", node});
+  Status ask(BackupOperation operation, const std::string& node = "") {
+    return submit(server::RunVolumeBackup{operation, "default", volume().id, make_uuid(rng), "", node});
   }
   Status report_by(const NodeId& node, BackupReport said) {
     said.ns = "default";
@@ -114,7 +114,9 @@ struct BackupScene : test::Fed {
     repository.back().complete = true;
     report({.snapshots = repository});
   }
-  MadeVolume volume() const { return *find_made_volume(view(), "default", backed_volume().id); }
+  DynamicHostVolume volume() const {
+    return *find_dynamic_host_volume(view(), "default", backed_volume().id);
+  }
   VolumeBackups all() const {
     return decode_record<VolumeBackups>(*view().record(volume_backups_key("default", volume().id))).value();
   }
@@ -248,13 +250,13 @@ TEST_CASE("a backup that fails or does not end is a problem until one succeeds",
 
 TEST_CASE("a restore holds the volume only when the whole backup is there", "[backups]") {
   BackupScene s;
-  CHECK_FALSE(s.ask(BackupWish::restore).ok());
-  REQUIRE(s.ask(BackupWish::backup).ok());
+  CHECK_FALSE(s.ask(BackupOperation::restore).ok());
+  REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
-  REQUIRE(s.ask(BackupWish::restore).ok());
+  REQUIRE(s.ask(BackupOperation::restore).ok());
   s.pass(1min);
   CHECK_FALSE(s.volume().is_held());
-  CHECK_FALSE(s.ask(BackupWish::backup).ok());
+  CHECK_FALSE(s.ask(BackupOperation::backup).ok());
   SECTION("it cannot be fetched") {
     s.report({.error = "a pack is damaged"});
     CHECK(s.all().outcomes.back().error == "a pack is damaged");
@@ -265,7 +267,7 @@ TEST_CASE("a restore holds the volume only when the whole backup is there", "[ba
     REQUIRE(s.stage() == BackupStage::switching);
     s.report({.error = "the disk is full", .touched = true});
     CHECK(s.volume().is_held());
-    CHECK_FALSE(s.ask(BackupWish::cancel).ok());
+    CHECK_FALSE(s.ask(BackupOperation::cancel).ok());
     CHECK(s.problem() == "volume data: its restore is stuck");
     s.report({.replaced = "/old"});
     CHECK(s.all().outcomes.back().replaced.ends_with(":/old"));
@@ -277,9 +279,9 @@ TEST_CASE("a restore holds the volume only when the whole backup is there", "[ba
 
 TEST_CASE("a restore on another node takes the volume there", "[backups]") {
   BackupScene s;
-  REQUIRE(s.ask(BackupWish::backup).ok());
+  REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
-  REQUIRE(s.ask(BackupWish::restore, test::uuid(2)).ok());
+  REQUIRE(s.ask(BackupOperation::restore, test::uuid(2)).ok());
   s.report({});
   s.pass(1s);
   CHECK(s.volume().node.text == test::uuid(1));
@@ -291,7 +293,7 @@ TEST_CASE("a restore on another node takes the volume there", "[backups]") {
 
 TEST_CASE("a move never deletes the directory that a restore fills", "[backups][moves]") {
   BackupScene s;
-  REQUIRE(s.ask(BackupWish::backup).ok());
+  REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
   VolumeMove move;
   move.id = test::uuid(0xc000);
@@ -310,18 +312,18 @@ TEST_CASE("a move never deletes the directory that a restore fills", "[backups][
   enter(MoveStage::starting);
   SECTION("the deletion comes first") {
     REQUIRE(next_stage() == MoveStage::cleaning);
-    CHECK_THAT(s.ask(BackupWish::restore, move.source.text).error().detail,
+    CHECK_THAT(s.ask(BackupOperation::restore, move.source.text).error().detail,
                Catch::Contains("is under way (cleaning)"));
   }
   SECTION("both are proposed at once") {
-    REQUIRE(s.ask(BackupWish::restore, move.source.text).ok());
+    REQUIRE(s.ask(BackupOperation::restore, move.source.text).ok());
     enter(MoveStage::cleaning);
     s.report({});
     CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("is under way (cleaning)"));
     CHECK(s.volume().node == move.target);
   }
   SECTION("the restore comes first") {
-    REQUIRE(s.ask(BackupWish::restore, move.source.text).ok());
+    REQUIRE(s.ask(BackupOperation::restore, move.source.text).ok());
     CHECK(next_stage() == MoveStage::starting);
     s.report({});
     s.pass(1s);
@@ -416,10 +418,10 @@ TEST_CASE("restic's answers are read as each release gives them", "[backups]") {
 
 TEST_CASE("a restore takes the newest backup that the repository has", "[backups]") {
   BackupScene s(kLevel5);
-  REQUIRE(s.ask(BackupWish::backup).ok());
+  REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
   s.pass(1min);
-  REQUIRE(s.ask(BackupWish::restore, test::uuid(2)).ok());
+  REQUIRE(s.ask(BackupOperation::restore, test::uuid(2)).ok());
   REQUIRE(s.stage() == BackupStage::listing);
   auto other = s.repository.back();
   other.id = hex(sha256("other"));
@@ -443,7 +445,7 @@ TEST_CASE("backups without data neither push out nor hide the others", "[backups
     s.save(bytes);
   }
   CHECK(s.all().run->expired == std::vector{s.repository[2].id});
-  REQUIRE(s.ask(BackupWish::restore).ok());
+  REQUIRE(s.ask(BackupOperation::restore).ok());
   s.report({.snapshots = s.repository});
   CHECK(s.all().run->backup.id == s.repository[1].id);
 }
@@ -482,7 +484,7 @@ TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID",
   };
   // The ID of the backup that a restore chooses, or its error.
   const auto restore = [&] {
-    REQUIRE(s.ask(BackupWish::restore).ok());
+    REQUIRE(s.ask(BackupOperation::restore).ok());
     const auto warned = s.warnings;
     s.report({.snapshots = s.repository});
     s.warnings = warned;
@@ -501,8 +503,8 @@ TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID",
     CHECK_THAT(copy.command, Catch::EndsWith("BACKUP NODE"));
     check_names_both(restore(), 3);
     CHECK(s.problem() == "");
-    REQUIRE(s.submit(server::RunVolumeBackup{BackupWish::restore, "default", s.volume().id, test::uuid(77),
-                                             id(3), ""})
+    REQUIRE(s.submit(server::RunVolumeBackup{BackupOperation::restore, "default", s.volume().id,
+                                             test::uuid(77), id(3), ""})
                 .ok());
     CHECK(s.all().run->backup.bytes == 52);
   }
@@ -542,15 +544,15 @@ TEST_CASE("a trial cluster makes no backups", "[backups]") {
   s.pass(48h);
   CHECK_FALSE(s.stage());
   CHECK(s.problem().empty());
-  CHECK_FALSE(s.ask(BackupWish::take_over).ok());
+  CHECK_FALSE(s.ask(BackupOperation::take_over).ok());
 }
 
 TEST_CASE("a procedure locks its volume, gets stuck, and can be canceled", "[backups][procedures]") {
   BackupScene s(kLevel5);
-  REQUIRE(s.ask(BackupWish::backup).ok());
+  REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
   s.pass(1s);
-  REQUIRE(s.ask(BackupWish::restore).ok());
+  REQUIRE(s.ask(BackupOperation::restore).ok());
   const server::ChangeHostVolume deletion{server::HostVolumeOperation::remove, s.volume()};
   CHECK_THAT(s.submit(deletion).error().detail,
              Catch::Contains("nomad procedure cancel " + s.all().run->id.substr(0, 8)));

@@ -125,7 +125,8 @@ TEST_CASE("a job keeps off an empty twin, also after its purge, unless it allows
   s.run();
   const auto home = s.volume("a").node;
   auto setting = s.setting();
-  const auto twin = server::prepare(server::ChangeHostVolume{.volume = test::made_volume(9, "a")}, setting);
+  const auto twin =
+      server::prepare(server::ChangeHostVolume{.volume = test::dynamic_host_volume(9, "a")}, setting);
   REQUIRE(twin.ok());
   CHECK(std::get<server::Write>(*twin).answer.warnings.size() == 1);
   s.fed.done(std::get<server::Write>(*twin).event);
@@ -263,6 +264,7 @@ TEST_CASE("the source of a forgotten move stays the volume only if no task has h
   report(2, {.state = used ? MarkState::gone : MarkState::abandoned});
   volume.generation = volume.generation.successor(test::uuid(0xc001), Index{7});
   report(3, {.state = MarkState::partial});
-  CHECK(server::survey_copies(s.fed.view()).at(made_volume_key(volume.ns, volume.id)).heir.has_value() ==
-        !used);
+  CHECK(server::survey_copies(s.fed.view())
+            .at(dynamic_host_volume_key(volume.ns, volume.id))
+            .heir.has_value() == !used);
 }

@@ -33,7 +33,7 @@ struct Storage {
     job = test::JobBuilder("db")
               .group("db")
               .task("server")
-              .with(test::asking_for(test::csi_wish("data")))
+              .with(test::asking_for(test::csi_volume_request("data")))
               .share();
     fed.done(JobRegistered{.job = *job, .evals = {}, .job_modify_index = {}});
     alloc = place(1);
@@ -69,7 +69,7 @@ struct Storage {
     return fed.refused(std::get<server::Write>(*prepared).event);
   }
 
-  server::ChangeCsiVolume wish(CsiOperation what, CsiVolume volume = test::csi_volume("data")) const {
+  server::ChangeCsiVolume request(CsiOperation what, CsiVolume volume = test::csi_volume("data")) const {
     server::ChangeCsiVolume out;
     out.operation = what;
     out.volume = std::move(volume);
@@ -96,7 +96,7 @@ struct Storage {
   }
   CsiVolumePtr volume() const { return find_csi_volume(fed.view(), "default", "data"); }
   void enroll() {
-    done(wish(CsiOperation::enroll));
+    done(request(CsiOperation::enroll));
     if (!work().empty()) done(report());
   }
 };
@@ -105,7 +105,7 @@ struct Storage {
 
 TEST_CASE("a controller has the last word on a volume that is registered", "[server][csi]") {
   Storage s;
-  s.done(s.wish(CsiOperation::enroll));
+  s.done(s.request(CsiOperation::enroll));
   CHECK(s.volume()->state == CsiVolumeState::validating);
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::validate);
@@ -127,11 +127,11 @@ TEST_CASE("a volume needs a plugin that is there", "[server][csi]") {
   Storage s(false);
   auto volume = test::csi_volume("data");
   volume.plugin_id = "tapes";
-  CHECK(s.refused(s.wish(CsiOperation::enroll, volume)).detail ==
+  CHECK(s.refused(s.request(CsiOperation::enroll, volume)).detail ==
         "no CSI plugin named: tapes could be found");
-  CHECK(s.refused(s.wish(CsiOperation::create)).detail ==
+  CHECK(s.refused(s.request(CsiOperation::create)).detail ==
         "CSI plugin disks has no controller, which this operation needs");
-  s.done(s.wish(CsiOperation::enroll));
+  s.done(s.request(CsiOperation::enroll));
   CHECK(s.volume()->state == CsiVolumeState::ready);
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("a volume that a controller makes has what that says of it", "[server]
   Storage s;
   auto volume = test::csi_volume("data");
   volume.external_id.clear();
-  s.done(s.wish(CsiOperation::create, volume));
+  s.done(s.request(CsiOperation::create, volume));
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::create);
   auto made = s.report();
@@ -149,14 +149,14 @@ TEST_CASE("a volume that a controller makes has what that says of it", "[server]
   CHECK(s.volume()->external_id == "vol-9");
   CHECK(s.volume()->capacity == 4096);
   CHECK(s.volume()->state == CsiVolumeState::ready);
-  CHECK(s.refused(s.wish(CsiOperation::create, volume)).detail == "volume exists: data");
+  CHECK(s.refused(s.request(CsiOperation::create, volume)).detail == "volume exists: data");
 
-  s.done(s.wish(CsiOperation::remove));
+  s.done(s.request(CsiOperation::remove));
   CHECK(s.work().at(0).verb == CsiVerb::remove);
   s.done(s.report("still in use"));
   CHECK(s.volume()->state == CsiVolumeState::ready);
   CHECK(s.volume()->failure == "still in use");
-  s.done(s.wish(CsiOperation::remove));
+  s.done(s.request(CsiOperation::remove));
   s.done(s.report());
   CHECK(s.volume() == nullptr);
 }
@@ -165,25 +165,25 @@ TEST_CASE("only what is in the storage is deleted there", "[server][csi]") {
   Storage s;
   auto volume = test::csi_volume("data");
   volume.external_id.clear();
-  s.done(s.wish(CsiOperation::create, volume));
-  CHECK(s.refused(s.wish(CsiOperation::remove)).detail == "volume data is still being created");
+  s.done(s.request(CsiOperation::create, volume));
+  CHECK(s.refused(s.request(CsiOperation::remove)).detail == "volume data is still being created");
   s.done(s.report("no space"));
   REQUIRE(s.volume()->state == CsiVolumeState::failed);
-  s.done(s.wish(CsiOperation::remove));
+  s.done(s.request(CsiOperation::remove));
   CHECK(s.volume() == nullptr);
   CHECK(s.work().empty());
 }
 
 TEST_CASE("a page of volumes begins where the last one ended, whatever is gone", "[server][csi]") {
   Storage s(false);
-  for (const char* const id : {"a", "b", "c"}) s.done(s.wish(CsiOperation::enroll, test::csi_volume(id)));
+  for (const char* const id : {"a", "b", "c"}) s.done(s.request(CsiOperation::enroll, test::csi_volume(id)));
   server::Query query{server::ListCsiVolumes{}};
   query.per_page = 1;
   query.reverse = GENERATE(false, true);
   const auto first = server::view_answer(s.fed.view(), query);
   REQUIRE(first.ok());
   CHECK(first->next_token == "default/b");
-  s.done(s.wish(CsiOperation::deregister, test::csi_volume("b")));
+  s.done(s.request(CsiOperation::deregister, test::csi_volume("b")));
   query.next_token = first->next_token;
   const auto second = server::view_answer(s.fed.view(), query);
   REQUIRE(second.ok());
@@ -208,14 +208,14 @@ TEST_CASE("an allocation claims its volume, which is attached and detached", "[s
   CHECK(claim.publish_context.at("device") == "/dev/sdb");
   s.done(s.claim(s.alloc));  // asked for again
 
-  CHECK(s.refused(s.wish(CsiOperation::deregister)).detail == "volume in use: data");
+  CHECK(s.refused(s.request(CsiOperation::deregister)).detail == "volume in use: data");
   s.done(s.unpublish(s.alloc));
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::detach);
   s.done(s.report());
   CHECK(s.volume()->claims.empty());
   s.done(s.unpublish(s.alloc));  // again
-  s.done(s.wish(CsiOperation::deregister));
+  s.done(s.request(CsiOperation::deregister));
   CHECK(s.volume() == nullptr);
 }
 
@@ -252,7 +252,7 @@ TEST_CASE("nodes speak for themselves alone", "[server][csi]") {
 
 TEST_CASE("a controller lists what its storage has", "[server][csi]") {
   Storage s;
-  auto list = s.wish(CsiOperation::list);
+  auto list = s.request(CsiOperation::list);
   list.volume.id = "question-1";
   s.done(list);
   REQUIRE(s.work().size() == 1);

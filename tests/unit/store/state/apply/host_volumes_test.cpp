@@ -53,14 +53,15 @@ struct Volumes {
     return fed.refused(std::get<server::Write>(*prepared).event).detail;
   }
 
-  static server::ChangeHostVolume wish(HostVolumeOperation what, MadeVolume volume = test::made_volume(1)) {
+  static server::ChangeHostVolume request(HostVolumeOperation what,
+                                          DynamicHostVolume volume = test::dynamic_host_volume(1)) {
     server::ChangeHostVolume out;
     out.operation = what;
     out.volume = std::move(volume);
     return out;
   }
-  std::optional<MadeVolume> volume(std::uint64_t id = 1) const {
-    return find_made_volume(fed.view(), "default", test::made_volume(id).id);
+  std::optional<DynamicHostVolume> volume(std::uint64_t id = 1) const {
+    return find_dynamic_host_volume(fed.view(), "default", test::dynamic_host_volume(id).id);
   }
   // What the volume's node answers to its first pending change.
   server::ReportHostVolume report(const std::string& error = "") const {
@@ -75,8 +76,8 @@ struct Volumes {
     out.host_path = "/volumes/" + work.volume.id;
     return out;
   }
-  void make(MadeVolume volume = test::made_volume(1)) {
-    done(wish(HostVolumeOperation::create, std::move(volume)));
+  void make(DynamicHostVolume volume = test::dynamic_host_volume(1)) {
+    done(request(HostVolumeOperation::create, std::move(volume)));
     done(report());
   }
   // An allocation of a job that asks for the volume, on the first node.
@@ -98,7 +99,8 @@ struct Volumes {
     fed.done(event);
   }
   std::string shown_state() {
-    const auto answer = server::view_answer(fed.view(), {server::GetHostVolume{test::made_volume(1).id}});
+    const auto answer =
+        server::view_answer(fed.view(), {server::GetHostVolume{test::dynamic_host_volume(1).id}});
     REQUIRE(answer.ok());
     if (!answer->json) return "";
     for (const auto* state : {"pending", "ready", "unavailable"})
@@ -116,13 +118,13 @@ TEST_CASE("a volume is made where the job that waits for it can run", "[server][
   auto job = test::JobBuilder("db").constraint("${node.unique.id}", "=", wanted).build();
   for (const char* name : {"data", "not-yet"}) job.groups[0].volumes[name].source = name;
   s.fed.done(JobRegistered{.job = job, .evals = {}, .job_modify_index = {}});
-  s.done(s.wish(HostVolumeOperation::create));
+  s.done(s.request(HostVolumeOperation::create));
   CHECK(s.volume().value().node.text == wanted);
 }
 
 TEST_CASE("a volume is made on a node with its plugin, and offered when it is there", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeOperation::create));
+  s.done(s.request(HostVolumeOperation::create));
   REQUIRE(s.volume());
   CHECK(s.volume()->node == s.node(1)->id);
   CHECK(s.shown_state() == "pending");
@@ -144,62 +146,62 @@ TEST_CASE("a volume is made on a node with its plugin, and offered when it is th
 
 TEST_CASE("a volume of the configuration keeps its name", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeOperation::create));
+  s.done(s.request(HostVolumeOperation::create));
   s.add(test::NodeBuilder(1).attribute(kPlugin, "1").with([](Node& node) {
     node.host_volumes["data"] = {"data", "/srv", false, ""};
   }));
   s.done(s.report());
-  CHECK(s.volume()->state == MadeVolumeState::ready);
+  CHECK(s.volume()->state == DynamicHostVolumeState::ready);
   CHECK(s.node(1)->host_volumes.at("data").path == "/srv");
 }
 
 TEST_CASE("only its node sets the path of a volume that a plugin makes", "[server][volumes]") {
   Volumes s;
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   volume.host_path = "/srv/of/others";
-  s.done(s.wish(HostVolumeOperation::create, volume));
-  s.done(s.wish(HostVolumeOperation::remove));
-  CHECK(s.volume()->state == MadeVolumeState::deleting);
+  s.done(s.request(HostVolumeOperation::create, volume));
+  s.done(s.request(HostVolumeOperation::remove));
+  CHECK(s.volume()->state == DynamicHostVolumeState::deleting);
   CHECK(s.volume()->host_path.empty());
 }
 
 TEST_CASE("a volume for which there is no node is refused with all reasons", "[server][volumes]") {
   Volumes s;
-  auto volume = test::made_volume(1);
+  auto volume = test::dynamic_host_volume(1);
   SECTION("no plugin") {
     volume.plugin_id = "lvm";
-    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+    CHECK(s.refused(s.request(HostVolumeOperation::create, volume)) ==
           "no node is eligible for the volume \"data\": 2 without the plugin \"lvm\"");
   }
   SECTION("another pool") {
     volume.node_pool = "big";
-    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+    CHECK(s.refused(s.request(HostVolumeOperation::create, volume)) ==
           "no node is eligible for the volume \"data\": 2 not in node pool \"big\"");
   }
   SECTION("constraints") {
     volume.constraints = {{.ltarget = "${node.datacenter}", .rtarget = "dc9", .operand = "="}};
     CHECK(
-        s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+        s.refused(s.request(HostVolumeOperation::create, volume)) ==
         "no node is eligible for the volume \"data\": 1 not meeting ${node.datacenter} = dc9, 1 without the "
         "plugin \"mkdir\"");
   }
   SECTION("its size") {
     s.add(test::NodeBuilder(1).attribute(kPlugin, "1").attribute("unique.storage.bytesfree", "1000"));
     volume.capacity_min = 1001;
-    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+    CHECK(s.refused(s.request(HostVolumeOperation::create, volume)) ==
           "no node is eligible for the volume \"data\": 1 with too little free disk, 1 without the plugin "
           "\"mkdir\"");
   }
   SECTION("its name") {
-    s.make(test::made_volume(2));
-    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+    s.make(test::dynamic_host_volume(2));
+    CHECK(s.refused(s.request(HostVolumeOperation::create, volume)) ==
           "no node is eligible for the volume \"data\": 1 with a host volume of that name, 1 without the "
           "plugin "
           "\"mkdir\"");
   }
   SECTION("a path for a plugin") {
     volume.plugin_id = "../lvm";
-    CHECK_THAT(s.refused(s.wish(HostVolumeOperation::create, volume)),
+    CHECK_THAT(s.refused(s.request(HostVolumeOperation::create, volume)),
                Catch::StartsWith("invalid plugin ID \"../lvm\""));
   }
   CHECK_FALSE(s.volume());
@@ -207,8 +209,8 @@ TEST_CASE("a volume for which there is no node is refused with all reasons", "[s
 
 TEST_CASE("of two volumes with one name the first in the log gets the node", "[server][volumes]") {
   Volumes s;
-  const auto one = s.prepare(s.wish(HostVolumeOperation::create, test::made_volume(1)));
-  const auto two = s.prepare(s.wish(HostVolumeOperation::create, test::made_volume(2)));
+  const auto one = s.prepare(s.request(HostVolumeOperation::create, test::dynamic_host_volume(1)));
+  const auto two = s.prepare(s.request(HostVolumeOperation::create, test::dynamic_host_volume(2)));
   REQUIRE((one.ok() && two.ok()));
   s.fed.done(std::get<server::Write>(*one).event);
   CHECK(s.fed.refused(std::get<server::Write>(*two).event).detail ==
@@ -217,23 +219,23 @@ TEST_CASE("of two volumes with one name the first in the log gets the node", "[s
 
 TEST_CASE("what a node could not make says why, and leaves nothing when deleted", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeOperation::create));
+  s.done(s.request(HostVolumeOperation::create));
   s.done(s.report("disk full"));
-  CHECK(s.volume()->state == MadeVolumeState::failed);
+  CHECK(s.volume()->state == DynamicHostVolumeState::failed);
   CHECK(s.volume()->failure == "disk full");
   CHECK(s.node(1)->host_volumes.empty());
-  s.done(s.wish(HostVolumeOperation::remove));
+  s.done(s.request(HostVolumeOperation::remove));
   CHECK_FALSE(s.volume());
 }
 
 TEST_CASE("a change that its node refuses changes nothing", "[server][volumes]") {
   Volumes s;
   s.make();
-  auto change = test::made_volume(1);
+  auto change = test::dynamic_host_volume(1);
   change.plugin_id.clear();
   change.parameters = {{"mode", "0777"}};
-  s.done(s.wish(HostVolumeOperation::change, change));
-  CHECK(s.volume()->state == MadeVolumeState::pending);
+  s.done(s.request(HostVolumeOperation::change, change));
+  CHECK(s.volume()->state == DynamicHostVolumeState::pending);
   SECTION("refused") {
     s.done(s.report("not allowed"));
     CHECK(s.volume()->parameters.empty());
@@ -244,9 +246,9 @@ TEST_CASE("a change that its node refuses changes nothing", "[server][volumes]")
     CHECK(s.volume()->parameters.at("mode") == "0777");
     CHECK_FALSE(s.volume()->before.given());
   }
-  CHECK(s.volume()->state == MadeVolumeState::ready);
+  CHECK(s.volume()->state == DynamicHostVolumeState::ready);
   change.name = "other";
-  CHECK_THAT(s.refused(s.wish(HostVolumeOperation::change, change)),
+  CHECK_THAT(s.refused(s.request(HostVolumeOperation::change, change)),
              Catch::StartsWith("cannot change the name"));
 }
 
@@ -254,12 +256,12 @@ TEST_CASE("a volume in use is not deleted", "[server][volumes]") {
   Volumes s;
   s.make();
   const auto alloc = s.use(test::host_volume_command());
-  CHECK(s.refused(s.wish(HostVolumeOperation::remove)) ==
+  CHECK(s.refused(s.request(HostVolumeOperation::remove)) ==
         "volume " + s.volume()->id + " in use by allocations: [" + alloc->id.text + "]");
-  CHECK(s.volume()->state == MadeVolumeState::ready);
+  CHECK(s.volume()->state == DynamicHostVolumeState::ready);
   s.end(alloc);
-  s.done(s.wish(HostVolumeOperation::remove));
-  CHECK(s.volume()->state == MadeVolumeState::deleting);
+  s.done(s.request(HostVolumeOperation::remove));
+  CHECK(s.volume()->state == DynamicHostVolumeState::deleting);
   s.done(s.report());
   CHECK_FALSE(s.volume());
   CHECK(s.node(1)->host_volumes.empty());
@@ -271,35 +273,35 @@ TEST_CASE("the volume of a lost node is only deleted by force", "[server][volume
   s.fed.done(NodeStatusChanged{
       .nodes = {{.node = s.node(1)->id, .status = NodeStatus::down, .description = "", .event = ""}},
       .evals = {}});
-  auto wish = s.wish(HostVolumeOperation::remove);
-  CHECK_THAT(s.refused(wish), Catch::Contains("is down: with -force"));
-  wish.force = true;
-  s.done(wish);
+  auto request = s.request(HostVolumeOperation::remove);
+  CHECK_THAT(s.refused(request), Catch::Contains("is down: with -force"));
+  request.force = true;
+  s.done(request);
   CHECK_FALSE(s.volume());
 }
 
 TEST_CASE("a directory is registered on the node that has it", "[server][volumes]") {
   Volumes s;
-  auto volume = test::made_volume(1);
-  CHECK(s.refused(s.wish(HostVolumeOperation::enroll, volume)) ==
+  auto volume = test::dynamic_host_volume(1);
+  CHECK(s.refused(s.request(HostVolumeOperation::enroll, volume)) ==
         "cannot register volume: node ID is required");
   volume.node = s.node(1)->id;
-  CHECK(s.refused(s.wish(HostVolumeOperation::enroll, volume)) ==
+  CHECK(s.refused(s.request(HostVolumeOperation::enroll, volume)) ==
         "cannot register volume: host path is required");
   volume.host_path = "/srv/../etc";
-  CHECK_THAT(s.refused(s.wish(HostVolumeOperation::enroll, volume)), Catch::Contains("without \"..\""));
+  CHECK_THAT(s.refused(s.request(HostVolumeOperation::enroll, volume)), Catch::Contains("without \"..\""));
   volume.host_path = "/srv/data";
-  s.done(s.wish(HostVolumeOperation::enroll, volume));
+  s.done(s.request(HostVolumeOperation::enroll, volume));
   CHECK(s.volume()->plugin_id.empty());
-  CHECK(s.volume()->state == MadeVolumeState::pending);
+  CHECK(s.volume()->state == DynamicHostVolumeState::pending);
 }
 
 TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volumes]") {
   Volumes s;
   s.make();
-  auto wish = test::host_volume_command();
-  wish.sticky = true;
-  const auto alloc = s.use(wish);
+  auto request = test::host_volume_command();
+  request.sticky = true;
+  const auto alloc = s.use(request);
   const auto claim_key = volume_claim_key("default", volume_claim_id("default", alloc->name, "data"));
   const auto record = s.fed.view().record(claim_key);
   REQUIRE(record);
@@ -310,12 +312,12 @@ TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volume
   CHECK(s.fed.view().record(claim_key));
   SECTION("purged") { s.fed.done(JobDeregistered{.job = alloc->job_key(), .purge = true, .evals = {}}); }
   SECTION("given back") {
-    MadeVolume named;
+    DynamicHostVolume named;
     named.id = claim.id;
-    s.done(s.wish(HostVolumeOperation::give_back, named));
+    s.done(s.request(HostVolumeOperation::give_back, named));
   }
   SECTION("with the volume") {
-    s.done(s.wish(HostVolumeOperation::remove));
+    s.done(s.request(HostVolumeOperation::remove));
     s.done(s.report());
   }
   CHECK_FALSE(s.fed.view().record(claim_key));
@@ -323,7 +325,7 @@ TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volume
 
 TEST_CASE("only the node of a volume reports about it, and only about its last change", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeOperation::create));
+  s.done(s.request(HostVolumeOperation::create));
   auto stranger = s.report();
   stranger.node = s.node(2)->id;
   stranger.secret_id = s.node(2)->secret_id;
@@ -331,5 +333,5 @@ TEST_CASE("only the node of a volume reports about it, and only about its last c
   auto late = s.report();
   late.change = Index{1};
   s.done(late);
-  CHECK(s.volume()->state == MadeVolumeState::pending);
+  CHECK(s.volume()->state == DynamicHostVolumeState::pending);
 }

@@ -104,7 +104,9 @@ struct MovingShop {
   void set_status(const NodeId& id, NodeStatus status) {
     fed.done(NodeStatusChanged{{{id, status, "", ""}}, {}});
   }
-  MadeVolume volume(const char* name) const { return volumes_named(fed.view(), "default", name).at(0); }
+  DynamicHostVolume volume(const char* name) const {
+    return volumes_named(fed.view(), "default", name).at(0);
+  }
   VolumeMove move() const { return find_volume_move(fed.view(), "default", move_id).value(); }
   std::string start(const NodeId& target = {}) {
     return ask(server::MoveVolume{"default", volume("a").id, move_id, target});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/features/ingress/wishes.h"
+#include "core/features/ingress/requested_routes.h"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@
 namespace core::ingress {
 namespace {
 
-void add_wishes(const model::Service& service, WithTags with, Wishes& out) {
+void add_service_routes(const model::Service& service, WithTags with, RequestedRoutes& out) {
   if (!model::asks_for_ingress(service)) return;
   for (const auto& block : service.ingress) {
     const bool https = block.https && block.tcp_port == 0;
@@ -28,13 +28,13 @@ void add_wishes(const model::Service& service, WithTags with, Wishes& out) {
     if (unknown)
       out.incomplete = true;
     else
-      add_tag_wishes(service.name, *tags, out);
+      add_tag_routes(service.name, *tags, out);
   }
 }
 
 }  // namespace
 
-void add_tag_wishes(const std::string& service, const std::vector<std::string>& tags, Wishes& out) {
+void add_tag_routes(const std::string& service, const std::vector<std::string>& tags, RequestedRoutes& out) {
   const auto tagged = read_tags(service, tags);
   for (const auto& fault : tagged.faults) {
     auto text = "service " + quoted(service) + ": " + fault;
@@ -52,12 +52,12 @@ void add_tag_wishes(const std::string& service, const std::vector<std::string>& 
       }
 }
 
-Wishes wishes_of(const model::Job& job, WithTags tags) {
-  Wishes out;
+RequestedRoutes requested_routes(const model::Job& job, WithTags tags) {
+  RequestedRoutes out;
   for (const auto& group : job.groups) {
-    for (const auto& service : group.services) add_wishes(service, tags, out);
+    for (const auto& service : group.services) add_service_routes(service, tags, out);
     for (const auto& task : group.tasks)
-      for (const auto& service : task.services) add_wishes(service, tags, out);
+      for (const auto& service : task.services) add_service_routes(service, tags, out);
   }
   return out;
 }
@@ -78,7 +78,7 @@ std::string url_of(const Entry& entry, ProxyPorts ports) {
 
 std::vector<std::string> urls_of(const model::Job& job, ProxyPorts ports) {
   std::vector<std::string> out;
-  for (const auto& entry : wishes_of(job).entries) out.push_back(url_of(entry, ports));
+  for (const auto& entry : requested_routes(job).entries) out.push_back(url_of(entry, ports));
   return out;
 }
 

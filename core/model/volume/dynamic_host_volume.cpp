@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/volume/made_volume.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 #include <algorithm>
 
@@ -61,34 +61,36 @@ bool serves(const CsiCapability& capability, const Volume& request) {
 
 }  // namespace
 
-void encode(json::Writer& w, const MadeVolume& volume) {
-  static const MadeVolume kUsual;
+void encode(json::Writer& w, const DynamicHostVolume& volume) {
+  static const DynamicHostVolume kUsual;
   w.begin_object();
-  MadeVolume::fields([&](json::Name name, auto at, auto... level) {
+  DynamicHostVolume::fields([&](json::Name name, auto at, auto... level) {
     if (sizeof...(level) == 0 || !core::detail::equal(volume.*at, kUsual.*at))
       core::detail::encode_member(w, name, volume.*at, kUsual.*at, Zeros::keep);
   });
   w.end_object();
 }
 
-RecordKey made_volume_key(std::string_view ns, std::string_view id) {
+RecordKey dynamic_host_volume_key(std::string_view ns, std::string_view id) {
   return {RecordKind::host_volume, std::string(ns) + "/" + std::string(id)};
 }
 
-Record to_record(const MadeVolume& volume) {
-  return volume_record(made_volume_key(volume.ns, volume.id), to_json(volume));
+Record to_record(const DynamicHostVolume& volume) {
+  return volume_record(dynamic_host_volume_key(volume.ns, volume.id), to_json(volume));
 }
 
-std::optional<MadeVolume> find_made_volume(const StateView& view, std::string_view ns, std::string_view id) {
-  const auto record = view.record(made_volume_key(ns, id));
+std::optional<DynamicHostVolume> find_dynamic_host_volume(const StateView& view, std::string_view ns,
+                                                          std::string_view id) {
+  const auto record = view.record(dynamic_host_volume_key(ns, id));
   if (!record) return std::nullopt;
-  return volume_or_failed<MadeVolume>(*record);
+  return volume_or_failed<DynamicHostVolume>(*record);
 }
 
-void each_made_volume(const StateView& view,
-                      const std::function<void(const MadeVolume&, const RecordPtr&)>& visit) {
-  view.each_record(RecordKind::host_volume,
-                   [&](const RecordPtr& record) { visit(volume_or_failed<MadeVolume>(*record), record); });
+void each_dynamic_host_volume(const StateView& view,
+                              const std::function<void(const DynamicHostVolume&, const RecordPtr&)>& visit) {
+  view.each_record(RecordKind::host_volume, [&](const RecordPtr& record) {
+    visit(volume_or_failed<DynamicHostVolume>(*record), record);
+  });
 }
 
 RecordKey volume_claim_key(std::string_view ns, std::string_view id) {
@@ -111,7 +113,7 @@ bool is_volume_plugin(std::string_view name) {
          has_plain_letters(name);
 }
 
-Status validate(const MadeVolume& volume, bool registers) {
+Status validate(const DynamicHostVolume& volume, bool registers) {
   TRY(check_volume_name(volume.name));
   if (volume.ns.empty() || volume.ns == "*") return invalid("a volume needs a specific namespace");
   if (!is_uuid(volume.id)) return invalid("invalid ID " + quoted(volume.id) + ": IDs are given by servers");
@@ -140,8 +142,8 @@ Status validate(const MadeVolume& volume, bool registers) {
   return ok_status();
 }
 
-MadeVolume volume_to_create(const Job& job, const Volume& request, std::string name) {
-  MadeVolume volume;
+DynamicHostVolume volume_to_create(const Job& job, const Volume& request, std::string name) {
+  DynamicHostVolume volume;
   volume.name = std::move(name);
   volume.ns = job.ns;
   volume.plugin_id = request.create->plugin_id;
@@ -155,11 +157,11 @@ MadeVolume volume_to_create(const Job& job, const Volume& request, std::string n
   return volume;
 }
 
-std::string refusal(const MadeVolume& volume, const Volume& request) {
+std::string refusal(const DynamicHostVolume& volume, const Volume& request) {
   if (volume.is_held()) return "host volume " + volume.name + " " + std::string(to_word(volume.hold));
-  if (volume.state == MadeVolumeState::failed && !volume.created_by.empty())
+  if (volume.state == DynamicHostVolumeState::failed && !volume.created_by.empty())
     return "host volume " + volume.name + " could not be created: " + volume.failure;
-  if (volume.state != MadeVolumeState::ready && !is_being_created(volume))
+  if (volume.state != DynamicHostVolumeState::ready && !is_being_created(volume))
     return "host volume " + volume.name + " is not ready";
   const auto serves_it = [&](const auto& capability) { return serves(capability, request); };
   if (std::any_of(volume.capabilities.begin(), volume.capabilities.end(), serves_it)) return {};
@@ -188,7 +190,7 @@ bool asks_for_volume(const TaskGroup& group, const std::string& name) {
   });
 }
 
-std::vector<AllocPtr> volume_users(const StateView& view, const MadeVolume& volume) {
+std::vector<AllocPtr> volume_users(const StateView& view, const DynamicHostVolume& volume) {
   auto allocs = view.pick_on(volume.node, holds_room);
   std::erase_if(allocs, [&](const AllocPtr& alloc) {
     return alloc->ns != volume.ns || host_volume_request(*alloc, volume.name) == nullptr;

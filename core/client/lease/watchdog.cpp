@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/client/lease/keeper.h"
+#include "core/client/lease/watchdog.h"
 
 namespace core::client {
 
-LeaseKeeper::Output LeaseKeeper::step(const Input& input, Instant now) {
+LeaseWatchdog::Output LeaseWatchdog::step(const Input& input, Instant now) {
   if (const auto* renewed = std::get_if<Renewed>(&input)) {
     if (!ran_out()) state_ = renewed->lease ? State(Held{*renewed->lease}) : State(Free{});
     return Output::nothing;
@@ -19,7 +19,7 @@ LeaseKeeper::Output LeaseKeeper::step(const Input& input, Instant now) {
   return Output::kill;
 }
 
-std::optional<Instant> LeaseKeeper::next_deadline() const {
+std::optional<Instant> LeaseWatchdog::next_deadline() const {
   if (const auto* held = std::get_if<Held>(&state_)) return held->lease.ends;
   if (const auto* ending = std::get_if<Ending>(&state_)) return ending->kill_at;
   return std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/features/volumes/client/keeper.h"
+#include "core/features/volumes/client/syncer.h"
 
 #include <algorithm>
 
@@ -17,7 +17,7 @@ constexpr Duration kStrayFetchInterval = 20s, kTrashFetchInterval = 1h;
 
 }  // namespace
 
-Keeper::Keeper(NodeId self, Offers offers, bool has_files, Logger logger)
+Syncer::Syncer(NodeId self, Offers offers, bool has_files, Logger logger)
     : self_(std::move(self)), log_(std::move(logger)), offers_(std::move(offers)) {
   if (!has_files && offers_.empty())
     hint_ = "";
@@ -25,7 +25,7 @@ Keeper::Keeper(NodeId self, Offers offers, bool has_files, Logger logger)
     out_.reported = {Index{}};
 }
 
-Keeper::Output Keeper::step(const Input& input, Now now) {
+Syncer::Output Syncer::step(const Input& input, Now now) {
   now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
   if (channel_.is_fetch_due(now_)) channel_.fetch(Fetch{});
@@ -34,7 +34,7 @@ Keeper::Output Keeper::step(const Input& input, Now now) {
   return std::exchange(out_, {});
 }
 
-Result<std::string> Keeper::source_of(const std::string& copy, bool last) const {
+Result<std::string> Syncer::source_of(const std::string& copy, bool last) const {
   const Error not_now{Errc::busy, "this node does not give the volume now"};
   const auto dot = copy.find('.');
   const auto* listed = orders_ && dot != copy.npos ? orders_->volume(copy.substr(dot + 1)) : nullptr;
@@ -45,23 +45,23 @@ Result<std::string> Keeper::source_of(const std::string& copy, bool last) const 
   return offered->second.host_path;
 }
 
-void Keeper::on(const Hinted& in) {
+void Syncer::on(const Hinted& in) {
   if (std::exchange(hint_, in.stamp) != in.stamp && (!orders_ || orders_->stamp != in.stamp))
     channel_.fetch_by(now_);
 }
 
-void Keeper::on(const CopyRefused&) {
+void Syncer::on(const CopyRefused&) {
   if (orders_ && !waits_.in_call(Work::pass)) pass();
 }
 
 // A node without volumes has not fetched any orders yet.
-void Keeper::on(const Imported&) { channel_.fetch_by(now_); }
+void Syncer::on(const Imported&) { channel_.fetch_by(now_); }
 
-void Keeper::on(const Woke&) {
+void Syncer::on(const Woke&) {
   if (!waits_.take_due(now_).empty()) pass();
 }
 
-void Keeper::on(const Replied& in) {
+void Syncer::on(const Replied& in) {
   if (channel_.take_fetched(in, now_)) return on_fetched(in);
   if (waits_.take_caller(in.call)) return on_passed(in.as<Passed>());
   // The next pass makes the report again, if it is still due.
@@ -70,7 +70,7 @@ void Keeper::on(const Replied& in) {
 }
 
 // If FetchBackups fails, for example for a missing secret, the other orders are followed anyway.
-void Keeper::on_fetched(const Replied& in) {
+void Syncer::on_fetched(const Replied& in) {
   if (auto orders = std::exchange(without_backups_, std::nullopt)) {
     orders->has_all_backups = in.result.ok();
     if (in.result.ok())
@@ -89,7 +89,7 @@ void Keeper::on_fetched(const Replied& in) {
   if (in.result.ok() && orders_->stamp != hint_) channel_.fetch_by(now_ + kStampRefetchDelay);
 }
 
-void Keeper::follow(model::NodeOrders orders) {
+void Syncer::follow(model::NodeOrders orders) {
   if (orders_ && orders_->epoch != orders.epoch) at_rest_.clear();
   out_.orders = orders_ = std::make_shared<const model::NodeOrders>(std::move(orders));
   std::erase_if(answered_, [&](const auto& one) { return orders_->volume(one.first) == nullptr; });
@@ -97,12 +97,12 @@ void Keeper::follow(model::NodeOrders orders) {
   if (!waits_.in_call(Work::pass)) pass();
 }
 
-void Keeper::pass() {
+void Syncer::pass() {
   passing_ = orders_;
   waits_.call(Work::pass, Pass{self_, orders_, offers_, answered_});
 }
 
-void Keeper::offer(Offers offers) {
+void Syncer::offer(Offers offers) {
   std::erase_if(offers, [&](const auto& one) { return !may_offer(*orders_, one.second); });
   for (const auto& [id, volume] : offers)
     if (!offers_.contains(id))
@@ -112,7 +112,7 @@ void Keeper::offer(Offers offers) {
   out_.offers = offers_ = std::move(offers);
 }
 
-void Keeper::on_passed(Result<Passed> passed) {
+void Syncer::on_passed(Result<Passed> passed) {
   if (passing_->epoch != orders_->epoch) return pass();
   const auto errors = passed.ok() ? passed->errors : std::vector{passed.error().detail};
   for (const auto& error : errors)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/client/container/keeper.h"
+#include "core/client/container/tracker.h"
 
 #include <algorithm>
 
@@ -11,19 +11,19 @@ constexpr Duration kFirstQuestion = 10s, kQuestionAfterRun = 200ms, kQuestionInt
 
 }  // namespace
 
-Keeper::Keeper(const std::vector<Kept>& restored, Instant now) : now_(now) {
+ContainerTracker::ContainerTracker(const std::vector<Kept>& restored, Instant now) : now_(now) {
   for (const auto& container : restored) entries_[container.name].container = container;
   if (!entries_.empty()) ask_at_ = now + kFirstQuestion;
 }
 
-Keeper::Output Keeper::step(const Input& input, Now now) {
+ContainerTracker::Output ContainerTracker::step(const Input& input, Now now) {
   now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
   if (!asking_ && ask_at_ && *ask_at_ <= now_) ask();
   return {outbox_.take(), removals_.empty() && std::exchange(dropping_, false)};
 }
 
-std::optional<Keeper::Kept> Keeper::own(Kept wanted) const {
+std::optional<ContainerTracker::Kept> ContainerTracker::own(Kept wanted) const {
   for (const auto& [name, entry] : entries_) {
     const auto& kept = entry.container;
     if (entry.doomed || kept.alloc != wanted.alloc || kept.task != wanted.task ||
@@ -35,7 +35,7 @@ std::optional<Keeper::Kept> Keeper::own(Kept wanted) const {
   return std::nullopt;
 }
 
-Keeper::Kept Keeper::choose(Kept wanted) const {
+ContainerTracker::Kept ContainerTracker::choose(Kept wanted) const {
   if (auto found = own(wanted)) return std::move(*found);
   const auto identity = [](const Kept& one) {
     return std::tie(one.engine, one.ns, one.job, one.instance, one.task, one.definition);
@@ -49,7 +49,7 @@ Keeper::Kept Keeper::choose(Kept wanted) const {
   return wanted;
 }
 
-void Keeper::on(const Taken& in) {
+void ContainerTracker::on(const Taken& in) {
   auto& entry = entries_[in.container.name];
   ASSERT(!entry.doomed);
   entry.container = in.container;
@@ -57,20 +57,20 @@ void Keeper::on(const Taken& in) {
   entry.asked = false;
 }
 
-void Keeper::on(const Released& in) {
+void ContainerTracker::on(const Released& in) {
   auto& entry = entries_.at(in.name);
   ASSERT(entry.users > 0);
   --entry.users;
   ask_at_ = earlier(ask_at_, std::optional(now_ + kQuestionAfterRun));
 }
 
-void Keeper::on(const DropAll&) {
+void ContainerTracker::on(const DropAll&) {
   dropping_ = true;
   for (auto& [name, entry] : entries_)
     if (entry.users == 0) remove(entry);
 }
 
-void Keeper::on(const Replied& in) {
+void ContainerTracker::on(const Replied& in) {
   if (const auto removed = removals_.take_caller(in.call)) {
     if (in.result.ok()) entries_.erase(*removed);
     return;
@@ -84,7 +84,7 @@ void Keeper::on(const Replied& in) {
 }
 
 // Also repeats the removals that have failed.
-void Keeper::ask() {
+void ContainerTracker::ask() {
   ask_at_.reset();
   model::FindObsoleteContainers question;
   for (auto& [name, entry] : entries_) {
@@ -96,7 +96,7 @@ void Keeper::ask() {
   if (!question.idle.empty()) asking_ = outbox_.call(std::move(question));
 }
 
-void Keeper::remove(Entry& entry) {
+void ContainerTracker::remove(Entry& entry) {
   ASSERT(entry.users == 0);
   entry.doomed = true;
   if (!removals_.in_call(entry.container.name)) removals_.call(entry.container.name, Remove{entry.container});

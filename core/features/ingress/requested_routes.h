@@ -27,7 +27,7 @@ struct Entry {
   friend auto operator<=>(const Entry&, const Entry&) = default;
 };
 
-struct Wishes {
+struct RequestedRoutes {
   std::set<Entry> entries;
   std::map<std::string, bool> hosts;  // each with whether the proxies need a certificate for it
   std::set<std::int64_t> tcp_ports;
@@ -37,8 +37,8 @@ struct Wishes {
 
 enum class WithTags : bool { no, yes };
 // Leaves out the tags that have variables: only the registered instances show their values.
-Wishes wishes_of(const model::Job& job, WithTags tags = WithTags::yes);
-void add_tag_wishes(const std::string& service, const std::vector<std::string>& tags, Wishes& out);
+RequestedRoutes requested_routes(const model::Job& job, WithTags tags = WithTags::yes);
+void add_tag_routes(const std::string& service, const std::vector<std::string>& tags, RequestedRoutes& out);
 bool asks_for_ingress(const model::Job& job);
 
 struct ProxyPorts {

@@ -19,7 +19,7 @@
 
 namespace core::client::volumes {
 
-class Keeper {
+class Syncer {
  public:
   // Fetch is answered by NodeOrders. FetchBackups follows if NodeOrders::backups may be incomplete, and is
   // answered by that list. A Pass is answered by Passed, a report by Unit.
@@ -47,9 +47,9 @@ class Keeper {
   // `has_files`: an earlier agent has left marks or other files, so the orders are fetched even if there are
   // none.
   // Step it once before the Client hears of the servers.
-  Keeper(NodeId self, Offers offers, bool has_files, Logger logger);
-  Keeper(const Keeper&) = delete;
-  Keeper& operator=(const Keeper&) = delete;
+  Syncer(NodeId self, Offers offers, bool has_files, Logger logger);
+  Syncer(const Syncer&) = delete;
+  Syncer& operator=(const Syncer&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
   std::optional<Instant> next_deadline() const {

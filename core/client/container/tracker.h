@@ -13,7 +13,7 @@
 
 namespace core::client::container {
 
-class Keeper {
+class ContainerTracker {
  public:
   using Kept = model::KeptContainer;
   struct Remove {
@@ -39,9 +39,9 @@ class Keeper {
   };
 
   // `restored`: from the disk. Feed Woke first.
-  Keeper(const std::vector<Kept>& restored, Instant now);
-  Keeper(const Keeper&) = delete;
-  Keeper& operator=(const Keeper&) = delete;
+  ContainerTracker(const std::vector<Kept>& restored, Instant now);
+  ContainerTracker(const ContainerTracker&) = delete;
+  ContainerTracker& operator=(const ContainerTracker&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
   std::optional<Instant> next_deadline() const { return asking_ ? std::nullopt : ask_at_; }

@@ -12,7 +12,7 @@
 
 namespace core::client {
 
-class LeaseKeeper {
+class LeaseWatchdog {
  public:
   // Replaces the lease, also by a shorter one or by none. Ignored once the task was told to end.
   struct Renewed {
@@ -42,5 +42,8 @@ class LeaseKeeper {
 
   State state_;
 };
+
+// The former name, for older files only.
+using LeaseKeeper = LeaseWatchdog;
 
 }  // namespace core::client
