@@ -9,7 +9,7 @@ client="$client agent/http/node/client_fs.cpp agent/http/node/client_snapshot.cp
 # These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
 trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|grant_folder|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside|interruption)|networks/[a-z_]*"
-trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
+trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session|shutdown_notes)|services/consul_tokens"
 trusted="$trusted|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 in_features='network/client/(cluster_link|mesh/(mesh_role|tunnel_host|wireguard_userspace))'
 in_features="$in_features|volumes/client/(volume_[a-z]*|backups/(confined|pauses|repository))"
