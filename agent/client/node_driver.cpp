@@ -316,7 +316,7 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .volumes = {},
           .network = network == nullptr ? TaskNetwork{} : *network,
           .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task),
-          .stop = stop_rules(*alloc, *task),
+          .stop = stop_rules(*task),
           .current_lease = [this, id] { return client_.lease(id); },
           .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); },
           .image_supply = options_.image_supply};

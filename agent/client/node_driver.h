@@ -202,7 +202,7 @@ class NodeDriver final : public LocalNode {
   void tell_exit(core::client::TaskExited exited);
   bool being_removed(const core::AllocId& id) const;
   void end_collections();
-  StopRules stop_rules(const core::model::Allocation& alloc, const core::model::Task& task) const;
+  StopRules stop_rules(const core::model::Task& task) const;
   void pass_stop_rules(const core::AllocId& id);
   void share_cores(const std::vector<core::AllocId>& looked_at);
   core::client::Now now() const;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Carries out the requests of core::client::AllocSetup, and the removal of allocations.
+#include <algorithm>
 #include <utility>
 
 #include "agent/client/alloc_dir/dispatch_payload.h"
@@ -27,8 +28,9 @@ void NodeDriver::on(cc::ReleaseAlloc& action) {
   setup_.tell(action);
 }
 
-StopRules NodeDriver::stop_rules(const core::model::Allocation& alloc, const core::model::Task& task) const {
-  return {task.kill_signal, options_.client.allocs.kill_timeout(*alloc.job, task)};
+// Only a max_kill_timeout that the operator has set limits the time at a shutdown; its default does not.
+StopRules NodeDriver::stop_rules(const core::model::Task& task) const {
+  return {task.kill_signal, std::min(task.kill_timeout, options_.client.allocs.max_grace_period)};
 }
 
 void NodeDriver::pass_stop_rules(const core::AllocId& id) {
@@ -37,7 +39,7 @@ void NodeDriver::pass_stop_rules(const core::AllocId& id) {
   if (group == nullptr) return;
   for (const auto& task : group->tasks)
     if (const auto it = tasks_.find({id, task.name}); it != tasks_.end())
-      it->second->stop_with(stop_rules(*placed, task));
+      it->second->stop_with(stop_rules(task));
 }
 
 std::unique_ptr<SetupStep> NodeDriver::hold_image(const core::model::AllocPtr& alloc, const std::string& task,
