@@ -27,7 +27,10 @@ struct Enrolling : test::Fed {
   template <class Typed>
   core::Result<Prepared> decide(Typed command) {
     Setting setting{.view = view(), .rng = rng, .eval_ids = ids, .now = feed.time(), .region = "eu"};
-    return prepare(std::move(command), setting);
+    if constexpr (core::OtherKindOf<decltype(command), core::server::CommandKinds>)
+      return prepare(core::server::FeatureCommand(std::move(command)), setting);
+    else
+      return prepare(std::move(command), setting);
   }
   // Why it is refused; empty if it is carried out.
   std::string finish(const core::Result<Prepared>& prepared) {
