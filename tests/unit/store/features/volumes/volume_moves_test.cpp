@@ -13,7 +13,7 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"
-#include "tests/unit/store/state/apply/moving_shop.h"
+#include "tests/unit/store/features/volumes/moving_shop.h"
 
 using namespace core;
 using namespace core::model;

@@ -9,7 +9,7 @@
 #include "core/features/volumes/standby/planner.h"
 #include "core/features/volumes/standby/problems.h"
 #include "core/server/queries/simulation.h"
-#include "tests/unit/store/state/apply/moving_shop.h"
+#include "tests/unit/store/features/volumes/moving_shop.h"
 
 using namespace core;
 using namespace core::model;
