@@ -118,6 +118,8 @@ struct FeatureTable {
   Status (*check_new_server)(const model::StateView&, const ServerId&) = nullptr;
   // Adds the nodes that the leader takes for dead before it has heard from them.
   void (*add_suspects)(const model::StateView&, Suspects&) = nullptr;
+  // Whether add_suspects has to be asked again after the record has changed.
+  bool (*changes_suspects)(const model::Record&) = nullptr;
   // Adds what the feature knows to the facts from which the problems of servers are found.
   void (*add_server_facts)(State&, ServerFacts&) = nullptr;
 

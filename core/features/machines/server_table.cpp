@@ -46,11 +46,8 @@ void suspect_removed(const model::StateView& view, Suspects& out) {
       out.unhurried.insert(node);
 }
 
-void follow_removals(State& s, const model::Change& change) {
-  const auto* changed = change.fact.get_if<model::RecordChanged>();
-  if (changed != nullptr && changed->record->kind == model::RecordKind::cluster &&
-      changed->record->name.starts_with(model::kRemovalRecords))
-    update_suspects(s);
+bool is_removal_record(const model::Record& record) {
+  return record.kind == model::RecordKind::cluster && record.name.starts_with(model::kRemovalRecords);
 }
 
 void add_machine_facts(State& s, ServerFacts& facts) {
@@ -117,11 +114,11 @@ extern const FeatureTable kMachinesTable{.commands = kMachinesCommands,
                                          .written_records = kWrittenMachineRecords,
                                          .procedures = kMachineProcedures,
                                          .warn_of_purge = warn_of_stranded,
-                                         .react = follow_removals,
                                          .outlast_restore = keep_membership,
                                          .isolate_trial = forget_ca_rotation,
                                          .check_new_server = check_not_removed,
                                          .add_suspects = suspect_removed,
+                                         .changes_suspects = is_removal_record,
                                          .add_server_facts = add_machine_facts,
                                          .start = start_backups,
                                          .on_input = on_backup_input,

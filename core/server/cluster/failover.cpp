@@ -50,6 +50,7 @@ Suspects find_suspects(const model::StateView& view, const std::vector<FailedSer
 }
 
 bool changes_suspects(const model::Record& record) {
+  if (any_hook(&Feature::server, &FeatureTable::changes_suspects, record)) return true;
   if (record.kind != model::RecordKind::cluster) return false;
   if (!record.name.starts_with(kMemberRecords)) return false;
   const auto member = model::decode_record<ClusterMember>(record);
