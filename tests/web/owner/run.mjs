@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The everyday tasks of an application's owner, on the cluster of tests/scenarios/features/compose/web_tasks.py ($SITE). Each
-// test begins where the one before has left the project.
+// The everyday tasks of an application's owner, on the cluster of
+// tests/scenarios/features/compose/web_tasks.py ($SITE). Each test begins where the one before has left the
+// project.
 import {Browser} from '../browser.mjs';
 import {finish, runTests} from '../runner.mjs';
 
