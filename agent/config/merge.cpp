@@ -70,6 +70,10 @@ void merge_value(T& base, const T& over) {
 
 }  // namespace
 
-void merge(Config& base, const Config& over) { merge_value(base, over); }
+void merge(Config& base, const Config& over) {
+  merge_value(base, over);
+  // It is no setting, so the list of fields, which the API shows, does not have it.
+  merge_value(base.client.max_kill_timeout_given, over.client.max_kill_timeout_given);
+}
 
 }  // namespace agent::config

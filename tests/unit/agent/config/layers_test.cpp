@@ -36,6 +36,12 @@ TEST_CASE("a later layer replaces text and numbers, and keeps what it does not s
   CHECK(c.ports.rpc == 2);
 }
 
+TEST_CASE("a merged configuration knows whether any layer has set max_kill_timeout", "[agent][config]") {
+  CHECK(merged("client { }", "client { max_kill_timeout = \"30s\" }").client.max_kill_timeout_given);
+  CHECK(merged("client { max_kill_timeout = \"30s\" }", "client { }").client.max_kill_timeout_given);
+  CHECK_FALSE(merged("client { }", "client { }").client.max_kill_timeout_given);
+}
+
 TEST_CASE("true stays true, but a switch can be switched off", "[agent][config]") {
   const auto c = merged("enable_debug = true\ndisable_update_check = true\nserver { num_schedulers = 4 }",
                         "enable_debug = false\ndisable_update_check = false\nserver { num_schedulers = 0 }");
