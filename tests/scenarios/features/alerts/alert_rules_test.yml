@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 # For `promtool test rules`: nothing fires in a healthy cluster or at a change of leader, and each rule fires.
-rule_files: [../../docs/monitoring/alerts.yml]
+rule_files: [../../../../docs/monitoring/alerts.yml]
 evaluation_interval: 30s
 tests:
   - interval: 1m
