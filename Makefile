@@ -17,7 +17,7 @@ Build
 
 Test
   make test                  unit tests, a few simulations, the main paths end to end
-  make test FEATURE=volumes  one feature's unit tests, simulators and scenarios
+  make test FEATURE=volumes  one feature's tests, simulators and scenarios
   make test-kernel           simulations and scenarios, linked without any feature
   make test-all              the optimized program: all end-to-end tests, more seeds
   make unit ONLY=core/raft   unit tests of one folder, or of all

@@ -171,8 +171,11 @@ FEATURE_SEEDS := $(strip \
   $(if $(filter $(FEATURE),$(IN_CLIENT_SIM)),'$(OUT)/sim --client --seeds 10') \
   $(if $(filter $(FEATURE),$(IN_CLUSTER_SIM)),'$(OUT)/sim --cluster --seeds 10'))
 FEATURE_TESTS := $(foreach folder,$(FEATURE_UNITS),$(call unit_name,$(folder)))
-test: $(PROGRAM) $(FEATURE_TESTS) $(if $(FEATURE_SEEDS),$(OUT)/sim) | released
+# The integration cases that have the feature's name as a tag.
+FEATURE_CASES := $(if $(shell grep -rlF '[$(FEATURE)]' tests/integration),$(call integration_name,))
+test: $(PROGRAM) $(FEATURE_TESTS) $(FEATURE_CASES) $(if $(FEATURE_SEEDS),$(OUT)/sim) | released
 	@$(STACK) $(WITH_PROGRAM) $(PACE) tests/run.sh $(FEATURE_TESTS) $(FEATURE_SEEDS) \
+	  $(FEATURE_CASES:%='env NAME=[$(FEATURE)] tests/end_to_end/main.py --cases %') \
 	  'tests/end_to_end/main.py --scenarios features/$(FEATURE)/'
 endif
 
