@@ -141,7 +141,7 @@ void ContainerTask::publish_stop() {
   if (stop_signal() == 0 && !running()->config.stop_signal.empty()) find_image_signal();
 }
 
-// The container's may be a kill_signal that the task no longer has.
+// The container's stop signal may not be the image's: it may be a kill_signal that an update has removed.
 void ContainerTask::find_image_signal() {
   hub_.engine.ask({.target = "/images/" + running()->image + "/json"},
                   lifetime_.guard([this](const core::Result<core::Bytes>& body) {
