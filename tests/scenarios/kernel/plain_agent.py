@@ -62,11 +62,14 @@ def lost_node(results: Results) -> None:
     lost, other = sorted(cluster.clients, key=lambda one: one.name != first['NodeName'])
     lost.stop()
     host.until('the job runs on the other node', lambda: [one['NodeName'] for one in running(api, 'web')] == [other.name])
+    replacement = running(api, 'web')[0]
     results.equal('the nodes', nodes(api), {lost.name: 'down', other.name: 'ready'})
     results.equal('the first allocation', api.get(f'/v1/allocation/{first["ID"]}')['ClientStatus'], 'lost')
     lost.start()
     host.until('the node is back', lambda: nodes(api).get(lost.name) == 'ready')
-    results.equal('the nodes of the job', [one['NodeName'] for one in running(api, 'web')], [other.name])
+    # The task has outlived its agent. The node may report it as running before it learns that it must stop it.
+    host.until('the node has ended its task', lambda: api.get(f'/v1/allocation/{first["ID"]}')['TaskStates']['t']['State'] == 'dead')
+    results.equal('the running allocations', [one['ID'] for one in running(api, 'web')], [replacement['ID']])
 
 
 def garbage(results: Results) -> None:
