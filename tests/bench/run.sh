@@ -50,6 +50,7 @@ NOMAD_BIN=$ours python3 -B tests/bench/volume_move.py
 NOMAD_BIN=$ours python3 -B tests/bench/volume_standby.py
 NOMAD_BIN=$ours python3 -B tests/bench/network.py
 NOMAD_BIN=$ours python3 -B tests/bench/ingress.py
+NOMAD_BIN=$ours python3 -B tests/bench/releases.py
 if [ "$mode" = bench-save ]; then
   cp "$table" "$baseline"
   echo "saved as the baseline"
