@@ -95,9 +95,10 @@ enum class CauseKind : std::uint8_t {
   replica_failing,
   route_closed,
   route_unserved,
-  server_overloaded
+  server_overloaded,
+  route_shared
 };
-constexpr std::array<std::string_view, 62> words(CauseKind) {
+constexpr std::array<std::string_view, 63> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -160,9 +161,10 @@ constexpr std::array<std::string_view, 62> words(CauseKind) {
           "replica_failing",
           "route_closed",
           "route_unserved",
-          "server_overloaded"};
+          "server_overloaded",
+          "route_shared"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::server_overloaded) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::route_shared) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {

@@ -5,10 +5,14 @@
 namespace core {
 
 extern const health::FeatureTable kComposeHealth;
+namespace server {
+extern const FeatureTable kComposeTable;
+}
 
 extern const Feature kComposeFeature{
     .name = "compose",
     .health = &kComposeHealth,
+    .server = &server::kComposeTable,
 };
 
 }  // namespace core
