@@ -32,4 +32,26 @@ export default {
     await tab.shows('https://open.example.com');
     await agent.ask('DELETE', '/v1/job/guarded?purge=true');
   },
+
+  async 'a project gets the domain of another only after a question'({tab, url, agent}) {
+    const project = (name, host) => job(name, `meta { compose_project = "${name}" }` + group('g', {
+                                                count: 0,
+                                                more: `network { mode = "cluster" }
+        service { name = "${name}" port = "80" provider = "nomad" ingress { host = "${host}" } }`
+                                              }));
+    await agent.run(project('live', 'live.example.com'));
+    await agent.run(project('copy', 'copy.example.com'));
+    await tab.open(`${url}/ui/domains`);
+    await tab.shows('live.example.com');
+    await tab.open(`${url}/ui/jobs/copy`);
+    await tab.press('Add a domain');
+    await tab.type('dialog input', 'live.example.com');
+    await tab.press('Add a domain');
+    await tab.shows('live serves live.example.com');
+    assert.equal((await agent.ask('GET', '/v1/job/copy')).Version, 0);
+    await tab.click('document.querySelector("dialog label.check + label.check input")');
+    await tab.press('Add a domain');
+    await tab.shows('Version 1, submitted');
+    for (const name of ['live', 'copy']) await agent.ask('DELETE', `/v1/job/${name}?purge=true`);
+  },
 };

@@ -3,7 +3,7 @@
 import m from 'mithril';
 
 import {Action} from '../action.js';
-import {address} from '../api.js';
+import {address, request} from '../api.js';
 import {Live} from '../live.js';
 import {check, choice, field, link, section} from '../parts.js';
 import {composeCommand, isProject} from '../project.js';
@@ -65,6 +65,23 @@ function keeping(job, given) {
 const deployCommand = (view, job) =>
     (isProject(job) ? composeCommand(job.Namespace, 'up') : view.shell('job run', 'FILE'));
 
+// Another job that serves the whole host. Other namespaces cannot share it.
+async function otherServer(job, host) {
+  const {Jobs} = await (await request('GET', '/v1/ingress')).json();
+  const serves = ({URL}) => /^https?:\/\/([^/:]+)(:\d+)?\/?$/.exec(URL)?.[1] === host;
+  return Jobs
+      ?.find((one) => one.Namespace === job.Namespace && one.JobID !== job.ID && one.URLs?.some(serves))
+      ?.JobID;
+}
+
+// Stops at the first attempt, after which the dialog offers a box to tick.
+async function confirmSharing(job, given, host) {
+  const other = await otherServer(job, host);
+  if (!other || (given.shares && given.taken === host)) return;
+  Object.assign(given, {taken: host, shares: false});
+  throw new Error(`${other} serves ${host}, and ${job.ID} would get a part of its visitors.`);
+}
+
 function addDomain(view, job) {
   const all = targets(job), routed = job.TaskGroups.flatMap(servicesIn).find((one) => one.Ingress?.length);
   const first = all.findIndex(([, group]) => servicesIn(group).includes(routed));
@@ -82,10 +99,11 @@ function addDomain(view, job) {
                  given, 'port', 'Port in the container',
                  {type: 'number', min: 1, max: 65535, required: true}),
          check(given, 'https', 'HTTPS, with a certificate'),
+         given.taken === hostOf(given) && check(given, 'shares', 'Share the visitors'),
          keeping(job, given),
   ],
     shell: () => deployCommand(view, job),
-    run(given) {
+    async run(given) {
       const [name, group] = all[given.target], host = hostOf(given);
       // A second block would share the requests of the first.
       if (job.TaskGroups.flatMap(blocksIn).some((one) => one.Host === host && !one.Path))
@@ -93,6 +111,7 @@ function addDomain(view, job) {
       if (servicesIn(group).some(isGuarded))
         throw new Error(`${
             name} has a guard, such as a password, that a new domain would bypass. Add the domain in your file.`);
+      if (isProject(job)) await confirmSharing(job, given, host);
       return view.revise(job, [group.Name], (next) => {
         const service = isProject(job) ? serviceAt(job, next, name, given.port) :
                                          servicesIn(next).find((one) => one.Name === name && one.PortLabel);
