@@ -21,6 +21,9 @@ from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, node
 
 STEPS = 8
+# A folder of the project is other data in another checkout under Docker, so these services mount none.
+CHECKOUT_SERVICES = {'db': {'restart': 'unless-stopped', 'volumes': ['named:/named']}, 'web': {'restart': 'unless-stopped', 'volumes': []}}
+CHECKOUT_STEPS = ['up -d', 'checkout', 'up -d', 'edit db', 'up -d', 'checkout', 'drop web', 'edit db', 'up -d', 'stop']
 SCRIPT = """line="$1 image=$RELEASE edition=$EDITION"
 mkdir -p /own
 [ -e /own/host ] || echo ${GIVEN_NAME:-$(hostname)} >/own/host
@@ -97,6 +100,11 @@ class Side:
             self.services[service]['environment']['EDITION'] += 1
         elif verb == 'scale':
             self.services['web']['scale'] = 2
+        elif verb == 'checkout':
+            self.folder = self.folder / 'checkout' / self.name
+            self.folder.mkdir(parents=True)
+        elif verb == 'drop':
+            del self.services[service]
         elif verb == 'tag':
             self.move_tag()
         elif verb == 'crash':
@@ -173,6 +181,8 @@ def compare(engine: str, seeds: str, results: Results) -> None:
         if found and not last:  # of several seeds, none is shrunk
             found = judge.shrunk(services, found)
         results.check(not found, f'seed {seed}: {services}: {found}')
+    if engine == 'builtin':
+        results.equal('the difference in other checkouts', judge.difference(CHECKOUT_SERVICES, CHECKOUT_STEPS), None)
 
 
 JUDGE_NEEDS = [*NEEDS, 'nft', 'dockerd', 'docker-compose']
