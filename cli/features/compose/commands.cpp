@@ -46,6 +46,9 @@ Command up_command() {
             flag("no-recreate", "Only add services, and leave those that run as they are."),
             option("scale", "service=n", "Run this many containers of a service; may be repeated."),
             flag("remove-orphans", "Remove the services that the files no longer have (the default)."),
+            flag("take-over",
+                 "Replace and remove the project's services even if another repository, folder or file has "
+                 "deployed them."),
             option("attach", "service", "Then follow the output of this service; may be repeated."),
             flag("attach-dependencies", "Then follow the output of all services."),
             option("no-attach", "service", "Leave out the output of this service; may be repeated."),

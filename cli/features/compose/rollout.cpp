@@ -6,6 +6,7 @@
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
+#include "cli/features/compose/project/shared_routes.h"
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/compose/renewal.h"
 #include "cli/features/compose/schedules.h"
@@ -14,6 +15,7 @@
 #include "cli/job/run_wait.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/update.h"
+#include "core/features/compose/job_notes.h"
 
 namespace cli::compose {
 namespace {
@@ -167,13 +169,15 @@ class Proposal {
       }
       if (!how_.is_brief(call_)) TRY(show_plan(answer));
       TRY(refuse_unplaceable(project_, plan));
+      if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
       if (how_.dry_run) TRY(schedules.carry_out(call_, out.project, true));
       if (how_.dry_run) return std::optional(out);
+      if (guard_) guard_->note_origin(next_.job);
       const auto submitted = register_job(out.index);
       if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
       TRY(evaluation, submitted);
     }
-    if (guard_ && kept_orphans_.empty() && !how_.dry_run) guard_->remember(next_.job, !evaluation.empty());
+    if (guard_ && !how_.dry_run) guard_->remember(!evaluation.empty());
     TRY(schedules.carry_out(call_, out.project, how_.dry_run));
     if (how_.keep_running && !how_.dry_run)
       TRY(resume_schedules(call_, {out.project, {}, next_.job}, selected_));
@@ -195,7 +199,8 @@ class Proposal {
 
   core::Status guard_checkout() {
     TRY(auto guard, project::CheckoutGuard::read(call_, project_, registered_));
-    TRY(auto verdict, guard_.emplace(std::move(guard)).check(how_.remove_orphans ? &next_.job : nullptr));
+    const core::compose::JobChange change{&next_.job, how_.remove_orphans, !how_.keep_running};
+    TRY(auto verdict, guard_.emplace(std::move(guard)).check(change, how_.take_over, how_.questions));
     kept_orphans_ = std::move(verdict.doubtful_orphans);
     if (!kept_orphans_.empty()) update_.remove_orphans = false;
     return core::ok_status();
@@ -203,11 +208,14 @@ class Proposal {
 
   core::Status translate() {
     TRY(next_, pinning_->translate());
-    if (how_.checks_checkout && !guard_) TRY(guard_checkout());
+    const bool guards = how_.checks_checkout && !guard_;
+    if (guards) TRY(guard_checkout());
+    if (registered_) core::compose::carry_notes(*registered_, next_.job);
     if (registered_) core::compose::renew_removed(*registered_, next_.job);
     if (running_) TRY(merge_update(running_->job, update_, next_));
     if (registered_) TRY(keep_doubtful_orphans(*registered_, kept_orphans_, next_));
     if (running_) start_groups(*running_, selected_, next_.job);
+    if (guards) TRY(project::confirm_shared_routes(call_, registered_, next_.job, how_.questions));
     return core::ok_status();
   }
 

@@ -141,6 +141,8 @@ core::Result<int> up(Call& call) {
   how.verbose = call.has("verbose");
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
   how.dry_run = call.has("dry-run");
+  how.take_over = call.has("take-over");
+  how.questions = project::Questions(how.asks && !how.dry_run);
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);
   if (const auto seconds = call.number("wait-timeout", 0); seconds > 0)

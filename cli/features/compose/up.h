@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cli/features/compose/commands.h"
+#include "cli/features/compose/project/questions.h"
 #include "cli/features/compose/stack.h"
 
 namespace cli::compose {
@@ -19,7 +20,9 @@ struct Rollout {
   bool renew_volumes = false;  // renew the anonymous volumes and the image volumes
   bool asks = false;           // ask for confirmation before files are lost
   bool quiet_pull = false, verbose = false;
-  Names warned = {};  // the warnings that the command has printed already
+  Names warned = {};       // the warnings that the command has printed already
+  bool take_over = false;  // see CheckoutGuard
+  mutable project::Questions questions = {};
 
   // Whether only a line for each service is printed.
   bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }

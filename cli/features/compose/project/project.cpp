@@ -18,6 +18,7 @@
 #include "core/features/compose/decisions/platform.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/schedule.h"
+#include "core/features/compose/job_notes.h"
 #include "core/features/compose/read/print.h"
 #include "core/features/compose/read/scalars.h"
 #include "core/model/node/node.h"
@@ -138,19 +139,21 @@ core::Result<core::compose::Translation> whole_job(Call& call, const Project& pr
         "The project has scheduled services, which are jobs of their own; use `nomad compose up`");
   Pinning pinning(call, project, registered, {.dry_run = purpose == Purpose::plan});
   TRY(const auto draft, pinning.translate());
-  TRY(const auto guard, CheckoutGuard::read(call, project, registered));
-  const auto verdict = guard.check(&draft.job);
+  TRY(auto guard, CheckoutGuard::read(call, project, registered));
+  const auto verdict = guard.check({&draft.job});
   if (!verdict.ok() && purpose == Purpose::run) return verdict.error();
   const auto orphans = verdict.ok() ? verdict->doubtful_orphans : core::compose::ServiceNames();
   // Check for errors before the build, because a push changes which image a name refers to.
   if (auto trial = draft; !orphans.empty()) TRY(keep_doubtful_orphans(*registered, orphans, trial));
   if (purpose == Purpose::run) {
-    if (orphans.empty()) guard.remember(draft.job, true);
+    guard.remember(true);
     TRY(provide_images(call, project, {}));
   }
   TRY(pinning.settle(draft, selected_services(project)));
   TRY(pinning.confirm_losses(selected_services(project)));
   TRY(auto out, pinning.translate());
+  if (registered) core::compose::carry_notes(*registered, out.job);
+  if (purpose == Purpose::run) guard.note_origin(out.job);
   if (registered && !registered->stop) {
     for (auto& group : out.job.groups)
       if (const auto* old = registered->group(group.name)) core::compose::copy_kept_meta(*old, group);

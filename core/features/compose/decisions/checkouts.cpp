@@ -7,11 +7,16 @@
 
 #include "core/base/text/ascii.h"
 #include "core/features/compose/job/images.h"
+#include "core/features/compose/job_notes.h"
 #include "core/features/compose/read/read.h"
 #include "core/features/ingress/requested_routes.h"
 
 namespace core::compose {
 namespace {
+
+constexpr std::size_t kCheckoutsRemembered = 16;
+constexpr const char* kOtherRepository =
+    "it is from another git repository, or from another folder of this one";
 
 using ImagesByService = std::map<std::string, std::string>;
 
@@ -62,10 +67,32 @@ std::string other_image(const ImagesByService& running, const ImagesByService& w
   return "";
 }
 
+bool has_git(const Checkout& one) { return !one.history.empty() || !one.remote.empty(); }
+bool have_remotes(const Checkout& a, const Checkout& b) { return !a.remote.empty() && !b.remote.empty(); }
+
+bool are_comparable(const Checkout& a, const Checkout& b) {
+  return have_remotes(a, b) || (!a.history.empty() && !b.history.empty());
+}
+
+bool are_related(const Checkout& a, const Checkout& b) {
+  return (!a.history.empty() && a.history == b.history) || (!a.remote.empty() && a.remote == b.remote);
+}
+
+// True if both are the same folder of one repository.
+bool is_same_place(const Checkout& a, const Checkout& b) {
+  // A folder may get another remote, or rewrite its history. A CI runner may reuse it for another repository.
+  if (a.folder == b.folder) return are_related(a, b) || !are_comparable(a, b);
+  // Projects that began as clones of one template have the same history.
+  return have_remotes(a, b) ? a.remote == b.remote : are_related(a, b);
+}
+
+bool is_same_origin(const Checkout& a, const Checkout& b) {
+  return is_same_place(a, b) && (a.file == b.file || !has_git(a) || !has_git(b));
+}
+
 bool is_other_repository(const Checkout& here, const Checkouts& known) {
-  const auto has_history = [](const Checkout& one) { return !one.history.empty(); };
-  return has_history(here) && std::ranges::any_of(known, has_history) &&
-         std::ranges::count(known, here.history, &Checkout::history) == 0;
+  return std::ranges::any_of(known, [&](const Checkout& other) { return are_comparable(here, other); }) &&
+         std::ranges::none_of(known, [&](const Checkout& other) { return are_related(here, other); });
 }
 
 struct DomainComparison {
@@ -83,6 +110,66 @@ DomainComparison compare_domains(const model::Job& registered, const model::Job&
                              wanted.begin()->first)};
 }
 
+// The registered services beside those of the files.
+struct ServiceComparison {
+  ImagesByService running, written, gone, added;
+
+  ServiceComparison(const model::Job& registered, const Project& files)
+      : running(images_of_job(registered)),
+        written(images_of_files(files)),
+        gone(only_in(running, written)),
+        added(only_in(written, running)) {}
+
+  bool exchanges() const { return !gone.empty() && !added.empty(); }
+  std::string exchange() const {
+    return fmt::format("it has the service {}, and these files have {} instead", gone.begin()->first,
+                       added.begin()->first);
+  }
+  CheckoutVerdict sparing_orphans() const {
+    CheckoutVerdict out{.unconfirmed = true};
+    for (const auto& [service, image] : gone) out.doubtful_orphans.insert(service);
+    return out;
+  }
+  // For files of another origin, which may still add services.
+  CheckoutVerdict unless_harmless(const JobChange& change, std::string difference) const {
+    if ((change.removes && !gone.empty()) || (change.replaces && gone.size() < running.size()))
+      return {std::move(difference)};
+    return sparing_orphans();
+  }
+};
+
+// Another file of the project's own folder. It is enough for commands such as `exec` and `down`, and several
+// files may each deploy a part of the project if they keep the other parts.
+CheckoutVerdict judge_other_file(const ServiceComparison& services, const JobChange& change) {
+  if (change.next == nullptr) return {};
+  if (!change.removes && !services.gone.empty()) return services.sparing_orphans();
+  return services.unless_harmless(change, "it is from another Compose file of this folder");
+}
+
+// No origin is recorded, so this may be the project's own folder, whose owner is replacing one of several
+// services. Only a drastic change then counts as another project.
+CheckoutVerdict judge_without_origin(const ServiceComparison& services, const DomainComparison& domains,
+                                     bool removes) {
+  const auto gone = services.gone.size(), running = services.running.size();
+  const bool is_drastic =
+      gone == running || (removes && (!domains.difference.empty() || 2 * gone >= running));
+  if (domains.shared || !services.exchanges() || !is_drastic || may_be_rename(services.gone, services.added))
+    return {};
+  return {services.exchange()};
+}
+
+// A folder's name says little, so any sign of another project counts.
+CheckoutVerdict judge_other_folder(const ServiceComparison& services, const DomainComparison& domains) {
+  if (services.exchanges()) return {services.exchange()};
+  auto out = services.sparing_orphans();
+  // Two projects may share a domain, each with its own paths. So a shared domain does not clear the doubtful
+  // orphans.
+  if (!domains.shared)
+    out.difference =
+        domains.difference.empty() ? other_image(services.running, services.written) : domains.difference;
+  return out;
+}
+
 }  // namespace
 
 std::string repository_of(std::string_view url) {
@@ -94,13 +181,59 @@ std::string repository_of(std::string_view url) {
   return fmt::format("{}/{}", parts[parts.size() - 2], name);
 }
 
+std::string distinct_file_name(const std::string& name) {
+  for (const auto* usual : {"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"})
+    if (name == usual) return "";
+  return name;
+}
+
+std::string describe(const Checkout& checkout) {
+  if (!checkout.remote.empty()) return checkout.remote + checkout.file;
+  return checkout.folder + (checkout.file.empty() ? "" : "/" + checkout.file);
+}
+
 bool is_among(const Checkout& here, const Checkouts& known) {
+  return std::ranges::any_of(known, [&](const Checkout& other) { return is_same_origin(here, other); });
+}
+
+bool is_recorded(const Checkout& here, const Checkouts& known) {
   return std::ranges::any_of(known, [&](const Checkout& other) {
-    if (other.folder == here.folder) return true;
-    // Projects that began as clones of one template have the same history.
-    if (!here.remote.empty() && !other.remote.empty()) return other.remote == here.remote;
-    return !here.history.empty() && other.history == here.history;
+    return is_same_origin(here, other) && (has_git(other) || !has_git(here));
   });
+}
+
+Checkouts with_checkout(Checkouts known, const Checkout& here) {
+  if (is_recorded(here, known)) return known;
+  std::erase_if(known, [&](const Checkout& other) { return is_same_origin(here, other); });
+  known.insert(known.begin(), here);
+  known.resize(std::min(known.size(), kCheckoutsRemembered));
+  return known;
+}
+
+Checkouts origins_of(const model::Job& job) {
+  Checkouts out;
+  for (const auto& note : notes_of(job, kOriginNote))
+    if (auto origin = from_json<Checkout>(note); origin.ok()) out.push_back(std::move(*origin));
+  return out;
+}
+
+void set_origins(model::Job& job, const Checkouts& origins) {
+  std::vector<std::string> notes;
+  for (const auto& origin : origins) notes.push_back(to_compact_json(origin));
+  set_notes(job, kOriginNote, notes);
+}
+
+Checkouts known_checkouts(const model::Job* registered, const Checkouts& in_variable) {
+  auto out = registered != nullptr ? origins_of(*registered) : Checkouts();
+  if (!out.empty() && std::ranges::none_of(out, [&](const auto& one) { return is_among(one, in_variable); }))
+    return out;
+  for (const auto& one : in_variable)
+    if (!is_among(one, out)) out.push_back(one);
+  return out;
+}
+
+bool repeats_folder_name(const Project& files) {
+  return is_named_by_command(files) && files.name == name_after_folder(files.directory);
 }
 
 bool CheckoutVerdict::may_end(const Project& files, const std::string& service) const {
@@ -108,46 +241,35 @@ bool CheckoutVerdict::may_end(const Project& files, const std::string& service) 
 }
 
 CheckoutVerdict judge_checkout(const Project& files, const Checkout& here, const Checkouts& known,
-                               const model::Job* registered, const model::Job* next) {
-  if (!files.named_after_folder || is_among(here, known)) return {};
-  if (is_other_repository(here, known))
-    return {"it is from another git repository, or from another folder of this one"};
-  CheckoutVerdict out{.unconfirmed = !known.empty()};
-  if (registered == nullptr) return out;
-  const auto domains = next != nullptr ? compare_domains(*registered, *next) : DomainComparison();
-  const auto running = images_of_job(*registered), written = images_of_files(files);
-  const auto gone = only_in(running, written), added = only_in(written, running);
-  if (out.unconfirmed)
-    for (const auto& [service, image] : gone) out.doubtful_orphans.insert(service);
-  // Two projects may share a domain, each with its own paths. So a shared domain does not clear the doubtful
-  // orphans.
-  if (domains.shared) return out;
-  const bool exchanges = !gone.empty() && !added.empty();
-  // If no checkout is recorded, this may be the project's own folder, whose owner is replacing one of several
-  // services. Only a drastic change then counts as another project.
-  const bool is_drastic =
-      gone.size() == running.size() ||
-      (next != nullptr && (!domains.difference.empty() || 2 * gone.size() >= running.size()));
-  if (known.empty() && !(exchanges && is_drastic && !may_be_rename(gone, added))) return {};
-  if (exchanges)
-    return {fmt::format("it has the service {}, and these files have {} instead", gone.begin()->first,
-                        added.begin()->first)};
-  out.difference = domains.difference.empty() ? other_image(running, written) : domains.difference;
+                               const model::Job* registered, const JobChange& change) {
+  const bool deploys = change.next != nullptr;
+  if (is_among(here, known) || (is_named_by_command(files) && !deploys)) return {};
+  const bool other_repository = is_other_repository(here, known);
+  if (other_repository && (files.named_after_folder || !deploys || registered == nullptr))
+    return {kOtherRepository};
+  if (registered == nullptr) return {.unconfirmed = files.named_after_folder && !known.empty()};
+  const ServiceComparison services(*registered, files);
+  if (other_repository) return services.unless_harmless(change, kOtherRepository);
+  if (std::ranges::any_of(known, [&](const Checkout& other) { return is_same_place(here, other); }))
+    return judge_other_file(services, change);
+  if (!files.named_after_folder)
+    return !known.empty() && services.exchanges() ? services.unless_harmless(change, services.exchange())
+                                                  : CheckoutVerdict();
+  const bool removes = deploys && change.removes;
+  const auto domains = removes ? compare_domains(*registered, *change.next) : DomainComparison();
+  return known.empty() ? judge_without_origin(services, domains, removes)
+                       : judge_other_folder(services, domains);
+}
+
+bool warns_of_lost_record(Errc why, bool confirmed, bool changes_job) {
+  return why != Errc::denied || (confirmed && !changes_job);
+}
+
+std::set<std::string> removed_services(const model::Job& registered, const model::Job& next) {
+  std::set<std::string> out;
+  for (const auto& [service, image] : only_in(images_of_job(registered), images_of_job(next)))
+    out.insert(service);
   return out;
-}
-
-bool confirms_folder(const Project& files, const Checkout& here, const Checkouts& known,
-                     const model::Job* registered, const model::Job* next) {
-  if (files.named_after_folder || known.empty() || files.name != name_after_folder(files.directory))
-    return false;
-  auto unnamed = files;
-  unnamed.named_after_folder = true;
-  const auto verdict = judge_checkout(unnamed, here, known, registered, next);
-  return !verdict.difference.empty() || !verdict.doubtful_orphans.empty();
-}
-
-bool warns_of_lost_record(const Project& files, Errc why, bool confirms, bool changes_job) {
-  return why != Errc::denied || confirms || (files.named_after_folder && changes_job);
 }
 
 }  // namespace core::compose

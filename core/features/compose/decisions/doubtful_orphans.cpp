@@ -15,21 +15,17 @@
 namespace core::compose {
 namespace {
 
-std::string how_to_confirm(const std::string& project) {
-  return fmt::format(
-      "If this is a checkout of the same project, 'nomad compose -p {} up' confirms the folder and removes "
-      "what "
-      "its files lack. If not, give this project a name of its own",
-      project);
-}
+constexpr const char* kHowToConfirm =
+    "If these files are the whole project, add --take-over to your 'nomad compose up', which removes what "
+    "they "
+    "lack. If they are another project, give it a name of its own";
 
-Error ends_orphan(const model::Job& job, const std::string& orphan, const std::string& neighbour) {
-  return {
-      Errc::conflict,
-      fmt::format("Another folder has deployed the service {}, which these files lack{}.\n{}.\nNothing was "
-                  "changed.",
-                  orphan, neighbour.empty() ? "" : ", and it shares a network with " + neighbour,
-                  how_to_confirm(job.id.text))};
+Error ends_orphan(const std::string& orphan, const std::string& neighbour) {
+  return {Errc::conflict,
+          fmt::format(
+              "Another origin has deployed the service {}, which these files lack{}.\n{}.\nNothing was "
+              "changed.",
+              orphan, neighbour.empty() ? "" : ", and it shares a network with " + neighbour, kHowToConfirm)};
 }
 
 // True if the group is stopped and its meta names no node that keeps its containers. False for a stopped
@@ -43,19 +39,19 @@ bool is_retired(const model::TaskGroup& group) {
 }  // namespace
 
 std::string orphans_warning(const std::string& project, const ServiceNames& orphans) {
-  return fmt::format("these services stay, because another folder has deployed them: {}. {}",
-                     fmt::join(orphans, ", "), how_to_confirm(project));
+  return fmt::format("these services stay, because another origin has deployed them as {}: {}. {}",
+                     core::quoted(project), fmt::join(orphans, ", "), kHowToConfirm);
 }
 
 Status check_orphans_spared(const model::Job& job, const ServiceNames& orphans,
                             const ServiceNames& services) {
   for (const auto& service : services)
-    if (orphans.contains(service)) return ends_orphan(job, service, "");
+    if (orphans.contains(service)) return ends_orphan(service, "");
   for (const auto& group : job.groups)
     for (const auto& orphan : group.tasks)
       for (const auto& task : group.tasks)
         if (orphans.contains(orphan.name) && services.contains(task.name))
-          return ends_orphan(job, orphan.name, task.name);
+          return ends_orphan(orphan.name, task.name);
   return ok_status();
 }
 

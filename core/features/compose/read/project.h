@@ -29,6 +29,7 @@ struct VariableUse {
 struct Project {
   std::string name;
   bool named_after_folder = false;  // neither the command nor the files have named it
+  bool named_by_file = false;       // by the key `name`
   std::string directory;            // absolute
   std::vector<std::string> files;   // absolute, in the order of merging
 

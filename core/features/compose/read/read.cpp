@@ -178,6 +178,7 @@ class ProjectReader {
       TRY(const auto name,
           interpolate_text(written.text, lookup_in(out_.variables), written.place, "name", reading_));
       out_.named_after_folder = written.is_null();
+      out_.named_by_file = !written.is_null();
       out_.name = written.is_null() ? name_after_folder(out_.directory) : project_name_from(name.value);
     }
     if (out_.name.empty())

@@ -151,10 +151,16 @@ def unrecorded_folder(results: Results) -> None:
     shop = shop_on(results, api, {})
     api.ask('/v1/acl/policy/jobs', {'Name': 'jobs', 'Rules': 'node { policy = "read" }\nnamespace "default" { capabilities = ["list-jobs", "read-job", "submit-job"] }'})
     os.environ['NOMAD_TOKEN'] = api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['jobs']})[1]['SecretID']
-    for services, words, warnings in ((['db'], [], 1), (['db'], [], 0), (['db', 'web'], ['-p', 'shop'], 0)):
-        write_services('shop', *services)
-        done = shop.run(*words, 'up', '-d')
-        results.equal(f'the exit code and the warnings of {done}', (done.returncode, done.stderr.count('compose/shop/checkouts')), (0, warnings))
+    write_services('shop', 'db', 'web')
+    results.check('compose/shop/checkouts' not in shop.run('up', '-d').stderr, 'up warns of the variable, although the job has its origin')
+    version = shop.version()
+    write_services('copy/shop', 'db', 'web')
+    done = compose_in(shop, 'copy/shop', '-p', 'shop', 'up', '-d')
+    results.check(done.returncode == 0 and 'compose/shop/checkouts' in done.stderr and shop.version() == version, f'a lost confirmation: {done}')
+    shop.out('down')
+    write_services('copy/shop', 'db')
+    done = compose_in(shop, 'copy/shop', 'up', '-d')
+    results.check(done.returncode == 0 and 'web' in registered(shop), f'a folder with fewer services: {done}')
 
 
 READER = """job "reader" {

@@ -34,11 +34,12 @@ struct TwoFolders {
   compose::Checkouts known{{"laptop:/blog/deploy"}};
   std::string deployed = kBlog;
   compose::Checkout here{"laptop:/other/deploy"};
+  compose::JobChange change = {};
 
   compose::CheckoutVerdict up(const std::string& services, const std::string& head = "") const {
     const auto files = project_with(services, head);
     const auto registered = job_of(project_with(deployed)), next = job_of(files);
-    return judge_checkout(files, here, known, &registered, &next);
+    return judge_checkout(files, here, known, &registered, {&next, change.removes, change.replaces});
   }
   bool takes_over(const std::string& services, const std::string& head = "") const {
     const auto verdict = up(services, head);
@@ -59,20 +60,21 @@ TEST_CASE("another folder may update a project, but not end its services", "[com
   CHECK_THAT(two.up("web: {image: wiki}, db: {image: postgres}").difference, Contains("has the image blog"));
   CHECK_THAT(two.up("web: {image: blog, x-ingress: wiki.example.com}, db: {image: postgres}").difference,
              Contains("serves blog.example.com"));
-  const auto same_domain = two.up("site: {image: other, x-ingress: blog.example.com}");
+  CHECK_THAT(two.up("site: {image: other, x-ingress: blog.example.com}").difference,
+             Contains("have site instead"));
+  const auto same_domain = two.up("web: {image: other, x-ingress: blog.example.com}");
   CHECK(same_domain.difference.empty());
-  CHECK(same_domain.doubtful_orphans == std::set<std::string>{"db", "web"});
+  CHECK(same_domain.doubtful_orphans == std::set<std::string>{"db"});
   const auto fewer = two.up("db: {image: postgres}");
   CHECK(fewer.difference.empty());
   CHECK(fewer.doubtful_orphans == std::set<std::string>{"web"});
 }
 
-TEST_CASE("a project's name, its folder and its repository each allow any change", "[compose]") {
+TEST_CASE("a project's folder and its repository each allow any change", "[compose]") {
   TwoFolders two;
   two.known = {{"ci:/build/deploy", "", "ann/blog /deploy/"}, {"laptop:/blog/deploy", "c0ffee /deploy/"}};
   const auto* wiki = "wiki: {image: wiki}";
   CHECK_FALSE(two.takes_over(wiki));
-  CHECK(two.takes_over(wiki, "name: deploy\n"));
   two.here =
       GENERATE(compose::Checkout{"laptop:/blog/deploy"}, compose::Checkout{"new:/deploy", "c0ffee /deploy/"},
                compose::Checkout{"new:/deploy", "", "ann/blog /deploy/"});
@@ -84,7 +86,7 @@ TEST_CASE("another repository is another project, whatever its files say", "[com
   two.known[0].history = "c0ffee /blog/deploy/";
   two.here.history = GENERATE("decade /blog/deploy/", "c0ffee /wiki/deploy/");
   CHECK_THAT(two.up(kBlog).difference, Contains("git repository"));
-  CHECK_THAT(judge_checkout(project_with(kBlog), two.here, two.known, nullptr, nullptr).difference,
+  CHECK_THAT(judge_checkout(project_with(kBlog), two.here, two.known, nullptr).difference,
              Contains("git repository"));
 }
 
@@ -111,11 +113,11 @@ TEST_CASE("without known checkouts only an exchange of the main services is refu
 TEST_CASE("an unconfirmed folder ends only the one-off jobs of its own services", "[compose]") {
   TwoFolders two;
   const auto files = project_with("db: {image: postgres}, tool: {image: tool, profiles: [tools]}");
-  const auto verdict = judge_checkout(files, two.here, two.known, nullptr, nullptr);
+  const auto verdict = judge_checkout(files, two.here, two.known, nullptr);
   CHECK(verdict.may_end(files, "tool"));
   CHECK_FALSE(verdict.may_end(files, "migrate"));
-  CHECK(judge_checkout(files, two.known[0], two.known, nullptr, nullptr).may_end(files, "migrate"));
-  CHECK(judge_checkout(files, two.here, {}, nullptr, nullptr).may_end(files, "migrate"));
+  CHECK(judge_checkout(files, two.known[0], two.known, nullptr).may_end(files, "migrate"));
+  CHECK(judge_checkout(files, two.here, {}, nullptr).may_end(files, "migrate"));
 }
 
 TEST_CASE("a deployment keeps doubtful orphans, and does not start those of a stopped job", "[compose]") {
@@ -162,20 +164,77 @@ TEST_CASE("down beside doubtful orphans leaves them, and renews its own containe
   CHECK(to_json(next) == to_json(now.job));
 }
 
-TEST_CASE("a token that may not record its folder is warned only where the record matters", "[compose]") {
-  const TwoFolders two;
-  const auto registered = job_of(project_with(kBlog));
-  const auto warns = [&](const compose::Project& files, Errc why, bool changes_job) {
-    const auto next = job_of(files);
-    return warns_of_lost_record(files, why, confirms_folder(files, two.here, two.known, &registered, &next),
-                                changes_job);
+TEST_CASE("a token that may not write the variable is warned only if a confirmation is lost", "[compose]") {
+  CHECK(compose::warns_of_lost_record(Errc::denied, true, false));
+  CHECK_FALSE(compose::warns_of_lost_record(Errc::denied, true, true));
+  CHECK_FALSE(compose::warns_of_lost_record(Errc::denied, false, false));
+  CHECK(compose::warns_of_lost_record(Errc::unavailable, false, true));
+}
+
+TEST_CASE("a project with a name of its own is refused only for another origin", "[compose]") {
+  const auto* named = "name: deploy\n";
+  TwoFolders two;
+  CHECK(two.takes_over("web: {image: wiki}", named));
+  CHECK_THAT(two.up("wiki: {image: wiki}, db: {image: postgres}", named).difference,
+             Contains("wiki instead"));
+
+  two.known[0].remote = "ann/blog /";
+  two.here.remote = "bob/wiki /";
+  CHECK_THAT(two.up(kBlog, named).difference, Contains("git repository"));
+  two.change.removes = false;
+  CHECK(two.up("wiki: {image: wiki}", named).doubtful_orphans == std::set<std::string>{"db", "web"});
+  two.known.clear();
+  CHECK(two.takes_over("wiki: {image: wiki}", named));
+}
+
+TEST_CASE("only a command that repeats the folder's name confirms the folder", "[compose]") {
+  const test::MemoryFiles files{{"/deploy/compose.yaml", "services: {db: {image: postgres}}"}};
+  const auto named = [&](const std::string& name) {
+    compose::ReadOptions options{"/deploy"};
+    options.name = name;
+    return compose::read_project(options, files).value();
   };
-  CHECK(warns(project_with(kBlog), Errc::denied, true));
-  CHECK_FALSE(warns(project_with(kBlog), Errc::denied, false));
-  CHECK_FALSE(warns(project_with(kBlog, "name: deploy\n"), Errc::denied, true));
-  CHECK(warns(project_with("wiki: {image: wiki}", "name: deploy\n"), Errc::denied, false));
-  CHECK_FALSE(warns(project_with("wiki: {image: wiki}", "name: own\n"), Errc::denied, true));
-  CHECK(warns(project_with(kBlog, "name: own\n"), Errc::unavailable, false));
+  CHECK(repeats_folder_name(named("deploy")));
+  CHECK_FALSE(repeats_folder_name(named("staging")));
+  CHECK_FALSE(repeats_folder_name(named("")));
+  CHECK_FALSE(repeats_folder_name(project_with(kBlog, "name: deploy\n")));
+}
+
+TEST_CASE("another file of a repository is another origin, but may add its own part", "[compose]") {
+  TwoFolders two;
+  two.known[0].history = "c0ffee /deploy/";
+  two.here = two.known[0];
+  two.here.file = compose::distinct_file_name("docker-compose.yml");
+  CHECK(two.takes_over("wiki: {image: wiki}"));
+  two.here.file = compose::distinct_file_name("wiki.yaml");
+  CHECK_THAT(two.up(kBlog).difference, Contains("another Compose file"));
+  CHECK_THAT(two.up("wiki: {image: wiki}").difference, Contains("another Compose file"));
+  two.change.removes = false;
+  CHECK(two.up("web: {image: wiki}").doubtful_orphans == std::set<std::string>{"db"});
+
+  const auto registered = job_of(project_with(kBlog));
+  CHECK(judge_checkout(project_with("wiki: {image: wiki}"), two.here, two.known, &registered)
+            .difference.empty());
+}
+
+TEST_CASE("a folder stays the origin until it holds another repository", "[compose]") {
+  const compose::Checkouts known{{"ci:/build", "c0ffee /", "ann/blog /"}};
+  CHECK(is_among({"ci:/build"}, known));
+  CHECK(is_among({"ci:/build", "c0ffee /", "moved/blog /"}, known));
+  CHECK(is_among({"ci:/build", "decade /", "ann/blog /"}, known));
+  CHECK_FALSE(is_among({"ci:/build", "decade /", "bob/wiki /"}, known));
+  CHECK(to_json(with_checkout({{"ci:/build"}}, known[0])) == to_json(known));
+}
+
+TEST_CASE("the variable adds checkouts to the job's origins, unless the job was taken over", "[compose]") {
+  const compose::Checkout ann{"ann:/deploy"}, bob{"bob:/deploy"}, wiki{"wiki:/deploy"};
+  auto job = job_of(project_with(kBlog));
+  CHECK(is_among(bob, compose::known_checkouts(&job, {bob, ann})));
+  compose::set_origins(job, {ann});
+  CHECK(is_among(ann, compose::known_checkouts(&job, {})));
+  CHECK(is_among(bob, compose::known_checkouts(&job, {bob, ann})));
+  compose::set_origins(job, {wiki});
+  CHECK_FALSE(is_among(bob, compose::known_checkouts(&job, {bob, ann})));
 }
 
 TEST_CASE("a repository has one name, however its URL is spelled", "[compose]") {
