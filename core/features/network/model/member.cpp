@@ -49,12 +49,29 @@ std::set<std::string> group_keys(const JobKey& job, const TaskGroup& group) {
   return out;
 }
 
+std::set<std::string> project_keys(const Job& job, const TaskGroup& group) {
+  std::set<std::string> out;
+  for (const auto& segment : cluster_network_of(group)->segments) {
+    const auto scope = project_scope(job, segment);
+    if (scope.empty()) continue;
+    if (is_cluster_name(group.name)) out.insert(name_key(scope, group.name));
+    for (const auto& alias : segment.aliases) out.insert(name_key(scope, alias));
+  }
+  return out;
+}
+
+std::string project_prefix(std::string_view ns, std::string_view project) {
+  return std::string(kProjectScopes) + percent_encode(ns) + "/" + percent_encode(project) + "/";
+}
+
 // A replica of a Compose service is also PROJECT-SERVICE-N. The job does not list these names: agents of
 // release 0.4 would give each of them to all replicas. While there is one instance, the job has the first
 // name as an alias, and `job scale` does not remove it.
 std::set<std::string> instance_keys(const Allocation& alloc, const TaskGroup& group) {
   const auto& job = *alloc.job;
   auto out = group_keys(key(job), group);
+  // project_key() cannot tell the project from the ID of a job that `compose run` has made.
+  if (job.meta.contains(kOneOffMeta)) out.merge(project_keys(job, group));
   const auto index = name_index(alloc.name);
   if (!properties_of(job).names_replicas || group.count.value_or(1) < 2 || !index || job.everywhere(group) ||
       group.tasks.empty() || !has_pinned_image(group.tasks.front()))
@@ -127,6 +144,18 @@ std::string service_scope(std::string_view ns) {
   return std::string(kServiceScopes) + percent_encode(ns) + "/";
 }
 
+std::string project_scope(const Job& job, const Segment& segment) {
+  const auto project = job.meta.find(kProjectMeta);
+  if (!segment.shared || project == job.meta.end()) return "";
+  return project_prefix(job.ns, project->second) + percent_encode(segment.name) + "/";
+}
+
+std::string project_key(const NetworkMember& member, std::string_view key) {
+  const auto shared = "n/" + percent_encode(member.ns) + "//";
+  if (!key.starts_with(shared)) return "";
+  return project_prefix(member.ns, member.job).append(key.substr(shared.size()));
+}
+
 std::string name_key(const std::string& scope, std::string_view name) { return scope + ascii::lower(name); }
 
 std::vector<std::string> name_keys(const Job& job) {
@@ -134,6 +163,7 @@ std::vector<std::string> name_keys(const Job& job) {
   for (const auto& group : job.groups) {
     if (cluster_network_of(group) == nullptr) continue;
     out.merge(group_keys(key(job), group));
+    out.merge(project_keys(job, group));
     for (const auto& name : plain_service_names(group, false))
       out.insert(name_key(service_scope(job.ns), name));
   }

@@ -23,6 +23,11 @@ std::string job_scope(const JobKey& job);
 std::string segment_scope(const JobKey& job, const Segment& segment);
 std::string service_scope(std::string_view ns);
 inline constexpr std::string_view kServiceScopes = "s/";  // the prefix of every service_scope()
+// All jobs of a namespace may have the same name in a shared segment. So a Compose project has each of its
+// names there a second time, in a scope of its own, where the name leads only to the project's instances.
+// Empty for other jobs, and for a segment that is not shared.
+std::string project_scope(const Job& job, const Segment& segment);
+inline constexpr std::string_view kProjectScopes = "p/";  // the prefix of every project_scope()
 std::string name_key(const std::string& scope, std::string_view name);
 // The keys that are known before the job runs, in order.
 std::vector<std::string> name_keys(const Job& job);
@@ -71,6 +76,10 @@ struct NetworkMember {
   }
   friend bool operator==(const NetworkMember&, const NetworkMember&) = default;
 };
+
+// The key in the project's scope that the member also answers to, because it has `key` in a shared segment;
+// empty if `key` is another. Nodes derive this, since servers of release 0.5 do not know such keys.
+std::string project_key(const NetworkMember& member, std::string_view key);
 
 // The member as the servers see it. Unset if the allocation is in another network or has ended.
 std::optional<NetworkMember> member_of(const Allocation& alloc);

@@ -21,8 +21,12 @@ using model::Readiness;
 std::vector<std::string> scopes_of(const model::Allocation& asker) {
   ASSERT(model::cluster_network_of(asker) != nullptr);
   std::vector<std::string> out{model::job_scope(asker.job_key())};
+  const auto& segments = model::cluster_network_of(asker)->segments;
+  for (const auto& segment : segments)
+    if (auto scope = model::project_scope(*asker.job, segment); !scope.empty())
+      out.push_back(std::move(scope));
   for (const bool shared : {false, true})
-    for (const auto& segment : model::cluster_network_of(asker)->segments)
+    for (const auto& segment : segments)
       if (segment.shared == shared) out.push_back(model::segment_scope(asker.job_key(), segment));
   out.push_back(model::service_scope(asker.ns));
   return out;
@@ -98,9 +102,13 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
     const auto address = one->member.address;
     const bool reached =
         std::ranges::none_of(silent, [&](const auto& subnet) { return subnet.contains(address); });
-    for (const auto& name : one->member.names)
-      if (const auto found = names.find(name.key); found != names.end())
-        found->second.add(name.readiness, address, reached);
+    for (const auto& name : one->member.names) {
+      const auto found = names.find(name.key);
+      if (found == names.end()) continue;
+      found->second.add(name.readiness, address, reached);
+      if (const auto own = names.find(model::project_key(one->member, name.key)); own != names.end())
+        own->second.add(name.readiness, address, reached);
+    }
     if (address == 0) continue;
     // The firewall resets connections to an address that is not in `members`.
     if (reached || !is_out_of_all_names(one->member)) rules.members.insert(address);

@@ -31,8 +31,8 @@ std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::All
 
 // `SERVICE.NAMESPACE.internal` is a service of any namespace.
 inline constexpr std::string_view kNamespaceDomain = ".internal";
-// Looks up a name for `asker`. A group of its job comes first, then the names of its segments, then a service
-// of its namespace.
+// Looks up a name for `asker`. A group of its job comes first, then the names of its own project, then the
+// other names of its segments, then a service of its namespace.
 std::optional<model::Ipv4> resolve(const Catalogue& catalogue, const model::Allocation& asker,
                                    std::string_view name);
 // Whether the agent answers other names too. If it refuses, a resolver asks the job's own servers.

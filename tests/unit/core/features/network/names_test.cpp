@@ -8,6 +8,7 @@
 #include "core/features/network/model/peer.h"
 #include "core/features/network/server/name_addresses.h"
 #include "core/model/cluster/cluster.h"
+#include "core/model/job/properties.h"
 #include "core/model/names/job_rules.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
@@ -255,6 +256,44 @@ TEST_CASE("segments hide and close their members to others", "[names]") {
   CHECK((!s.admits("10.224.1.2", "10.224.1.4", 1) && !s.admits("10.224.1.5", "10.224.1.4", 1)));
   CHECK((s.rules->groups.at(cluster_ip("10.224.1.4")).internal &&
          !s.rules->groups.at(cluster_ip("10.224.1.3")).internal));
+}
+
+TEST_CASE("a project's own names win over those of other projects in a shared segment", "[names]") {
+  const auto project = [](const std::string& id, const std::vector<std::string>& groups, bool db_in_edge) {
+    return named_job("default", id, groups, [&](cm::Job& job) {
+      job.meta[cm::kProjectMeta] = id;
+      for (auto& group : job.groups) {
+        const auto aliases =
+            group.name == "db" ? std::vector<std::string>{"sql"} : std::vector<std::string>();
+        if (group.name != "db" || db_in_edge)
+          group.networks[0].segments.push_back({"edge", true, false, aliases});
+        group.networks[0].segments.push_back({id + "_default", true, false, aliases});
+      }
+    });
+  };
+  NamesScene s;
+  const bool shares_db = GENERATE(false, true);
+  const std::string name = GENERATE("db", "sql");
+  const auto shop = project("shop", {"app", "db"}, shares_db), wiki = project("wiki", {"db"}, true),
+             blog = project("blog", {"app"}, true);
+  for (const auto& job : {wiki, shop, blog}) s.run(job);
+  const auto app = s.start_here(shop, "app", "10.224.1.2"),
+             outsider = s.start_here(blog, "app", "10.224.1.3");
+  s.start(wiki, "db", "10.224.2.2");
+  s.follow();
+  CHECK(s.backends(app, name) == std::vector<cm::Ipv4>());  // its own does not run yet
+
+  const auto own = s.start(shop, "db", "10.224.2.3", {{.service = "shop-db", .check = "healthcheck"}});
+  s.follow();
+  CHECK(s.backends(app, name) == std::vector{cluster_ip("10.224.2.3")});
+  CHECK_THAT(core::client::names::hosts_lines(s.names->catalogue(), *app),
+             Catch::Contains(cm::ipv4_text(s.resolve(app, name).value()) + " " + name + "\n"));
+
+  s.change(own, [](cm::Allocation& alloc) { alloc.client_status = cm::ClientStatus::failed; });
+  s.start(shop, "db", "10.224.2.4");
+  s.follow();
+  CHECK(s.backends(app, name) == std::vector{cluster_ip("10.224.2.4")});
+  CHECK(s.backends(outsider, name).value().size() == (shares_db ? 2 : 1));
 }
 
 TEST_CASE("a restarted agent has the same rules without a server", "[names]") {
