@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/firewall.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netdb.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
@@ -15,6 +17,7 @@
 
 #include "agent/client/networks/nft_session.h"
 #include "agent/client/networks/program.h"
+#include "agent/client/networks/resolver.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
 #include "core/client/firewall/input_filter.h"
@@ -26,6 +29,7 @@ namespace {
 constexpr core::Duration kFirewallPatience = std::chrono::seconds(20);
 constexpr const char* kUsedFile = "firewall";  // in the state directory
 constexpr int kHoldTries = 3;                  // kernels before 5.13 have no tables with an owner
+static_assert(std::string_view(kTaskDnsAddress) == fw::kLocalResolvers.front());
 
 // Returns the program's output. `package`: Debian's that has it. `whole`: a part of it is an error.
 core::Result<std::string> run_tool(std::vector<std::string> command, const char* package,
@@ -88,8 +92,19 @@ bool is_bound(const fw::PortMapping& port, std::int64_t number) {
   return taken;
 }
 
-// The numbers on which some socket waits for peers, at any address. Nothing: they cannot be read.
-std::optional<std::set<std::string>> listening_ports(const std::string& protocol) {
+// `place` is as in /proc/net/tcp, which prints the bytes of an address as one number of this machine.
+bool is_local_resolver(std::string_view place) {
+  return std::ranges::any_of(fw::kLocalResolvers, [&](const char* ip) {
+    in_addr address{};
+    ::inet_pton(AF_INET, ip, &address);
+    return place == fmt::format("{:08X}:{:04X}", address.s_addr, fw::kDnsPort);
+  });
+}
+
+// The numbers on which some socket waits for peers, at any address that the mapping does not spare. Nothing:
+// they cannot be read.
+std::optional<std::set<std::string>> listening_ports(const fw::PortMapping& port) {
+  const auto& protocol = port.protocol;
   const std::string_view waiting = protocol == "tcp" ? "0A" : "07";
   std::set<std::string> out;  // four hexadecimal digits each
   for (const std::string version : {"", "6"}) {
@@ -97,7 +112,9 @@ std::optional<std::set<std::string>> listening_ports(const std::string& protocol
     if (!sockets.ok() && version.empty()) return std::nullopt;
     if (!sockets.ok()) continue;
     for (const auto line : core::ascii::fields(*sockets, "\n"))
-      if (const auto columns = core::ascii::fields(line); columns.size() > 3 && columns[3] == waiting)
+      if (const auto columns = core::ascii::fields(line);
+          columns.size() > 3 && columns[3] == waiting &&
+          !(spares_local_resolvers(port) && is_local_resolver(columns[1])))
         out.emplace(columns[1].substr(columns[1].find(':') + 1));
   }
   return out;
@@ -132,12 +149,14 @@ core::Status check_port_free(const fw::PortMapping& port, const std::vector<fw::
   };
   for (const auto& own : own_ports)
     if (overlap(own, port)) return taken(own.host, " by the agent");
+  // The task would get the queries of all other tasks, also while the agent does not listen there.
+  if (port.ip == kTaskDnsAddress) return taken(port.host, " by the agent");
   std::vector<std::int64_t> bound;
   for (auto number = port.host; number < port.host + port.count; ++number)
     if (is_bound(port, number)) bound.push_back(number);
   if (bound.empty()) return core::ok_status();
   // An outgoing connection that happens to have the number loses nothing.
-  const auto listening = listening_ports(port.protocol);
+  const auto listening = listening_ports(port);
   for (const auto number : bound)
     if (!listening || listening->contains(fmt::format("{:04X}", number)))
       return taken(number, port.protocol == "udp" ? " for UDP" : "");

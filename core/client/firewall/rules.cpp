@@ -2,6 +2,7 @@
 #include "core/client/firewall/rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <string_view>
 
@@ -52,9 +53,15 @@ RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>&
     for (const auto& port : settings.own_ports)
       if (applies_to(port, family)) out.push_back(port_match(port, family) + " return");
     for (const auto& endpoint : endpoints)
-      for (const auto& port : endpoint.ports)
-        if (endpoint.needs_table() && !endpoint.address[family].empty() && applies_to(port, family))
-          out.push_back(port_match(port, family) + " " + translation(port, family, endpoint.address[family]));
+      for (const auto& port : endpoint.ports) {
+        if (!endpoint.needs_table() || endpoint.address[family].empty() || !applies_to(port, family))
+          continue;
+        const auto spared = family == Family::ipv4 && spares_local_resolvers(port)
+                                ? fmt::format("ip daddr != {{ {} }} ", fmt::join(kLocalResolvers, ", "))
+                                : "";
+        out.push_back(spared + port_match(port, family) + " " +
+                      translation(port, family, endpoint.address[family]));
+      }
   }
   return out;
 }

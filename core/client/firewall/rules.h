@@ -48,6 +48,14 @@ struct PortMapping {
 // Whether some packet is meant for both.
 bool overlap(const PortMapping& a, const PortMapping& b);
 
+// The addresses of resolvers that serve only the node and its tasks: the agent's, and the two of
+// systemd-resolved. They keep their port when a task publishes it on all addresses.
+inline constexpr std::int64_t kDnsPort = 53;
+inline constexpr std::array kLocalResolvers{"169.254.53.53", "127.0.0.53", "127.0.0.54"};
+inline bool spares_local_resolvers(const PortMapping& port) {
+  return port.ip.empty() && port.host <= kDnsPort && kDnsPort < port.host + port.count;
+}
+
 // The network namespace of a group or of a container.
 struct Endpoint {
   enum class Origin : std::uint8_t {

@@ -29,6 +29,17 @@ TEST_CASE("the agent's port is passed over before any task's", "[firewall]") {
   CHECK_FALSE(overlap(settings.own_ports[0], {4646, 4646, "udp", ""}));
 }
 
+TEST_CASE("port 53 on all addresses leaves the node's own resolvers alone", "[firewall]") {
+  const auto script = [](PortMapping port) {
+    return table_of({}, {{.id = "a", .address = {"172.26.64.2", ""}, .ports = {std::move(port)}}}, {}).script;
+  };
+  const auto spared = Contains("ip daddr != { 169.254.53.53, 127.0.0.53, 127.0.0.54 } meta nfproto ipv4");
+  CHECK_THAT(script({53, 53, "udp", ""}), spared);
+  CHECK_THAT(script({50, 50, "tcp", "", 4}), spared);
+  CHECK_THAT(script({50, 50, "tcp", "", 3}), !spared);
+  CHECK_THAT(script({53, 53, "udp", "127.0.0.53"}), Contains("    ip daddr 127.0.0.53 udp dport 53 dnat"));
+}
+
 TEST_CASE("only the last resort of another firewall is overridden", "[firewall]") {
   const Passage passage{.bridge = true};
   ForeignChain chain{.family = "inet", .table = "mine", .name = "f", .forward = true};
