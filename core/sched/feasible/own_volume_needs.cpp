@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/cluster/stopping.h"
+#include "core/model/job/ingress.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/standby_rules.h"
 #include "core/model/volume/volume_history.h"
@@ -34,25 +36,42 @@ bool cannot_start_networks(const model::Node& node, const GroupList& groups) {
          });
 }
 
-// The groups' own allocations will give their ports back.
-bool has_ports_for_all(const model::StateView& view, const model::Job& job, const model::Node& node,
-                       const GroupList& groups) {
+// Names the first port of `group` that one of `others` holds, and its holder; empty if there is none.
+std::string held_port_text(const model::TaskGroup& group, const std::vector<model::AllocPtr>& others) {
+  std::string out;
+  for (const auto& wanted : group.networks.front().reserved_ports)
+    for (const auto& alloc : others)
+      model::each_held_port(*alloc, [&](const std::string&, const model::Port& held) {
+        if (const auto number = model::common_port(wanted, held); number != 0 && out.empty())
+          out = "port " + std::to_string(number) + " of group " + group.name + " is held by " +
+                (alloc->ns == model::kIngressNamespace ? "the ingress" : "another allocation");
+      });
+  return out;
+}
+
+// Empty if the node has the ports of all groups. The groups' own allocations will give theirs back.
+std::string lacking_port(const model::StateView& view, const model::Job& job, const model::Node& node,
+                         const GroupList& groups) {
   const auto has_static_port = [](const model::TaskGroup* group) {
     return group->count != 0 && !group->networks.empty() && !group->networks.front().reserved_ports.empty();
   };
-  if (groups.size() < 2 || job.ends() || std::ranges::none_of(groups, has_static_port)) return true;
+  if (groups.size() < 2 || job.ends() || std::ranges::none_of(groups, has_static_port)) return "";
   PortIndex ports(node);
+  std::vector<model::AllocPtr> others;
   for (const auto& alloc : view.pick_on(node.id, model::is_live))
     if (alloc->job_key() != model::key(job) ||
         std::ranges::count(groups, alloc->task_group, &model::TaskGroup::name) == 0)
-      ports.add(*alloc);
+      ports.add(*others.emplace_back(alloc));
   Rng rng(1);  // it does not decide whether there is an offer
-  return std::ranges::all_of(groups, [&](const model::TaskGroup* group) {
-    return !has_static_port(group) || ports
-                                          .offer(with_host_networks_of(node, {{"", group->networks}}),
-                                                 model::dynamic_ports(node, {}), rng)
-                                          .ok();
-  });
+  for (const auto* group : groups) {
+    if (!has_static_port(group)) continue;
+    const auto offer = ports.offer(with_host_networks_of(node, {{"", group->networks}}),
+                                   model::dynamic_ports(node, {}), rng);
+    if (offer.ok()) continue;
+    const auto held = held_port_text(*group, others);
+    return held.empty() ? "group " + group->name + ": " + offer.error().detail : held;
+  }
+  return "";
 }
 
 }  // namespace
@@ -122,8 +141,7 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
         !why.empty())
       return why;
   }
-  if (!has_ports_for_all(view_, job_, node, bound_))
-    return "a port is taken that a group needs which shares a new host volume";
+  if (auto why = lacking_port(view_, job_, node, bound_); !why.empty()) return why;
   return has_room(node) ? "" : "no room for all allocations that share a new host volume";
 }
 

@@ -80,6 +80,16 @@ TEST_CASE("a job creates no volume where one of its groups could not start", "[s
   for (const auto& alloc : world.live(*job)) CHECK(alloc->node_id.text == test::uuid(expected));
 }
 
+TEST_CASE("a port that keeps a job from creating its volume is named with its holder", "[sched]") {
+  test::SmallCluster world;
+  world.add(machine_of_size(1, 8000));
+  world.run(*world.add(test::JobBuilder("other").group("g").task("t").static_port("http", 80)));
+  auto project = shop_project().group("php").task("t").with(creating_volume("files"));
+  project.group("nginx").task("t").static_port("http", 80).with(creating_volume("files"));
+  CHECK_THAT(to_json(world.run(*world.add(project)).eval.failed_groups),
+             Catch::Contains("port 80 of group nginx is held by another allocation"));
+}
+
 TEST_CASE("a service with a published port stays with its node", "[sched]") {
   test::SmallCluster world;
   world.options.algorithm = sched::Algorithm::spread;
