@@ -15,6 +15,8 @@ namespace {
 
 constexpr int kPrefetchTries = 3;
 constexpr Duration kPrefetchRetry = 3s;
+// After so many of those failures a new instance fails its deployment, so that its owner learns the cause.
+constexpr unsigned kTriesUntilUnhealthy = 3;
 
 bool ended_for_time(const model::TaskState& state) {
   return std::any_of(state.events.begin(), state.events.end(), events::is_ran_out);
@@ -238,7 +240,12 @@ void AllocRunner::settle(Now now, std::vector<Action>& then) {
   if (!stop_wanted_ && !stop_why_) stop_why_ = reason_to_stop(now);
   if (stop_wanted_ || stop_why_) stop_members(now, then);
   anew_ = anew_ && any([](const Member& m) { return m.runner.restarting(); });
-  if (!setup_error_.empty() && any([this](const Member& m) { return is_due(m); })) {
+  if (any([](const Member& m) { return m.runner.has_process(); })) failed_tries_ = 0;
+  if (setup_error_ && any([this](const Member& m) { return is_due(m); })) {
+    if (may_prepare_again()) {
+      stage_ = Stage::preparing;
+      return then.push_back(PrepareAlloc{alloc_, false, {}});
+    }
     fail_waiting(now);
     return settle(now, then);
   }
@@ -271,7 +278,8 @@ Health::Tasks AllocRunner::tasks_for_health() const {
     if (member.role == Role::poststop) continue;
     if ((member.role == Role::prestart || member.role == Role::poststart) && state.successful()) continue;
     const auto* task = task_of(*alloc_, name);
-    out.crashing = out.crashing || (task != nullptr && keeps_crashing(*task, state));
+    out.crashing = out.crashing || (task != nullptr && keeps_crashing(*task, state)) ||
+                   (failed_tries_ >= kTriesUntilUnhealthy && member.runner.phase() == Phase::backoff);
     if (task != nullptr && has_done_its_work(*task, state)) {
       out.complete = done();
       continue;

@@ -4,6 +4,7 @@
 // tasks are TaskRunners; after every input settle() decides from their states what to do next.
 //
 //   preparing ─> working ─> done ─> removing ─> gone
+//       ^───────────┘ after a failed preparation, if keeps_trying()
 #pragma once
 
 #include <algorithm>
@@ -154,13 +155,14 @@ class AllocRunner {
   void report_services(const std::vector<std::string>& names);
   Duration stop_delay() const;
   void fail_waiting(Now now);
+  bool keeps_trying(const Member& member, const Error& error) const;
+  bool may_prepare_again() const;
+  void on_setup_failed(const Error& error, Now now);
 
   static void hand(Member& m, const TaskStarted& in, Now now, std::vector<Action>& then) {
     m.runner.on_started(in, now, then);
   }
-  static void hand(Member& m, const TaskStartFailed& in, Now now, std::vector<Action>&) {
-    m.runner.on_start_failed(in, now);
-  }
+  void hand(Member& m, TaskStartFailed in, Now now, std::vector<Action>&);
   static void hand(Member& m, const TaskAttached& in, Now now, std::vector<Action>& then) {
     m.runner.on_attached(in, now, then);
   }
@@ -198,7 +200,8 @@ class AllocRunner {
   std::string trouble_;  // why no task can run, if that is so
   std::string waits_;    // what it waits for before it begins
   // Why its directories, network or volumes could not be prepared. Adopted tasks go on, but none is started.
-  std::string setup_error_;
+  std::optional<Error> setup_error_;
+  unsigned failed_tries_ = 0;  // failures that only keeps_trying() has survived
   bool confirmed_ = false;
   bool dismissed_ = false;  // ended by the servers
   bool wanted_again_ = false;

@@ -15,6 +15,7 @@ struct Move {
 constexpr Move kMoves[] = {
     {Phase::pending, Phase::starting},  // AllocRunner starts it
     {Phase::pending, Phase::dead},      // stopped or failed before it ran
+    {Phase::pending, Phase::backoff},   // its allocation could not be prepared, and tries again
     {Phase::starting, Phase::pending},  // announced, then withdrawn
     {Phase::starting, Phase::running},
     {Phase::starting, Phase::backoff},  // could not be started, the policy allows another try
@@ -238,6 +239,13 @@ void TaskRunner::fail(model::TaskEvent why, Now now) {
   ASSERT(phase_ == Phase::pending);
   tell(std::move(why));
   die(true, now);
+}
+
+void TaskRunner::postpone(model::TaskEvent why, Duration delay, Now now) {
+  ASSERT(phase_ == Phase::pending);
+  ASSERT(delay > Duration::zero());
+  tell(std::move(why));
+  follow(Restart{delay, "The allocation is set up again"}, now);
 }
 
 void TaskRunner::begin_stop(Now now, std::vector<Action>& then) {

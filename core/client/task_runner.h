@@ -63,6 +63,8 @@ class TaskRunner {
   }
   // The task fails before it has run.
   void fail(model::TaskEvent why, Now now);
+  // The allocation could not be prepared, and that is tried again after `delay`. REQUIRES: waiting().
+  void postpone(model::TaskEvent why, Duration delay, Now now);
   void set_spec(Spec spec);
 
   // ---- what the driver says; answers to an earlier run are ignored

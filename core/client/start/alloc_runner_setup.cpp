@@ -9,6 +9,11 @@
 #include "core/client/task_events.h"
 
 namespace core::client {
+namespace {
+
+constexpr Duration kFirstSetupDelay = 2s, kLastSetupDelay = 15s;
+
+}  // namespace
 
 void AllocRunner::wait(std::string text, Now now) {
   waits_ = std::move(text);
@@ -62,16 +67,62 @@ void AllocRunner::on_prepared(const AllocPrepared& in, Now now, std::vector<Acti
     else
       member.runner.withdraw();
   }
-  if (!in.status.ok()) {
-    setup_error_ = "failed to setup alloc: " + in.status.error().detail;
-    fail_waiting(now);
-  }
+  setup_error_.reset();
+  if (!in.status.ok()) on_setup_failed(in.status.error(), now);
   settle(now, then);
+}
+
+// A Compose service with `restart: always` survives a failure that can pass. It does so on this node if the
+// servers might not replace the allocation: they reschedule none of a failed deployment, and none of a group
+// for every node. An instance that was healthy leaves a broken node, but waits for its port.
+bool AllocRunner::keeps_trying(const Member& member, const Error& error) const {
+  const auto* task = task_of(*alloc_, member.runner.id().task);
+  if (task == nullptr || !properties_of(*alloc_->job).recovers_from_unhealthy ||
+      !restart_rules(*alloc_->job, *group(), *task).mode_delay)
+    return false;
+  if (error.code == Errc::invalid || error.code == Errc::unsupported || error.code == Errc::denied)
+    return false;
+  if (alloc_->job->everywhere(*group())) return true;
+  return !alloc_->deployment_id->empty() &&
+         (error.code == Errc::in_use || !health_.verdict().healthy.value_or(false));
+}
+
+// A preparation withdraws the allocation's services, so no task may run beside it.
+bool AllocRunner::may_prepare_again() const {
+  ASSERT(setup_error_);
+  return !ending() && !inherits() && !any([this](const Member& m) {
+    return m.runner.has_process() || m.runner.phase() == Phase::attaching ||
+           (is_due(m) && !keeps_trying(m, *setup_error_));
+  });
+}
+
+void AllocRunner::on_setup_failed(const Error& error, Now now) {
+  setup_error_ = Error{error.code, "failed to setup alloc: " + error.detail};
+  const bool all_give_up = !any([&](const Member& m) { return keeps_trying(m, error); });
+  if (all_give_up || !may_prepare_again()) return fail_waiting(now);
+  const auto delay =
+      std::min<Duration>(kFirstSetupDelay * (1U << std::min(failed_tries_++, 4U)), kLastSetupDelay);
+  const auto text = "failed to setup alloc on node " + alloc_->node_name + ": " + error.detail;
+  for (auto& [name, member] : tasks_) {
+    if (!is_due(member)) continue;
+    auto event = events::setup_failed(text, now.wall);
+    event.details.erase("fails_task");
+    member.runner.postpone(std::move(event), delay, now);
+  }
+}
+
+void AllocRunner::hand(Member& m, TaskStartFailed in, Now now, std::vector<Action>&) {
+  if (!in.recoverable && !in.invalid && keeps_trying(m, in.error)) {
+    in.recoverable = true;
+    ++failed_tries_;
+  }
+  m.runner.on_start_failed(in, now);
 }
 
 void AllocRunner::fail_waiting(Now now) {
   for (auto& [name, member] : tasks_)
-    if (member.runner.waiting()) member.runner.fail(events::setup_failed(setup_error_, now.wall), now);
+    if (member.runner.waiting())
+      member.runner.fail(events::setup_failed(setup_error_->detail, now.wall), now);
 }
 
 }  // namespace core::client

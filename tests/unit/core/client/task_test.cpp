@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/task_events.h"
+#include "core/model/alloc/task_end.h"
 #include "tests/unit/core/client/node.h"
 
 using namespace test;
@@ -235,6 +236,60 @@ TEST_CASE("an allocation whose directories cannot be made fails all its tasks", 
   CHECK(node.state().failed);
   CHECK(node.last_text() == "failed to setup alloc: mkdir: no space left on device");
   CHECK(!node.take<StartTask>());
+}
+
+TEST_CASE("a Compose service that always restarts keeps trying after a failure that can pass", "[client]") {
+  Spec spec;
+  spec.job.meta[core::model::kProjectMeta] = "shop";
+  spec.group().restart_policy = policy(20, 1min, 2s, "delay");
+  auto alloc = place(spec);
+  alloc->deployment_id = core::DeploymentId{"d1"};
+  Node node;
+  node.join();
+  const auto fail_setup = [&](core::Errc code) {
+    REQUIRE(node.take<PrepareAlloc>());
+    node.feed(AllocPrepared{{"a1"}, core::Error{code, "port :80 is taken on this node"}});
+  };
+
+  SECTION("its setup is repeated with a back-off, and its deployment fails meanwhile") {
+    node.assign({alloc}, 20);
+    for (const Duration delay : {2s, 4s, 8s, 15s, 15s}) {
+      fail_setup(core::Errc::in_use);
+      CHECK(node.client.alloc({"a1"})->report().health.healthy.has_value() == (delay >= 8s));
+      node.run(delay - 1ms);
+      CHECK(!node.take<PrepareAlloc>());
+      node.run(1ms);
+    }
+    CHECK_THAT(core::model::end_of(node.state()), Catch::Contains("port :80 is taken"));
+    node.start();
+    CHECK(node.state().state == TaskStatus::running);
+  }
+  SECTION("a stop ends that") {
+    node.assign({alloc}, 20);
+    fail_setup(core::Errc::in_use);
+    node.assign({stopped(spec)}, 40);
+    node.run(5s);
+    CHECK(node.state().state == TaskStatus::dead);
+    CHECK(!node.take<PrepareAlloc>());
+  }
+  SECTION("so is a start that other tasks would give up") {
+    node.assign({alloc}, 20);
+    node.feed(AllocPrepared{{"a1"}, core::ok_status()});
+    const auto order = node.take<StartTask>().value();
+    node.feed(TaskStartFailed{order.task, order.run, {core::Errc::not_found, "no such device"}});
+    node.run(3s);
+    CHECK(node.take<StartTask>());
+  }
+  SECTION("but not what cannot pass") {
+    node.assign({alloc}, 20);
+    fail_setup(core::Errc::invalid);
+    CHECK(node.state().failed);
+  }
+  SECTION("and not if the servers would reschedule it") {
+    node.assign({place(spec)}, 20);
+    fail_setup(core::Errc::in_use);
+    CHECK(node.state().failed);
+  }
 }
 
 TEST_CASE("only the newest ten events are kept", "[client]") {
