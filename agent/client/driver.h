@@ -24,6 +24,7 @@
 #include "core/container/exec_changes.h"
 #include "core/model/image/content.h"
 #include "core/model/node/node.h"
+#include "core/oci/healthcheck.h"
 
 namespace net::uv {
 class Worker;
@@ -199,6 +200,8 @@ class RunningTask {
   virtual ReadUse use() const = 0;
   // The path of the control group that has the task's processes and no others; empty if there is none.
   virtual std::string control_group() const { return {}; }
+  // The HEALTHCHECK of a running container's image.
+  virtual core::oci::Healthcheck healthcheck() const { return {}; }
   // Empty: the node's address.
   virtual std::optional<TaskAddress> address() const { return std::nullopt; }
   // Errc::unsupported if the driver cannot run commands.

@@ -118,6 +118,11 @@ class NodeDriver final : public LocalNode {
   bool has_own_root(const core::model::AllocPtr& alloc, const std::string& task);
   // Empty: the task is reached at the node's address.
   std::optional<TaskAddress> address(const core::client::TaskId& task) const;
+  // See RunningTask::healthcheck().
+  core::oci::Healthcheck healthcheck(const core::client::TaskId& task) const {
+    const auto found = tasks_.find(task);
+    return found == tasks_.end() ? core::oci::Healthcheck() : found->second->healthcheck();
+  }
   // See RunningTask::control_group().
   std::string control_group(const core::client::TaskId& task) const {
     const auto found = tasks_.find(task);

@@ -33,6 +33,9 @@ class TaskStart final : public RunningTask {
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override { return task_ ? task_->control_group() : std::string(); }
+  core::oci::Healthcheck healthcheck() const override {
+    return task_ ? task_->healthcheck() : core::oci::Healthcheck();
+  }
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;

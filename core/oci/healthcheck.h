@@ -11,9 +11,13 @@ namespace core::oci {
 
 struct Healthcheck {
   std::vector<std::string> test;  // "CMD" and a command, "CMD-SHELL" and a script, or "NONE"
+  std::int64_t interval = 0, start_period = 0, start_interval = 0;  // in nanoseconds; 0: not set
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Test", &Healthcheck::test);
+    visit("Interval", &Healthcheck::interval);
+    visit("StartPeriod", &Healthcheck::start_period);
+    visit("StartInterval", &Healthcheck::start_interval);
   }
 };
 

@@ -9,6 +9,7 @@ services:
       GREETING: ${GREETING:-hello}
     healthcheck:
       test: [CMD, wget, -qO-, http://127.0.0.1/]
+      start_period: 1m
     deploy:
       replicas: 2
 

@@ -48,7 +48,14 @@ void ServiceDriver::observe_alloc(const core::AllocId& alloc, const core::client
       .group_address = group ? group->ip : "",
       .group_ipv6 = group ? group->ipv6 : "",
       .advertised = std::string(node_.node().attributes.find(kServiceAddressAttribute).value_or(""))};
-  machine_.tell(AllocObserved{alloc, observe(runner, node)});
+  auto state = observe(runner, node);
+  if (state)
+    for (const auto& task : state->running) {
+      const auto image = node_.healthcheck({alloc, task});
+      state->image_schedules[task] = {core::Duration(image.interval), core::Duration(image.start_period),
+                                      core::Duration(image.start_interval)};
+    }
+  machine_.tell(AllocObserved{alloc, std::move(state)});
 }
 
 void ServiceDriver::carry_out(Output& out) {

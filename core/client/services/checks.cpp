@@ -23,7 +23,26 @@ std::string first_line(std::string_view output) {
 
 std::int64_t seconds_of(WallTime time) { return time.ns / 1'000'000'000; }
 
+// Unset if nobody waits for the service's check.
+std::optional<model::CheckSchedule> schedule_of(const Instance& instance) {
+  if (!instance.meta.contains(model::kStartPeriodMeta)) return std::nullopt;
+  const auto given = [&](const char* key) {
+    const auto found = instance.meta.find(key);
+    const auto time = parse_duration(found == instance.meta.end() ? "0s" : found->second);
+    return time.ok() ? *time : Duration::zero();
+  };
+  return model::CheckSchedule{given(model::kCheckIntervalMeta), given(model::kStartPeriodMeta),
+                              given(model::kStartIntervalMeta)};
+}
+
 }  // namespace
+
+// The last run is at the end of the check's start_period, also if the image asks for a longer interval.
+Duration Checks::Entry::starting_delay(Instant now) const {
+  if (!schedule) return kStartingInterval;
+  const auto delay = std::min(schedule->delay(now - started, image_schedule), *starting_until - now);
+  return std::max(delay, kStartingInterval);
+}
 
 void Checks::set(const AllocState& state, const std::vector<Instance>& native,
                  const std::vector<Instance>& in_consul, Now now) {
@@ -55,8 +74,11 @@ void Checks::set(const AllocState& state, const std::vector<Instance>& native,
       entry.starting_until = Instant::max();
     } else if (alloc.running.contains(task) && entry.starting_until == Instant::max()) {
       entry.starting_until = now.at + entry.check.as.start_period;
-      due_.set({id, check},
-               now.at + std::min({kFirstRunDelay, entry.check.as.interval, entry.check.as.start_period}));
+      entry.started = now.at;
+      if (const auto image = state.image_schedules.find(task); image != state.image_schedules.end())
+        entry.image_schedule = image->second;
+      const auto usual = std::min({kFirstRunDelay, entry.check.as.interval, entry.check.as.start_period});
+      due_.set({id, check}, now.at + (entry.schedule ? entry.starting_delay(now.at) : usual));
     }
   }
   if (alloc.checks.empty()) allocs_.erase(id);
@@ -93,6 +115,8 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   }
   if (check.as.start_period > Duration::zero() && entry.damper.reported() != CheckStatus::failure)
     entry.starting_until = Instant::max();
+  // A task that has passed its check is not starting any more.
+  if (entry.damper.reported() == CheckStatus::pending) entry.schedule = schedule_of(instance);
   if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
   const Key key{state.alloc->id, check.id};
   cancel(key);
@@ -121,7 +145,7 @@ void Checks::wake(Now now) {
     ASSERT(entry.runner != Runner::consul);
     if (entry.check.once && entry.result.status == CheckStatus::success) continue;
     const bool starting = entry.starting_until && entry.starting_until != Instant::max();
-    due_.set(key, now.at + (starting ? kStartingInterval : entry.check.as.interval));
+    due_.set(key, now.at + (starting ? entry.starting_delay(now.at) : entry.check.as.interval));
     if (!runs_.in_call(key)) runs_.call(key, RunCheck{key.first, entry.check});
   }
   for (const auto& key : reports_.take_due(now.at)) report_to_consul(key);

@@ -65,6 +65,12 @@ class Checks {
     // With a start_period, until the check passes or that is over. Instant::max() before the task's start.
     std::optional<Instant> starting_until = {};
     bool failed_start = false;
+    // Set if others wait for the check to pass. It applies while `starting_until` does.
+    std::optional<model::CheckSchedule> schedule = {};
+    model::CheckSchedule image_schedule = {};
+    Instant started = {};
+
+    Duration starting_delay(Instant now) const;
   };
   struct Alloc {
     std::map<std::string, Entry> checks;  // by id

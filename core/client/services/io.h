@@ -12,6 +12,7 @@
 #include "core/client/services/catalog_syncer.h"
 #include "core/client/services/wanted.h"
 #include "core/model/alloc/check.h"
+#include "core/model/job/check_schedule.h"
 
 namespace core::client::services {
 
@@ -51,6 +52,7 @@ struct AllocState {
   WallTime started_at = {};  // of the last of its tasks; not set while one is starting
   std::vector<model::UnpassedCheck> reported_checks = {};
   bool attaching = false;  // a task of an earlier agent is being looked for
+  std::map<std::string, model::CheckSchedule> image_schedules = {};  // of the running tasks' images
 };
 // Empty for an allocation without services. `runner` may be null.
 std::optional<AllocState> observe(const AllocRunner* runner, const Surroundings& node);

@@ -397,6 +397,10 @@ core::Result<std::unique_ptr<CommandRun>> ContainerTask::run_inside(const Inside
   });
 }
 
+core::oci::Healthcheck ContainerTask::healthcheck() const {
+  return running() ? running()->config.healthcheck : core::oci::Healthcheck();
+}
+
 core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const InsideCommand& command,
                                                                          bool terminal,
                                                                          SessionOutlets outlets) {

@@ -55,6 +55,7 @@ class ContainerTask final : public RunningTask {
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override;
+  core::oci::Healthcheck healthcheck() const override;
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;

@@ -231,6 +231,10 @@ core::Result<std::unique_ptr<CommandRun>> OciTask::run_inside(const InsideComman
   });
 }
 
+core::oci::Healthcheck OciTask::healthcheck() const {
+  return record_ ? record_->image.config.healthcheck : core::oci::Healthcheck();
+}
+
 core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideCommand& command,
                                                                    bool terminal, SessionOutlets outlets) {
   if (!running() || !record_) return core::Error{core::Errc::not_found, "the task is not running"};

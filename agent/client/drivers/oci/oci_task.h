@@ -31,6 +31,7 @@ class OciTask final : public RunningTask {
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::string control_group() const override;
+  core::oci::Healthcheck healthcheck() const override;
   std::optional<TaskAddress> address() const override;
   core::Result<std::unique_ptr<CommandRun>> run_inside(const InsideCommand& command,
                                                        std::function<void(CommandEnd)> done) override;

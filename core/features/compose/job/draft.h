@@ -95,7 +95,8 @@ struct Service {
   std::string name;
   Group& group;
   Block task, config{"config"};
-  std::list<Block> parts;  // the task's blocks after `config`
+  std::list<Block> parts;              // the task's blocks after `config`
+  std::vector<Block*> checked_blocks;  // the `service` blocks among them that have the health check
   TextMap meta;
   bool may_complete = false, restarts = false, checked = false;
 
@@ -147,6 +148,8 @@ void draft_services(Draft& draft, Service& service);              // services.cp
 void draft_update(Draft& draft, Group& group);                    // rollout.cpp
 void draft_placement(Draft& draft, Group& group);                 // placement.cpp
 void draft_dependencies(Draft& draft, const Services& services);  // rollout.cpp
+// services.cpp. It comes last, so that the times do not count as a change for `depends_on` with `restart`.
+void draft_check_times(Draft& draft, Service& service);
 
 // schedule.cpp: makes the job a periodic one.
 void draft_periodic(const Node& service, Block& job, TextMap& meta);

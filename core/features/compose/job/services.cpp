@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/features/compose/job/draft.h"
 #include "core/features/ingress/requested_routes.h"
+#include "core/model/job/check_schedule.h"
 #include "core/model/network/routed_ports.h"
 
 namespace core::compose::drafting {
@@ -14,10 +15,14 @@ namespace {
 
 constexpr Duration kImageCheckWait = 5min, kTagsShutdownDelay = 5s;
 
-bool is_awaited_healthy(const Draft& draft, const Service& service) {
-  return std::ranges::any_of(draft.project.root["services"].children, [&](const Node& other) {
+bool is_awaited_among(const Node& services, const Service& service) {
+  return std::ranges::any_of(services.children, [&](const Node& other) {
     return other["depends_on"][service.name]["condition"].text == "service_healthy";
   });
+}
+
+bool is_awaited_healthy(const Draft& draft, const Service& service) {
+  return is_awaited_among(draft.project.root["services"], service);
 }
 
 // Translates `healthcheck`. The image's HEALTHCHECK runs only if the service has a `healthcheck` key, or if
@@ -55,7 +60,6 @@ std::optional<Block> draft_check(Draft& draft, Service& service) {
   const auto interval = time("interval"), timeout = time("timeout");
   const auto given_retries = draft.take(asked["retries"]).integer();
   const auto retries = given_retries > 0 ? std::min<std::int64_t>(given_retries, 100000) : 3;
-  draft.take(asked["start_interval"]);  // until it passes, the check runs every second
   // The start period is the time that Docker takes to declare a container unhealthy if its check never
   // passes.
   const auto period =
@@ -198,6 +202,7 @@ void draft_services(Draft& draft, Service& service) {
     block.text("provider", "nomad")
         .text("port", port > 0 ? std::to_string(port) : "")
         .list("tags", served.tags);
+    if (check) service.checked_blocks.push_back(&block);
     if (service.group.on_host) block.text("address", "${attr.unique.network.ip-address}");
     for (auto& one : served.ingresses) block.add(std::move(one));
     service.group.routed |= served.routed;
@@ -211,6 +216,21 @@ void draft_services(Draft& draft, Service& service) {
           .time("timeout", 2s)
           .text("on_update", served.routed ? "" : "ignore");
   }
+}
+
+// A service that is not part of the job waits too, when `compose run` starts it.
+void draft_check_times(Draft& draft, Service& service) {
+  if (!service.checked) return;
+  const auto given = [&](const char* key) {
+    return format_duration(draft.time(service["healthcheck"][key], 0s));
+  };
+  const TextMap times{{model::kCheckIntervalMeta, given("interval")},
+                      {model::kStartPeriodMeta, given("start_period")},
+                      {model::kStartIntervalMeta, given("start_interval")}};
+  const bool awaited =
+      is_awaited_healthy(draft, service) || is_awaited_among(draft.project.inactive, service);
+  if (!awaited || draft.is_legacy(service.name)) return;
+  for (auto* block : service.checked_blocks) block->map("meta", times);
 }
 
 }  // namespace core::compose::drafting

@@ -135,6 +135,7 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
     for (auto& service : group.services) services.emplace(service.name, &service);
   }
   drafting::draft_dependencies(draft, services);
+  for (const auto& [name, service] : services) drafting::draft_check_times(draft, *service);
   for (const auto& [name, service] : services) draft.refuse_rest(service->node);
   // Top-level `x-` keys also hold YAML anchors, so these are only warnings.
   for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-schedule"})

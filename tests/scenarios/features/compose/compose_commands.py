@@ -16,7 +16,7 @@ services:
     init: true
     restart: always
     command: [sh, -c, 'echo started | tee -a /data/starts; exec httpd -f -p 5432 -h /data']
-    healthcheck: {{test: 'wget -qO- http://127.0.0.1:5432/starts', interval: 1s, start_period: 1m}}
+    healthcheck: {{test: 'wget -qO- http://127.0.0.1:5432/starts', interval: 1s, start_period: 1m, start_interval: 1s}}
     volumes: [data:/data]
   web:
     image: {registry.ADDRESS}/app:1

@@ -21,7 +21,7 @@ services:
     image: REGISTRY/app:1
     container_name: shop_db
     command: [sh, -c, 'touch /data/ready; exec httpd -f -p 5432 -h /data']
-    healthcheck: {test: 'test -e /data/ready -a -n "${PASSWORD}" && wget -qO- http://127.0.0.1:5432/seed', interval: 30s}
+    healthcheck: {test: 'test -e /data/ready -a -n "${PASSWORD}" && wget -qO- http://127.0.0.1:5432/seed', start_period: 1m, start_interval: 1s}
     volumes: [data:/data]
     networks: [back]
   migrate:

@@ -105,6 +105,42 @@ TEST_CASE("a script with a start period leaves its task alone at first, also aft
   }
 }
 
+TEST_CASE("a check that others wait for runs when Docker would run it", "[services]") {
+  Script script;
+  auto& meta = script.instance.meta = {{model::kStartPeriodMeta, "0s"}};
+  auto& check = script.instance.checks[0].as;
+  check.interval = 30s;
+  check.start_period = 90s;
+  std::vector<Duration> delays;
+  SECTION("after its interval") { delays = {30s, 30s, 30s}; }
+  SECTION("every 5 seconds of a start period, and at its end") {
+    meta = {{model::kStartPeriodMeta, "12s"}, {model::kCheckIntervalMeta, "20s"}};
+    delays = {5s, 5s, 2s, 20s};
+  }
+  SECTION("at the start_interval") {
+    meta = {{model::kStartPeriodMeta, "4s"}, {model::kStartIntervalMeta, "2s"}};
+    delays = {2s, 2s, 30s};
+  }
+  SECTION("at the times of the image, but not later than its deadline") {
+    script.state.image_schedules["db"] = {.interval = 1h, .start_period = 6s, .start_interval = 3s};
+    delays = {3s, 3s, 84s};
+  }
+  SECTION("but sooner if nobody waits") {
+    meta.clear();
+    delays = {5s, 1s, 1s};
+  }
+  script.state.running = {"db"};
+  script.checks.set(script.state, {script.instance}, {}, script.now);
+  for (const auto delay : delays) {
+    CHECK_FALSE(script.checks.failed_start(AllocId{"a1"}));
+    CHECK(script.after(delay - 1ms).empty());
+    const auto runs = script.after(1ms);
+    REQUIRE(runs.size() == 1);
+    script.checks.on_reply({runs[0].id, Response(CheckOutcome{model::CheckStatus::failure, 0, ""})},
+                           script.now);
+  }
+}
+
 TEST_CASE("the check of a TCP route holds back the health, and ends when it has passed", "[services]") {
   Script script;
   script.instance.checks[0].implied = script.instance.checks[0].once = true;

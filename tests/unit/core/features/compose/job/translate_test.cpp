@@ -116,6 +116,33 @@ TEST_CASE("restart policies and conditions", "[compose][job]") {
   CHECK(check.start_period == 10s);
 }
 
+TEST_CASE("only a check that others wait for has Docker's times", "[compose][job]") {
+  const auto meta = [](const std::string& check, const std::string& waiter) {
+    return Shop()
+        .web("healthcheck: {" + check + "}\n  app: {image: app, " + waiter + "}")
+        .tasks[0]
+        .services.at(0)
+        .meta;
+  };
+  const std::string waits = "depends_on: {web: {condition: service_healthy}}";
+  CHECK(meta("test: ping, interval: 2s, start_period: 9s", waits).at("compose_start_period") == "9s");
+  CHECK(meta("test: ping, start_interval: 2s", "depends_on: [web]").empty());
+  CHECK(meta("test: ping, start_interval: 2s", waits).at("compose_start_interval") == "2s");
+  CHECK(meta("interval: 7s", waits).at("compose_interval") == "7s");
+  CHECK(meta("test: ping", "profiles: [tools], " + waits).at("compose_start_period") == "0s");
+}
+
+TEST_CASE("the times of an awaited check restart none of the services that wait", "[compose][job]") {
+  const auto waiter = [](const std::string& condition) {
+    return Shop()
+        .web("depends_on: {db: {restart: true, condition: " + condition +
+             "}}\n  db: {image: db, healthcheck: {test: ping}}")
+        .tasks[0]
+        .meta.at("compose_dependencies");
+  };
+  CHECK(waiter("service_healthy") == waiter("service_started"));
+}
+
 TEST_CASE("ports are published as written, and networks become segments", "[compose][job]") {
   const auto network = Shop()
                            .web(R"(ports: ["127.0.0.1:8080:80", "5000-5009:6000-6009/udp", "443"]
