@@ -136,7 +136,7 @@ class Pass {
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
     for (auto& group : work.groups)
-      if (!deploying_->id_for(group.group->name)->empty())
+      if (options_.follow_prefetch && !deploying_->id_for(group.group->name)->empty())
         for (const auto& alloc : await_prefetch(group, *job_, fleet_.view())) note(*alloc).prefetch = true;
     auto most = out_.plan.placements.size();
     for (const auto& group : work.groups)

@@ -39,6 +39,7 @@ struct SelectOptions {
   // plan record the node they got, because a plan goes into the log.
   std::size_t score_meta_kept = 5;
   bool follow_depends_on = true;
+  bool follow_prefetch = true;
 };
 
 // The ports that an allocation has, as a placement states them.

@@ -257,6 +257,7 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng 
   const Registered registered(view, job);
   auto options = sched::options_of(config);
   options.follow_depends_on = false;  // to show whether the groups that would wait have room
+  options.follow_prefetch = false;    // to show the replacements that follow it
   const auto decision = sched::schedule(eval, registered, rng, now, options);
   const auto remedies = remedies_of(registered, *job, decision, options, rng);
   const auto updates = count(registered, *job, decision);
