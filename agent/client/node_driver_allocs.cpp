@@ -56,7 +56,9 @@ Prefetcher::Parts NodeDriver::prefetch_parts() {
     out.env = base_env(alloc, task);
     return out;
   };
-  return {options_.read_job, options_.rehearsed, std::bind_front(&NodeDriver::driver_of, this), spec_of,
+  auto steps = options_.rehearsed;
+  steps[cc::StartStep::permission] = std::bind_front(&NetworkManager::check_ports, &networks_);
+  return {options_.read_job, std::move(steps), std::bind_front(&NodeDriver::driver_of, this), spec_of,
           [this](cc::Input input) { tell_soon(std::move(input)); }};
 }
 

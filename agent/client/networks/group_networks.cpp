@@ -41,6 +41,13 @@ const core::model::NetworkResource* network_of(const core::model::Allocation& al
 
 bool is_own(const core::model::NetworkResource& network) { return !network.is_host(); }
 
+void add_mappings(const core::model::Port& port, const std::string& ip, std::vector<PortMapping>& out) {
+  for (const auto protocol : {core::model::PortProtocol::tcp, core::model::PortProtocol::udp})
+    if (port.carries(protocol))
+      out.push_back({port.value, port.to > 0 ? port.to : port.value, std::string(core::to_word(protocol)),
+                     net::uv::is_wildcard(ip) ? "" : ip, port.size()});
+}
+
 // If the job names a host network for a port, the port is mapped only on that network's address.
 std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool every_address) {
   std::vector<PortMapping> out;
@@ -49,12 +56,7 @@ std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool eve
       for (const auto& port : *ports) {
         if (!network.publishes(port)) continue;
         const bool everywhere = every_address && core::model::wanted_host_network(port).empty();
-        const auto ip = !port.host_ip.empty() ? port.host_ip : everywhere ? "" : network.ip;
-        for (const auto protocol : {core::model::PortProtocol::tcp, core::model::PortProtocol::udp})
-          if (port.carries(protocol))
-            out.push_back({port.value, port.to > 0 ? port.to : port.value,
-                           std::string(core::to_word(protocol)), net::uv::is_wildcard(ip) ? "" : ip,
-                           port.size()});
+        add_mappings(port, !port.host_ip.empty() ? port.host_ip : everywhere ? "" : network.ip, out);
       }
   return out;
 }
@@ -119,6 +121,20 @@ Status leave_cluster(const std::string& leases, const std::string& id, const std
 }
 
 }  // namespace
+
+Status check_ports_free(const std::vector<core::model::Port>& ports,
+                        const std::vector<PortMapping>& own_ports) {
+  std::vector<PortMapping> all;
+  for (const auto& port : ports) add_mappings(port, port.host_ip, all);
+  std::int64_t count = 0;
+  for (const auto& port : all) {
+    TRY(check_mapping(port));
+    count += port.count;
+  }
+  if (count > 2 * core::model::kPortMax) return core::invalid("these are more ports than a node has");
+  for (const auto& port : all) TRY(check_port_free(port, own_ports));
+  return core::ok_status();
+}
 
 struct GroupNetworks::Record {
   Mode mode;

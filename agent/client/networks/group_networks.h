@@ -41,6 +41,11 @@ using core::client::services::TrafficRedirect;
 using JoinCluster = std::function<core::Result<core::json::Raw>(
     const std::string& leases, const std::string& id, const std::string& name_space, bool from_loopback)>;
 
+// Errc::in_use for the first port that a program of the node, or one of `own_ports`, has. Each is checked on
+// its `host_ip`. Blocking.
+core::Status check_ports_free(const std::vector<core::model::Port>& ports,
+                              const std::vector<PortMapping>& own_ports = {});
+
 class GroupNetworks {
  public:
   // Tells the firewall of the networks that an earlier agent made.
@@ -65,6 +70,7 @@ class GroupNetworks {
   core::Result<fw::Endpoint> required_endpoint(const std::string& id) const;
   // The same for what an earlier agent has left. Nothing: no connected network has that id.
   std::optional<fw::Endpoint> endpoint(const std::string& id) const;
+  const std::vector<PortMapping>& own_ports() const { return options_.own_ports; }
   Firewall* firewall() const { return options_.firewall; }
   std::string hosts_file(const core::AllocId& alloc) const { return directory(alloc) + "/hosts"; }
   std::string container_name_space(const std::string& id) const { return options_.name_spaces + "/" + id; }

@@ -5,6 +5,7 @@
 
 #include "core/client/env/env.h"
 #include "core/model/job/job.h"
+#include "core/model/network/checked_ports.h"
 
 namespace agent::client {
 namespace {
@@ -97,6 +98,23 @@ std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, c
   const fw::Endpoint empty{"check", fw::Endpoint::Origin::closed_host};
   networks_->firewall()->attach(empty, checked);
   networks_->firewall()->detach(empty.id);
+  return step;
+}
+
+std::unique_ptr<SetupStep> NetworkManager::check_ports(const TaskSpec& spec, const SetupOutlets& outlets) {
+  if (!networks_) return nullptr;
+  const auto& job = *spec.alloc->job;
+  auto step = std::make_unique<NetworkCheck>();
+  const auto submitted = worker().submit(
+      [networks = networks_,
+       ports = core::model::checked_ports(nullptr, job, *job.group(spec.alloc->task_group))] {
+        return check_ports_free(ports, networks->own_ports());
+      },
+      step->lifetime.guard([done = outlets.done](const core::Status& free) {
+        if (free.ok()) return done(std::nullopt);
+        done(SetupFailure{core::within("the new version could not start", free.error())});
+      }));
+  if (!submitted.ok()) outlets.done(SetupFailure{submitted.error(), true});
   return step;
 }
 

@@ -48,6 +48,8 @@ class NetworkManager {
   // The last step of each start of a task. It fails unless the group has its network and the kernel has the
   // rules for it, and then waits for TaskSpec::await_launch.
   std::unique_ptr<SetupStep> before_launch(const TaskSpec& spec, const SetupOutlets& outlets);
+  // Its rehearsal for the job's next version: fails if a program of the node has a port of the group.
+  std::unique_ptr<SetupStep> check_ports(const TaskSpec& spec, const SetupOutlets& outlets);
   // Call after all tasks of the allocation have ended.
   void release(const core::AllocId& alloc);
 

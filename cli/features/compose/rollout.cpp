@@ -6,6 +6,7 @@
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
+#include "cli/features/compose/project/ports.h"
 #include "cli/features/compose/project/shared_routes.h"
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/compose/renewal.h"
@@ -169,6 +170,7 @@ class Proposal {
       }
       if (!how_.is_brief(call_)) TRY(show_plan(answer));
       TRY(refuse_unplaceable(project_, plan));
+      TRY(project::check_ports(call_, running_ ? &*running_ : nullptr, next_, answer, how_.dry_run));
       if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
       if (how_.dry_run) TRY(schedules.carry_out(call_, out.project, true));
       if (how_.dry_run) return std::optional(out);

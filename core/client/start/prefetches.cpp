@@ -6,6 +6,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 #include "core/model/job/containers.h"
+#include "core/model/network/checked_ports.h"
 
 namespace core::client {
 namespace {
@@ -131,6 +132,9 @@ void Prefetches::plan(Run& run, const model::JobPtr& job) {
     }
     run.left.push_back({{next, task.name, StartStep::driver}});
   }
+  // The ports come last, so that little time passes between their check and the stop.
+  if (!group->tasks.empty() && !model::checked_ports(old.job.get(), *job, *group).empty())
+    run.left.push_back({{next, group->tasks.front().name, StartStep::permission}});
 }
 
 void Prefetches::go_on(Run& run) {

@@ -25,7 +25,7 @@ class Prefetches {
   struct Rehearse {         // response: Outcome
     model::AllocPtr alloc;  // with the new version of the job
     std::string task;
-    StartStep what;  // `driver`: only the image
+    StartStep what;  // `driver`: only the image; `permission`: only whether the group's ports are free
   };
   struct Outcome {
     std::optional<Error> error = {};

@@ -5,6 +5,7 @@
 
 #include "core/model/job/containers.h"
 #include "core/model/job/usual_update.h"
+#include "core/model/network/checked_ports.h"
 #include "core/model/settings/cluster_level.h"
 
 namespace core::sched {
@@ -60,6 +61,7 @@ bool needs_prefetch(const model::Allocation& alloc, const model::Job& job, const
   const auto node = view.node(alloc.node_id);
   if (!node || !node->takes_work() || !wants_same_nodes(*alloc.job, *before, job, group)) return false;
   const auto level = model::node_level(*node);
+  if (level >= kLevel6 && !model::checked_ports(alloc.job.get(), job, group).empty()) return true;
   return level >= kLevel3 && has_something_to_fetch(*before, group, level);
 }
 

@@ -3,6 +3,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/leader/plan_check.h"
+#include "core/model/job/properties.h"
+#include "core/model/network/modes.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
@@ -26,7 +28,10 @@ struct Deployed : test::SmallCluster {
   explicit Deployed(const JobBuilder& first, const char* node_level = "3") {
     state().apply({{Index{1}, RecordChanged{std::make_shared<const Record>(level_record(kLevel3))}}});
     for (const std::uint64_t n : {1U, 2U})
-      add(NodeBuilder(n).attribute(kLevelAttribute, node_level).driver("docker"));
+      add(NodeBuilder(n)
+              .attribute(kLevelAttribute, node_level)
+              .attribute(std::string(kClusterNetworkAttribute), "true")
+              .driver("docker"));
     job = add(first);
     run(*job);
     settle();
@@ -122,6 +127,31 @@ TEST_CASE("an image is fetched first if only a variable in its name has changed"
   Deployed w(version("1"), level.c_str());
   w.run(*w.add(version("typo")));
   CHECK(w.old_runs() == (level == "4"));
+}
+
+TEST_CASE("a Compose service is stopped only when its node has found the ports free", "[sched][prefetch]") {
+  const auto version = [](std::int64_t port) {
+    return JobBuilder("web").task("t").static_port("http", port).with([](Job& j) {
+      j.meta[kProjectMeta] = "web";
+      j.update.max_parallel = 1;
+      j.groups[0].networks[0].mode = NetworkMode::cluster;
+      j.groups[0].networks[0].reserved_ports[0].host_ip = "0.0.0.0";
+    });
+  };
+  const std::string level = GENERATE("5", "6"), error = GENERATE("", "port :81 is taken on this node");
+  Deployed w(version(80), level.c_str());
+  w.job = w.add(version(81));
+  w.run(*w.job);
+  REQUIRE(w.old_runs() == (level == "6"));
+  if (level == "5") return;
+  w.fetched(error);
+  CHECK(w.old_runs() == !error.empty());
+}
+
+TEST_CASE("a dry run shows the replacement that follows a prefetch", "[sched][prefetch]") {
+  Deployed w(with_artifact("1"));
+  w.options.follow_prefetch = false;
+  CHECK(w.decide(*w.add(with_artifact("2"))).plan.placements.size() == 1);
 }
 
 TEST_CASE("a node of the last release is not asked to fetch", "[sched][prefetch]") {

@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/job/properties.h"
+
 using namespace core;
 using client::Prefetches;
 using client::StartStep;
@@ -71,6 +73,22 @@ TEST_CASE("a prefetch gets tokens and secrets only for downloads that name them"
   }
   CHECK(p.out.ended.at(0).outcome.job_modify_index == 7);
   CHECK(p.out.ended.at(0).outcome.error.empty());
+}
+
+TEST_CASE("a prefetch checks the ports of a Compose service, unless its old container may hold them",
+          "[client][prefetch]") {
+  Prefetching p;
+  p.job.meta[model::kProjectMeta] = "shop";
+  auto& network = p.job.groups[0].networks.emplace_back();
+  network.mode = model::NetworkMode::cluster;
+  network.reserved_ports = {{.label = "tcp_80", .value = 80, .host_ip = "0.0.0.0"}};
+  SECTION("the old one is in the host's network") { CHECK(p.run() == std::vector{StartStep::driver}); }
+  SECTION("the old one publishes its ports") {
+    auto before = p.job;
+    before.job_modify_index = {6};
+    p.old.job = std::make_shared<const model::Job>(before);
+    CHECK(p.run() == std::vector{StartStep::driver, StartStep::permission});
+  }
 }
 
 TEST_CASE("a missing secret fails a prefetch unless the new version has other rights", "[client][prefetch]") {
