@@ -84,7 +84,9 @@ core::Status check_ports(const Call& call, const core::compose::Progress* runnin
               trouble + "\n";
   }
   if (text.empty()) return core::ok_status();
-  text += "Stop the program that has the port ('ss -tulpn' on the node names it), or publish another port.";
+  text +=
+      "'ss -tulpn' on the node names the program. Free the port, or publish another. If the ingress has it, "
+      "use x-ingress instead.";
   if (dry_run || stops) return core::Error{core::Errc::conflict, text + "\nNothing was changed."};
   call.err("Warning: " + text);
   return core::ok_status();

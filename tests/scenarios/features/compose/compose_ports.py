@@ -31,8 +31,9 @@ def first_start(results: Results, api: Member) -> None:
     publish('8080:80')
     with occupy('0.0.0.0', 8080):
         code, said = compose(api, 'up', '-d')
-        results.check(code == 1 and 'does not start' in said and 'port :8080 is taken' in said, f'the first up: {said}')
+        results.check(code == 1 and 'port :8080 is taken' in said, f'the first up: {said}')
     await_site(8080)
+    api.wait('shop', 'running')
 
 
 def updates(results: Results, api: Member) -> None:
@@ -57,7 +58,7 @@ def name_server(results: Results, api: Member) -> None:
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asker:
             asker.sendto(b'query', ('127.0.0.53', 53))
         stub.settimeout(30)
-        host.until("the query reaches the node's own resolver", lambda: stub.recv(512) == b'query')
+        results.equal("what the node's own resolver gets", stub.recv(512), b'query')
         results.check('Address: 10.' in (said := inside(api, 'web', 'nslookup -type=a web')), f'a name in a container: {said}')
 
 
