@@ -31,6 +31,7 @@ struct Deployed : test::SmallCluster {
       add(NodeBuilder(n)
               .attribute(kLevelAttribute, node_level)
               .attribute(std::string(kClusterNetworkAttribute), "true")
+              .attribute("network.modes", "bridge")
               .driver("docker"));
     job = add(first);
     run(*job);
