@@ -5,6 +5,7 @@
 
 #include "core/api/diff_shape.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/derived/revisions.h"
 
 namespace core::model {
 namespace {
@@ -67,10 +68,28 @@ constexpr const char* kDestroy = "forces destroy";
 constexpr const char* kInPlace = "forces in-place update";
 constexpr const char* kDestructive = "forces create/destroy update";
 
+// The diff has a changed `attach` block as one deleted and one added object. These are equal here if only the
+// revision has changed, and has kept its base.
+std::vector<std::string> attach_blocks(const TaskDiff& task, DiffType type) {
+  std::vector<std::string> out;
+  for (const auto& object : task.objects) {
+    if (object.name != "Attach" || object.type != type) continue;
+    auto& text = out.emplace_back();
+    for (const auto& field : object.members) {
+      const auto& value = type == DiffType::added ? field.now : field.old;
+      text += field.name + "=" + (field.name == "Revision" ? base_revision(value) : value) + "\n";
+    }
+  }
+  std::ranges::sort(out);
+  return out;
+}
+
 bool replaces(const TaskDiff& task) {
+  if (attach_blocks(task, DiffType::added) != attach_blocks(task, DiffType::deleted)) return true;
   const auto field = [](const FieldDiff& f) { return f.name != "KillTimeout"; };
   const auto object = [](const ObjectDiff& o) {
-    return o.name != "LogConfig" && o.name != "Service" && o.name != "Constraint" && o.name != "Action";
+    return o.name != "LogConfig" && o.name != "Service" && o.name != "Constraint" && o.name != "Action" &&
+           o.name != "Attach";
   };
   return std::any_of(task.members.begin(), task.members.end(), field) ||
          std::any_of(task.objects.begin(), task.objects.end(), object);

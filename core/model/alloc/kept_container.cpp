@@ -6,6 +6,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/derived/revisions.h"
 #include "core/model/job/properties.h"
 
 namespace core::model {
@@ -18,7 +19,8 @@ std::string group_meta(const TaskGroup& group, const char* key) {
 
 // An engine fixes a container's environment when it creates it, so a task whose values change between runs
 // cannot keep one. Compact JSON has no unused members, so a later release gets the same digest.
-std::string container_definition(const Job& job, const TaskGroup& group, const Task& task) {
+std::string container_definition(const Job& job, const TaskGroup& group, const Task& task,
+                                 const std::vector<Attach>& attachments) {
   if (!properties_of(job).keeps_containers || !task.templates.empty() || !task.secrets.empty() ||
       task.vault.given() || task.consul.given() || !task.identities.empty() ||
       (task.identity && task.identity->env))
@@ -43,7 +45,7 @@ std::string container_definition(const Job& job, const TaskGroup& group, const T
                                        to_compact_json(meta),
                                        to_compact_json(task.resources),
                                        to_compact_json(task.volume_mounts),
-                                       to_compact_json(task.attachments),
+                                       to_compact_json(attachments),
                                        to_compact_json(networks)};
   return to_hex(digest({to_json(parts)}));
 }
@@ -61,7 +63,10 @@ bool is_container_wanted(const StateView& view, const NodeId& node, const KeptCo
   const auto* group = job && !job->stop ? job->group(kept.group) : nullptr;
   if (group == nullptr) return false;
   const auto task = std::ranges::find(group->tasks, kept.task, &Task::name);
-  if (task == group->tasks.end() || container_definition(*job, *group, *task) != kept.definition)
+  if (task == group->tasks.end()) return false;
+  // A node of release 0.5 takes an in-place revision as it is.
+  if (container_definition(*job, *group, *task, attachments_as_created(*task)) != kept.definition &&
+      container_definition(*job, *group, *task, task->attachments) != kept.definition)
     return false;
   const bool global = group->every_node || group_meta(*group, kStoppedMeta) == "global";
   const auto count = std::max(group->count.value_or(1), stopped_count(*group));
@@ -98,7 +103,8 @@ bool only_restarts(const Job& previous, const Job& next) {
 
 std::optional<KeptContainer> kept_container_of(const Allocation& alloc, const Task& task) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
-  auto definition = group != nullptr ? container_definition(*alloc.job, *group, task) : "";
+  auto definition =
+      group != nullptr ? container_definition(*alloc.job, *group, task, attachments_as_created(task)) : "";
   if (definition.empty()) return std::nullopt;
   return KeptContainer{.ns = alloc.ns,
                        .job = alloc.job_id,

@@ -3,6 +3,7 @@
 
 #include "core/base/calls.h"
 #include "core/model/feature_table.h"
+#include "core/model/job/derived/revisions.h"
 #include "core/model/job/large_attachment.h"
 #include "core/model/volume/seeding.h"
 
@@ -14,6 +15,14 @@ void need_large_attachments(const TaskGroup& group, LevelWalk& walk) {
   for (const auto& task : group.tasks)
     for (const auto& use : task.attachments)
       if (!image_of_revision(use.revision).empty()) walk.need(kLevel5, "a large attachment");
+}
+
+// Servers of release 0.5 would replace the tasks. Its nodes can start a task with such a revision.
+void need_in_place_revisions(const Job& job, LevelWalk& walk) {
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& use : task.attachments)
+        if (is_in_place_revision(use.revision)) walk.need(kLevel6, "an update of mounted files in place");
 }
 
 }  // namespace
@@ -30,8 +39,10 @@ NeededLevel needed_level(const Event& event) {
   };
   event.visit(Overloaded{of_feature, of_kernel});
   call_hooks(&Feature::model, &FeatureTable::walk_event, event, walk);
-  if (const auto* registered = event.get_if<JobRegistered>())
+  if (const auto* registered = event.get_if<JobRegistered>()) {
     for (const auto& group : registered->job.groups) need_large_attachments(group, walk);
+    need_in_place_revisions(registered->job, walk);
+  }
   return walk.take();
 }
 

@@ -35,12 +35,6 @@ std::string superseded_volume_name(const std::string& volume) {
   return volume.substr(0, size).append(kSupersededEnding);
 }
 
-const VolumeMount* seeded_mount(const Task& task, const Attach& use) {
-  if (!use.writable || !use.destination.starts_with('/')) return nullptr;
-  const auto found = std::ranges::find(task.volume_mounts, use.destination, &VolumeMount::destination);
-  return found == task.volume_mounts.end() ? nullptr : &*found;
-}
-
 std::string seed_path(const std::string& subpath, const std::string& file) {
   return "." + (subpath.empty() ? "" : "/" + subpath) + (file.empty() ? "" : "/" + file);
 }

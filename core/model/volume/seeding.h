@@ -6,6 +6,7 @@
 
 #include <functional>
 
+#include "core/model/job/derived/seeded_mount.h"
 #include "core/model/job/job.h"
 #include "core/model/job/large_attachment.h"
 
@@ -76,8 +77,6 @@ struct SeedPlan {
 inline constexpr std::string_view kSupersededEnding = "-superseded";
 std::string superseded_volume_name(const std::string& volume);
 
-// Null if the attachment seeds no volume.
-const VolumeMount* seeded_mount(const Task& task, const Attach& use);
 // The key in SeedEntries for a file of an attachment.
 std::string seed_path(const std::string& subpath, const std::string& file);
 Seed seed_of(std::string volume, const std::string& subpath, const FileList& files);

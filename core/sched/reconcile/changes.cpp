@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/model/job/connect/connect.h"
+#include "core/model/job/derived/revisions.h"
 
 namespace core::sched {
 namespace {
@@ -65,8 +66,15 @@ std::vector<std::string> fixed_mesh_settings(const TaskGroup& group) {
   return out;
 }
 
+Task as_created(Task task) {
+  task.attachments = model::attachments_as_created(task);
+  return task;
+}
+
 bool same_task(const Task& a, const Task& b) {
-  return same_marked(a, b, kReplacesTask) && discards_logs(a) == discards_logs(b) &&
+  const bool same = a.attachments == b.attachments ? same_marked(a, b, kReplacesTask)
+                                                   : same_marked(as_created(a), as_created(b), kReplacesTask);
+  return same && discards_logs(a) == discards_logs(b) &&
          same_resources(a.resources.value_or(model::Resources{}), b.resources.value_or(model::Resources{}));
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/rpc/attachment_grant.h"
 
+#include "core/model/job/derived/revisions.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace core::server {
@@ -23,6 +24,8 @@ Result<model::AttachmentContents> attachments_for(const FetchAttachments& asked,
       if (!packed.ok()) return within("attachment " + quoted(use.name), packed.error());
       TRY(out[use.name], model::unpack_attachment(*packed));
     }
+  for (const auto& task : group->tasks)
+    if (task.name == asked.task) model::add_revisions(task, out);
   return out;
 }
 

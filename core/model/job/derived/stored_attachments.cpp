@@ -5,6 +5,7 @@
 
 #include "core/base/binary.h"
 #include "core/base/limits/attachments.h"
+#include "core/model/job/derived/revisions.h"
 #include "core/model/job/large_attachment.h"
 
 namespace core::model {
@@ -36,6 +37,19 @@ KnownRevisions known_revisions(const JobPtr& stored, const StateView& view) {
   for (const auto& alloc : view.pick_of(key(*stored), is_live))
     if (alloc->job) take(*alloc->job);
   return known;
+}
+
+// Whether a mount of the revision can take the files. Nodes keep large attachments in another place, and the
+// servers cannot see whether one is a folder.
+bool fits_mount_of(const JobKey& owner, const std::string& revision, const Attachment& files,
+                   const StateView& view, const AttachmentKeys& keys) {
+  const bool was_large = !image_of_revision(revision).empty();
+  if (was_large || is_large(files)) return was_large && is_large(files);
+  const auto variable = view.variable(attachment_key(owner, revision));
+  if (!variable) return false;
+  const auto opened = keys.open(*variable);
+  const auto old = opened.ok() ? unpack_attachment(*opened) : opened.error();
+  return old.ok() && old->front().folder == files.front().folder;
 }
 
 }  // namespace
@@ -97,6 +111,10 @@ Result<JobWithAttachments> settle_attachments(Job job, const AttachmentContents&
   auto known = known_revisions(stored, view);
   SealedAttachments added;
   std::map<std::string, std::string> settled;
+  std::set<std::string> in_place;
+  each_attach(job, [&](const Attach& use) {
+    if (use.revision == kInPlaceRevision) in_place.insert(use.name);
+  });
   for (const auto& [name, files] : contents) {
     const auto packed = pack_attachment(files);
     const auto& candidates = known[name];
@@ -106,9 +124,12 @@ Result<JobWithAttachments> settle_attachments(Job job, const AttachmentContents&
       const auto opened = keys.open(*variable);  // one whose key is lost is replaced
       return opened.ok() && *opened == packed;
     });
-    const auto& revision = settled[name] =
-        same != candidates.end() ? *same : keys.draw_revision() + revision_suffix(files);
+    auto& revision = settled[name] = same != candidates.end() ? *same : keys.draw_revision();
     if (same != candidates.end()) continue;
+    if (in_place.contains(name) && !candidates.empty() &&
+        fits_mount_of(owner, candidates.front(), files, view, keys))
+      revision = revision_after(candidates.front(), revision);
+    revision += revision_suffix(files);
     TRY(added[revision], keys.seal(attachment_key(owner, revision), packed));
   }
   std::optional<std::string> missing, unmounted;

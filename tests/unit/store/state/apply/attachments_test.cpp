@@ -5,6 +5,7 @@
 #include "core/base/limits.h"
 #include "core/base/limits/attachments.h"
 #include "core/base/text/base64.h"
+#include "core/model/job/derived/revisions.h"
 #include "core/model/job/validation.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
@@ -169,4 +170,21 @@ TEST_CASE("unfit attach blocks are refused", "[attachments]") {
     use.destination = "/etc/site";
   }
   CHECK(validate(job).size() == 1);
+}
+
+TEST_CASE("a revision in place keeps the base, unless the mount cannot take the content", "[attachments]") {
+  AttachmentScene s;
+  REQUIRE(s.run(with_password("one")).ok());
+  const auto base = s.revision(*s.job(), 1);
+  auto asking = attaching_job();
+  asking.groups[0].tasks[1].attachments[0].revision = kInPlaceRevision;
+  auto contents = with_password("one");
+  const auto settled = [&] {
+    return s.revision(settle_attachments(asking, contents, s.view(), s.keys, true).value().job, 1);
+  };
+  CHECK(settled() == base);
+  contents["site"].back().data = "edited";
+  CHECK((settled() != base && base_revision(settled()) == base));
+  contents["site"] = attached_value("a file");
+  CHECK_FALSE(is_in_place_revision(settled()));
 }
