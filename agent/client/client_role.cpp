@@ -107,9 +107,9 @@ oci::Hub::Options container_options(const config::Config& config, const config::
 
 }  // namespace
 
-// The hooks outlive the drivers, whose tasks use them. Their scripts must not.
+// The hooks outlive the drivers, whose tasks use them. Their scripts and seedings must not.
 ClientRole::~ClientRole() {
-  if (hooks_) hooks_->end_scripts();
+  if (hooks_) hooks_->end_work();
   for (auto role = roles_.rbegin(); role != roles_.rend(); ++role) (*role)->detach();
 }
 

@@ -366,6 +366,13 @@ void NodeDriver::on(cc::StartTask& action) {
       lifetime_.guard([this](cc::Input input) { told_by_task(std::move(input)); }));
 }
 
+std::unique_ptr<SetupStep> NodeDriver::seed_again(const core::model::AllocPtr& alloc, const std::string& task,
+                                                  SetupOutlets outlets) {
+  auto spec = this->spec({alloc->id, task}, 0, alloc);
+  spec.seedable = seedable_volumes(*alloc, options_.node);
+  return options_.steps.at(cc::StartStep::seeds)(spec, std::move(outlets));
+}
+
 void NodeDriver::on(cc::GiveUpStart& action) {
   if (const auto it = tasks_.find(action.task); it != tasks_.end()) it->second->give_up_start();
 }

@@ -112,6 +112,9 @@ class NodeDriver final : public LocalNode {
   // See Driver::prefetch(). The image is held as long as the result exists.
   std::unique_ptr<SetupStep> hold_image(const core::model::AllocPtr& alloc, const std::string& task,
                                         SetupOutlets outlets);
+  // Runs the step StartStep::seeds for a task that has started. Null if there is nothing to do.
+  std::unique_ptr<SetupStep> seed_again(const core::model::AllocPtr& alloc, const std::string& task,
+                                        SetupOutlets outlets);
   // Null if this node has no such driver.
   Driver* driver_named(std::string_view name);
   // See Driver::has_own_root().

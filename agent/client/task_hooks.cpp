@@ -141,6 +141,10 @@ void TaskHookDriver::serve(NodeDriver& node) {
   node_ = &node;
   if (rehearsal_) return;
   node.follow_tasks([this](const cc::TaskTransition& transition) { machine_.tell(transition); });
+  node.follow_allocs([this](const core::AllocId&, const cc::AllocRunner* runner) {
+    if (runner != nullptr && runner->alloc()->job && has_attachments(*runner->alloc()->job))
+      machine_.tell(hooks::AllocUpdated{runner->alloc()});
+  });
   if (vault_)
     vault_health_.emplace(
         loop_, *vault_, node, log_.named("vault"),
@@ -237,9 +241,51 @@ void TaskHookDriver::start(CallId call, const hooks::FetchAttachments& request) 
 }
 
 void TaskHookDriver::start(CallId call, const hooks::PlaceAttachments& request) {
+  if (request.running) return deliver(call, request);
   token_files_.submit(
       [request, dirs = dirs_of(request.task)] {
         return place_attachments(*cc::task_of(*request.alloc, request.task.task), dirs, request.fetched);
+      },
+      reply<hooks::Env>(call));
+}
+
+// Uses the threads of a task's start, so a start that follows a cancellation finds no write under way.
+void TaskHookDriver::deliver(CallId call, const hooks::PlaceAttachments& request) {
+  cancels_[call] = [this, call] { seedings_.erase(call); };
+  const auto tell = [this, task = request.task](std::string type, std::string text) {
+    node_->tell_soon(cc::TaskRemark{task, std::move(type), std::move(text)});
+  };
+  const auto seeded = [this, call, request](const std::optional<SetupFailure>& failure) {
+    end_delivery(call, request, failure ? core::Status(failure->error) : core::ok_status());
+  };
+  const auto seed = [this, call, request, tell, seeded](const core::Status& updated) {
+    if (!cancels_.contains(call)) return;
+    if (!updated.ok()) return end_delivery(call, request, updated);
+    auto step = node_->seed_again(request.alloc, request.task.task, {tell, seeded});
+    if (!step) return seeded(std::nullopt);
+    seedings_[call] = std::move(step);
+  };
+  token_files_.submit(
+      [request, dirs = dirs_of(request.task)] {
+        return update_attachments(*cc::task_of(*request.alloc, request.task.task), dirs, request.fetched);
+      },
+      net::uv::Done<core::Unit>(lifetime_.guard(seed)));
+}
+
+// An attempt that only lacks the contents is not over yet, so it is not recorded.
+void TaskHookDriver::end_delivery(CallId call, const hooks::PlaceAttachments& request,
+                                  const core::Status& outcome) {
+  loop_.defer(lifetime_.guard([this, call] { seedings_.erase(call); }));  // it may be executing this call
+  token_files_.submit(
+      [request, outcome, dirs = dirs_of(request.task)]() -> core::Result<hooks::Env> {
+        if (!outcome.ok() && !request.fetched && outcome.error().code == core::Errc::not_found)
+          return outcome.error();
+        const auto& task = *cc::task_of(*request.alloc, request.task.task);
+        const auto recorded = record_delivery(
+            dirs, {core::model::mounted_revisions(task), outcome.ok() ? "" : outcome.error().detail});
+        TRY(outcome);
+        TRY(recorded);
+        return hooks::Env();
       },
       reply<hooks::Env>(call));
 }

@@ -38,7 +38,11 @@ class TaskHookDriver {
   StartSteps steps();
   // `node` must outlive the object.
   void serve(NodeDriver& node);
-  void end_scripts() { scripts_.clear(); }
+  // Ends what uses the node and its roles.
+  void end_work() {
+    scripts_.clear();
+    seedings_.clear();
+  }
   void on_consul(bool present);
   void on_silent_peers(const std::vector<core::model::Ipv4Range>& subnets) {
     machine_.tell(hooks::PeersSilent{subnets});
@@ -65,6 +69,8 @@ class TaskHookDriver {
   void start(CallId call, const hooks::TakeTurn& request);
   void start(CallId call, const hooks::FetchAttachments& request);
   void start(CallId call, const hooks::PlaceAttachments& request);
+  void deliver(CallId call, const hooks::PlaceAttachments& request);
+  void end_delivery(CallId call, const hooks::PlaceAttachments& request, const core::Status& outcome);
   // The callback for a call's result.
   template <class T>
   net::uv::Done<T> reply(CallId call);
@@ -88,6 +94,7 @@ class TaskHookDriver {
   // Handles of calls in flight that can be cancelled. A rendering is abandoned when its entry is destroyed.
   std::map<CallId, std::function<void()>> cancels_;
   std::map<CallId, std::unique_ptr<CommandRun>> scripts_;
+  std::map<CallId, std::unique_ptr<SetupStep>> seedings_;  // of running tasks
   std::map<core::client::TaskId, std::function<void(hooks::Readiness)>> starting_;
   net::uv::StepDriver<hooks::TaskHooks> machine_;
   net::uv::Lifetime lifetime_;

@@ -219,6 +219,8 @@ constexpr Route kRoutes[] = {
     {"/v1/client/allocation/:alloc/stats", kGet, Right::read_job, allocation_stats, "task history",
      For::node},
     {"/v1/client/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
+    {"/v1/client/allocation/:alloc/attachments", kGet, Right::read_job, allocation_attachments, "",
+     For::node},
     {"/v1/client/allocation/:alloc/restart", kWrite, Right::alloc_lifecycle, restart_tasks, "", For::node},
     {"/v1/client/allocation/:alloc/signal", kWrite, Right::alloc_lifecycle, signal_tasks, "", For::node},
     {"/v1/client/allocation/:alloc/exec", kGet, Right::alloc_exec, exec_in_task,

@@ -220,6 +220,7 @@ void follow_file(const Call& call);
 void task_logs(const Call& call);
 void allocation_stats(const Call& call);
 void allocation_checks(const Call& call);
+void allocation_attachments(const Call& call);
 void restart_tasks(const Call& call);
 core::Status exec_in_task(const Call& call);
 void run_action(const Call& call);

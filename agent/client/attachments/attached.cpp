@@ -10,6 +10,7 @@
 
 #include "agent/client/alloc_dir/alloc_dir.h"
 #include "agent/client/alloc_dir/host_mounts.h"
+#include "agent/client/attachments/mounted.h"
 #include "agent/client/paths/mounts.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
@@ -26,6 +27,7 @@ using core::model::AttachmentContents;
 
 constexpr const char* kAttachedWritable = "attached-writable";
 constexpr const char* kAttachedContents = "contents";
+constexpr const char* kDeliveryRecord = "delivery";
 // Each file takes a page, and a task may mount an attachment in several places.
 constexpr const char* kAttachedOptions = "size=64m,mode=0700";
 
@@ -88,13 +90,55 @@ core::Result<paths::Descriptor> open_attached(const TaskDirs& dirs) {
   return paths::find_directory(control.number(), kAttached);
 }
 
-core::Status place_attachment(std::size_t number, const Attach& use, const core::model::Attachment& files,
-                              int attached, const TaskDirs& dirs) {
+core::Status place_read_only(const core::model::Task& task, std::size_t number,
+                             const AttachmentContents& contents, int attached) {
+  const auto& use = task.attachments[number];
+  const auto name = std::to_string(number), revision = revision_in(contents, use);
+  if (has_revision(attached, name, revision)) return core::ok_status();
+  if (!paths::find(attached, name, paths::Links::last).ok()) {
+    TRY(mark_new_mount(attached, name, revision));
+    return write_attached_once(attached, name, use, contents.at(use.name));
+  }
+  TRY(auto source, AttachedSource::open(use, contents.at(use.name), nullptr, {}));
+  return update_mount(attached, name, task, use, source, revision);
+}
+
+core::Status place_attachment(const core::model::Task& task, std::size_t number,
+                              const AttachmentContents& contents, int attached, const TaskDirs& dirs) {
+  const auto& use = task.attachments[number];
+  const auto& files = contents.at(use.name);
   if (!is_a_mount(use)) return write_into_task(use, files, dirs);
-  if (!use.writable) return write_attached_once(attached, std::to_string(number), use, files);
+  if (!use.writable) return place_read_only(task, number, contents, attached);
   TRY(posix::make_directories(dirs.control + "/" + kAttachedWritable, 0700));
   TRY(const auto copies, paths::open_root(dirs.control + "/" + kAttachedWritable));
   return write_attached_once(copies.number(), std::to_string(number), use, files);
+}
+
+bool has_revisions_of(const core::model::Task& task, const AttachmentContents& contents) {
+  return std::ranges::all_of(task.attachments,
+                             [&](const Attach& use) { return revision_in(contents, use) == use.revision; });
+}
+
+core::Result<std::map<std::string, std::string>> place_all(const core::model::Task& task,
+                                                           const TaskDirs& dirs,
+                                                           const std::optional<AttachmentContents>& fetched,
+                                                           bool only_read_only) {
+  TRY(const auto contents, fetched ? core::Result<AttachmentContents>(*fetched) : kept_attachments(dirs));
+  if (!fetched && !has_revisions_of(task, contents))
+    return core::Error{core::Errc::not_found, "other revisions are kept"};
+  TRY(auto variables, core::client::hooks::attached_variables(task, contents));
+  TRY(const auto attached, open_attached(dirs));
+  if (fetched)
+    TRY(paths::replace_file(attached.number(), kAttachedContents, core::to_json(contents),
+                            {.mode = 0600, .uid = {}, .gid = {}}));
+  for (std::size_t i = 0; i < task.attachments.size(); ++i) {
+    const auto& use = task.attachments[i];
+    if (use.destination.empty() || seeded_mount(task, use) != nullptr || is_large_use(use)) continue;
+    if (only_read_only && !changes_in_place(task, use)) continue;
+    const auto placed = place_attachment(task, i, contents, attached.number(), dirs);
+    if (!placed.ok()) return core::within("attachment " + core::quoted(use.name), placed.error());
+  }
+  return variables;
 }
 
 }  // namespace
@@ -116,19 +160,25 @@ unsigned attached_mode(const Attach& use, bool folder, unsigned mode) {
 
 core::Result<std::map<std::string, std::string>> place_attachments(
     const core::model::Task& task, const TaskDirs& dirs, const std::optional<AttachmentContents>& fetched) {
-  TRY(const auto contents, fetched ? core::Result<AttachmentContents>(*fetched) : kept_attachments(dirs));
-  TRY(auto variables, core::client::hooks::attached_variables(task, contents));
-  TRY(const auto attached, open_attached(dirs));
-  if (fetched)
-    TRY(paths::replace_file(attached.number(), kAttachedContents, core::to_json(contents),
-                            {.mode = 0600, .uid = {}, .gid = {}}));
-  for (std::size_t i = 0; i < task.attachments.size(); ++i) {
-    const auto& use = task.attachments[i];
-    if (use.destination.empty() || seeded_mount(task, use) != nullptr || is_large_use(use)) continue;
-    const auto placed = place_attachment(i, use, contents.at(use.name), attached.number(), dirs);
-    if (!placed.ok()) return core::within("attachment " + core::quoted(use.name), placed.error());
-  }
-  return variables;
+  return place_all(task, dirs, fetched, false);
+}
+
+core::Status update_attachments(const core::model::Task& task, const TaskDirs& dirs,
+                                const std::optional<AttachmentContents>& fetched) {
+  if (fetched && !has_revisions_of(task, *fetched))
+    return core::Error{core::Errc::conflict, "the servers have another version of the job"};
+  TRY(place_all(task, dirs, fetched, true));
+  return core::ok_status();
+}
+
+core::Status record_delivery(const TaskDirs& dirs, const core::model::Delivery& delivery) {
+  return posix::replace_file(dirs.control, kDeliveryRecord, core::to_json(delivery), false);
+}
+
+core::model::Delivery last_delivery(const TaskDirs& dirs) {
+  const auto text = posix::read_file(dirs.control + "/" + kDeliveryRecord);
+  auto delivery = core::from_json<core::model::Delivery>(text.ok() ? *text : "");
+  return delivery.ok() ? std::move(*delivery) : core::model::Delivery();
 }
 
 core::Status mount_attachments(TaskSpec& spec) {

@@ -64,6 +64,14 @@ std::string link_target_of(int found) {
 
 }  // namespace
 
+void SeededVolume::keep_inodes(const std::set<std::string>& paths) {
+  for (const auto& file : files_.source->files())
+    if (auto path = core::model::seed_path(files_.subpath, file.path);
+        file.kind == core::model::ListedFile::Kind::file && paths.contains(path) &&
+        paths::open_file(root_, path, O_RDONLY).ok())
+      mounted_.insert(std::move(path));
+}
+
 // Without a record, each file that differs is a conflict.
 SeedRecord SeededVolume::record() const {
   const auto bytes = size(core::model::kSeedRecordFile);

@@ -21,7 +21,10 @@ class SeededVolume final : public core::client::SeedTarget {
     AddToTrash add_to_trash;
   };
   explicit SeededVolume(int root, Files files = {}) : root_(root), files_(std::move(files)) {}
+  // These files of the seed are overwritten, and not replaced, because running tasks have mounted them.
+  void keep_inodes(const std::set<std::string>& paths);
 
+  bool is_mounted(const std::string& path) const override { return mounted_.contains(path); }
   core::model::SeedRecord record() const override;
   std::string content(const std::string& path) const override;
   std::uint64_t size(const std::string& path) const override;
@@ -45,6 +48,7 @@ class SeededVolume final : public core::client::SeedTarget {
 
   int root_;
   Files files_;
+  std::set<std::string> mounted_;
   // A task can list any number of large files in the record. Those beyond this count as changed.
   mutable std::uint64_t unread_ = 8 * core::limits::kLargeBytesMax;
 };

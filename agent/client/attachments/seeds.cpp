@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "agent/client/attachments/attached.h"
+#include "agent/client/attachments/mounted.h"
 #include "agent/client/attachments/seeded_volume.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
@@ -15,6 +16,9 @@ namespace agent::client {
 namespace {
 
 using core::model::Attach;
+
+// Says that the task's volumes are seeded. It contains their in-place revisions.
+constexpr const char* kSeededMark = "seeded";
 
 struct SeedRemarks {
   std::vector<std::string> events;  // of the task
@@ -30,13 +34,28 @@ struct SeedingJob {
   core::WallTime now = {};
 
   const core::model::VolumeMount* mount_of(const Attach& use) const { return seeded_mount(*spec.task, use); }
-  // A volume is seeded once for each allocation, so that the restart of an older version does not undo a
-  // newer one.
+  std::string seeded_revisions() const {
+    std::string out;
+    for (const auto& use : spec.task->attachments)
+      if (mount_of(use) != nullptr && core::model::is_in_place_revision(use.revision))
+        out += use.revision + "\n";
+    return out;
+  }
+  core::Result<std::string> seeded_mark() const {
+    return posix::read_file(spec.dirs.control + "/" + kSeededMark);
+  }
+  // True if the allocation has seeded other revisions before, so its tasks may be running.
+  bool seeds_again() const {
+    const auto mark = seeded_mark();
+    return mark.ok() && *mark != seeded_revisions();
+  }
+  // A volume is seeded once for each allocation and revision, so that the restart of an older version does
+  // not undo a newer one.
   bool is_done(std::size_t number) const {
-    const auto mark = mount_of(spec.task->attachments[number]) != nullptr
-                          ? "seeded"
-                          : fmt::format("{}/{}", kAttachedLarge, number);
-    return posix::exists(spec.dirs.control + "/" + mark);
+    const auto& use = spec.task->attachments[number];
+    if (mount_of(use) != nullptr) return seeded_mark().ok() && !seeds_again();
+    const auto all = paths::find_directory({spec.dirs.control, kAttachedLarge});
+    return all.ok() && has_revision(all->number(), std::to_string(number), use.revision);
   }
   core::Result<AttachedSource> source_of(const Attach& use) const {
     TRY(auto contents, kept_attachments(spec.dirs));
@@ -52,6 +71,9 @@ core::Status unpack_large(const SeedingJob& job, std::size_t number) {
   TRY(auto source, job.source_of(use));
   TRY(const auto control, paths::open_root(job.spec.dirs.control));
   TRY(const auto all, paths::make_directory(control.number(), kAttachedLarge, {0700, {}, {}}));
+  if (paths::find(all.number(), std::to_string(number), paths::Links::last).ok())
+    return update_mount(all.number(), std::to_string(number), *job.spec.task, use, source, use.revision);
+  TRY(mark_new_mount(all.number(), std::to_string(number), use.revision));
   TRY(paths::remove_tree(all.number(), "new"));
   for (const auto& file : source.files()) {
     const auto [above, name] = paths::split_last(file.path.empty() ? "new" : "new/" + file.path);
@@ -105,6 +127,9 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
     return core::ok_status();
   };
   SeededVolume volume(root.number(), {&source, &use, mount.subpath, add_to_trash});
+  if (const auto& alloc = *job.spec.alloc; job.seeds_again())
+    volume.keep_inodes(
+        mounted_subpaths(*alloc.job, alloc.job->group(alloc.task_group)->volumes.at(mount.volume).source));
   return core::client::seed_volume(volume, core::model::seed_of("", mount.subpath, source.files()),
                                    is_large_use(use));
 }
@@ -112,6 +137,7 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
 core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {
   const auto& uses = job.spec.task->attachments;
   SeedRemarks remarks;
+  if (job.seeds_again()) TRY(posix::replace_file(job.spec.dirs.control, kSeededMark, kUnknownRevision, true));
   for (std::size_t i = 0; i < uses.size(); ++i) {
     if (job.mount_of(uses[i]) == nullptr) continue;
     const auto conflicts = seed_one_volume(job, i, remarks);
@@ -121,7 +147,10 @@ core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {
           fmt::format("The volume at {} keeps its own version of {} changed file(s), such as {}",
                       uses[i].destination, conflicts->size(), conflicts->front()));
   }
-  TRY(posix::replace_file(job.spec.dirs.control, "seeded", "", false));
+  // An empty mark says that the base revisions are seeded, so no other may lose its text in a power failure.
+  const auto revisions = job.seeded_revisions();
+  if (!job.seeded_mark().ok() || job.seeds_again())
+    TRY(posix::replace_file(job.spec.dirs.control, kSeededMark, revisions, !revisions.empty()));
   return remarks;
 }
 

@@ -4,11 +4,6 @@
 #include "core/client/env/env.h"
 
 namespace core::client::hooks {
-namespace {
-
-constexpr const char* kAttachmentEvent = "Attachments";
-
-}  // namespace
 
 Result<Env> attached_variables(const model::Task& task, const model::AttachmentContents& contents) {
   Env env;

@@ -14,6 +14,8 @@
 
 namespace core::client::hooks {
 
+inline constexpr const char* kAttachmentEvent = "Attachments";
+
 // What the attachments without a destination add to the task's environment. Errc::not_found.
 Result<Env> attached_variables(const model::Task& task, const model::AttachmentContents& contents);
 

@@ -120,6 +120,7 @@ struct PlaceAttachments {
   TaskId task;
   model::AllocPtr alloc;
   std::optional<model::AttachmentContents> fetched;
+  bool running = false;  // only update what the task has mounted, including large attachments and seeds
 };
 using Request = std::variant<SignIdentity, DeriveVaultToken, CallVault, WriteToken, SaveState, LoadState,
                              NotifyClient, QuerySource, RenderTemplates, RunScript, TakeTurn, LogInToConsul,
@@ -152,9 +153,13 @@ struct VaultChecked {
 struct PeersSilent {
   std::vector<model::Ipv4Range> subnets;
 };
+// The node's newest version of an allocation; it may be unchanged.
+struct AllocUpdated {
+  model::AllocPtr alloc;
+};
 using Replied = Reply<Response>;
 using Input = std::variant<Prestart, PrestartCancelled, TaskTransition, ConsulDetected, VaultChecked,
-                           PeersSilent, Replied, Woke>;
+                           PeersSilent, AllocUpdated, Replied, Woke>;
 
 // ---- out -----------------------------------------------------------------------------------------
 

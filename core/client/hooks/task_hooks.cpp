@@ -20,6 +20,7 @@ bool has_hooks(const model::Task& task, Stage stage) {
 TaskHooks::TaskHooks(Settings settings, ConditionOf condition, Rng rng, Logger logger)
     : context_{std::move(settings), rng, std::move(logger)},
       attachments_(context_),
+      deliveries_(context_),
       identities_(context_),
       vault_(context_),
       secrets_(context_, vault_),
@@ -34,6 +35,7 @@ Output TaskHooks::step(const Input& input, Now now) {
   context_.now = now;
   std::visit([this](const auto& in) { on(in); }, input);
   attachments_.wake();
+  deliveries_.wake();
   identities_.wake();
   vault_.wake();
   secrets_.wake();
@@ -75,7 +77,7 @@ Output TaskHooks::without_effects(Output out) {
 }
 
 std::optional<Instant> TaskHooks::next_deadline() const {
-  auto next = attachments_.next_deadline();
+  auto next = earlier(attachments_.next_deadline(), deliveries_.next_deadline());
   for (const auto deadline : {identities_.next_deadline(), vault_.next_deadline(), secrets_.next_deadline(),
                               consul_.next_deadline(), sources_.next_deadline(), templates_.next_deadline(),
                               turns_.next_deadline(), context_.troubles.due_at()})
@@ -84,9 +86,9 @@ std::optional<Instant> TaskHooks::next_deadline() const {
 }
 
 bool TaskHooks::empty() const {
-  return starting_.empty() && secret_values_.empty() && attachments_.empty() && identities_.empty() &&
-         vault_.empty() && secrets_.empty() && consul_.empty() && sources_.empty() && templates_.empty() &&
-         turns_.empty();
+  return starting_.empty() && secret_values_.empty() && attachments_.empty() && deliveries_.empty() &&
+         identities_.empty() && vault_.empty() && secrets_.empty() && consul_.empty() && sources_.empty() &&
+         templates_.empty() && turns_.empty();
 }
 
 void TaskHooks::on(const Prestart& in) {
@@ -119,6 +121,7 @@ void TaskHooks::on(const TaskTransition& in) {
     case TaskTransition::Kind::started:
       if (const auto* spec = task_of(*in.alloc, in.task.task)) {
         context_.troubles.started(in.task, in.conditions, context_.now.at);
+        deliveries_.started(in.task, in.alloc);
         identities_.started(in.task, *spec);
         vault_.started(in.task, *spec);
         templates_.started(in, *spec);
@@ -126,6 +129,7 @@ void TaskHooks::on(const TaskTransition& in) {
       return;
     case TaskTransition::Kind::exited:
       context_.troubles.exited(in.task);
+      deliveries_.forget(in.task);
       identities_.forget(in.task);
       vault_.exited(in.task);
       templates_.exited(in.task);
@@ -135,6 +139,7 @@ void TaskHooks::on(const TaskTransition& in) {
       starting_.erase(in.task);
       secret_values_.erase(in.task);
       attachments_.forget(in.task);
+      deliveries_.forget(in.task);
       identities_.forget(in.task);
       templates_.forget(in.task);
       vault_.stopped(in.task);
@@ -145,6 +150,7 @@ void TaskHooks::on(const TaskTransition& in) {
 
 void TaskHooks::on(const Replied& in) {
   attachments_.on_reply(in);
+  deliveries_.on_reply(in);
   identities_.on_reply(in);
   vault_.on_reply(in);
   secrets_.on_reply(in);

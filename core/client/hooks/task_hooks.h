@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "core/client/hooks/attachments.h"
+#include "core/client/hooks/deliveries.h"
 #include "core/client/hooks/identity_tokens.h"
 #include "core/client/hooks/templates.h"
 
@@ -40,6 +41,7 @@ class TaskHooks {
   void on(const ConsulDetected& in) { sources_.set_consul(in.present); }
   void on(const VaultChecked& in) { secrets_.set_fault(in.fault); }
   void on(const PeersSilent& in) { sources_.set_silent(in.subnets); }
+  void on(const AllocUpdated& in) { deliveries_.updated(in.alloc); }
   void on(const Replied& in);
   void on(const Woke&) {}
   Output without_effects(Output out);
@@ -51,6 +53,7 @@ class TaskHooks {
 
   Context context_;
   Attachments attachments_;
+  Deliveries deliveries_;
   IdentityTokens identities_;
   VaultTokens vault_;
   VaultSecrets secrets_;

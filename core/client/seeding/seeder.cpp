@@ -114,7 +114,8 @@ class SeedRun {
     return !diverged_.contains(path) && volume_.content(path) == seeded_content(before_, path);
   }
   bool is_overwritten(const std::string& path) const {
-    return path == top_ && before_.contains(path) && seed_.entries.at(path).content != SeedEntry::kFolder;
+    return (path == top_ || volume_.is_mounted(path)) && before_.contains(path) &&
+           seed_.entries.at(path).content != SeedEntry::kFolder;
   }
 
   // These files are as they were uploaded, but the owner may have no other copy: they can be the data with
@@ -126,7 +127,9 @@ class SeedRun {
         const auto old = seeded_content(before_, path);
         return !old.empty() && old != SeedEntry::kFolder;
       });
-    return files.empty() ? ok_status() : volume_.keep_in_trash(files, is_overwritten(files.front()));
+    const bool overwrites =
+        std::ranges::any_of(files, [&](const auto& path) { return is_overwritten(path); });
+    return files.empty() ? ok_status() : volume_.keep_in_trash(files, overwrites);
   }
 
   Status announce() {

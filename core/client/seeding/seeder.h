@@ -20,6 +20,8 @@ inline constexpr const char* kSeedStage = "./.nomad-seed.stage";
 class SeedTarget {
  public:
   virtual ~SeedTarget() = default;
+  // True for a file in the seed's folder that a task has mounted by itself. It is overwritten too.
+  virtual bool is_mounted(const std::string& /*path*/) const { return false; }
   // Empty if there is none.
   virtual model::SeedRecord record() const = 0;
   // As model::ReadSeeded.

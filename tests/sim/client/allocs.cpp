@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/allocs.h"
 
+#include "core/model/job/derived/revisions.h"
 #include "core/model/job/service.h"
 #include "tests/sim/client/consul.h"
 #include "tests/sim/client/registry.h"
@@ -172,6 +173,21 @@ core::model::Job draw_next_version(const core::model::Allocation& alloc, core::R
   task.secrets.push_back({"login", "vault", kCredentials, {}, {}});
   task.config["auth"] = {core::to_json(std::string(kSecretLogin))};
   return job;
+}
+
+void edit_mount(core::model::Allocation& alloc) {
+  auto job = *alloc.job;
+  auto& uses = job.groups.front().tasks.front().attachments;
+  if (mounted_revision(alloc).empty())
+    uses.push_back({.name = "site", .destination = "/site", .revision = "base"});
+  else
+    uses.back().revision = core::model::revision_after("base", to_string(alloc.alloc_modify_index));
+  alloc.job = std::make_shared<const core::model::Job>(std::move(job));
+}
+
+std::string mounted_revision(const core::model::Allocation& alloc) {
+  const auto revisions = core::model::mounted_revisions(group_of(alloc).tasks.front());
+  return revisions.empty() ? "" : revisions.begin()->second;
 }
 
 bool is_container(const core::model::Allocation& alloc, const std::string& task) {

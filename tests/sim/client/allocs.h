@@ -18,6 +18,8 @@ inline constexpr const char* kPasswordFile = "secrets/password";
 inline constexpr const char* kTokenFile = "secrets/vault_token";
 inline constexpr const char* kIdentityFile = "secrets/nomad_token";
 inline constexpr const char* kConsulTokenFile = "secrets/consul_token";
+// A control file with the revision that the task has mounted.
+inline constexpr const char* kMountedFile = "mounted";
 inline constexpr std::chrono::seconds kIdentityTtl{30};
 // The option "auth" of a task whose login comes from Vault.
 inline constexpr const char* kSecretLogin = "${secret.login.password}";
@@ -27,6 +29,10 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
 core::model::Allocation draw_plain_service(std::size_t number, core::WallTime now, core::Rng& rng);
 // The job with another image, which may be mistyped. REQUIRES: its main task is a container.
 core::model::Job draw_next_version(const core::model::Allocation& alloc, core::Rng& rng);
+// Gives the main task a mounted attachment, or gives that a revision in place.
+void edit_mount(core::model::Allocation& alloc);
+// Empty if the main task mounts no attachment.
+std::string mounted_revision(const core::model::Allocation& alloc);
 inline const core::model::TaskGroup& group_of(const core::model::Allocation& alloc) {
   return alloc.job->groups.front();
 }

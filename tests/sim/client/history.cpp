@@ -25,6 +25,7 @@ std::vector<Strike> plan(core::Rng rng) {
 History::History(std::uint64_t seed, const Setup& setup)
     : world_(seed),
       rng_(world_.rng().fork()),
+      edits_(seed % 8 == 5),
       outages_(seed % 4 == 3),
       calm_at_(setup.trouble),
       planned_(plan(world_.rng().fork())),
@@ -79,7 +80,9 @@ void History::clear_out() {
 }
 
 core::model::Allocation History::draw() {
-  return (outages_ ? draw_plain_service : draw_alloc)(servers_.allocs().size(), world_.wall(), rng_);
+  auto alloc = (outages_ ? draw_plain_service : draw_alloc)(servers_.allocs().size(), world_.wall(), rng_);
+  if (edits_ && !alloc.job->ends()) edit_mount(alloc);
+  return alloc;
 }
 
 void History::user() {
@@ -91,6 +94,8 @@ void History::user() {
     if (is_container(alloc, kMain) && !alloc.terminal() &&
         alloc.client_status == core::model::ClientStatus::running && rng_.chance(100))
       servers_.update(id, draw_next_version(alloc, rng_));
+  for (const auto& [id, alloc] : allocs)
+    if (!mounted_revision(alloc).empty() && !alloc.terminal() && rng_.chance(300)) servers_.update_mount(id);
   if (!allocs.empty() && rng_.chance(400)) {
     const auto& one =
         std::next(allocs.begin(), static_cast<std::ptrdiff_t>(rng_.below(allocs.size())))->second;

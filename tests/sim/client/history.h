@@ -40,6 +40,7 @@ class History {
 
   World world_;
   core::Rng rng_;
+  bool edits_;    // services mount an attachment, which gets revisions in place
   bool outages_;  // plain services and long outages, in place of neighbours and their faults
   core::Instant calm_at_, present_at_{};
   std::vector<Strike> planned_, strikes_;

@@ -4,6 +4,7 @@
 #include "core/client/env/env.h"
 #include "core/client/hooks/attachments.h"
 #include "core/client/hooks/secret_blocks.h"
+#include "core/model/job/derived/revisions.h"
 #include "core/template/template.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/client/neighbour_checkers.h"
@@ -136,12 +137,7 @@ void HooksHost::begin(core::CallId call, const hooks::Request& request) {
               if (!cancelled_.contains(call)) reply(render(asked));
             });
           },
-          [&](const hooks::FetchAttachments&) {
-            using Contents = core::Result<core::model::AttachmentContents>;
-            reply(machine_.servers.away() || (machine_.processes.failing() && timers_.rng().chance(200))
-                      ? Contents(no_server())
-                      : Contents(Contents::Value{{"password", core::model::attached_value("secret")}}));
-          },
+          [&](const hooks::FetchAttachments& asked) { reply(fetch(asked)); },
           [&](const hooks::PlaceAttachments& asked) { on_disk([=, this] { return place(asked); }); },
           [&](const hooks::TakeTurn&) { reply(machine_.servers.away() ? no_server() : core::ok_status()); },
           [](const auto&) { UNREACHABLE(); },
@@ -155,15 +151,34 @@ core::Result<hooks::SignedToken> HooksHost::sign(const hooks::SignIdentity&) {
   return hooks::SignedToken{sign_identity(expires), "", expires};
 }
 
+core::Result<core::model::AttachmentContents> HooksHost::fetch(const hooks::FetchAttachments& request) {
+  if (machine_.servers.away() || (machine_.processes.failing() && timers_.rng().chance(200)))
+    return no_server();
+  core::model::AttachmentContents out{{"password", core::model::attached_value("secret")},
+                                      {"site", core::model::attached_value("page")}};
+  add_revisions(*core::client::task_of(machine_.servers.allocs().at(request.task.alloc), request.task.task),
+                out);
+  return out;
+}
+
 core::Result<hooks::Env> HooksHost::place(const hooks::PlaceAttachments& request) {
   constexpr const char* kKept = "attached";
+  const auto& task = *core::client::task_of(*request.alloc, request.task.task);
+  const auto& use = task.attachments.back();
+  if (request.running && request.fetched && revision_in(*request.fetched, use) != use.revision)
+    return core::Error{core::Errc::conflict, "the servers have another version of the job"};
   if (request.fetched) TRY(write(request.task, true, kKept, core::to_json(*request.fetched)));
   if (!machine_.directories.contains(request.task.alloc) ||
       !machine_.directory(request.task).control.contains(kKept))
     return core::Error{core::Errc::not_found, "nothing is kept"};
   TRY(const auto contents, core::from_json<core::model::AttachmentContents>(
                                machine_.directory(request.task).control.at(kKept).text));
-  return hooks::attached_variables(*core::client::task_of(*request.alloc, request.task.task), contents);
+  if (!request.fetched && revision_in(contents, use) != use.revision)
+    return core::Error{core::Errc::not_found, "other revisions are kept"};
+  if (request.running && machine_.processes.failing() && timers_.rng().chance(200))
+    return core::Error{core::Errc::no_space, "the disk is full"};
+  if (!use.destination.empty()) TRY(write(request.task, true, kMountedFile, revision_in(contents, use)));
+  return hooks::attached_variables(task, contents);
 }
 
 core::Status HooksHost::write(const TaskId& task, bool control, const std::string& path,

@@ -38,6 +38,7 @@ class HooksHost {
   core::Result<core::client::hooks::SignedToken> sign(const core::client::hooks::SignIdentity& request);
   core::Result<core::client::hooks::RenderedFiles> render(
       const core::client::hooks::RenderTemplates& request);
+  core::Result<core::model::AttachmentContents> fetch(const core::client::hooks::FetchAttachments& request);
   core::Result<core::client::hooks::Env> place(const core::client::hooks::PlaceAttachments& request);
   core::Status write(const TaskId& task, bool control, const std::string& path, const std::string& text);
 

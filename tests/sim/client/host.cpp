@@ -138,6 +138,8 @@ void Host::step(const cc::Input& input) {
     const auto* runner = client_.alloc(id);
     if (runner != nullptr && runner->preparing() && runner->stopping())
       setup_.tell(AllocSetup::Stopping{id, runner->hands_data_on()});
+    if (runner != nullptr && runner->alloc()->job && !mounted_revision(*runner->alloc()).empty())
+      hooks_.tell(cc::hooks::AllocUpdated{runner->alloc()});
     observe_services(id);
   }
 }

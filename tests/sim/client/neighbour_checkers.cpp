@@ -39,7 +39,7 @@ std::string check_credentials_at_start(const core::client::StartTask& order, Mac
   const auto now = machine.world.now();
   if (task.identity && !identity_works(directory.env["NOMAD_TOKEN"], machine.world.wall()))
     return starts + "without a valid identity";
-  if (!task.attachments.empty() && directory.env["ATTACHED"].empty())
+  if (!task.attachments.empty() && !task.attachments.front().env.empty() && directory.env["ATTACHED"].empty())
     return starts + "without its attachments";
   if (task.consul.given() && has_consul_identities(*order.alloc) &&
       (machine.consul.token(directory.env["CONSUL_TOKEN"]) == nullptr ||
@@ -175,6 +175,9 @@ std::string check_converged(const core::model::Allocation& alloc, Machine& machi
     if (!done || done->job_modify_index != versions.back()->job_modify_index.value)
       return alloc.id.text + " has not answered the request to prefetch";
   }
+  if (const auto wanted = mounted_revision(alloc);
+      !wanted.empty() && machine.directory(id).control[kMountedFile].text != wanted)
+    return alloc.id.text + " does not have the last revision of its mount";
   if (has_failing_check(alloc)) return alloc.id.text + " still runs with a failing check";
   if (has_file(task, kKeyFile) && machine.directory(id).read[kKeyFile].text != machine.consul.key())
     return alloc.id.text + " has not read the last value of its key";

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/model/alloc/absence.h"
+#include "tests/sim/client/allocs.h"
 
 namespace sim::client {
 namespace {
@@ -32,6 +33,13 @@ void Servers::update(const core::AllocId& id, core::model::Job job) {
   world_.say(id.text + " is to prefetch version " + to_string(job.job_modify_index));
   versions_[alloc.job_id].push_back(std::make_shared<const core::model::Job>(std::move(job)));
   alloc.desired_transition.prefetch = true;
+  changed(alloc);
+}
+
+void Servers::update_mount(const core::AllocId& id) {
+  auto& alloc = allocs_.at(id);
+  edit_mount(alloc);
+  world_.say(id.text + " is to mount revision " + mounted_revision(alloc));
   changed(alloc);
 }
 

@@ -25,6 +25,8 @@ class Servers {
   void stop(const core::AllocId& id);
   // Registers a new version of the allocation's job, and asks the node to prefetch it.
   void update(const core::AllocId& id, core::model::Job job);
+  // Updates the allocation in place, with a new revision of its mounted attachment.
+  void update_mount(const core::AllocId& id);
   core::Result<core::model::JobPtr> newest_job(const core::JobId& id) const;
   // Those that update() has registered, oldest first.
   std::vector<core::model::JobPtr> versions(const core::JobId& id) const {
