@@ -174,7 +174,7 @@ std::vector<Flag> with_project_flags(std::vector<Flag> own) {
   const auto has = [&](std::string_view name) {
     return std::any_of(own.begin(), own.end(), [&](const Flag& one) { return one.name == name; });
   };
-  // `up` and `down` can do a dry run; elsewhere the flag is refused.
+  // `up`, `down` and `sync` can do a dry run; elsewhere the flag is refused.
   for (const auto& shared : project_flags())
     if (!has(shared.name) && shared.name != "dry-run") own.push_back(shared);
   return own;
@@ -337,11 +337,12 @@ Commands compose_commands() {
             {flag("no-deps", "Do not restart the services that depend on these with `restart: true`."),
              unused("timeout", "seconds", compose::kOwnGracePeriod)}),
         "Restarts the containers where they run, one at a time. It does not apply changes of the files; "
-        "'compose up' does."},
+        "'compose sync' and 'compose up' do."},
        compose::restart}};
   for (auto& one : compose::further_commands()) out.push_back(std::move(one));
   for (auto& one : compose::lifecycle_commands()) out.push_back(std::move(one));
   out.push_back(compose::copy_command());
+  out.push_back(compose::sync_command());
   return out;
 }
 

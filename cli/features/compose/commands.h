@@ -28,6 +28,7 @@ std::vector<Flag> with_project_flags(std::vector<Flag> own);
 Commands further_commands();
 Commands lifecycle_commands();
 Command copy_command();
+Command sync_command();
 
 core::Result<int> config(Call& call);
 core::Result<int> convert(Call& call);

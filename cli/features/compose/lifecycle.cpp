@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "cli/common/progress.h"
+#include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/schedules.h"
 #include "core/base/text/ascii.h"
@@ -119,6 +120,7 @@ core::Result<int> start_named(const Call& call, const Stack& stack, const Names&
         if (const auto awaited = core::model::read_dependency(text);
             awaited && core::compose::has_service(group, services))
           services.insert(awaited->group);
+  warn_of_edited_files(call, stack, services);
   TRY(resume_schedules(call, stack, services));
   TRY(const auto now, progress_of(call, *stack.job));
   return start_again(call, now, services, now.job);
@@ -137,8 +139,10 @@ core::Result<int> restart_named(const Call& call, const Stack& stack, const Name
   TRY(confirm_unsaved(call, stack, services));
   TRY(const auto containers, containers_of(call, stack.name));
   auto next = *stack.job;
+  const auto order = restart_order(call, stack, services);
+  warn_of_edited_files(call, stack, {order.begin(), order.end()});
   Names idle;
-  for (const auto& service : restart_order(call, stack, services)) {
+  for (const auto& service : order) {
     if (std::ranges::count(containers, service, &Container::service) == 0) idle.insert(service);
     for (const auto& container : containers) {
       if (container.service != service || container.alloc.server_terminal()) continue;
@@ -165,6 +169,7 @@ core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& 
   const bool stops = word == "9" || word == "kill" || word == "sigkill";
   signal = stops ? "SIGKILL" : word.starts_with("sig") ? signal : "SIG" + signal;
   if (stops) TRY(confirm_unsaved(call, stack, services));
+  if (!stops) warn_of_edited_files(call, stack, services);
   TRY(auto containers, containers_of(call, stack.name));
   TRY(const auto schedules, schedules_of(call, stack, services));
   for (const auto& schedule : schedules) {
@@ -240,7 +245,8 @@ Commands lifecycle_commands() {
         "Starts the services that are stopped or have ended",
         {"[service...]"},
         with_project_flags({}),
-        "Also starts what they depend on. It does not apply changes of the files; 'compose up' does."},
+        "Also starts what they depend on. It does not apply changes of the files; 'compose sync' and "
+        "'compose up' do."},
        on_services<start_named, 1>},
       {{"compose stop",
         "Stops services, and keeps them in the project",

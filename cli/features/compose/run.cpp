@@ -12,6 +12,7 @@
 #include "cli/common/alloc_files.h"
 #include "cli/common/job_health.h"
 #include "cli/common/progress.h"
+#include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/images.h"
@@ -303,6 +304,7 @@ core::Result<int> exec(Call& call) {
                                                             : text + "=" + call.context.env(text.c_str()));
   if (!variables.empty()) parameters.emplace_back("env", core::to_json(variables));
   TRY(const auto container, running_container(call, stack));
+  warn_of_edited_files(call, stack, {container.service});
   return run_in_container(call, container, {call.words.begin() + 1, call.words.end()}, std::move(parameters));
 }
 
