@@ -78,6 +78,7 @@ class GroupPass {
                        [](const auto& a, const auto& b) { return version_order(*a) > version_order(*b); });
     give_way();
     remove_surplus();
+    await_rescheduling();
     for (const auto& alloc : kept_) update(alloc);
     const auto count = static_cast<std::size_t>(std::max<std::int64_t>(0, group_.count.value_or(1)));
     replace(count - std::min(count, kept_.size() + migrating_.size() + waited_for_.size()));
@@ -274,10 +275,21 @@ class GroupPass {
     }
     kept.push_back(alloc);
     // If the deployment ended before the leader has marked the allocation, no evaluation would follow.
-    if (barred && setting_.deployment->active() && next_reschedule(*alloc)) work_.waits = true;
-    if (!due) return;
-    work_.waits = true;
-    if (!awaited(*alloc)) out_.later.push_back({alloc, *due});
+    if (due || (barred && setting_.deployment->active() && next_reschedule(*alloc)))
+      delayed_.emplace_back(alloc, due);
+  }
+
+  // A failed allocation that has given up its place in this pass is never rescheduled. If the deployment
+  // waited for it, no evaluation would follow that could end the deployment.
+  void await_rescheduling() {
+    if (delayed_.empty()) return;
+    std::set<AllocPtr> staying(kept_.begin(), kept_.end());
+    staying.insert(work_.canaries.begin(), work_.canaries.end());
+    for (const auto& [alloc, due] : delayed_) {
+      if (!staying.contains(alloc)) continue;
+      work_.waits = true;
+      if (due && !awaited(*alloc)) out_.later.push_back({alloc, *due});
+    }
   }
 
   // Whether a follow-up evaluation will take care of the allocation. The one that it names may never have
@@ -419,6 +431,7 @@ class GroupPass {
   std::vector<AllocPtr> away_;        // away with their nodes, and replaced until they are back
   std::vector<AllocPtr> waited_for_;  // away, or about to report: their places stay free for them
   std::vector<AllocPtr> left_;        // ended, and not replaced yet because there was no room
+  std::vector<std::pair<AllocPtr, std::optional<WallTime>>> delayed_;  // failed, and rescheduled later
   std::map<std::pair<Index, Index>, bool> outdated_;
 };
 
@@ -454,26 +467,6 @@ bool may_come_back(const AllocPtr& alloc, const Setting& setting, Reconciled& ou
   const bool awaited = !until || (followup && !followup->terminal());
   if (alloc->client_status != ClientStatus::unknown || !awaited) out.away.push_back({alloc, until});
   return true;
-}
-
-bool is_deployed(const Allocation& alloc, const Setting& setting) {
-  return setting.deployment != nullptr && *alloc.deployment_id == setting.deployment->id;
-}
-
-bool stands_still(const model::TaskGroup& group, const Setting& setting) {
-  if (setting.deployment == nullptr) return false;
-  const auto deployed = setting.deployment->groups.find(group.name);
-  return setting.deployment->status != model::DeploymentStatus::running ||
-         (deployed != setting.deployment->groups.end() && deployed->second.awaits_promotion());
-}
-
-bool is_of_purged_job(const Allocation& alloc, const Job& job) {
-  return alloc.job && alloc.job->create_index < job.create_index;
-}
-
-bool is_current(const Allocation& alloc, const Job& job) {
-  if (!alloc.job) return alloc.job_version == job.version;
-  return alloc.job->create_index == job.create_index && alloc.job->job_modify_index == job.job_modify_index;
 }
 
 Reconciled reconcile(const Job* job, const std::vector<AllocPtr>& allocs, const Setting& setting) {

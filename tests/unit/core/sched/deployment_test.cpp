@@ -499,3 +499,23 @@ TEST_CASE(
     if (group.awaits_promotion()) expect(without_health == 0, "a canary is followed before it was promoted");
   }
 }
+
+TEST_CASE("a deployment does not wait for a failed allocation that has given up its place",
+          "[sched][deployment]") {
+  const auto delayed = [](Job& job) {
+    job.groups[0].reschedule_policy =
+        from_json<ReschedulePolicy>(R"({"Unlimited":true,"Delay":600000000000,"DelayFunction":"constant"})")
+            .value();
+  };
+  Release r;
+  const auto first = web(1).with(updated(1, 1, true)).with(delayed);
+  r.begin(first);
+  r.set_client(r.live(first.build()).at(0)->id, ClientStatus::failed);
+  REQUIRE(r.run(first.build(), trigger::kAllocFailure).follow_ups.size() == 1);
+  const auto job = r.add(web(1, 200).with(updated(1, 1, true)).with(delayed));
+  r.run(*job);
+  r.one_is_healthy(*job);
+  r.watch_deployments();
+  CHECK(r.run(*job, kWatcher).canceled.size() == 1);
+  CHECK(r.deployment(*job)->status == DeploymentStatus::successful);
+}
