@@ -57,6 +57,28 @@ bool Progress::any_ended(const model::TaskGroup& group) const {
   return std::ranges::any_of(instances(group), has_exited);
 }
 
+bool Progress::holds_place(const model::Allocation& alloc, const model::TaskGroup& group) const {
+  return alloc.task_group == group.name && !alloc.server_terminal() && alloc.next_allocation->empty() &&
+         alloc.create_index >= job.create_index &&
+         std::ranges::none_of(allocs, [&](const model::Allocation& other) {
+           return other.name == alloc.name && other.create_index > alloc.create_index;
+         });
+}
+
+// A global service has no instance to miss: it runs on the nodes that there are.
+std::optional<std::string> Progress::down_node(const model::TaskGroup& group) const {
+  for (const auto& alloc : allocs)
+    if (alloc.client_status == ClientStatus::unknown && !job.everywhere(group) && holds_place(alloc, group))
+      return alloc.node_name;
+  return std::nullopt;
+}
+
+const model::Allocation* Progress::failed_instance(const model::TaskGroup& group) const {
+  for (const auto& alloc : allocs)
+    if (alloc.client_status == ClientStatus::failed && holds_place(alloc, group)) return &alloc;
+  return nullptr;
+}
+
 bool Progress::is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const {
   return !std::ranges::all_of(instances(group), has_exited) &&
          std::ranges::any_of(job.groups, [&](const model::TaskGroup& other) {

@@ -27,8 +27,13 @@ struct Progress {
   // none.
   bool all_ended(const model::TaskGroup& group) const;
   bool any_ended(const model::TaskGroup& group) const;
+  // The node that is down, and whose return an instance of the group waits for instead of being replaced.
+  std::optional<std::string> down_node(const model::TaskGroup& group) const;
+  // An allocation of any version that has failed, and still holds its place. Null if there is none.
+  const model::Allocation* failed_instance(const model::TaskGroup& group) const;
 
  private:
+  bool holds_place(const model::Allocation& alloc, const model::TaskGroup& group) const;
   std::vector<const model::Allocation*> instances(const model::TaskGroup& group) const;
 };
 

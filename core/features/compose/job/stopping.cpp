@@ -90,7 +90,9 @@ void start_groups(const Progress& now, const std::set<std::string>& services, mo
     if (old == nullptr || !has_service(group, services)) continue;
     if (stopped_count(group) > 0) resume_group(group);
     if (is_scheduled(group)) group.meta.erase(kRenewingMeta);  // its runs will write new data
-    if (now.any_ended(*old) || (failed && !is_ready(now.stage(*old)))) restart_group(now, group);
+    // An instance that has failed in an earlier version would otherwise wait out its delay.
+    const bool delayed = !model::may_complete(*old) && now.failed_instance(*old) != nullptr;
+    if (now.any_ended(*old) || delayed || (failed && !is_ready(now.stage(*old)))) restart_group(now, group);
   }
 }
 
