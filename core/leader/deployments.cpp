@@ -9,6 +9,7 @@
 #include "core/model/job/depends_on.h"
 #include "core/model/job/properties.h"
 #include "core/sched/reconcile/reschedule.h"
+#include "core/sched/reconcile/turns.h"
 
 namespace core::leader {
 namespace {
@@ -125,8 +126,8 @@ std::optional<WallTime> deadline_of(const std::string& name, const DeployedGroup
   return std::max(required, awaited->second + group.progress_deadline);
 }
 
-// In a Compose project an ill service holds up only those that depend on it, so the deployment fails when the
-// others are through. A rollback does not wait.
+// In a Compose project an ill service holds up only its dependents and its siblings, so the deployment fails
+// when the others are through. A rollback does not wait.
 bool others_go_on(const model::Deployment& deployment, std::set<std::string> stuck,
                   const model::StateView& view) {
   const auto job = view.job(deployment.job_key());
@@ -137,12 +138,16 @@ bool others_go_on(const model::Deployment& deployment, std::set<std::string> stu
     const auto group = deployment.groups.find(name);
     return group != deployment.groups.end() && group->second.placed_allocs == 0;
   };
+  const sched::Turns turns(*job, view.allocs_of(key(*job)), view);
   for (std::size_t known = 0; std::exchange(known, stuck.size()) != stuck.size();)
-    for (const auto& group : job->groups)
+    for (const auto& group : job->groups) {
+      for (const auto& sibling : turns.awaited(group.name))
+        if (stuck.contains(sibling)) stuck.insert(group.name);
       for (const auto& text : group.depends_on)
         if (const auto awaited = model::read_dependency(text);
             awaited && stuck.contains(awaited->group) && is_unplaced(group.name))
           stuck.insert(group.name);
+    }
   // The canaries of all groups are promoted together.
   const bool may_promote = std::ranges::none_of(deployment.groups, [&](const auto& one) {
     return stuck.contains(one.first) && one.second.awaits_promotion();

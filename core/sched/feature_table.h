@@ -5,8 +5,11 @@
 // node instead, as a driver does (feasible/feasible.cpp).
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "core/model/alloc/alloc.h"
@@ -35,12 +38,17 @@ struct PrivilegedJobs {
   Privileges privileges = {};
 };
 
+// By group, the other groups of its job with which it takes turns in an update (reconcile/turns.h).
+using Siblings = std::map<std::string, std::set<std::string>>;
+
 struct FeatureTable {
   // The first row that matches a job applies.
   std::span<const PrivilegedJobs> privileged_jobs = {};
   // True if the feature knows that a running allocation passes its checks now. Asked only about one that its
   // deployment has judged unhealthy.
   bool (*passes_checks)(const model::Allocation&) = nullptr;
+  // Adds each pair in both directions.
+  void (*add_siblings)(const model::Job&, Siblings&) = nullptr;
 };
 
 // None for a user's job.

@@ -17,6 +17,7 @@
 #include "core/sched/reconcile/prefetch.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "core/sched/reconcile/reschedule.h"
+#include "core/sched/reconcile/turns.h"
 
 namespace core::sched {
 namespace {
@@ -135,6 +136,7 @@ class Pass {
     for (const auto& stop : work.stops) selector_->stop(*stop.alloc);
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
+    take_turns(work);
     for (auto& group : work.groups)
       if (options_.follow_prefetch && !deploying_->id_for(group.group->name)->empty())
         for (const auto& alloc : await_prefetch(group, *job_, fleet_.view())) note(*alloc).prefetch = true;
@@ -150,6 +152,21 @@ class Pass {
       for (const auto& place : group.place)
         if (!place.job) this->place(group, place);
     for (const auto& group : work.groups) fail_if_nowhere(group);
+  }
+
+  // REQUIRES: the plan's placements are its updates in place. A deployment that is paused or has failed
+  // replaces nothing anyway.
+  void take_turns(Reconciled& work) {
+    const auto* deployment = deploying_->current();
+    if (!options_.follow_depends_on || work.groups.size() < 2 ||
+        (deployment != nullptr && deployment->status != model::DeploymentStatus::running))
+      return;
+    std::set<AllocId> updated;
+    for (const auto& placement : out_.plan.placements) updated.insert(placement.id);
+    const Turns turns(*job_, allocs_, fleet_.view(), updated);
+    for (auto& group : work.groups)
+      if (auto missing = turns.hold(group); !missing.empty())
+        out_.eval.waits_for[group.group->name] = std::move(missing);
   }
 
   // Takes from work.replace what was tried. A system job's allocation that has no room on its node does not

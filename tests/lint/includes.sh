@@ -77,7 +77,7 @@ if includes core/features | grep -E "\"core/$any/client/" | grep -vE "^core/$any
 ingress='core/(base|model)/|core/features/(ingress/(traffic/|[a-z_]+\.h)|network/model/)'
 may core/features/ingress "$ingress|core/usage/traffic\.h|core/sched/rules/regex\.h|core/health/problems?\.h" \
   'client/|server/|hooks/|(server_table|procedures)\.cpp'
-may core/features/compose "core/(base|model|cron|hcl|jobspec|container|health)/|core/features/(compose/|ingress/[a-z_]+\.h)|core/$any/model/"
+may core/features/compose "core/(base|model|cron|hcl|jobspec|container|health)/|core/sched/feature_table\.h|core/features/(compose/|ingress/[a-z_]+\.h)|core/$any/model/"
 may core/features/compose/read 'core/base/|core/features/compose/read/'
 may store/features "core/(base|model)/|core/$any/model/|core/features/ingress/(event|records)\.h|store/(state/|feature)"
 for folder in agent/features/*/server; do may "$folder" "$agent_server|agent/$any/(server|config)/"; done

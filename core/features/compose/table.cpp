@@ -8,9 +8,11 @@ extern const health::FeatureTable kComposeHealth;
 namespace server {
 extern const FeatureTable kComposeTable;
 }
+extern const sched::FeatureTable kComposeSched;
 
 extern const Feature kComposeFeature{
     .name = "compose",
+    .sched = &kComposeSched,
     .health = &kComposeHealth,
     .server = &server::kComposeTable,
 };

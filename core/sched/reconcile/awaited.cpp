@@ -9,9 +9,11 @@
 #include "core/model/job/after.h"
 #include "core/model/job/depends_on.h"
 #include "core/model/job/properties.h"
+#include "core/model/job/turn_wait.h"
 #include "core/sched/feature_table.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/dispatch_queue.h"
+#include "core/sched/reconcile/turns.h"
 
 namespace core::sched {
 namespace {
@@ -73,18 +75,6 @@ bool is_reached(AwaitedState state, const model::Job& job, const std::vector<All
   });
 }
 
-std::vector<std::string> missing_groups(const model::Job& job, const model::TaskGroup& group,
-                                        const std::vector<AllocPtr>& allocs) {
-  std::vector<std::string> out;
-  for (const auto& text : group.depends_on) {
-    const auto wanted = model::read_dependency(text);
-    const auto* const other = wanted ? job.group(wanted->group) : nullptr;
-    if (other != nullptr && other->count != 0 && !is_reached(wanted->state, true, job, *other, allocs))
-      out.push_back(std::string(model::kGroupWait) + text);
-  }
-  return out;
-}
-
 // Whether the work starts the group, or replaces it with a new version.
 bool begins_version(const GroupWork& work, const model::Job& job, const std::vector<AllocPtr>& allocs) {
   const auto ours = [&](const AllocPtr& alloc) { return alloc->task_group == work.group->name; };
@@ -130,6 +120,18 @@ bool others_deploy(const model::StateView& view, const model::Job& job, const mo
 
 }  // namespace
 
+std::vector<std::string> missing_groups(const model::Job& job, const model::TaskGroup& group,
+                                        const std::vector<AllocPtr>& allocs) {
+  std::vector<std::string> out;
+  for (const auto& text : group.depends_on) {
+    const auto wanted = model::read_dependency(text);
+    const auto* const other = wanted ? job.group(wanted->group) : nullptr;
+    if (other != nullptr && other->count != 0 && !is_reached(wanted->state, true, job, *other, allocs))
+      out.push_back(std::string(model::kGroupWait) + text);
+  }
+  return out;
+}
+
 bool is_complete(const model::Job& job, const std::vector<AllocPtr>& allocs) {
   return !job.stop && !job.starts_others() && is_reached(AwaitedState::complete, job, allocs);
 }
@@ -166,9 +168,14 @@ std::vector<std::string> hold_dependent(GroupWork& work, const model::Job& job,
 bool may_go_on(const model::StateView& view, const model::Evaluation& blocked) {
   const auto job = view.job(blocked.job_key());
   if (!job || job->stop) return false;
+  std::optional<Turns> turns;
   return std::any_of(blocked.waits_for.begin(), blocked.waits_for.end(), [&](const auto& waiting) {
     const auto* const group = job->group(waiting.first);
     if (group == nullptr) return true;
+    if (std::ranges::any_of(waiting.second, model::is_turn_wait)) {
+      if (!turns) turns.emplace(*job, view.allocs_of(key(*job)), view);
+      return turns->missing(group->name).empty();
+    }
     if (!waiting.second.empty() && model::is_group_wait(waiting.second.front()))
       return missing_groups(*job, *group, view.allocs_of(key(*job))).empty();
     return missing_for(view, *job, *group).empty();

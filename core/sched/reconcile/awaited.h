@@ -25,7 +25,11 @@ std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
                                       const std::vector<model::AllocPtr>& allocs,
                                       const model::StateView& view);
 
-// The same for the groups of its own job that the group depends on (TaskGroup::depends_on).
+// The entries of the group's depends_on that are not fulfilled, as texts for Evaluation::waits_for.
+std::vector<std::string> missing_groups(const model::Job& job, const model::TaskGroup& group,
+                                        const std::vector<model::AllocPtr>& allocs);
+
+// Like hold_waiting(), for the groups of its own job that the group depends on (TaskGroup::depends_on).
 std::vector<std::string> hold_dependent(GroupWork& work, const model::Job& job,
                                         const std::vector<model::AllocPtr>& allocs);
 

@@ -9,6 +9,7 @@
 #include "core/features/compose/job/renewal.h"
 #include "core/features/compose/job/schedule.h"
 #include "core/features/compose/job/update.h"
+#include "core/features/compose/siblings.h"
 #include "core/model/job/depends_on.h"
 
 namespace core::compose {
@@ -58,15 +59,27 @@ void resume_group(model::TaskGroup& group) {
   group.migrate.reset();
 }
 
+bool has_live_instance(const Progress& now, const model::TaskGroup& group) {
+  return std::ranges::any_of(now.allocs, [&](const model::Allocation& alloc) {
+    return alloc.task_group == group.name && !alloc.terminal();
+  });
+}
+
+// The groups that the update of this one waits for: its dependencies, and while it runs its siblings.
+std::set<std::string> awaited_groups(const Progress& now, const model::TaskGroup& group) {
+  if (now.stage(group) != Stage::waiting) return {};
+  auto out = has_live_instance(now, group) ? siblings_of(now.job)[group.name] : std::set<std::string>();
+  for (const auto& text : group.depends_on)
+    out.insert(model::read_dependency(text).value_or(model::Dependency()).group);
+  return out;
+}
+
 // True if the group has failed and another group waits for it. Stopping it would release the other group,
 // because a dependency with the count 0 is not waited for.
 bool holds_others_back(const Progress& now, const model::TaskGroup& ended) {
   return now.stage(ended) == Stage::failed &&
          std::ranges::any_of(now.job.groups, [&](const model::TaskGroup& other) {
-           return now.stage(other) == Stage::waiting &&
-                  std::ranges::any_of(other.depends_on, [&](const std::string& text) {
-                    return text.starts_with(ended.name + ":");
-                  });
+           return awaited_groups(now, other).contains(ended.name);
          });
 }
 
@@ -136,16 +149,13 @@ bool keep_ended(const Progress& now, const std::set<std::string>& services, mode
 Status hold_dependents(const Progress& now, model::Job& next) {
   for (auto& group : next.groups) {
     const auto* old = now.job.group(group.name);
-    if (old == nullptr || group.count == 0 || now.stage(*old) != Stage::waiting) continue;
-    for (const auto& text : old->depends_on) {
-      const auto name = model::read_dependency(text).value_or(model::Dependency()).group;
+    if (old == nullptr || group.count == 0) continue;
+    for (const auto& name : awaited_groups(now, *old)) {
       const auto *before = now.job.group(name), *after = next.group(name);
       if (before == nullptr || before->count == 0 || now.stage(*before) == Stage::exited ||
           (after != nullptr && after->count != 0))
         continue;
-      if (std::ranges::any_of(now.allocs, [&](const auto& alloc) {
-            return alloc.task_group == group.name && !alloc.terminal();
-          }))
+      if (has_live_instance(now, group))
         return Error{
             Errc::conflict,
             "The update of " + group.name + " waits for " + name +
