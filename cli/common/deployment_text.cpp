@@ -67,7 +67,7 @@ class DeploymentFollower {
   DeploymentFollower(const Context& context, const Api& api, std::string id, bool whole_ids)
       : context_(context), api_(api), id_(std::move(id)), shown_(core::quoted(shown_id(id_, whole_ids))) {}
 
-  int follow() {
+  int follow(const DeploymentWatch& watch) {
     context_.ui.out("==> Monitoring deployment " + shown_);
     for (;;) {
       Api::Parameters wait;
@@ -81,6 +81,7 @@ class DeploymentFollower {
       tell(deployment);
       if (!deployment.active()) return finish(deployment);
       if (deployment.status == core::model::DeploymentStatus::running) tell_causes(deployment);
+      if (watch && !tell_watched(watch)) return 1;
     }
   }
 
@@ -90,6 +91,13 @@ class DeploymentFollower {
   int fail(const std::string& why) {
     end_line();
     return context_.ui.err(fitted("==> " + why, context_.columns)), 1;
+  }
+
+  bool tell_watched(const DeploymentWatch& watch) {
+    const auto lines = watch();
+    if (!lines || !lines->empty()) end_line();
+    for (const auto& line : lines.value_or(std::vector<std::string>())) say("==> " + line);
+    return lines.has_value();
   }
 
   // On a terminal the progress is a single line, which is overwritten.
@@ -173,8 +181,9 @@ std::string deployment_text(const Call& call, const Deployment& deployment, bool
   return out;
 }
 
-int follow_deployment(const Context& context, const Api& api, const std::string& id, bool whole_ids) {
-  return DeploymentFollower(context, api, id, whole_ids).follow();
+int follow_deployment(const Context& context, const Api& api, const std::string& id, bool whole_ids,
+                      const DeploymentWatch& watch) {
+  return DeploymentFollower(context, api, id, whole_ids).follow(watch);
 }
 
 }  // namespace cli

@@ -44,17 +44,21 @@ Remedies remedies_for(const Api& api, const Evaluation& eval) {
 class Monitor {
  public:
   Monitor(const Context& context, const Api& api, MonitorOptions options)
-      : context_(context), api_(api), options_(options) {}
+      : context_(context), api_(api), options_(std::move(options)) {}
 
   int follow(std::string id) {
     for (;;) {
       begin(id);
       const int code = until_done(id);
       if (code == 0 && !options_.old && options_.deployment && !eval_.deployment_id.empty())
-        return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids);
+        return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids,
+                                 options_.watch);
       // An update may make room as it goes. If it does not, the exit code still says that room was lacking.
       if (code == 2 && !options_.old && options_.deployment && replaces_a_version())
-        return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids) == 0 ? 0 : 2;
+        return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids,
+                                 options_.watch) == 0
+                   ? 0
+                   : 2;
       if (code == 1 || eval_.next_eval.empty()) return code;
       id = eval_.next_eval.text;
       info("Monitoring next evaluation " + shown(id) + " in " + core::format_duration(next_wait(id)));
@@ -264,7 +268,7 @@ std::vector<std::string> metric_lines(const core::model::AllocMetric& metric, st
 }
 
 int monitor(const Context& context, const Api& api, std::string eval_id, MonitorOptions options) {
-  return Monitor(context, api, options).follow(std::move(eval_id));
+  return Monitor(context, api, std::move(options)).follow(std::move(eval_id));
 }
 
 }  // namespace cli

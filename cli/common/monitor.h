@@ -5,6 +5,7 @@
 #include <string>
 
 #include "cli/api.h"
+#include "cli/common/deployment_watch.h"
 #include "core/model/alloc/eval.h"
 
 namespace cli {
@@ -13,6 +14,7 @@ struct MonitorOptions {
   bool old = false;  // with the wording of v0.1.2
   bool whole_ids = false;
   bool deployment = true;  // if all could be placed, also follow the deployment
+  DeploymentWatch watch = {};
 };
 // Exit code: 0 complete, 2 complete but not everything could be placed, 1 an error, or a failed deployment.
 int monitor(const Context& context, const Api& api, std::string eval_id, MonitorOptions options);

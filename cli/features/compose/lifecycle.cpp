@@ -5,10 +5,10 @@
 #include <unistd.h>
 #include <algorithm>
 
-#include "cli/common/progress.h"
 #include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/schedules.h"
+#include "cli/features/compose/waiting.h"
 #include "core/base/text/ascii.h"
 #include "core/model/job/depends_on.h"
 
@@ -77,14 +77,7 @@ core::Status restart_container(const Call& call, const Container& container) {
   const auto id = path_id(container.alloc.id.text);
   TRY(call.put(kFailing, "/v1/client/allocation/" + id + "/restart",
                "{\"TaskName\":" + core::to_json(container.service) + "}"));
-  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-    TRY(const auto alloc, call.read<core::model::Allocation>(kFailing, "/v1/allocation/" + id));
-    if (alloc.task_states.unpack()[container.service].started_at != container.task.started_at) return true;
-    if (alloc.terminal())
-      return core::Error{core::Errc::rejected,
-                         std::string(kFailing) + ": " + container.service + " has stopped"};
-    return false;
-  });
+  return await_restart(call, container);
 }
 
 Names stopped_among(const core::compose::Progress& now, Names services) {

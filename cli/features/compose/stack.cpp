@@ -183,16 +183,6 @@ core::Result<std::string> submit_change(const Call& call, const core::compose::P
   return call.evaluation("Error submitting job", reply);
 }
 
-core::Status await_end(const Call& call, const std::string& project, const Names& services) {
-  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-    TRY(const auto containers, containers_of(call, project));
-    return std::ranges::none_of(containers, [&](const Container& container) {
-      return services.contains(container.service) && !container.alloc.client_terminal() &&
-             container.alloc.client_status != core::model::ClientStatus::unknown;
-    });
-  });
-}
-
 core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services) {
   auto next = job;
   TRY(const auto now, progress_of(call, job));

@@ -76,7 +76,7 @@ core::Result<core::compose::Progress> progress_of(const Call& call, core::model:
 // Returns the evaluation.
 core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
                                         const Names& services, core::model::Job next);
-// Waits until the services' containers have exited, except on nodes that are down.
+// waiting.cpp: waits until the services' containers have exited, except on nodes that are down.
 core::Status await_end(const Call& call, const std::string& project, const Names& services);
 // Registers the services as stopped, unless they are already. Call await_end() next.
 core::Status stop_services(const Call& call, const core::model::Job& job, const Names& services);

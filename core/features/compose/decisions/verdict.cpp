@@ -25,6 +25,13 @@ std::optional<Verdict> failed_start(const Progress& now, const std::set<std::str
   return std::nullopt;
 }
 
+std::optional<Verdict> missed_node(const Progress& now, const std::set<std::string>& services) {
+  for (const auto& group : now.job.groups)
+    if (const auto node = now.down_node(group); node && has_service(group, services))
+      return Verdict{Verdict::Kind::node_down, group.name, *node};
+  return std::nullopt;
+}
+
 bool any_starting(const Progress& now, const std::set<std::string>& services) {
   return std::ranges::any_of(now.allocs, [&](const model::Allocation& alloc) {
     return services.contains(alloc.task_group) && !alloc.terminal() && !alloc.task_states.started();
@@ -52,10 +59,11 @@ Verdict judge_services(const Progress& now, const std::set<std::string>& service
         now.deployment ? arrived && (until_started || !others_ready) : !any_starting(now, services);
     if (migrating || !over) return {};
   }
-  if (arrived) return {Verdict::Kind::succeeded};
+  const auto success = missed_node(now, services).value_or(Verdict{Verdict::Kind::succeeded});
+  if (arrived) return success;
   if (now.deployment && now.deployment->status != model::DeploymentStatus::successful)
     return {Verdict::Kind::deployment_failed};
-  return {failed.empty() ? Verdict::Kind::succeeded : Verdict::Kind::service_failed, failed};
+  return failed.empty() ? success : Verdict{Verdict::Kind::service_failed, failed};
 }
 
 std::optional<std::string> why_cut_short(const model::Allocation& alloc) {

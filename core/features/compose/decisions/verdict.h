@@ -12,10 +12,11 @@ struct Verdict {
     succeeded,
     deployment_failed,  // or was cancelled; the deployment says why
     service_failed,
-    does_not_start
+    does_not_start,
+    node_down  // an instance is neither running nor replaced until its node returns
   };
   Kind kind = Kind::waiting;
-  // `service` is set for service_failed and does_not_start, `cause` only for does_not_start.
+  // `service` is set for the last three kinds. `cause` says why it does not start, or names the node.
   std::string service = {}, cause = {};
 };
 
