@@ -9,6 +9,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/feature_level.h"
+#include "core/base/json_members.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 #include "core/model/job/later.h"
@@ -189,6 +190,38 @@ void submit_registration(const Call& call, const std::shared_ptr<Registration>& 
   });
 }
 
+// The refusal names no volume: after a revert, the job is one that the asker may be unable to read.
+Error mount_refusal(const Call& call) {
+  return permission_denied(call.asker(),
+                           "a host_volume rule for each host volume of the job, host-volume-create for those "
+                           "that it creates, csi-mount-volume and "
+                           "plugin:read for CSI volumes, and csi-register-plugin for a CSI plugin");
+}
+
+// Why this agent would not register a job that it plans.
+struct Obstacles {
+  bool plan_only = false;
+  std::string refusal;
+
+  Obstacles(const Call& call, const core::model::Job& job)
+      : plan_only(!may(call.asker(), Right::submit_job, job.ns)) {
+    if (const auto faults = driver_faults(job); !faults.empty())
+      refusal = core::model::multi_error(faults);
+    else if (!plan_only && !may_mount(call.asker(), job))
+      refusal = mount_refusal(call).detail;
+  }
+
+  std::string added_to(const std::string& plan) const {
+    json::Writer w;
+    {
+      core::JsonMembers members(w, plan);
+      if (plan_only) members.add("PlanOnly", true);
+      if (!refusal.empty()) members.add("RegistrationRefusal", refusal);
+    }
+    return w.take();
+  }
+};
+
 }  // namespace
 
 std::string eval_answer_with(const Answer& answer, std::vector<std::string> warnings) {
@@ -249,13 +282,7 @@ core::Status register_job(const Call& call) {
 }
 
 void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings) {
-  // The refusal names no volume: after a revert, the job is one that the asker may be unable to read.
-  if (!command.scaling && !may_mount(call.asker(), command.job))
-    return call.fail(
-        permission_denied(call.asker(),
-                          "a host_volume rule for each host volume of the job, host-volume-create for those "
-                          "that it creates, csi-mount-volume and "
-                          "plugin:read for CSI volumes, and csi-register-plugin for a CSI plugin"));
+  if (!command.scaling && !may_mount(call.asker(), command.job)) return call.fail(mount_refusal(call));
   command.by_management = call.asker().manages();
   call.write(std::move(command), [warnings = std::move(warnings)](const Answer& answer) {
     return eval_answer_with(answer, warnings);
@@ -321,10 +348,12 @@ core::Status plan_job(const Call& call) {
         if (!level.ok()) return known.fail(level.error());
         with_attachments(
             known, plan.job, attached, [known, diff = plan.diff, warnings = plan.warnings](auto settled) {
+              const Obstacles obstacles(known, settled.job);
               known.gateway().query(
                   cs::Query{cs::PlanJob{.job = std::move(settled.job), .diff = diff, .warnings = warnings}},
-                  [known](const core::Result<core::server::QueryAnswer>& planned) {
-                    planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
+                  [known, obstacles](const core::Result<core::server::QueryAnswer>& planned) {
+                    planned.ok() ? known.ok(obstacles.added_to(*planned->json), planned->index)
+                                 : known.fail(planned.error());
                   });
             });
       });

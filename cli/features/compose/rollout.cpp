@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/common/monitor.h"
+#include "cli/features/compose/dry_run.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/docker_data.h"
@@ -83,8 +84,13 @@ class Proposal {
       options.keep = core::compose::ReadOptions::Keep::named;
       TRY(project_, core::compose::read_project(options, files));
     }
-    pinning_.emplace(call_, project_, registered_,
-                     project::Pinning::Options{how_.dry_run, how_.asks, how_.quiet_pull});
+    pinning_.emplace(
+        call_, project_, registered_,
+        project::Pinning::Options{.dry_run = how_.dry_run,
+                                  .asks = how_.asks,
+                                  .quiet = how_.quiet_pull,
+                                  .foresees = how_.foresees,
+                                  .builds = how_.builds.what != project::Builds::Do::expect_pushed});
     return translate();
   }
 
@@ -172,12 +178,17 @@ class Proposal {
       TRY(refuse_unplaceable(project_, plan));
       TRY(project::check_ports(call_, running_ ? &*running_ : nullptr, next_, answer, how_.dry_run));
       if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
-      if (how_.dry_run) TRY(schedules.carry_out(call_, out.project, true));
-      if (how_.dry_run) return std::optional(out);
-      if (guard_) guard_->note_origin(next_.job);
-      const auto submitted = register_job(out.index);
-      if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
-      TRY(evaluation, submitted);
+      if (how_.dry_run) {
+        TRY(foresee_registration(call_, answer));
+      } else {
+        if (guard_) guard_->note_origin(next_.job);
+        const auto submitted = register_job(out.index);
+        if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
+        TRY(evaluation, submitted);
+      }
+    }
+    if (how_.dry_run) {
+      TRY(out.code, foresee_placement(call_, answer, next_.job, running_ ? &*running_ : nullptr, selected_));
     }
     if (guard_ && !how_.dry_run) guard_->remember(!evaluation.empty());
     TRY(schedules.carry_out(call_, out.project, how_.dry_run));

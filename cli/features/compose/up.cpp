@@ -140,7 +140,7 @@ core::Result<int> up(Call& call) {
   how.quiet_pull = call.has("quiet-pull");
   how.verbose = call.has("verbose");
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
-  how.dry_run = call.has("dry-run");
+  how.dry_run = how.foresees = call.has("dry-run");
   how.take_over = call.has("take-over");
   how.questions = project::Questions(how.asks && !how.dry_run);
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;

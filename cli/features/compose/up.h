@@ -15,6 +15,7 @@ struct Rollout {
   bool remove_orphans = true;
   bool checks_checkout = true;  // see CheckoutGuard
   bool dry_run = false;
+  bool foresees = false;       // the dry run fails where the real one would
   bool until_started = false;  // wait until the services have started, not until they are healthy
   std::optional<core::WallTime> deadline = {};
   bool renew_volumes = false;  // renew the anonymous volumes and the image volumes

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/api/diff.h"
+#include "core/base/json_members.h"
 #include "core/base/limits.h"
 #include "core/model/cluster/overlay.h"
 #include "core/model/job/derived/children.h"
@@ -92,14 +93,16 @@ struct Registering {
   model::JobPtr stored;  // null: the job is new
   model::JobPtr job;
   model::Evaluation eval;
+  std::vector<std::string> warnings;
 };
 
 // Periodic and parameterized jobs are not scheduled themselves: their evaluation is one that a child would
 // get.
 Result<Registering> prepared(const model::StateView& view, model::Job job, const std::string& region,
-                             Rng& rng, WallTime now) {
+                             Rng& rng, WallTime now, bool memory_max = false) {
   UuidSeries ids(0);
   Setting setting{.view = view, .rng = rng, .eval_ids = ids, .now = now, .region = region};
+  setting.memory_max = memory_max;
   TRY(auto prepared, prepare(RegisterJob{.job = std::move(job),
                                          .enforce_index = false,
                                          .job_modify_index = {},
@@ -107,6 +110,7 @@ Result<Registering> prepared(const model::StateView& view, model::Job job, const
                              setting));
   auto& event = std::get<Write>(prepared).event.as<model::JobRegistered>();
   Registering out;
+  out.warnings = std::move(std::get<Write>(prepared).answer.warnings);
   out.stored = view.job(model::key(event.job));
   out.job = next_version(out.stored, std::move(event.job), view.index().next());
   out.eval = event.evals.empty() ? make_eval(*out.job, model::trigger::kJobRegister, setting)
@@ -247,13 +251,26 @@ std::string answer_of(const model::StateView& view, const sched::Decision& decis
   return w.take();
 }
 
+// Adds what only the registration would say to the answer.
+std::string with_registration(std::string answer, const std::vector<std::string>& warnings, bool disabled) {
+  if (warnings.empty() && !disabled) return answer;
+  json::Writer w;
+  {
+    JsonMembers members(w, answer);
+    if (!warnings.empty()) members.add("RegistrationWarnings", warnings);
+    if (disabled) members.add("RegistrationDisabled", true);
+  }
+  return w.take();
+}
+
 }  // namespace
 
 Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng rng, WallTime now,
                              const model::SchedulerConfig& config) {
   const auto region = request.job.region;
-  TRY(const auto registering, prepared(view, std::move(request.job), region, rng, now));
-  const auto& [stored, job, eval] = registering;
+  TRY(const auto registering,
+      prepared(view, std::move(request.job), region, rng, now, config.memory_oversubscription));
+  const auto& [stored, job, eval, warnings] = registering;
   const Registered registered(view, job);
   auto options = sched::options_of(config);
   options.follow_depends_on = false;  // to show whether the groups that would wait have room
@@ -267,8 +284,9 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng 
     model::annotate(*diff, updates);
   }
   const auto index = stored ? stored->job_modify_index : Index{};
-  return DryRunAnswer{.json = answer_of(view, decision, remedies, updates, diff, index,
-                                        model::next_launch(*job, now), request.warnings),
+  auto answer = answer_of(view, decision, remedies, updates, diff, index, model::next_launch(*job, now),
+                          request.warnings);
+  return DryRunAnswer{.json = with_registration(std::move(answer), warnings, config.reject_job_registration),
                       .job_modify_index = index};
 }
 

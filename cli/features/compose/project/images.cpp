@@ -81,6 +81,14 @@ core::Result<ImageLookupState> look_up(const Call& call, core::model::ImageLooku
     if (auto found = search.take(look_up_once(call, search.request(), quiet))) return std::move(*found);
 }
 
+// A service may run the image that another one builds.
+bool is_built(const core::compose::Project& project, const std::string& image) {
+  return std::ranges::any_of(project.root["services"].children, [&](const core::compose::Node& service) {
+    return !service["build"].is_null() && image_of(project, service) == image &&
+           (service["pull_policy"].text != "always" || service["image"].is_null());
+  });
+}
+
 // The groups that get new containers.
 core::Result<std::set<std::string>> replaced_groups(const Call& call, const Translation& draft) {
   TRY(const auto reply, plan_of(call, as_job_file(call, draft)));
@@ -125,7 +133,8 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
   if (!refresh || refreshed_.contains(image.name))
     if (auto known = choose_image(service, image, refresh ? ServiceImages() : images_.known, pins_))
       return known;
-  if (options_.dry_run && image.pushed.empty() && !written["build"].is_null()) return std::optional(image);
+  if (options_.dry_run && options_.builds && image.pushed.empty() && is_built(project_, image.name))
+    return std::optional(image);
 
   const auto [group, task] = find_service(draft.job, service);
   const auto state = look_up(call_,
@@ -135,6 +144,8 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
                               .refresh = refresh,
                               .nodes = draft.nodes.at(group->name)},
                              options_.quiet);
+  // A token that may only plan cannot look images up, which says nothing about the real run.
+  if (!state.ok() && state.error().code == core::Errc::denied) options_.foresees = false;
   if (!state.ok()) return fault(state.error().detail);
   if (state->node.empty() && images_.known.contains(service))
     return fault("no agent of release 0.5 is there to look it up");
@@ -157,7 +168,8 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
 core::Status Pinning::settle_one(const Translation& draft, const std::string& service) {
   const auto found = find(draft, service, project_.root["services"][service]["pull_policy"].text == "always");
   const auto& group = *find_service(draft.job, service).first;
-  if (!found.ok() && !options_.dry_run && (group.count != 0 || core::compose::is_scheduled(group)))
+  if (!found.ok() && (!options_.dry_run || options_.foresees) &&
+      (group.count != 0 || core::compose::is_scheduled(group)))
     return found.error();
   if (!found.ok()) {
     call_.err("Warning: " + found.error().detail);

@@ -15,6 +15,8 @@ class Pinning {
     bool asks = false;     // ask for confirmation before a legacy container loses files
     bool quiet = false;
     std::optional<core::compose::OneOff> one_off = {};
+    bool foresees = false;  // even in a dry run, an image that cannot be found is an error
+    bool builds = true;     // the real run would build the images of services with `build`
   };
   // The references must outlive the object.
   Pinning(const Call& call, const core::compose::Project& project,
