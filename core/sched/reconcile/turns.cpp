@@ -14,19 +14,14 @@ namespace {
 // unready: it is starting for the first time, or its checks do not pass.
 enum class Vitality { down, unready, working };
 
-Vitality vitality_of(const model::Allocation& alloc, const model::TaskGroup& group) {
+Vitality vitality_of(const model::Allocation& alloc) {
   auto out = alloc.client_status == model::ClientStatus::running ? Vitality::working : Vitality::unready;
   for (const auto& [name, task] : alloc.task_states.unpack()) {
     const bool runs = task.state == model::TaskStatus::running || task.successful();
     if (!runs && (task.restarts > 0 || task.failed)) return Vitality::down;
     if (!runs || !task.checks.empty()) out = Vitality::unready;
   }
-  // Only a check can show that an unhealthy instance has recovered. Without one it may be between two
-  // crashes.
-  const bool checked =
-      !group.services.empty() ||
-      std::ranges::any_of(group.tasks, [](const model::Task& task) { return !task.services.empty(); });
-  return alloc.is_unhealthy() && !checked ? Vitality::down : out;
+  return out;
 }
 
 // Whether the allocation stops or is given up, whatever the order of the update.
@@ -77,12 +72,16 @@ Turns::Member Turns::survey(const model::TaskGroup& group, const std::vector<mod
     }
     ++live;
     if (leaves_anyway(*alloc, view_)) continue;
-    const auto vitality = vitality_of(*alloc, group);
+    const auto vitality = vitality_of(*alloc);
     if (current || updated.contains(alloc->id)) {
       const bool proven =
           vitality == Vitality::working && (alloc->is_healthy() || alloc->deployment_id->empty());
       out.unproven = out.unproven || !proven;
       (alloc->is_canary() ? canaries : out.working) += proven ? 1 : 0;
+    } else if (vitality == Vitality::working && alloc->is_unhealthy()) {
+      // It has recovered, or is between two crashes. Going first is right in both cases.
+      ++out.failing;
+      out.queued.insert(alloc->id);
     } else if (vitality == Vitality::working) {
       ++out.working;
       out.queued.insert(alloc->id);

@@ -37,7 +37,7 @@ class Turns {
     const model::TaskGroup* group = nullptr;
     std::int64_t needed = 0;
     std::int64_t working = 0;               // instances that are healthy, or work in an older version
-    std::int64_t failing = 0;               // outdated instances that have begun to fail while they waited
+    std::int64_t failing = 0;               // outdated instances that may be broken, but still take turns
     std::set<AllocId> queued;               // outdated instances that stop only in the group's turn
     bool begun = false;                     // it has new instances
     bool unproven = false;                  // an instance that stays is not healthy

@@ -6,6 +6,8 @@
 
 #include "core/features/compose/job/stopping.h"
 #include "core/model/job/properties.h"
+#include "core/model/job/usual_update.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/sched/reconcile/awaited.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
@@ -24,9 +26,10 @@ test::JobBuilder three_members(const std::string& image, const JobEdit& edit = {
     out.group(name).task(name).with([&](Job& job) {
       job.meta[kProjectMeta] = "shop";
       auto& group = job.groups.back();
-      group.update = UpdateStrategy{.max_parallel = 1, .progress_deadline = {}};
+      group.update = usual_update();
+      group.update->progress_deadline = {};
       group.volumes["data"].source = "data_" + name;
-      group.volumes["data"].create.emplace().plugin_id = "mkdir";
+      group.volumes["data"].type = VolumeType::host;
       group.tasks[0].volume_mounts.emplace_back().volume = "data";
       group.tasks[0].config = {{"image", {to_json(image)}}};
     });
@@ -37,7 +40,9 @@ struct Quorum : test::SmallCluster {
   JobPtr job;
 
   explicit Quorum(const JobEdit& edit = {}) {
-    add(test::NodeBuilder(1).attribute("plugins.host_volume.mkdir.version", "1"));
+    add(test::NodeBuilder(1).attribute(kLevelAttribute, "5").with([](Node& node) {
+      for (const char* name : {"data_a", "data_b", "data_c"}) node.host_volumes[name].name = name;
+    }));
     job = add(three_members("etcd:1", edit));
     finish();
   }
@@ -71,6 +76,7 @@ struct Quorum : test::SmallCluster {
     std::string out;
     for (int step = 0; step < 12; ++step)
       if (const auto placed = next_when_healthy(); !placed.empty()) out += placed + " ";
+    INFO(to_json(last.waits_for) << to_json(last.failed_groups));
     CHECK(deployment(*job)->status == DeploymentStatus::successful);
     return out;
   }
@@ -186,6 +192,13 @@ TEST_CASE("siblings whose checks fail while one is replaced keep their order", "
   q.set_check("c", false);
   CHECK(q.next().empty());
   CHECK(q.finish() == "b c ");
+}
+
+TEST_CASE("siblings that have recovered from a failed deployment take turns", "[compose][sched]") {
+  Quorum q;
+  for (const char* name : {"b", "c"}) q.set_health(q.instance(name), false);
+  CHECK(q.release("etcd:2") == "b");
+  CHECK(q.finish() == "c a ");
 }
 
 TEST_CASE("the order of siblings follows depends_on", "[compose][sched]") {

@@ -44,6 +44,7 @@ struct WaitingUp : compose::Progress {
   }
   model::Evaluation& eval(model::EvalStatus status) {
     around.evals.emplace_back().status = status;
+    around.evals.back().id = {"eval-" + std::to_string(around.evals.size())};
     return around.evals.back();
   }
   // Polls as the command does. Returns all that it has printed, and how it has ended.
@@ -86,7 +87,7 @@ TEST_CASE("a wait that the cluster ends is named after seconds, and then once a 
   }
   SECTION("a check") {
     up.add("web", 1,
-           R"("State":"running","Checks":[{"Service":"web","Check":"up","Output":"refused\nmore"}])");
+           R"("State":"running","UnpassedChecks":[{"Service":"web","Check":"up","Output":"refused\nmore"}])");
     expected = R"(its check "up" to pass: refused)";
   }
   expected = "web waits for " + expected + "\n";
@@ -122,7 +123,7 @@ TEST_CASE("a wait that nothing ends is given up with its cause", "[compose]") {
     auto& failed = up.add("web", 0);
     failed.client_status = model::ClientStatus::failed;
     auto& followup = up.eval(model::EvalStatus::pending);
-    failed.followup_eval = followup.id = {"later"};
+    failed.followup_eval = followup.id;
     followup.wait_until = {up.around.time + 1h};
     cause = "nomad job eval -force-reschedule shop";
   }
