@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The inputs and outputs of ImageKeeper. Requests are calls (core/base/calls.h); each names its response.
+// The inputs and outputs of ImageManager. Requests are calls (core/base/calls.h); each names its response.
 #pragma once
 
 #include <string>

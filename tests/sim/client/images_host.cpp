@@ -21,12 +21,12 @@ ImagesHost::ImagesHost(Machine& machine, bool own_store)
       own_store_(own_store),
       store_(own_store ? machine.own_images : machine.engine_images),
       timers_(machine.world),
-      keeper_(
+      manager_(
           machine.world, [this](images::Output& out) { carry_out(out); },
-          images::ImageKeeper::Settings{own_store, true, kImageDelay,
-                                        own_store ? core::Duration::zero() : kStallTimeout}) {
+          images::ImageManager::Settings{own_store, true, kImageDelay,
+                                         own_store ? core::Duration::zero() : kStallTimeout}) {
   store_.owed.clear();
-  keeper_.tell(core::client::Woke{});
+  manager_.tell(core::client::Woke{});
 }
 
 ImagesHost::Use ImagesHost::released_with(Ticket ticket) {
@@ -34,7 +34,7 @@ ImagesHost::Use ImagesHost::released_with(Ticket ticket) {
             held_.erase(ticket);
             if (const auto waiter = waiters_.find(ticket); waiter != waiters_.end()) waiter->second.done = {};
             timers_.in({}, [this, ticket] {
-              keeper_.tell(images::Release{ticket});
+              manager_.tell(images::Release{ticket});
               waiters_.erase(ticket);
             });
           })};
@@ -49,7 +49,7 @@ ImagesHost::Use ImagesHost::get(const core::model::Task& task, const std::string
                       login, kPullTimeout};
   const auto ticket = ++last_ticket_;
   waiters_[ticket] = {wanted, std::move(done), machine_.world.now()};
-  keeper_.tell(images::Want{ticket, wanted});
+  manager_.tell(images::Want{ticket, wanted});
   timers_.in(kPullTimeout + 2s, [this, ticket, name] {
     check(waiters_.contains(ticket) ? "a task still waits for " + name + " after its timeout" : "");
   });
@@ -57,7 +57,7 @@ ImagesHost::Use ImagesHost::get(const core::model::Task& task, const std::string
 }
 
 ImagesHost::Use ImagesHost::hold(const Image& image) {
-  keeper_.tell(images::Hold{++last_ticket_, image});
+  manager_.tell(images::Hold{++last_ticket_, image});
   return released_with(last_ticket_);
 }
 
@@ -78,7 +78,7 @@ void ImagesHost::carry_out(images::Output& out) {
 }
 
 void ImagesHost::begin(core::CallId call, const images::Find& request) {
-  const Done<Image> reply = keeper_.reply_to<images::Replied>(call);
+  const Done<Image> reply = manager_.reply_to<images::Replied>(call);
   const auto& name = waiters_.at(request.ticket).wanted.name;
   if (!own_store_ && machine_.engine.away()) return reply(no_engine());
   if (!store_.names.contains(name)) return reply(core::Error{core::Errc::not_found, "no such image"});
@@ -86,7 +86,7 @@ void ImagesHost::begin(core::CallId call, const images::Find& request) {
 }
 
 void ImagesHost::begin(core::CallId call, const images::Fetch& request) {
-  const Done<Image> reply = keeper_.reply_to<images::Replied>(call);
+  const Done<Image> reply = manager_.reply_to<images::Replied>(call);
   const auto& waiter = waiters_.at(request.ticket);
   check(check_fetch(waiter));
   const auto wanted = pulls_[call] = waiter.wanted;
@@ -100,7 +100,7 @@ void ImagesHost::begin(core::CallId call, const images::Fetch& request) {
     reply(Image{*id, wanted.name, !own_store_, wanted.login});
   };
   machine_.registry.pull(wanted.name, wanted.login, timers_.guard([this, call] {
-    keeper_.tell(images::Progress{call, "some layers"});
+    manager_.tell(images::Progress{call, "some layers"});
   }),
                          timers_.guard(pulled));
 }
@@ -111,12 +111,12 @@ void ImagesHost::begin(core::CallId call, const images::Survey&) {
     for (const auto& [name, id] : store_.names)
       stock.images.push_back({.name = name, .digest = id, .last_used = {store_.used.at(name)}});
   stock.disk_short = own_store_ && timers_.rng().chance(200);
-  keeper_.reply_to<images::Replied>(call)(core::Result<images::Stock>(stock));
+  manager_.reply_to<images::Replied>(call)(core::Result<images::Stock>(stock));
 }
 
 // An engine takes its time, and the agent's store also drops what has neither a name nor a holder.
 void ImagesHost::begin(core::CallId call, const images::Remove& request) {
-  const Done<core::Unit> reply = keeper_.reply_to<images::Replied>(call);
+  const Done<core::Unit> reply = manager_.reply_to<images::Replied>(call);
   timers_.in(timers_.rng().jitter(own_store_ ? 10ms : 1000ms), [=, this] {
     if (!own_store_ && machine_.engine.away()) return reply(no_engine());
     check(own_store_ && !pulls_.empty() ? "layers are removed during a pull" : "");

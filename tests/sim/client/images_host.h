@@ -2,7 +2,7 @@
 // Does for core::client::images what a back end of the agent does, and checks its invariants.
 #pragma once
 
-#include "core/client/images/image_keeper.h"
+#include "core/client/images/image_manager.h"
 #include "tests/sim/client/machine.h"
 
 namespace sim::client {
@@ -18,7 +18,7 @@ class ImagesHost {
 
   Use get(const core::model::Task& task, const std::string& login, Done<Image> done);
   Use hold(const Image& image);
-  bool empty() const { return keeper_.machine().empty(); }
+  bool empty() const { return manager_.machine().empty(); }
 
  private:
   using Ticket = core::client::images::Ticket;
@@ -50,7 +50,7 @@ class ImagesHost {
   std::map<Ticket, Waiter> waiters_;
   std::map<Ticket, Image> held_;
   std::map<core::CallId, Wanted> pulls_;
-  Stepper<core::client::images::ImageKeeper> keeper_;
+  Stepper<core::client::images::ImageManager> manager_;
 };
 
 }  // namespace sim::client

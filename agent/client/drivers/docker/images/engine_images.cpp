@@ -66,7 +66,7 @@ class EngineImages::Work final : public SetupStep {
   void find(const std::string& name, bool fetched, const Found& done) {
     inspect(name, [=](const Result<EngineImage>& image) {
       if (image.ok() && (fetched || !image->is_only_loaded()))
-        return done(keeper::Image{image->id, name, fetched, image->facts(name)});
+        return done(manager::Image{image->id, name, fetched, image->facts(name)});
       if (!image.ok() && (!fetched || image.error().code != Errc::not_found)) return done(image.error());
       done(Error{Errc::not_found, fetched
                                       ? "the container engine reported success, but does not have the image"
@@ -103,7 +103,7 @@ class EngineImages::Work final : public SetupStep {
 
   // Removes a name only while it means the image that was fetched, and an image whose name has moved on only
   // if it has no other. The engine refuses while a container uses the image.
-  void remove(keeper::Listing images, const net::uv::Done<core::Unit>& done, bool by_id = false) {
+  void remove(manager::Listing images, const net::uv::Done<core::Unit>& done, bool by_id = false) {
     if (images.empty()) return done(core::ok_status());
     const auto image = images.back();
     const auto target = by_id ? image.digest : image.name;
@@ -199,7 +199,7 @@ std::unique_ptr<SetupStep> EngineImages::fetch(const Images::Wanted& wanted, Ima
   return work;
 }
 
-std::unique_ptr<SetupStep> EngineImages::remove(const keeper::Remove& request,
+std::unique_ptr<SetupStep> EngineImages::remove(const manager::Remove& request,
                                                 net::uv::Done<core::Unit> done) {
   auto work = std::make_unique<Work>(*this);
   work->remove(request.images, done);

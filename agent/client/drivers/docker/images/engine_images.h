@@ -15,7 +15,7 @@ class EngineImages final : public Images::BackEnd {
 
   std::unique_ptr<SetupStep> find(const Images::Wanted& wanted, Found done) override;
   std::unique_ptr<SetupStep> fetch(const Images::Wanted& wanted, Images::Say progress, Found done) override;
-  std::unique_ptr<SetupStep> remove(const keeper::Remove& request, net::uv::Done<core::Unit> done) override;
+  std::unique_ptr<SetupStep> remove(const manager::Remove& request, net::uv::Done<core::Unit> done) override;
 
  private:
   class Work;

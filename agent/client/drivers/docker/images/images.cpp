@@ -9,7 +9,7 @@ namespace agent::client::docker {
 namespace {
 
 struct ImageWait final : SetupStep {
-  std::shared_ptr<keeper::Image> image;
+  std::shared_ptr<manager::Image> image;
   net::uv::Lifetime lifetime;
 };
 
@@ -22,8 +22,8 @@ bool has_own_login(const Images::Wanted& wanted) {
   return wanted.login && !(wanted.login->user.empty() && wanted.login->password.empty());
 }
 
-keeper::Wanted for_keeper(const Images::Wanted& wanted) {
-  using From = keeper::Wanted::From;
+manager::Wanted for_manager(const Images::Wanted& wanted) {
+  using From = manager::Wanted::From;
   if (!wanted.pushed.empty()) return {wanted.name.text(), From::pushed, "", wanted.timeout, wanted.shown};
   const auto login = wanted.login.value_or(Login{});
   // The ingress must start while the registry is away.
@@ -48,33 +48,33 @@ Images::Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSetti
       back_end_(back_end),
       logins_(loop, settings),
       machine_(
-          loop, [this](keeper::Output& out) { carry_out(out); },
-          keeper::ImageKeeper::Settings{
+          loop, [this](manager::Output& out) { carry_out(out); },
+          manager::ImageManager::Settings{
               own_store, settings.remove_images, settings.image_delay,
               own_store ? core::Duration::zero() : settings.pull_activity_timeout}) {
   machine_.tell(core::client::Woke{});
 }
 
 // The last copy of the result releases the ticket.
-std::shared_ptr<keeper::Image> Images::released_with(keeper::Ticket ticket) {
+std::shared_ptr<manager::Image> Images::released_with(manager::Ticket ticket) {
   auto release = lifetime_.guard([this, ticket] {
     loop_.defer(lifetime_.guard([this, ticket] {
-      machine_.tell(keeper::Release{ticket});
+      machine_.tell(manager::Release{ticket});
       waiters_.erase(ticket);
     }));
   });
-  return {new keeper::Image, [release](const keeper::Image* image) mutable {
+  return {new manager::Image, [release](const manager::Image* image) mutable {
             delete image;
             release();
           }};
 }
 
 std::unique_ptr<SetupStep> Images::get(Wanted wanted, Say say, net::uv::Done<Held> done) {
-  const keeper::Want input{++last_ticket_, for_keeper(wanted)};
+  const manager::Want input{++last_ticket_, for_manager(wanted)};
   auto wait = std::make_unique<ImageWait>();
   wait->image = released_with(input.ticket);
   const auto found = [&image = wait->image,
-                      done = std::move(done)](const core::Result<keeper::Image>& result) {
+                      done = std::move(done)](const core::Result<manager::Image>& result) {
     if (!result.ok()) return done(result.error());
     *image = *result;
     done(Held(image));
@@ -85,19 +85,19 @@ std::unique_ptr<SetupStep> Images::get(Wanted wanted, Say say, net::uv::Done<Hel
   return wait;
 }
 
-Images::Held Images::hold(keeper::Image image) {
+Images::Held Images::hold(manager::Image image) {
   auto held = released_with(++last_ticket_);
   *held = image;
-  machine_.tell(keeper::Hold{last_ticket_, std::move(image)});
+  machine_.tell(manager::Hold{last_ticket_, std::move(image)});
   return held;
 }
 
-void Images::prune(net::uv::Done<keeper::Listing> done) {
+void Images::prune(net::uv::Done<manager::Listing> done) {
   prunes_.push_back(std::move(done));
-  machine_.tell(keeper::Prune{});
+  machine_.tell(manager::Prune{});
 }
 
-void Images::carry_out(keeper::Output& out) {
+void Images::carry_out(manager::Output& out) {
   for (const auto& image : out.used) back_end_.note_use(image.name);
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
@@ -118,26 +118,26 @@ net::uv::Done<T> Images::reply(core::CallId call) {
   return lifetime_.guard([this, call](const core::Result<T>& result) {
     loop_.defer(lifetime_.guard([this, call, result] {
       calls_.erase(call);
-      machine_.reply_to<keeper::Replied>(call)(result);
+      machine_.reply_to<manager::Replied>(call)(result);
     }));
   });
 }
 
-void Images::begin(core::CallId call, const keeper::Find& request) {
-  calls_[call] = back_end_.find(waiters_.at(request.ticket).wanted, reply<keeper::Image>(call));
+void Images::begin(core::CallId call, const manager::Find& request) {
+  calls_[call] = back_end_.find(waiters_.at(request.ticket).wanted, reply<manager::Image>(call));
 }
 
 Images::Say Images::progress_of(core::CallId call) {
-  return [this, call](const std::string& text) { machine_.tell_soon(keeper::Progress{call, text}); };
+  return [this, call](const std::string& text) { machine_.tell_soon(manager::Progress{call, text}); };
 }
 
 // The task's own login comes first, then that of its namespace, then the node's.
-void Images::begin(core::CallId call, const keeper::Fetch& request) {
+void Images::begin(core::CallId call, const manager::Fetch& request) {
   const auto& wanted = waiters_.at(request.ticket).wanted;
   calls_[call] = nullptr;
   if (!wanted.pushed.empty()) return fetch_pushed(call, wanted);
   if (wanted.archive) {
-    calls_[call] = back_end_.fetch(wanted, progress_of(call), reply<keeper::Image>(call));
+    calls_[call] = back_end_.fetch(wanted, progress_of(call), reply<manager::Image>(call));
     return;
   }
   if (wanted.supply == nullptr || has_own_login(wanted)) return pull(call, wanted, core::ok_status());
@@ -155,7 +155,7 @@ void Images::begin(core::CallId call, const keeper::Fetch& request) {
 void Images::pull(core::CallId call, Wanted wanted, const core::Status& asked_servers) {
   if (!calls_.contains(call)) return;
   const auto done = [asked_servers,
-                     reply = reply<keeper::Image>(call)](const core::Result<keeper::Image>& image) {
+                     reply = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
     if (image.ok() || asked_servers.ok() || image.error().code != core::Errc::denied) return reply(image);
     reply(core::Error{core::Errc::unavailable, image.error().detail +
                                                    "; the servers did not give the namespace's login: " +
@@ -179,20 +179,20 @@ void Images::fetch_pushed(core::CallId call, const Wanted& wanted) {
   auto work = std::make_unique<PushedFetch>();
   const auto supplied = [this, call, wanted,
                          &load = work->load](const core::Result<images::Supplied>& blobs) {
-    if (!blobs.ok()) return reply<keeper::Image>(call)(blobs.error());
+    if (!blobs.ok()) return reply<manager::Image>(call)(blobs.error());
     auto with = wanted;
     with.blobs = *blobs;
-    load = back_end_.fetch(with, progress_of(call), reply<keeper::Image>(call));
+    load = back_end_.fetch(with, progress_of(call), reply<manager::Image>(call));
   };
   work->blobs = wanted.supply->get({wanted.ns, wanted.pushed}, progress_of(call), supplied);
   calls_[call] = std::move(work);
 }
 
-void Images::begin(core::CallId call, const keeper::Survey&) {
-  reply<keeper::Stock>(call)(back_end_.survey());
+void Images::begin(core::CallId call, const manager::Survey&) {
+  reply<manager::Stock>(call)(back_end_.survey());
 }
 
-void Images::begin(core::CallId call, const keeper::Remove& request) {
+void Images::begin(core::CallId call, const manager::Remove& request) {
   calls_[call] = back_end_.remove(request, reply<core::Unit>(call));
 }
 

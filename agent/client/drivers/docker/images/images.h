@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Runs core::client::images::ImageKeeper for one back end, and finds the logins for its pulls.
+// Runs core::client::images::ImageManager for one back end, and finds the logins for its pulls.
 #pragma once
 
 #include <deque>
@@ -8,13 +8,13 @@
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
 #include "agent/client/drivers/images/supply.h"
-#include "core/client/images/image_keeper.h"
+#include "core/client/images/image_manager.h"
 #include "net/uv/pipe.h"
 #include "net/uv/step_driver.h"
 
 namespace agent::client::docker {
 
-namespace keeper = core::client::images;
+namespace manager = core::client::images;
 
 class Images {
  public:
@@ -35,32 +35,32 @@ class Images {
   };
   using Say = std::function<void(const std::string&)>;  // progress messages
   // The image is not removed while a copy of this exists.
-  using Held = std::shared_ptr<const keeper::Image>;
+  using Held = std::shared_ptr<const manager::Image>;
 
   // Carries out the requests of core/client/images/io.h. Callbacks may be called at once. Destroying a
   // result, which may be null, cancels the work.
   class BackEnd {
    public:
-    using Found = net::uv::Done<keeper::Image>;
+    using Found = net::uv::Done<manager::Image>;
     virtual ~BackEnd() = default;
     virtual std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) = 0;
     // `wanted.login` is the task's or the node's.
     virtual std::unique_ptr<SetupStep> fetch(const Wanted& wanted, Say progress, Found done) = 0;
-    virtual keeper::Stock survey() const { return {}; }
-    virtual std::unique_ptr<SetupStep> remove(const keeper::Remove& request,
+    virtual manager::Stock survey() const { return {}; }
+    virtual std::unique_ptr<SetupStep> remove(const manager::Remove& request,
                                               net::uv::Done<core::Unit> done) = 0;
     virtual void note_use(const std::string& /*name*/) const {}
   };
 
-  // `back_end` and `settings` must outlive the object. `own_store`: see ImageKeeper::Settings.
+  // `back_end` and `settings` must outlive the object. `own_store`: see ImageManager::Settings.
   Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store);
 
   // Destroying the result cancels the wait. The callbacks run in loop turns of their own.
   std::unique_ptr<SetupStep> get(Wanted wanted, Say say, net::uv::Done<Held> done);
-  Held hold(keeper::Image image);
-  keeper::Listing list() const { return machine_.machine().with_holders(back_end_.survey().images); }
+  Held hold(manager::Image image);
+  manager::Listing list() const { return machine_.machine().with_holders(back_end_.survey().images); }
   // Removes all unused images, and gives their list. Errc::busy during a pull.
-  void prune(net::uv::Done<keeper::Listing> done);
+  void prune(net::uv::Done<manager::Listing> done);
 
  private:
   struct Waiter {
@@ -68,26 +68,26 @@ class Images {
     Say say;
     BackEnd::Found done;
   };
-  std::shared_ptr<keeper::Image> released_with(keeper::Ticket ticket);
-  void carry_out(keeper::Output& out);
-  void begin(core::CallId call, const keeper::Find& request);
-  void begin(core::CallId call, const keeper::Fetch& request);
+  std::shared_ptr<manager::Image> released_with(manager::Ticket ticket);
+  void carry_out(manager::Output& out);
+  void begin(core::CallId call, const manager::Find& request);
+  void begin(core::CallId call, const manager::Fetch& request);
   void pull(core::CallId call, Wanted wanted, const core::Status& asked_servers);
   void fetch_pushed(core::CallId call, const Wanted& wanted);
   Say progress_of(core::CallId call);
-  void begin(core::CallId call, const keeper::Survey& request);
-  void begin(core::CallId call, const keeper::Remove& request);
+  void begin(core::CallId call, const manager::Survey& request);
+  void begin(core::CallId call, const manager::Remove& request);
   template <class T>
   net::uv::Done<T> reply(core::CallId call);
 
   net::uv::Loop& loop_;
   BackEnd& back_end_;
   Logins logins_;
-  keeper::Ticket last_ticket_ = 0;
-  std::map<keeper::Ticket, Waiter> waiters_;
-  std::deque<net::uv::Done<keeper::Listing>> prunes_;
+  manager::Ticket last_ticket_ = 0;
+  std::map<manager::Ticket, Waiter> waiters_;
+  std::deque<net::uv::Done<manager::Listing>> prunes_;
   std::map<core::CallId, std::unique_ptr<SetupStep>> calls_;
-  net::uv::StepDriver<keeper::ImageKeeper> machine_;
+  net::uv::StepDriver<manager::ImageManager> machine_;
   net::uv::Lifetime lifetime_;
 };
 

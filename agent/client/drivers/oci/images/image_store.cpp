@@ -127,10 +127,10 @@ std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say on
   return images_.get(std::move(wanted), std::move(on_progress), found);
 }
 
-core::Result<docker::keeper::Image> ImageStore::stored(const std::string& name) const {
+core::Result<docker::manager::Image> ImageStore::stored(const std::string& name) const {
   const auto image = files_.find(name);
   if (!image) return Error{Errc::not_found, "the image is not in this node's image store"};
-  return docker::keeper::Image{image->digest, image->name, false, core::to_compact_json(*image)};
+  return docker::manager::Image{image->digest, image->name, false, core::to_compact_json(*image)};
 }
 
 std::unique_ptr<SetupStep> ImageStore::find(const Wanted& wanted, Found done) {
@@ -146,7 +146,7 @@ std::unique_ptr<SetupStep> ImageStore::fetch(const Wanted& wanted, docker::Image
   return pull;
 }
 
-docker::keeper::Stock ImageStore::survey() const {
+docker::manager::Stock ImageStore::survey() const {
   auto all = files_.list();
   for (const auto& used : options_.in_use())
     for (auto& image : all) image.in_use |= image.name == used.name;
@@ -156,7 +156,7 @@ docker::keeper::Stock ImageStore::survey() const {
   return {std::move(all), files_.is_fuller_than(options_.disk_used_percent)};
 }
 
-std::unique_ptr<SetupStep> ImageStore::remove(const docker::keeper::Remove& request,
+std::unique_ptr<SetupStep> ImageStore::remove(const docker::manager::Remove& request,
                                               net::uv::Done<core::Unit> done) {
   auto used = options_.in_use();
   for (const auto& held : request.held) used.push_back(core::from_json<Image>(held.record).value());

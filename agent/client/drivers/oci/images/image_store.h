@@ -41,11 +41,11 @@ class ImageStore final : private docker::Images::BackEnd {
 
   std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) override;
   std::unique_ptr<SetupStep> fetch(const Wanted& wanted, docker::Images::Say progress, Found done) override;
-  docker::keeper::Stock survey() const override;
-  std::unique_ptr<SetupStep> remove(const docker::keeper::Remove& request,
+  docker::manager::Stock survey() const override;
+  std::unique_ptr<SetupStep> remove(const docker::manager::Remove& request,
                                     net::uv::Done<core::Unit> done) override;
   void note_use(const std::string& name) const override { files_.touch(name); }
-  core::Result<docker::keeper::Image> stored(const std::string& name) const;
+  core::Result<docker::manager::Image> stored(const std::string& name) const;
 
   net::uv::Loop& loop_;
   Options options_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Times and texts of ImageKeeper. The client simulator checks its invariants.
-#include "core/client/images/image_keeper.h"
+// Times and texts of ImageManager. The client simulator checks its invariants.
+#include "core/client/images/image_manager.h"
 
 #include <catch2/catch.hpp>
 
@@ -10,15 +10,15 @@ using namespace core::client::images;
 namespace {
 
 struct Keeping {
-  explicit Keeping(bool own_store = false) : keeper({own_store, true, 10s, 1min}) {}
+  explicit Keeping(bool own_store = false) : manager({own_store, true, 10s, 1min}) {}
 
   const Output& tell(const Input& input) {
-    out = keeper.step(input, {now, WallTime{now.time_since_epoch().count()}});
+    out = manager.step(input, {now, WallTime{now.time_since_epoch().count()}});
     if (!out.calls.started.empty()) last = out.calls.started.back();
     return out;
   }
   const Output& wake() {
-    now = keeper.next_deadline().value();
+    now = manager.next_deadline().value();
     return tell(client::Woke{});
   }
   const Output& want(Ticket ticket, Duration timeout = {}) {
@@ -27,7 +27,7 @@ struct Keeping {
   const Output& reply(Result<Response> response) { return tell(Replied{last.id, std::move(response)}); }
   const Output& pulled(const char* id) { return reply(Response(Image{id, "app:latest", true})); }
 
-  ImageKeeper keeper;
+  ImageManager manager;
   Instant now{};
   Output out;
   Call<Request> last;
@@ -43,7 +43,7 @@ TEST_CASE("a pull is repeated twice after a passing error, and never after a ref
   for (; k.reply(Error{code, "no"}).found.empty(); ++pulls) REQUIRE(k.wake().calls.started.size() == 1);
   CHECK(pulls == (code == Errc::unavailable || code == Errc::rejected ? 3 : 1));
   CHECK(k.out.found.at(0).second.error().detail == "Failed to pull app:latest: no");
-  CHECK(k.keeper.empty());
+  CHECK(k.manager.empty());
 }
 
 TEST_CASE("a shared pull outlasts the shorter timeout, and ends when it stalls", "[client][images]") {
@@ -66,7 +66,7 @@ TEST_CASE("an image that is in no registry is taken from the node", "[client][im
   REQUIRE(std::holds_alternative<Find>(k.last.request));
   CHECK_FALSE(k.reply(Response(Image{"built", "app:latest"})).found.at(0).second->fetched);
   k.tell(Release{1});
-  CHECK_FALSE(k.keeper.next_deadline());
+  CHECK_FALSE(k.manager.next_deadline());
 }
 
 TEST_CASE("the image behind a moved tag is removed, and the new one stays", "[client][images]") {

@@ -17,7 +17,7 @@
 
 namespace core::client::images {
 
-class ImageKeeper {
+class ImageManager {
  public:
   using Input = images::Input;
   using Output = images::Output;
@@ -30,9 +30,9 @@ class ImageKeeper {
     Duration stall_timeout{};  // for a pull without Progress; zero: none
   };
 
-  explicit ImageKeeper(Settings settings) : settings_(settings) {}
-  ImageKeeper(const ImageKeeper&) = delete;
-  ImageKeeper& operator=(const ImageKeeper&) = delete;
+  explicit ImageManager(Settings settings) : settings_(settings) {}
+  ImageManager(const ImageManager&) = delete;
+  ImageManager& operator=(const ImageManager&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
   std::optional<Instant> next_deadline() const;

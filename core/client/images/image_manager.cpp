@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/client/images/image_keeper.h"
+#include "core/client/images/image_manager.h"
 
 #include <algorithm>
 
@@ -37,7 +37,7 @@ std::string announcement(const Wanted& wanted) {
 
 }  // namespace
 
-Output ImageKeeper::step(const Input& input, Now now) {
+Output ImageManager::step(const Input& input, Now now) {
   now_ = now;
   std::visit([this](const auto& in) { on(in); }, input);
   for (auto it = pulls_.begin(); it != pulls_.end();) {
@@ -51,7 +51,7 @@ Output ImageKeeper::step(const Input& input, Now now) {
   return std::exchange(out_, {});
 }
 
-std::optional<Instant> ImageKeeper::next_deadline() const {
+std::optional<Instant> ImageManager::next_deadline() const {
   auto next = collect_at_;
   for (const auto& [key, pull] : pulls_) {
     for (const auto& [ticket, waiter] : pull.waiters) next = earlier(next, timeout_of(pull, waiter));
@@ -66,7 +66,7 @@ std::optional<Instant> ImageKeeper::next_deadline() const {
 
 // ---- users ---------------------------------------------------------------------------------------
 
-void ImageKeeper::on(const Want& in) {
+void ImageManager::on(const Want& in) {
   const auto& wanted = in.wanted;
   const Key key{wanted.name, wanted.from, wanted.login, wanted.from == From::archive ? in.ticket : 0};
   auto& pull = pulls_.try_emplace(key, Pull{wanted}).first->second;
@@ -74,7 +74,7 @@ void ImageKeeper::on(const Want& in) {
   if (pull.began) out_.remarks.emplace_back(in.ticket, announcement(wanted));
 }
 
-void ImageKeeper::on(const Release& in) {
+void ImageManager::on(const Release& in) {
   for (auto& [key, pull] : pulls_) pull.waiters.erase(in.ticket);
   const auto held = held_.extract(in.ticket);
   if (!held) return;
@@ -83,7 +83,7 @@ void ImageKeeper::on(const Release& in) {
     if (uses(image, own.first, own.second)) last_used = now_.wall;
 }
 
-void ImageKeeper::hold(Ticket ticket, const Image& image) {
+void ImageManager::hold(Ticket ticket, const Image& image) {
   held_.emplace(ticket, image);
   out_.used.push_back(image);
   if (image.fetched && settings_.removes) fetched_[{image.name, image.id}] = now_.wall;
@@ -92,7 +92,7 @@ void ImageKeeper::hold(Ticket ticket, const Image& image) {
 // ---- pulls ---------------------------------------------------------------------------------------
 
 // Sets the stage and makes its call.
-void ImageKeeper::enter(Pull& pull, Stage stage) {
+void ImageManager::enter(Pull& pull, Stage stage) {
   pull.stage = stage;
   const auto ticket = pull.waiters.begin()->first;
   pull.call = stage == Stage::fetching ? outbox_.call(Fetch{ticket}) : outbox_.call(Find{ticket});
@@ -103,7 +103,7 @@ void ImageKeeper::enter(Pull& pull, Stage stage) {
   say(pull, announcement(pull.wanted));
 }
 
-void ImageKeeper::on(const Progress& in) {
+void ImageManager::on(const Progress& in) {
   for (auto& [key, pull] : pulls_)
     if (pull.call == in.call) {
       pull.heard_at = now_.at;
@@ -111,7 +111,7 @@ void ImageKeeper::on(const Progress& in) {
     }
 }
 
-void ImageKeeper::on(const Replied& in) {
+void ImageManager::on(const Replied& in) {
   if (in.call == collecting_ && !removing_) return on_surveyed(in.as<Stock>());
   if (in.call == collecting_)
     return end_collection(in.result.ok() ? Result<Listing>(*removing_) : in.result.error());
@@ -119,7 +119,7 @@ void ImageKeeper::on(const Replied& in) {
     if (pull.call == in.call) on_reply(pull, in.as<Image>());
 }
 
-void ImageKeeper::on_reply(Pull& pull, const Result<Image>& image) {
+void ImageManager::on_reply(Pull& pull, const Result<Image>& image) {
   pull.call = 0;
   const auto from = pull.wanted.from;
   const bool missing = !image.ok() && image.error().code == Errc::not_found;
@@ -142,12 +142,12 @@ void ImageKeeper::on_reply(Pull& pull, const Result<Image>& image) {
 }
 
 // Each waiter has its own timeout, which counts from when it waits for a pull.
-std::optional<Instant> ImageKeeper::timeout_of(const Pull& pull, const Waiter& waiter) const {
+std::optional<Instant> ImageManager::timeout_of(const Pull& pull, const Waiter& waiter) const {
   if (!pull.began || waiter.timeout <= Duration::zero()) return std::nullopt;
   return std::max(*pull.began, waiter.since) + waiter.timeout;
 }
 
-void ImageKeeper::look_at(Pull& pull) {
+void ImageManager::look_at(Pull& pull) {
   std::erase_if(pull.waiters, [&](const auto& one) {
     const auto end = timeout_of(pull, one.second);
     if (!end || *end > now_.at) return false;
@@ -170,17 +170,17 @@ void ImageKeeper::look_at(Pull& pull) {
   say(pull, "Pulling image " + shown_name(pull.wanted) + ": " + pull.progress);
 }
 
-void ImageKeeper::say(const Pull& pull, const std::string& text) {
+void ImageManager::say(const Pull& pull, const std::string& text) {
   for (const auto& [ticket, waiter] : pull.waiters) out_.remarks.emplace_back(ticket, text);
 }
 
-void ImageKeeper::fail(const Pull& pull, Ticket ticket, const Error& error) {
+void ImageManager::fail(const Pull& pull, Ticket ticket, const Error& error) {
   const auto* verb = pull.wanted.from == From::archive ? "Failed to load " : "Failed to pull ";
   out_.found.emplace_back(ticket, within(verb + shown_name(pull.wanted), error));
 }
 
 // step() erases the pull, which has no waiters left.
-void ImageKeeper::finish(Pull& pull, Result<Image> image) {
+void ImageManager::finish(Pull& pull, Result<Image> image) {
   if (image.ok()) image->fetched |= fetched_.contains({image->name, image->id});
   for (const auto& [ticket, waiter] : std::exchange(pull.waiters, {})) {
     if (!image.ok()) {
@@ -194,20 +194,20 @@ void ImageKeeper::finish(Pull& pull, Result<Image> image) {
 
 // ---- removal -------------------------------------------------------------------------------------
 
-Listing ImageKeeper::with_holders(Listing images) const {
+Listing ImageManager::with_holders(Listing images) const {
   for (auto& listed : images)
     for (const auto& [ticket, image] : held_) listed.in_use |= uses(image, listed.name, listed.digest);
   return images;
 }
 
 // The name of the image in an archive is known only after it is loaded.
-bool ImageKeeper::overlaps(const Pull& pull, const Listing& removed) const {
+bool ImageManager::overlaps(const Pull& pull, const Listing& removed) const {
   return settings_.own_store || std::ranges::any_of(removed, [&](const oci::ListedImage& image) {
            return pull.wanted.from == From::archive || pull.wanted.name == image.name;
          });
 }
 
-void ImageKeeper::collect() {
+void ImageManager::collect() {
   const bool due = collect_at_ && *collect_at_ <= now_.at;
   if (due) collect_at_.reset();
   if (collecting_ != 0) return;
@@ -219,7 +219,7 @@ void ImageKeeper::collect() {
   }
 }
 
-void ImageKeeper::on_surveyed(const Result<Stock>& stock) {
+void ImageManager::on_surveyed(const Result<Stock>& stock) {
   if (!stock.ok()) return end_collection(stock.error());
   if (settings_.own_store && !pulls_.empty())
     return end_collection(Error{
@@ -242,7 +242,7 @@ void ImageKeeper::on_surveyed(const Result<Stock>& stock) {
 }
 
 // A failed removal is repeated with the next collection.
-void ImageKeeper::end_collection(const Result<Listing>& removed) {
+void ImageManager::end_collection(const Result<Listing>& removed) {
   if (removed.ok())
     for (const auto& image : with_holders(*removed))
       if (!image.in_use) fetched_.erase({image.name, image.digest});
