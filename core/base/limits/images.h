@@ -24,5 +24,15 @@ inline constexpr Duration kImageUploadIdleMax = 30min;
 inline constexpr Duration kImageKeptAfterUse = 10min;
 /// Parts of layers that wait to be written on a node, and to be read
 inline constexpr size_t kImagePartsQueuedMax = 64;
+/// Kept images of the cluster, one for each name, namespace and architecture
+inline constexpr size_t kKeptImagesMax = 2048;
+/// Name of a kept image, with its digest
+inline constexpr size_t kKeptNameBytesMax = 512;
+/// Kept images together, unless `nomad image budget` sets another size
+inline constexpr std::uint64_t kKeptImageBudgetBytes = std::uint64_t{10} << 30;
+/// Free disk space that a node does not use for kept images
+inline constexpr std::uint64_t kKeptImageDiskReserveBytes = std::uint64_t{4} << 30;
+/// Time in which a node must export an image that is to be kept
+inline constexpr Duration kImageExportMax = 1h;
 
 }  // namespace core::limits

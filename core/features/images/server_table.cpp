@@ -3,6 +3,7 @@
 #include "core/features/images/model/node_api.h"
 #include "core/features/images/model/pinning.h"
 #include "core/features/images/server/image_commands.h"
+#include "core/features/images/server/kept_upkeep.h"
 #include "core/features/images/server/upkeep.h"
 #include "core/model/job/large_attachment.h"
 #include "core/server/duties/usual.h"
@@ -12,11 +13,12 @@ namespace core::server {
 namespace {
 
 constexpr CommandRow kImagesCommands[] = {command_row<PushImage>(), command_row<DeleteImage>(),
-                                          command_row<ReportImage>()};
-constexpr RpcRequest kImageRequests[] = {request_row<model::ListNodeImages>(),
-                                         request_row<model::LocateImage>(),
-                                         request_row<model::FetchRegistryLogin>()};
-constexpr Duty kImageDuties[] = {FeatureDuty<ImageUpkeep>::duty()};
+                                          command_row<ReportImage>(), command_row<ReportImageExport>(),
+                                          command_row<SetImageBudget>()};
+constexpr RpcRequest kImageRequests[] = {
+    request_row<model::ListNodeImages>(), request_row<model::LocateImage>(),
+    request_row<model::FetchRegistryLogin>(), request_row<model::FindKeptImage>()};
+constexpr Duty kImageDuties[] = {FeatureDuty<ImageUpkeep>::duty(), FeatureDuty<KeptImageUpkeep>::duty()};
 
 // A plan brings no contents, so it works before the push.
 Status check_large_attachments(const model::JobRegistered& event, const model::StateView& view) {
@@ -37,9 +39,12 @@ Status pin_pushed_images(model::Job& job, bool as_written, const model::StateVie
 // A node learns with its allocations that its images have changed.
 void add_image_watch(const model::Change& change, const Topics& watched, std::vector<WatchKey>& out) {
   const auto* record = model::record_in(change);
-  if (record != nullptr && is_watched(watched, Topic::assignment) &&
-      record->kind == model::RecordKind::cluster && record->name.starts_with(model::kNodeImagesRecords))
-    out.push_back({Topic::assignment, record->name.substr(model::kNodeImagesRecords.size())});
+  if (record == nullptr || !is_watched(watched, Topic::assignment) ||
+      record->kind != model::RecordKind::cluster)
+    return;
+  for (const auto prefix : {model::kNodeImagesRecords, model::NodeExports::kPlace.prefix})
+    if (record->name.starts_with(prefix))
+      out.push_back({Topic::assignment, record->name.substr(prefix.size())});
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/features/images/model/event_images.h"
+#include "core/features/images/model/kept_image.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -11,6 +12,8 @@ namespace store::state {
 Status apply(model::ImagePushed event, Draft& draft, Applied& applied);
 Status apply(const model::ImageNameDeleted& event, Draft& draft, Applied& applied);
 Status apply(const model::ImageCopiesChanged& event, Draft& draft, Applied& applied);
+Status apply(model::KeptImageChanged event, Draft& draft, Applied& applied);
+Status apply(const model::KeptImageSwept& event, Draft& draft, Applied& applied);
 Status apply(const model::ImagesSwept& event, Draft& draft, Applied& applied);
 // Adds the job to the records of the pushed images that it uses.
 void note_image_user(const model::Job& job, Draft& draft);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Pushed images: their names, their copies, and the jobs that use them.
+// Pushed and kept images: their names, their copies, and the jobs that use them.
 #include <algorithm>
 
 #include "store/features/images/apply.h"
@@ -55,6 +55,52 @@ bool has_version_with_image(const model::JobKey& job, const std::string& digest,
     const auto body = version.listed ? draft.version(job, version.number) : nullptr;
     return body && std::ranges::count(model::pushed_images_of(*body), digest) > 0;
   });
+}
+
+void note_export_on_node(const core::NodeId& node, const std::string& id, bool ordered, Draft& draft) {
+  const auto key = model::NodeExports::kPlace.key(node.text);
+  const auto stored = draft.record(key);
+  auto exports = model::node_exports_in(stored).value_or(model::NodeExports{});
+  std::erase(exports.images, id);
+  if (ordered) exports.images.push_back(id);
+  if (!exports.images.empty())
+    put_image_record(key, exports, draft);
+  else if (stored)
+    draft.remove(stored);
+}
+
+// Ends the order and the hold on the content that `before` has and `next` does not.
+void release_kept_image(const model::KeptImage& before, const model::KeptImage& next, Draft& draft) {
+  if (before.order && (!next.order || next.attempt != before.attempt))
+    note_export_on_node(before.order->node, before.id(), false, draft);
+  auto content = model::image_in(draft.record(model::image_key({before.ns, before.content})));
+  if (!content || next.content == before.content) return;
+  std::erase(content->kept, before.id());
+  put_image_record(model::image_key(content->key), *content, draft);
+}
+
+void add_kept_content(const model::KeptImage& kept, model::ImageContent content, const core::NodeId& node,
+                      Draft& draft) {
+  const model::ImageKey key{kept.ns, kept.content};
+  auto image = model::image_in(draft.record(model::image_key(key))).value_or(PushedImage{});
+  if (!image.was_pushed()) {
+    image.key = key;
+    image.content = std::move(content);
+    image.pushed = {draft.time()};
+  }
+  if (std::ranges::count(image.kept, kept.id()) == 0) image.kept.push_back(kept.id());
+  if (const auto* copy = image.copy_on(node); copy == nullptr || copy->state == CopyState::failed)
+    set_image_copy(image, {node}, draft);
+  put_image_record(model::image_key(key), image, draft);
+}
+
+bool runs_or_reverts_to(const model::JobKey& key, const std::string& name, Draft& draft) {
+  const auto job = draft.job(key);
+  if (!job) return false;
+  if (!job->stop && model::needs_image(*job, name)) return true;
+  const auto number = draft.stable_version(key);
+  const auto stable = number ? draft.version(key, *number) : nullptr;
+  return stable && model::needs_image(*stable, name);
 }
 
 }  // namespace
@@ -116,13 +162,48 @@ Status apply(const model::ImagesSwept& event, Draft& draft, Applied&) {
     std::erase_if(image->jobs, [&](const core::JobId& job) {
       return !has_version_with_image({key.ns, job}, key.digest, draft);
     });
-    if (!image->jobs.empty() || !image->names.empty()) {
+    if (!image->jobs.empty() || !image->names.empty() || !image->kept.empty()) {
       put_image_record(model::image_key(key), *image, draft);
       continue;
     }
     for (const auto& copy : image->copies) note_copy_on_node(copy.node, key, std::nullopt, draft);
     draft.remove(record);
   }
+  return core::ok_status();
+}
+
+Status apply(model::KeptImageChanged event, Draft& draft, Applied&) {
+  const auto& next = event.image;
+  const auto key = model::KeptImage::kPlace.key(next.id());
+  const auto record = draft.record(key);
+  const auto before = model::kept_image_in(record).value_or(model::KeptImage{});
+  if ((record ? record->modify_index : Index{}) != event.modify_index || (event.exported && !before.order))
+    return core::Error{core::Errc::conflict, "the kept image has changed meanwhile"};
+  release_kept_image(before, event.removed ? model::KeptImage{} : next, draft);
+  if (event.removed) {
+    if (record) draft.remove(record);
+    return core::ok_status();
+  }
+  if (event.exported) add_kept_content(next, std::move(*event.exported), before.order->node, draft);
+  if (next.order && next.attempt != before.attempt)
+    note_export_on_node(next.order->node, next.id(), true, draft);
+  put_image_record(key, next, draft);
+  return core::ok_status();
+}
+
+Status apply(const model::KeptImageSwept& event, Draft& draft, Applied&) {
+  const auto record = draft.record(model::KeptImage::kPlace.key(event.id));
+  auto image = model::kept_image_in(record);
+  if (!image) return core::ok_status();
+  std::erase_if(image->jobs, [&](const core::JobId& job) {
+    return !runs_or_reverts_to({image->ns, job}, image->name, draft);
+  });
+  if (!image->jobs.empty()) {
+    put_image_record(key(*record), *image, draft);
+    return core::ok_status();
+  }
+  release_kept_image(*image, {}, draft);
+  draft.remove(record);
   return core::ok_status();
 }
 

@@ -6,9 +6,10 @@
 namespace store::state {
 namespace {
 
-constexpr ApplyRow kImagesEvents[] = {apply_row<model::ImagePushed>(), apply_row<model::ImageNameDeleted>(),
-                                      apply_row<model::ImageCopiesChanged>(),
-                                      apply_row<model::ImagesSwept>()};
+constexpr ApplyRow kImagesEvents[] = {
+    apply_row<model::ImagePushed>(),        apply_row<model::ImageNameDeleted>(),
+    apply_row<model::ImageCopiesChanged>(), apply_row<model::ImagesSwept>(),
+    apply_row<model::KeptImageChanged>(),   apply_row<model::KeptImageSwept>()};
 
 }  // namespace
 

@@ -57,8 +57,8 @@ struct ImageCopiesChanged {
   }
 };
 
-// Forgets the jobs that no longer have a version with the image. Removes the image if neither a job nor a
-// name is left.
+// Forgets the jobs that no longer have a version with the image. Removes the image if no job, no name and
+// no kept image is left that refers to it.
 struct ImagesSwept {
   static constexpr std::uint16_t kType = 203;
   static constexpr FeatureLevel kSince = kLevel4;

@@ -22,11 +22,69 @@ struct ListNodeImages {  // answer: ListedNodeImages
     visit("SecretID", &ListNodeImages::secret_id);
   }
 };
+// An order to turn a registry image that the node has into blobs. The answer is ReportImageExport.
+struct ImageExport {
+  std::string id;
+  std::uint64_t attempt = 0;
+  std::string ns, name, driver;
+  AllocId alloc;
+  std::string known;  // the digest in the registry of the content that the cluster has; may be empty
+  std::uint64_t bytes_max = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &ImageExport::id);
+    visit("Attempt", &ImageExport::attempt);
+    visit("Namespace", &ImageExport::ns);
+    visit("Name", &ImageExport::name);
+    visit("Driver", &ImageExport::driver);
+    visit("AllocID", &ImageExport::alloc);
+    visit("Known", &ImageExport::known);
+    visit("BytesMax", &ImageExport::bytes_max);
+  }
+};
+struct ImageExportResult {
+  std::string id;
+  std::uint64_t attempt = 0;
+  std::string digest = {};                   // in the registry
+  std::optional<ImageContent> content = {};  // unset: the digest is the known one, or there is an error
+  std::string error = {};
+  bool lasting = false;  // another attempt would fail too
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &ImageExportResult::id);
+    visit("Attempt", &ImageExportResult::attempt);
+    visit("Digest", &ImageExportResult::digest);
+    visit("Content", &ImageExportResult::content);
+    visit("Error", &ImageExportResult::error);
+    visit("Lasting", &ImageExportResult::lasting);
+  }
+};
 struct ListedNodeImages {
   std::vector<NodeImage> images;
+  std::vector<ImageKey> spare = {};  // those of them that nobody has pushed, which give way to the others
+  std::vector<ImageExport> exports = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Images", &ListedNodeImages::images);
+    visit("Spare", &ListedNodeImages::spare);
+    visit("Exports", &ListedNodeImages::exports);
+  }
+};
+
+struct FindKeptImage {  // answer: ImageKey
+  static constexpr const char* kName = "Image.FindKept";
+  static constexpr std::uint16_t kMethod = 218;
+  static constexpr auto kCaller = Caller::node;
+  AllocId alloc;
+  std::string name;  // as its task writes it
+  NodeId node = {};
+  std::string secret_id = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("AllocID", &FindKeptImage::alloc);
+    visit("Name", &FindKeptImage::name);
+    visit("NodeID", &FindKeptImage::node);
+    visit("SecretID", &FindKeptImage::secret_id);
   }
 };
 

@@ -37,7 +37,8 @@ bool has_stored_pin(const JobPtr& stored, const std::string& group, const Task& 
 std::string pushed_digest_for(const std::string& image, const std::string& ns, const StateView& view) {
   if (const auto at = image.find('@'); at != image.npos) {
     auto digest = image.substr(at + 1);
-    return view.record(image_key({ns, digest})) ? digest : "";
+    const auto stored = image_in(view.record(image_key({ns, digest})));
+    return stored && stored->was_pushed() ? digest : "";
   }
   const auto name = pushed_name(image);
   const auto tag = name.ok() ? image_tag_in(view.record(image_tag_key(ns, *name))) : std::nullopt;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits/images.h"
+#include "core/features/images/model/kept_image.h"
 #include "core/model/job/large_attachment.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
@@ -65,6 +66,10 @@ RecordKey node_images_key(const NodeId& node) {
 
 std::optional<PushedImage> image_in(const RecordPtr& record) { return image_record_as<PushedImage>(record); }
 std::optional<ImageTag> image_tag_in(const RecordPtr& record) { return image_record_as<ImageTag>(record); }
+std::optional<KeptImage> kept_image_in(const RecordPtr& record) { return image_record_as<KeptImage>(record); }
+std::optional<NodeExports> node_exports_in(const RecordPtr& record) {
+  return image_record_as<NodeExports>(record);
+}
 std::optional<NodeImages> node_images_in(const RecordPtr& record) {
   return image_record_as<NodeImages>(record);
 }
@@ -84,8 +89,10 @@ std::vector<PushedImage> images_of(const StateView& view, std::string_view ns) {
 }
 
 std::string node_images_stamp(const StateView& view, const NodeId& node) {
-  const auto record = view.record(node_images_key(node));
-  return record ? to_string(record->modify_index) : "";
+  const auto copies = view.record(node_images_key(node));
+  const auto exports = view.record(NodeExports::kPlace.key(node.text));
+  return (copies ? to_string(copies->modify_index) : "") +
+         (exports ? "+" + to_string(exports->modify_index) : "");
 }
 
 std::vector<std::string> pushed_images_of(const Job& job, std::string_view group) {

@@ -56,6 +56,7 @@ struct PushedImage {
   std::vector<JobId> jobs;
   std::vector<ImageCopy> copies;
   Timestamp pushed;
+  std::vector<std::string> kept = {};  // the ids of the KeptImage records that refer to it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Key", &PushedImage::key);
@@ -65,7 +66,10 @@ struct PushedImage {
     visit("Jobs", &PushedImage::jobs);
     visit("Copies", &PushedImage::copies);
     visit("Pushed", &PushedImage::pushed);
+    visit("Kept", &PushedImage::kept, kOmittedIfUnused);
   }
+  // False if the content is only the copy of a registry's image (kept_image.h).
+  bool was_pushed() const { return !pushed_as.empty(); }
   const ImageCopy* copy_on(const NodeId& node) const;
 };
 
@@ -108,7 +112,8 @@ std::optional<NodeImages> node_images_in(const RecordPtr& record);
 std::optional<PushedImage> find_image(const StateView& view, const std::string& ns, const std::string& name);
 // `ns` "*": of all namespaces.
 std::vector<PushedImage> images_of(const StateView& view, std::string_view ns);
-// A stamp that changes whenever the copies that the node should keep change. Empty if there are none.
+// A stamp that changes with the copies that the node should keep, and with the images that it should export.
+// Empty if there are none.
 std::string node_images_stamp(const StateView& view, const NodeId& node);
 
 // The digests of the pushed images that the job's tasks use, or only those of one group.

@@ -80,6 +80,37 @@ struct ShownImage {
   }
 };
 
+struct ShownKeptImage {
+  std::string ns, name, architecture, digest;
+  std::uint64_t bytes = 0;
+  std::vector<JobId> jobs;
+  std::string state = {};  // "kept", "pending", "over-budget" or "failed"
+  std::string error = {};
+  std::vector<ShownImageCopy> copies = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &ShownKeptImage::ns);
+    visit("Name", &ShownKeptImage::name);
+    visit("Architecture", &ShownKeptImage::architecture);
+    visit("Digest", &ShownKeptImage::digest);
+    visit("Bytes", &ShownKeptImage::bytes);
+    visit("Jobs", &ShownKeptImage::jobs);
+    visit("State", &ShownKeptImage::state);
+    visit("Error", &ShownKeptImage::error);
+    visit("Copies", &ShownKeptImage::copies);
+  }
+  bool is_missing() const { return state != "kept" && state != "pending"; }
+};
+
+struct ShownImageBudget {
+  std::uint64_t bytes = 0, used = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Bytes", &ShownImageBudget::bytes);
+    visit("Used", &ShownImageBudget::used);
+  }
+};
+
 struct ShownRegistryLogin {
   std::string ns, registry;
   Timestamp stored;

@@ -38,6 +38,40 @@ std::set<model::ImageKey> images_used_on(const model::StateView& view, const Nod
   return out;
 }
 
+// The kept images that the allocation's tasks may get, by their names.
+std::map<std::string, model::ImageKey> kept_images_of(const model::StateView& view,
+                                                      const model::Allocation& alloc) {
+  std::map<std::string, model::ImageKey> out;
+  const auto node = view.node(alloc.node_id);
+  if (!node) return out;
+  for (const auto* group : groups_to_fetch_for(alloc, view))
+    for (const auto& task : group->tasks) {
+      const auto* kept =
+          view.get<model::KeptImage>(model::kept_image_for(alloc.ns, model::image_to_keep(task), *node).id());
+      if (kept != nullptr && !kept->content.empty()) out[kept->name] = {kept->ns, kept->content};
+    }
+  return out;
+}
+
+// A node fetches a kept image only after a pull has failed, so it is not among the node's listed images.
+bool may_run_image(const model::StateView& view, const NodeId& node, const model::ImageKey& key) {
+  for (const auto& alloc : view.pick_on(node, model::holds_room))
+    for (const auto& [name, kept] : kept_images_of(view, *alloc))
+      if (kept == key) return true;
+  return images_used_on(view, node).contains(key);
+}
+
+std::vector<model::ImageExport> exports_on(const model::StateView& view, const NodeId& node) {
+  std::vector<model::ImageExport> out;
+  const auto* listed = view.get<model::NodeExports>(node.text);
+  if (listed == nullptr) return out;
+  for (const auto& id : listed->images)
+    if (const auto* image = view.get<model::KeptImage>(id); image != nullptr && image->order)
+      out.push_back({id, image->attempt, image->ns, image->name, image->order->driver, image->order->alloc,
+                     has_usable_copy(view, *image) ? image->digest : "", image->budget});
+  return out;
+}
+
 }  // namespace
 
 model::ListedNodeImages images_on(const model::StateView& view, const NodeId& node) {
@@ -48,6 +82,11 @@ model::ListedNodeImages images_on(const model::StateView& view, const NodeId& no
   for (const auto& image : out.images) used.erase(image.key);
   for (const auto& key : used)
     if (view.record(model::image_key(key))) out.images.push_back({key, std::nullopt});
+  for (const auto& listed : out.images)
+    if (const auto image = model::image_in(view.record(model::image_key(listed.key)));
+        image && !image->was_pushed())
+      out.spare.push_back(listed.key);
+  out.exports = exports_on(view, node);
   return out;
 }
 
@@ -56,7 +95,7 @@ model::ListedNodeImages images_on(const model::StateView& view, const NodeId& no
 Result<model::LocatedImage> locate_image(const model::StateView& view, const model::ImageKey& key,
                                          const NodeId& node) {
   const auto image = model::image_in(view.record(model::image_key(key)));
-  if (!image || (image->copy_on(node) == nullptr && !images_used_on(view, node).contains(key)))
+  if (!image || (image->copy_on(node) == nullptr && !may_run_image(view, node, key)))
     return Error{Errc::not_found,
                  "the cluster no longer has the pushed image; push it and run the job again"};
   auto holders = image_holders(view, *image);
@@ -121,6 +160,49 @@ model::ShownImage shown_image(const model::StateView& view, const model::PushedI
         {copy.node, node ? node->name : "", up ? std::string(to_word(copy.state)) : "down", copy.error});
     if (up && copy.state == model::CopyState::pending) out.settled = false;
   }
+  return out;
+}
+
+Result<model::ImageKey> find_kept_image(const model::StateView& view, const model::FindKeptImage& asked) {
+  const auto alloc = view.alloc(asked.alloc);
+  if (alloc && alloc->node_id == asked.node)
+    if (auto found = kept_images_of(view, *alloc).extract(asked.name)) return std::move(found.mapped());
+  return Error{Errc::not_found, "the cluster keeps no copy of the image"};
+}
+
+bool has_usable_copy(const model::StateView& view, const model::KeptImage& image) {
+  const auto* content = view.get<model::PushedImage>(image.ns + "/" + image.content);
+  return content != nullptr && std::ranges::any_of(content->copies, [&](const model::ImageCopy& copy) {
+           const auto node = view.node(copy.node);
+           return node && !node->away() && copy.state != model::CopyState::failed;
+         });
+}
+
+model::ShownKeptImage shown_kept_image(const model::StateView& view, const model::KeptImage& image) {
+  model::ShownKeptImage out{image.ns, image.name, image.architecture, image.digest, image.bytes, image.jobs};
+  out.error = image.error;
+  if (const auto content = model::image_in(view.record(model::image_key({image.ns, image.content}))))
+    out.copies = shown_image(view, *content).copies;
+  if (std::ranges::count(out.copies, to_word(model::CopyState::complete), &model::ShownImageCopy::state) >
+      0) {
+    out.state = "kept";
+  } else if (image.order || has_usable_copy(view, image)) {
+    out.state = "pending";
+  } else if (image.content.empty() && image.error.empty()) {
+    out.state = "over-budget";
+  } else {
+    out.state = "failed";
+    for (const auto& copy : out.copies)
+      if (out.error.empty() && !copy.error.empty()) out.error = copy.node_name + ": " + copy.error;
+    if (out.error.empty()) out.error = "no node that is up has a copy";
+  }
+  return out;
+}
+
+model::ShownImageBudget shown_image_budget(const model::StateView& view) {
+  model::ShownImageBudget out{model::image_budget(view)};
+  view.each<model::KeptImage>(
+      [&](const model::KeptImage& image) { out.used += image.content.empty() ? 0 : image.bytes; });
   return out;
 }
 

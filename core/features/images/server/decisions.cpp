@@ -7,6 +7,7 @@
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
 #include "core/features/images/server/image_commands.h"
+#include "core/features/images/server/kept_upkeep.h"
 #include "core/features/images/server/placing.h"
 #include "core/model/node/advertised.h"
 
@@ -14,6 +15,23 @@ namespace core::server {
 namespace {
 
 constexpr std::size_t kCopyErrorBytes = 500;
+
+std::string printable_error(const std::string& reported) {
+  auto error = reported.substr(0, kCopyErrorBytes);
+  std::ranges::replace_if(
+      error, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return error;
+}
+
+Status check_export(const model::KeptImage& image, const model::ImageExportResult& result) {
+  if (!result.error.empty()) return Error{Errc::rejected, result.error};
+  TRY(model::check_blob({result.digest}));
+  if (image.is_pinned() && !image.name.ends_with("@" + result.digest))
+    return invalid("the node's image does not have the digest in its name");
+  if (result.content) return model::check_content(*result.content);
+  if (result.digest != image.digest) return invalid("the node has reported no content");
+  return ok_status();
+}
 
 // After a restore the server's node may be the only one. It passes the image on to the namespace's pools.
 Result<Prepared> add_image_copy(const PushImage& command, const model::StateView& view) {
@@ -77,12 +95,46 @@ Result<Prepared> prepare(const ReportImage& command, Setting& s) {
   const auto* copy = image ? image->copy_on(command.node) : nullptr;
   const auto state = command.error.empty() ? model::CopyState::complete : model::CopyState::failed;
   if (copy == nullptr || copy->state == state) return Prepared(Answer{});
-  auto error = command.error.substr(0, kCopyErrorBytes);
-  std::ranges::replace_if(
-      error, [](char c) { return c < ' ' || c > '~'; }, '?');
+  const auto error = printable_error(command.error);
   return Prepared(Write{model::ImageCopiesChanged{.image = command.image,
                                                   .reported = model::ImageCopy{command.node, state, error}},
                         {}});
+}
+
+// An image that does not fit is stored with its size. KeptImageUpkeep then decides whether others make room.
+Result<Prepared> prepare(const ReportImageExport& command, Setting& s) {
+  TRY(authenticated(command.node, command.secret_id, s));
+  const auto& result = command.result;
+  const auto* stored = s.view.get<model::KeptImage>(result.id);
+  if (stored == nullptr || !stored->order || stored->order->node != command.node ||
+      stored->attempt != result.attempt)
+    return Prepared(Answer{});
+  model::KeptImageChanged event{*stored,
+                                s.view.record(model::KeptImage::kPlace.key(result.id))->modify_index};
+  auto& image = event.image;
+  const auto checked = check_export(image, result);
+  end_export(image, checked.ok() ? "" : printable_error(checked.error().detail), result.lasting, s.now);
+  if (!checked.ok() || !result.content) return Prepared(Write{std::move(event), {}});
+  const auto budget = shown_image_budget(s.view);
+  const auto others = budget.used - (image.content.empty() ? 0 : image.bytes);
+  image.digest = result.digest;
+  image.bytes = result.content->bytes();
+  image.content = others + image.bytes <= budget.bytes ? result.content->digest() : "";
+  if (image.content.empty())
+    image.failures = stored->failures + 1;
+  else
+    event.exported.emplace(*result.content).architecture = image.architecture;
+  return Prepared(Write{std::move(event), {}});
+}
+
+Result<Prepared> prepare(const SetImageBudget& command, Setting&) {
+  model::RecordsChanged event;
+  event.records.push_back({.kind = model::RecordKind::cluster,
+                           .name = std::string(model::ImageBudget::kPlace.prefix),
+                           .doc = {to_json(model::ImageBudget{command.bytes})},
+                           .create_index = {},
+                           .modify_index = {}});
+  return Prepared(Write{std::move(event), {}});
 }
 
 }  // namespace core::server

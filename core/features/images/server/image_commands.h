@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// The commands about pushed images.
+// The commands about pushed and kept images.
 #pragma once
 
 #include "core/base/feature_level.h"
+#include "core/features/images/model/node_api.h"
 #include "core/features/images/model/user_api.h"
 #include "core/model/caller.h"
 #include "core/server/commands/commands.h"
@@ -58,6 +59,36 @@ struct ReportImage {
   }
 };
 
+// Ignored unless the node has that order.
+struct ReportImageExport {
+  static constexpr const char* kName = "Image.ReportExport";
+  static constexpr std::uint16_t kMethod = 219;
+  static constexpr FeatureLevel kSince = kLevel6;
+  static constexpr auto kCaller = model::Caller::node;
+  model::ImageExportResult result;
+  NodeId node = {};
+  std::string secret_id = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Result", &ReportImageExport::result);
+    visit("NodeID", &ReportImageExport::node);
+    visit("SecretID", &ReportImageExport::secret_id);
+  }
+};
+
+struct SetImageBudget {
+  static constexpr const char* kName = "Image.SetBudget";
+  static constexpr std::uint16_t kMethod = 220;
+  static constexpr FeatureLevel kSince = kLevel6;
+  std::uint64_t bytes = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Bytes", &SetImageBudget::bytes);
+  }
+};
+
+Result<Prepared> prepare(const ReportImageExport& command, Setting& s);
+Result<Prepared> prepare(const SetImageBudget& command, Setting& s);
 Result<Prepared> prepare(PushImage&& command, Setting& s);
 Result<Prepared> prepare(const DeleteImage& command, Setting& s);
 Result<Prepared> prepare(const ReportImage& command, Setting& s);

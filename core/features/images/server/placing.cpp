@@ -53,7 +53,7 @@ ImagePlaces::ImagePlaces(const model::StateView& view, std::string ns) : view_(v
 }
 
 bool ImagePlaces::allows(const model::Node& node) const {
-  return pools_ && model::node_level(node) >= kLevel4 && sched::may_use_pool(*pools_, node.node_pool);
+  return pools_ && model::node_level(node) >= level_ && sched::may_use_pool(*pools_, node.node_pool);
 }
 
 model::NodePtr ImagePlaces::best(const std::vector<model::ImageCopy>& taken) const {
@@ -91,12 +91,12 @@ std::vector<model::NodePtr> image_holders(const model::StateView& view, const mo
 }
 
 bool has_all_copies(const model::StateView& view, const model::PushedImage& image) {
-  return count_copies(view, ImagePlaces(view, image.key.ns), image).complete >= model::kImageCopies;
+  return count_copies(view, ImagePlaces(view, image), image).complete >= model::kImageCopies;
 }
 
 std::optional<model::ImageCopiesChanged> repair_copies(const model::StateView& view,
                                                        const model::PushedImage& image) {
-  const ImagePlaces places(view, image.key.ns);
+  const ImagePlaces places(view, image);
   const auto count = count_copies(view, places, image);
   model::ImageCopiesChanged out{.image = image.key};
   std::size_t kept = 0;
@@ -121,7 +121,10 @@ Result<std::string> check_push(const model::StateView& view, const std::string& 
     return Error{Errc::not_found, "namespace " + quoted(ns) + " does not exist"};
   const auto images = model::image_key({ns, ""}).name, tags = model::image_tag_key(ns, "").name;
   std::size_t image_count = 0, tag_count = 0;
-  view.each_record_in({.prefix = images}, [&](const model::RecordPtr&) { ++image_count; });
+  view.each_record_in({.prefix = images}, [&](const model::RecordPtr& record) {
+    const auto* image = model::contents_of<model::PushedImage>(*record);
+    image_count += image == nullptr || image->was_pushed() ? 1U : 0U;
+  });
   view.each_record_in({.prefix = tags}, [&](const model::RecordPtr&) { ++tag_count; });
   if ((image_count >= limits::kPushedImagesMax &&
        !view.record(model::image_key({ns, push.content.digest()}))) ||

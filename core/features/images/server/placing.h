@@ -17,6 +17,11 @@ class ImagePlaces {
  public:
   // `view` must outlive the object.
   ImagePlaces(const model::StateView& view, std::string ns);
+  // A node of an earlier release would not let a kept image give way when its disk fills.
+  ImagePlaces(const model::StateView& view, const model::PushedImage& image)
+      : ImagePlaces(view, image.key.ns) {
+    if (!image.was_pushed()) level_ = kLevel6;
+  }
 
   // Only nodes on which the namespace may run jobs get to see its images.
   bool allows(const model::Node& node) const;
@@ -29,6 +34,7 @@ class ImagePlaces {
  private:
   const model::StateView& view_;
   std::string ns_;
+  FeatureLevel level_ = kLevel4;                // that a node needs
   std::optional<model::NamespacePools> pools_;  // unset: the namespace is missing or cannot be read
 };
 

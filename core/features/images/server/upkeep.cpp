@@ -108,6 +108,7 @@ bool ImageUpkeep::may_sweep(const model::StateView& view, const model::PushedIma
     versions.push_back(job ? job->job_modify_index : Index{});
     certain = certain && !job;
   }
+  if (image.jobs.empty() && !image.kept.empty()) return false;
   if (const auto last = swept_.find(key); !certain && last != swept_.end() && last->second == versions)
     return false;
   for (const auto& id : image.jobs)
