@@ -14,8 +14,8 @@ trusted="$trusted|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 in_features='network/client/(cluster_link|mesh/(mesh_role|tunnel_host|wireguard_userspace))'
 in_features="$in_features|volumes/client/(volume_[a-z]*|backups/(confined|pauses|repository))"
 
-# The hosts files and the blobs of pushed images are in directories of the state that only the agent can change.
-trusted="$trusted|drivers/docker/images/saved_archive"
+# The hosts files and the blobs of pushed and kept images are in directories of the state that only the agent can change.
+trusted="$trusted|drivers/docker/images/(saved_archive|engine_export)|drivers/images/export"
 in_features="$in_features|network/client/names/(hosts_files|names_role)|images/client/blob_store"
 
 # Imports are collected in a directory that only the agent can enter.

@@ -68,7 +68,13 @@ std::optional<Instant> ImageManager::next_deadline() const {
 
 void ImageManager::on(const Want& in) {
   const auto& wanted = in.wanted;
-  const Key key{wanted.name, wanted.from, wanted.login, wanted.from == From::archive ? in.ticket : 0};
+  const Key key{wanted.name,
+                wanted.from,
+                wanted.login,
+                wanted.ns,
+                wanted.copy_prefix,
+                wanted.confirms,
+                wanted.from == From::archive ? in.ticket : 0};
   auto& pull = pulls_.try_emplace(key, Pull{wanted}).first->second;
   pull.waiters.emplace(in.ticket, Waiter{wanted.timeout, now_.at});
   if (pull.began) out_.remarks.emplace_back(in.ticket, announcement(wanted));
@@ -95,7 +101,10 @@ void ImageManager::hold(Ticket ticket, const Image& image) {
 void ImageManager::enter(Pull& pull, Stage stage) {
   pull.stage = stage;
   const auto ticket = pull.waiters.begin()->first;
-  pull.call = stage == Stage::fetching ? outbox_.call(Fetch{ticket}) : outbox_.call(Find{ticket});
+  pull.call = outbox_.call(stage == Stage::fetching     ? Request(Fetch{ticket})
+                           : stage == Stage::copying    ? Request(FetchCopy{ticket})
+                           : stage == Stage::confirming ? Request(Confirm{ticket, pull.found})
+                                                        : Request(Find{ticket}));
   pull.heard_at = now_.at;
   if (stage != Stage::fetching || pull.began) return;
   pull.began = now_.at;
@@ -115,28 +124,80 @@ void ImageManager::on(const Replied& in) {
   if (in.call == collecting_ && !removing_) return on_surveyed(in.as<Stock>());
   if (in.call == collecting_)
     return end_collection(in.result.ok() ? Result<Listing>(*removing_) : in.result.error());
-  for (auto& [key, pull] : pulls_)
-    if (pull.call == in.call) on_reply(pull, in.as<Image>());
+  for (auto& [key, pull] : pulls_) {
+    if (pull.call != in.call) continue;
+    pull.call = 0;
+    pull.stage == Stage::confirming ? on_confirmed(pull, in.as<Unit>()) : on_reply(pull, in.as<Image>());
+  }
 }
 
 void ImageManager::on_reply(Pull& pull, const Result<Image>& image) {
-  pull.call = 0;
   const auto from = pull.wanted.from;
   const bool missing = !image.ok() && image.error().code == Errc::not_found;
-  if (pull.stage == Stage::finding) return missing ? enter(pull, Stage::fetching) : finish(pull, image);
+  if (pull.stage == Stage::finding) return on_found(pull, image);
+  if (pull.stage == Stage::copying) return on_copied(pull, image);
   if (pull.stage == Stage::falling_back) {
     if (image.ok())
       say(pull, "Image " + pull.wanted.name + " was not found in a registry: using the copy on this node");
-    return finish(pull, missing ? Result<Image>(pull.missing) : image);
+    return missing ? on_failed(pull, pull.failure) : finish(pull, image);
   }
   // The image may have been built on this node.
   if (missing && (from == From::node || from == From::registry)) {
-    pull.missing = image.error();
+    pull.failure = image.error();
     return enter(pull, Stage::falling_back);
   }
-  if (image.ok() || from == From::archive || !may_pass(image.error()) ||
-      pull.retry.failures() == kPullRetries)
+  if (!image.ok()) return on_failed(pull, image.error());
+  pull.found = *image;
+  // An engine may answer a repeated pull of a digest without asking the registry.
+  if (from == From::node ||
+      (from != From::archive && from != From::pushed && pull.wanted.name.find('@') == std::string::npos))
+    return on_confirmed(pull, ok_status());
+  finish(pull, image);
+}
+
+void ImageManager::on_found(Pull& pull, const Result<Image>& image) {
+  if (!image.ok() && image.error().code == Errc::not_found && pull.wanted.from != From::node_only)
+    return enter(pull, Stage::fetching);
+  if (!image.ok() || image->doubt.empty() || !pull.wanted.confirms) return finish(pull, image);
+  pull.found = *image;
+  const auto known = entitled_.find(image->id);
+  if (known != entitled_.end() && known->second.contains(pull.wanted.ns))
+    return on_confirmed(pull, ok_status());
+  enter(pull, Stage::confirming);
+}
+
+void ImageManager::on_confirmed(Pull& pull, const Status& answer) {
+  if (answer.ok() && !settings_.own_store) entitled_[pull.found.id].insert(pull.wanted.ns);
+  pull.found.doubt = answer.ok() ? "" : pull.found.doubt + ": " + answer.error().detail;
+  finish(pull, pull.found);
+}
+
+// The registry has not given the image, or not in time.
+void ImageManager::on_failed(Pull& pull, const Error& error) {
+  if (pull.call != 0) outbox_.cancel(std::exchange(pull.call, 0));
+  if (pull.wanted.copy_prefix.empty() || error.code == Errc::no_space) return retry_or_finish(pull, error);
+  pull.failure = error;
+  enter(pull, Stage::copying);
+}
+
+// If the cluster has a copy that it cannot give now, the task's next start may succeed.
+void ImageManager::on_copied(Pull& pull, const Result<Image>& image) {
+  if (image.ok()) {
+    say(pull, "Using the cluster's copy of image " + pull.wanted.name +
+                  ", because the registry did not give it: " + pull.failure.detail);
     return finish(pull, image);
+  }
+  auto error = pull.failure;
+  if (image.error().code == Errc::not_found) return retry_or_finish(pull, error);
+  error.detail += "; the cluster's copy: " + image.error().detail;
+  if (may_pass(error)) return retry_or_finish(pull, error);
+  if (may_pass(image.error())) error.code = Errc::unavailable;
+  finish(pull, error);
+}
+
+void ImageManager::retry_or_finish(Pull& pull, const Error& error) {
+  if (pull.wanted.from == From::archive || !may_pass(error) || pull.retry.failures() == kPullRetries)
+    return finish(pull, error);
   pull.stage = Stage::pausing;
   pull.retry_at = now_.at + pull.retry.next();
 }
@@ -147,24 +208,39 @@ std::optional<Instant> ImageManager::timeout_of(const Pull& pull, const Waiter& 
   return std::max(*pull.began, waiter.since) + waiter.timeout;
 }
 
-void ImageManager::look_at(Pull& pull) {
-  std::erase_if(pull.waiters, [&](const auto& one) {
+// When the last waiter's time is up, the cluster's copy gets as much time again.
+void ImageManager::expire_waiters(Pull& pull) {
+  const auto has_expired = [&](const auto& one) {
     const auto end = timeout_of(pull, one.second);
-    if (!end || *end > now_.at) return false;
-    fail(pull, one.first,
-         {Errc::timeout,
-          "the pull took longer than image_pull_timeout (" + format_duration(one.second.timeout) + ")"});
-    return true;
+    return end && *end <= now_.at;
+  };
+  const auto too_slow = [](const Waiter& waiter) {
+    return Error{Errc::timeout,
+                 "the pull took longer than image_pull_timeout (" + format_duration(waiter.timeout) + ")"};
+  };
+  if (pull.stage == Stage::fetching && !pull.wanted.copy_prefix.empty() &&
+      std::ranges::all_of(pull.waiters, has_expired)) {
+    pull.began = now_.at;
+    return on_failed(pull, too_slow(pull.waiters.begin()->second));
+  }
+  std::erase_if(pull.waiters, [&](const auto& one) {
+    if (has_expired(one)) fail(pull, one.first, too_slow(one.second));
+    return has_expired(one);
   });
+}
+
+void ImageManager::look_at(Pull& pull) {
+  expire_waiters(pull);
   if (pull.waiters.empty()) return;
+  const auto from = pull.wanted.from;
   if (pull.stage == Stage::queued && !(removing_ && overlaps(pull, *removing_)))
-    enter(pull, pull.wanted.from == From::node || pull.wanted.from == From::pushed ? Stage::finding
-                                                                                   : Stage::fetching);
+    enter(pull, from == From::node || from == From::node_only || from == From::pushed ? Stage::finding
+                                                                                      : Stage::fetching);
   if (pull.stage == Stage::pausing && pull.retry_at <= now_.at) enter(pull, Stage::fetching);
   if (pull.stage != Stage::fetching) return;
   const auto stall = settings_.stall_timeout;
   if (stall > Duration::zero() && reports_progress(pull.wanted) && pull.heard_at + stall <= now_.at)
-    return finish(pull, Error{Errc::timeout, "image pull made no progress for " + format_duration(stall)});
+    return on_failed(pull, Error{Errc::timeout, "image pull made no progress for " + format_duration(stall)});
   if (pull.progress.empty() || pull.report_at > now_.at) return;
   pull.report_at = now_.at + kNextProgress;
   say(pull, "Pulling image " + shown_name(pull.wanted) + ": " + pull.progress);
@@ -175,6 +251,7 @@ void ImageManager::say(const Pull& pull, const std::string& text) {
 }
 
 void ImageManager::fail(const Pull& pull, Ticket ticket, const Error& error) {
+  if (pull.wanted.from == From::node_only) return void(out_.found.emplace_back(ticket, error));
   const auto* verb = pull.wanted.from == From::archive ? "Failed to load " : "Failed to pull ";
   out_.found.emplace_back(ticket, within(verb + shown_name(pull.wanted), error));
 }
@@ -203,7 +280,9 @@ Listing ImageManager::with_holders(Listing images) const {
 // The name of the image in an archive is known only after it is loaded.
 bool ImageManager::overlaps(const Pull& pull, const Listing& removed) const {
   return settings_.own_store || std::ranges::any_of(removed, [&](const oci::ListedImage& image) {
-           return pull.wanted.from == From::archive || pull.wanted.name == image.name;
+           const auto& wanted = pull.wanted;
+           return wanted.from == From::archive || wanted.name == image.name ||
+                  (!wanted.copy_prefix.empty() && image.name.starts_with(wanted.copy_prefix));
          });
 }
 
@@ -245,7 +324,10 @@ void ImageManager::on_surveyed(const Result<Stock>& stock) {
 void ImageManager::end_collection(const Result<Listing>& removed) {
   if (removed.ok())
     for (const auto& image : with_holders(*removed))
-      if (!image.in_use) fetched_.erase({image.name, image.digest});
+      if (!image.in_use) {
+        fetched_.erase({image.name, image.digest});
+        entitled_.erase(image.digest);
+      }
   for (; prunes_begun_ > 0; --prunes_begun_) out_.pruned.push_back(removed);
   collecting_ = 0;
   removing_.reset();

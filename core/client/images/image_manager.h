@@ -2,15 +2,18 @@
 // The step function for the images of one back end: it shares, repeats and limits pulls, and removes the
 // images that nobody has used for a while.
 //
-//   want ─> queued ─> finding ─> fetching <─> pausing
-//              └───────────────────^ └─> falling_back
+//                       ┌─> confirming v─────────────── pausing <─┐
+//   want ─> queued ─> finding ─> fetching ─> [falling_back] ─> [copying]
+//              └───────────────────^
 //
-// Guarantees: a pull is shared only by users with the same login; it ends when nobody waits for it; an image
-// is not removed while it is held or fetched.
+// Guarantees: a pull is shared only by users with the same login and namespace; it ends when nobody waits
+// for it; an image is not removed while it is held or fetched; the cluster's copy is used only after the
+// registry has failed.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "core/base/backoff.h"
 #include "core/client/images/io.h"
@@ -42,7 +45,7 @@ class ImageManager {
   bool empty() const { return pulls_.empty() && held_.empty(); }
 
  private:
-  enum class Stage { queued, finding, fetching, pausing, falling_back };
+  enum class Stage { queued, finding, confirming, fetching, pausing, falling_back, copying };
   struct Waiter {
     Duration timeout;
     Instant since;
@@ -56,9 +59,11 @@ class ImageManager {
     std::optional<Instant> began = {};  // the first Fetch
     Instant heard_at = {}, report_at = {}, retry_at = {};
     std::string progress = {};
-    Error missing = {};  // the registry's answer, while falling back
+    Error failure = {};  // the registry's answer, while falling back or copying
+    Image found = {};    // while confirming
   };
-  using Key = std::tuple<std::string, Wanted::From, std::string, Ticket>;  // the ticket only for an archive
+  // The ticket is set only for an archive.
+  using Key = std::tuple<std::string, Wanted::From, std::string, std::string, std::string, bool, Ticket>;
   using Pulls = std::map<Key, Pull>;
 
   void on(const Want& in);
@@ -70,6 +75,12 @@ class ImageManager {
   void on(const Woke&) {}
   void enter(Pull& pull, Stage stage);
   void on_reply(Pull& pull, const Result<Image>& image);
+  void on_found(Pull& pull, const Result<Image>& image);
+  void on_confirmed(Pull& pull, const Status& answer);
+  void on_copied(Pull& pull, const Result<Image>& image);
+  void on_failed(Pull& pull, const Error& error);
+  void retry_or_finish(Pull& pull, const Error& error);
+  void expire_waiters(Pull& pull);
   void look_at(Pull& pull);
   std::optional<Instant> timeout_of(const Pull& pull, const Waiter& waiter) const;
   void say(const Pull& pull, const std::string& text);
@@ -88,6 +99,8 @@ class ImageManager {
   Pulls pulls_;
   std::map<Ticket, Image> held_;
   std::map<std::pair<std::string, std::string>, WallTime> fetched_;  // name and id: the last use
+  // By the id of an engine's image: the namespaces to which the registry has given or confirmed it.
+  std::map<std::string, std::set<std::string>> entitled_;
   std::optional<Instant> collect_at_;
   CallId collecting_ = 0;            // a Survey or a Remove
   std::optional<Listing> removing_;  // during the Remove

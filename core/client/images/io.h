@@ -20,6 +20,9 @@ struct Image {
   std::string id, name;     // in the back end
   bool fetched = false;     // an engine has it because a task wanted it, so it may be removed again
   std::string record = {};  // what else the back end knows of it
+  // For a user that set Wanted::confirms: why it is not certain that the image's digest is one that the
+  // registry gives to that user. An engine has digests for images that were built on the node too.
+  std::string doubt = {};
 };
 
 struct Wanted {
@@ -27,6 +30,7 @@ struct Wanted {
     node,           // pulled only if the node lacks it
     registry,       // the node's copy is used only if no registry has the image
     registry_only,  // force_pull
+    node_only,      // never pulled
     archive,
     pushed  // fetched from other nodes, if this one lacks it
   };
@@ -35,6 +39,10 @@ struct Wanted {
   std::string login = {};  // equal for tasks that log in alike
   Duration timeout{};      // of the pull; zero: none
   std::string shown = {};  // for the user; empty: `name`
+  std::string ns = {};     // of the user
+  // The names that the cluster's copies of the image get on this node begin so. Empty: none may be used.
+  std::string copy_prefix = {};
+  bool confirms = false;  // the registry is asked if Find answers with a doubt
 };
 
 // ---- requests. `ticket` names a waiting user, whose image and login are meant ----
@@ -45,13 +53,20 @@ struct Find {  // response: Image; Errc::not_found: the node lacks it
 struct Fetch {  // pulls or loads it; response: Image
   Ticket ticket = 0;
 };
+struct FetchCopy {  // loads the copy that the cluster keeps; response: Image; Errc::not_found: there is none
+  Ticket ticket = 0;
+};
+struct Confirm {  // asks whether the registry has the image's digest; response: Unit
+  Ticket ticket = 0;
+  Image image;
+};
 struct Survey {};  // response: Stock
 struct Remove {    // response: Unit
   Listing images;
   std::vector<Image> held;  // their layers stay, even if their names have moved on
   bool at_once = false;     // also removes recent partial downloads
 };
-using Request = std::variant<Find, Fetch, Survey, Remove>;
+using Request = std::variant<Find, Fetch, FetchCopy, Confirm, Survey, Remove>;
 
 struct Stock {
   Listing images;  // of which the back end keeps records

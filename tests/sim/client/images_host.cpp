@@ -9,6 +9,7 @@ namespace {
 namespace images = core::client::images;
 
 constexpr core::Duration kImageDelay = 3s, kStallTimeout = 4s, kPullTimeout = 10s;
+constexpr const char* kCopyPrefix = "copy of ";
 
 bool is_same_pull(const images::Wanted& a, const images::Wanted& b) {
   return a.name == b.name && a.from == b.from && a.login == b.login;
@@ -46,7 +47,11 @@ ImagesHost::Use ImagesHost::get(const core::model::Task& task, const std::string
                       name == kFixedImage    ? Wanted::From::node
                       : name == kMovingImage ? Wanted::From::registry
                                              : Wanted::From::registry_only,
-                      login, kPullTimeout};
+                      login,
+                      kPullTimeout,
+                      "",
+                      "default",
+                      name == kFixedImage ? kCopyPrefix : ""};
   const auto ticket = ++last_ticket_;
   waiters_[ticket] = {wanted, std::move(done), machine_.world.now()};
   manager_.tell(images::Want{ticket, wanted});
@@ -63,9 +68,14 @@ ImagesHost::Use ImagesHost::hold(const Image& image) {
 
 void ImagesHost::carry_out(images::Output& out) {
   for (const auto& image : out.used) store_.used[image.name] = machine_.world.wall();
+  for (const auto call : out.calls.cancelled)
+    if (pulls_.contains(call)) failed_[pulls_.at(call).name] = machine_.world.now();
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
-  for (const auto call : out.calls.cancelled) pulls_.erase(call);
+  for (const auto call : out.calls.cancelled) {
+    pulls_.erase(call);
+    copying_.erase(call);
+  }
   for (const auto& [ticket, image] : out.found) {
     const auto waiter = waiters_.extract(ticket).mapped();
     check(check_answer(waiter, image));
@@ -94,6 +104,7 @@ void ImagesHost::begin(core::CallId call, const images::Fetch& request) {
     if (pulls_.erase(call) == 0) return;
     if (const auto asker = waiters_.find(request.ticket); asker != waiters_.end())
       asker->second.limited = !id.ok() && id.error().code == core::Errc::busy;
+    if (!id.ok()) failed_[wanted.name] = machine_.world.now();
     if (!id.ok()) return reply(id.error());
     store_.ids.insert(store_.names[wanted.name] = *id);
     store_.used[wanted.name] = machine_.world.wall();
@@ -103,6 +114,28 @@ void ImagesHost::begin(core::CallId call, const images::Fetch& request) {
     manager_.tell(images::Progress{call, "some layers"});
   }),
                          timers_.guard(pulled));
+}
+
+// The cluster has a copy half of the time.
+void ImagesHost::begin(core::CallId call, const images::FetchCopy& request) {
+  const Done<Image> reply = manager_.reply_to<images::Replied>(call);
+  const auto& waiter = waiters_.at(request.ticket);
+  const auto& wanted = waiter.wanted;
+  check(wanted.copy_prefix.empty() ? "a task with force_pull gets the cluster's copy" : "");
+  check(failed_.contains(wanted.name) ? ""
+                                      : "the cluster's copy is used although the registry has not failed");
+  copying_.insert(call);
+  timers_.in(timers_.rng().jitter(500ms), [this, call, reply, name = kCopyPrefix + wanted.name] {
+    if (copying_.erase(call) == 0) return;
+    if (timers_.rng().chance(500)) return reply(core::Error{core::Errc::not_found, "no copy"});
+    store_.ids.insert(store_.names[name] = name);
+    store_.used[name] = machine_.world.wall();
+    reply(Image{name, name, !own_store_});
+  });
+}
+
+void ImagesHost::begin(core::CallId, const images::Confirm&) {
+  check("a task asks the registry about an image that it has");
 }
 
 void ImagesHost::begin(core::CallId call, const images::Survey&) {
@@ -119,7 +152,7 @@ void ImagesHost::begin(core::CallId call, const images::Remove& request) {
   const Done<core::Unit> reply = manager_.reply_to<images::Replied>(call);
   timers_.in(timers_.rng().jitter(own_store_ ? 10ms : 1000ms), [=, this] {
     if (!own_store_ && machine_.engine.away()) return reply(no_engine());
-    check(own_store_ && !pulls_.empty() ? "layers are removed during a pull" : "");
+    check(own_store_ && !(pulls_.empty() && copying_.empty()) ? "layers are removed during a pull" : "");
     for (const auto& image : request.images) {
       machine_.world.say(image.digest + " is removed");
       store_.ids.erase(image.digest);
@@ -155,6 +188,7 @@ std::string ImagesHost::check_answer(const Waiter& waiter, const core::Result<Im
                    !image.error().detail.ends_with("login:" + wanted.login)
                ? wanted.name + " is refused for the login of another task"
                : "";
+  if (image->name == kCopyPrefix + wanted.name) return "";
   if (wanted.from == Wanted::From::registry_only && image->record != wanted.login)
     return wanted.name + " is pulled with the login of another task";
   return machine_.registry.had_since(wanted.name, image->id, waiter.since - 100ms)

@@ -34,6 +34,8 @@ class ImagesHost {
   void carry_out(core::client::images::Output& out);
   void begin(core::CallId call, const core::client::images::Find& request);
   void begin(core::CallId call, const core::client::images::Fetch& request);
+  void begin(core::CallId call, const core::client::images::FetchCopy& request);
+  void begin(core::CallId call, const core::client::images::Confirm& request);
   void begin(core::CallId call, const core::client::images::Survey& request);
   void begin(core::CallId call, const core::client::images::Remove& request);
   // The invariants. Each returns a description of the first violation, or an empty string.
@@ -50,6 +52,8 @@ class ImagesHost {
   std::map<Ticket, Waiter> waiters_;
   std::map<Ticket, Image> held_;
   std::map<core::CallId, Wanted> pulls_;
+  std::map<std::string, core::Instant> failed_;  // by name: when a pull last ended without the image
+  std::set<core::CallId> copying_;
   Stepper<core::client::images::ImageManager> manager_;
 };
 

@@ -6,6 +6,7 @@
 #include "core/features/images/server/answers.h"
 #include "core/features/images/server/image_commands.h"
 #include "core/features/images/server/placing.h"
+#include "tests/sim/fleet/services.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {
@@ -131,19 +132,20 @@ void Images::begin(Machine& machine, core::CallId call, const depot::Request& re
   auto& host = hosts_.at(machine.name);
   const auto reply = host.depot->reply_to<depot::Replied>(call);
   const auto& state = fleet_.observed.state();
-  const bool for_servers = std::holds_alternative<depot::List>(request) ||
-                           std::holds_alternative<depot::Locate>(request) ||
-                           std::holds_alternative<depot::Report>(request);
+  const bool for_servers =
+      std::holds_alternative<depot::List>(request) || std::holds_alternative<depot::Locate>(request) ||
+      std::holds_alternative<depot::Report>(request) || std::holds_alternative<depot::ReportExport>(request);
   if (for_servers && !reaches_leader(machine))
     return reply(core::Status(core::Error{core::Errc::unavailable, "no server answers"}));
+  const auto answered = [reply](const core::Result<Answer>& answer) {
+    reply(answer.ok() ? core::ok_status() : core::Status(answer.error()));
+  };
   const auto report = [&](const depot::Report& asked) {
     if (asked.error.empty() && !has_all(machine, contents_.at(asked.image.digest)))
       fleet_.world.fail("I41: " + machine.name + " reports a copy whose blobs are not verified");
     fleet_.submit(
         core::server::ReportImage{asked.image, asked.error, machine.node.id, machine.node.secret_id},
-        [reply](const core::Result<Answer>& answer) {
-          reply(answer.ok() ? core::ok_status() : core::Status(answer.error()));
-        });
+        answered);
   };
   const auto check = [&](const depot::Check& asked) {
     depot::Missing missing;
@@ -165,12 +167,40 @@ void Images::begin(Machine& machine, core::CallId call, const depot::Request& re
                  report,
                  check,
                  [&](const depot::Copy& asked) { reply(copy(machine, asked)); },
+                 [&](const depot::Export& asked) { reply(export_image(machine, asked.order)); },
+                 [&](const depot::Adopt& asked) {
+                   for (const auto& blob : asked.content.blobs())
+                     host.files[{asked.ns, blob.digest}] = {blob.size, true};
+                   reply(core::ok_status());
+                 },
+                 [&](const depot::ReportExport& asked) {
+                   fleet_.submit(
+                       core::server::ReportImageExport{asked.result, machine.node.id, machine.node.secret_id},
+                       answered);
+                 },
+                 [&](const depot::MeasureDisk&) {
+                   const bool is_short = !calm_ && host.timers->rng().chance(100);
+                   host.was_short = host.was_short || is_short;
+                   reply(core::Result<depot::Shortage>(depot::Shortage{is_short ? 1U << 30 : 0U}));
+                 },
                  [&](const depot::Sweep& asked) {
                    sweep(machine, asked);
                    reply(core::Result<depot::Swept>(depot::Swept{host.files.empty()}));
                  },
              },
              request);
+}
+
+// The tag has moved between the pulls of the machines with odd and even numbers.
+core::Result<depot::Exported> Images::export_image(Machine& machine, const core::model::ImageExport& order) {
+  const auto edition = order.name + std::to_string(machine.name.back() % 2);
+  const auto digest = blob_called("manifest of " + edition, 0).digest;
+  if (digest == order.known) return depot::Exported{digest, std::nullopt};
+  fleet_.world.say(machine.name + " exports " + order.name);
+  const core::model::ImageContent content{blob_called(edition, 100),
+                                          {blob_called("base", 4 << 20), blob_called(order.name, 50'000)}};
+  contents_[content.digest()] = content;
+  return depot::Exported{digest, content};
 }
 
 // The machines with an odd number are behind NAT.
@@ -196,13 +226,15 @@ core::Result<depot::Copied> Images::copy(Machine& machine, const depot::Copy& re
   return core::Error{core::Errc::corrupt, "the layer does not match its digest"};
 }
 
-// A restore may list copies again that were given up since its snapshot.
+// A restore may list copies again that were given up since its snapshot. A kept image gives way on a full
+// disk.
 void Images::sweep(Machine& machine, const depot::Sweep& request) {
   auto& files = hosts_.at(machine.name).files;
   for (const auto& image : core::model::images_of(fleet_.observed.state(), kImageNamespace)) {
     const auto* copy = image.copy_on(machine.node.id);
     if (copy == nullptr || copy->state != core::model::CopyState::complete || fleet_.observed.restores() > 0)
       continue;
+    if (!image.was_pushed() && hosts_.at(machine.name).was_short) continue;
     for (const auto& blob : image.content.blobs())
       if (const BlobKey key{kImageNamespace, blob.digest}; files.contains(key) && !request.kept.contains(key))
         fleet_.world.fail("I42: " + machine.name + " removes a blob of a copy that the servers count on");
@@ -210,10 +242,29 @@ void Images::sweep(Machine& machine, const depot::Sweep& request) {
   std::erase_if(files, [&](const auto& one) { return !request.kept.contains(one.first); });
 }
 
+std::string Images::check_kept() const {
+  const auto& state = fleet_.observed.state();
+  if (fleet_.observed.level() < core::kLevel6) return "";
+  for (const auto& alloc : state.allocs_of(job_key(Service::named))) {
+    const auto name = core::model::image_to_keep(alloc->job->group(alloc->task_group)->tasks[0]);
+    if (name.empty() || alloc->client_status != core::model::ClientStatus::running) continue;
+    const auto key = core::server::find_kept_image(state, {alloc->id, name, alloc->node_id});
+    if (!key.ok()) return "the image of a running task is not kept";
+    const auto copies = core::model::image_in(state.record(core::model::image_key(*key))).value().copies;
+    if (std::ranges::none_of(copies, [&](const core::model::ImageCopy& copy) {
+          const auto* machine = fleet_.machine_of(copy.node);
+          return machine != nullptr && has_all(*machine, contents_.at(key->digest));
+        }))
+      return "no machine has the kept image of a running task";
+  }
+  return "";
+}
+
 std::string Images::check_converged() const {
   if (!fleet_.observed.begun()) return "";
   const auto& state = fleet_.observed.state();
   for (const auto& image : core::model::images_of(state, kImageNamespace)) {
+    if (!image.was_pushed() && !image.kept.empty()) continue;
     if (image.names.empty() && image.jobs.empty()) return "an image without a name or a job is not collected";
     std::size_t copies = 0;
     for (const auto& copy : image.copies)
@@ -224,7 +275,7 @@ std::string Images::check_converged() const {
     if (copies != 0 && copies != core::model::kImageCopies)
       return "image " + image.pushed_as + " has " + std::to_string(copies) + " copies";
   }
-  return "";
+  return check_kept();
 }
 
 }  // namespace sim::fleet

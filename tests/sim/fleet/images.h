@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Users who push, use and delete images, and the Depot of each machine with its blobs. Does what
 // agent/features/images/client does, over a network that drops and damages parts, and checks the leader's
-// ImageUpkeep.
+// ImageUpkeep and KeptImageUpkeep.
 #pragma once
 
 #include "core/features/images/client/depot.h"
@@ -29,6 +29,7 @@ class Images {
   };
   struct Host {
     std::map<BlobKey, File> files;
+    bool was_short = false;   // of disk space
     std::uint64_t agent = 0;  // the number of the one for which `depot` runs; 0: none
     std::unique_ptr<client::Stepper<Depot>> depot;
     std::unique_ptr<client::Timers> timers;
@@ -41,6 +42,9 @@ class Images {
   void begin(Machine& machine, core::CallId call, const core::client::depot::Request& request);
   core::Result<core::client::depot::Copied> copy(Machine& machine, const core::client::depot::Copy& request);
   void sweep(Machine& machine, const core::client::depot::Sweep& request);
+  core::Result<core::client::depot::Exported> export_image(Machine& machine,
+                                                           const core::model::ImageExport& order);
+  std::string check_kept() const;
   bool has_all(const Machine& machine, const core::model::ImageContent& content) const;
   bool reaches_leader(const Machine& machine) const;
 

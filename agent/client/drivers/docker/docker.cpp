@@ -32,7 +32,7 @@ Docker::Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
       log_(logger.named(kind_.name)),
       endpoint_(endpoint_of(kind_, settings_)),
       engine_(loop, endpoint_.ok() ? *endpoint_ : docker::Endpoint{}),
-      engine_images_(loop, engine_, log_),
+      engine_images_(loop, engine_, kind_.name == "podman", log_),
       images_(loop, engine_images_, settings_, false),
       holders_(engine_),
       files_(loop, {.name = kind_.name + "-logs", .queue_max = 65536}),
@@ -138,7 +138,11 @@ core::Result<std::unique_ptr<SetupStep>> Docker::look_up(const std::string& ns, 
   TRY(auto wanted, docker::image_to_look_up(ns, asked, settings_));
   return images_.get(
       std::move(wanted), outlets.progress, [done = outlets.done](const Result<docker::Images::Held>& image) {
-        done(image.ok() ? core::from_json<core::model::ImageFacts>((*image)->record) : image.error());
+        auto facts = image.ok() ? core::from_json<core::model::ImageFacts>((*image)->record) : image.error();
+        // A digest that no registry knows would be gone after the next build, so the image is used by its
+        // name.
+        if (facts.ok() && !(*image)->doubt.empty()) facts->digest.clear();
+        done(facts);
       });
 }
 

@@ -13,7 +13,7 @@
 
 namespace agent::client {
 
-class Docker final : public Driver {
+class Docker final : public Driver, public images::Exporter {
  public:
   struct Kind {
     std::string name;      // "docker"
@@ -34,6 +34,10 @@ class Docker final : public Driver {
   std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override;
   core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns, const ImageQuery& asked,
                                                    LookupOutlets outlets) override;
+  std::unique_ptr<SetupStep> export_image(images::ExportRequest request,
+                                          net::uv::Done<images::Exported> done) override {
+    return images_.export_image(std::move(request), std::move(done));
+  }
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 

@@ -12,6 +12,7 @@
 #include "core/client/env/env_ports.h"
 #include "core/container/build.h"
 #include "core/container/job_checks.h"
+#include "core/model/image/keeping.h"
 
 namespace agent::client::docker {
 namespace {
@@ -99,6 +100,8 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
   const auto pushed = spec.image_supply != nullptr && options.load.empty() ? spec.task->pushed_image : "";
   const auto shown = name.text();
   if (!pushed.empty()) name = name_of_pushed(name, spec.alloc->ns, pushed);
+  const bool is_kept = spec.image_supply != nullptr && pushed.empty() && options.load.empty() &&
+                       !options.force_pull && core::model::has_kept_images(*spec.alloc->job);
   std::shared_ptr<paths::Descriptor> archive;
   if (!options.load.empty()) {
     auto opened = open_archive(options.load, spec.dirs);
@@ -117,7 +120,9 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
                         .alloc = spec.id.alloc,
                         .supply = spec.image_supply,
                         .pushed = pushed,
-                        .shown = shown};
+                        .shown = shown,
+                        .kept_as = is_kept ? options.image : "",
+                        .may_be_exported = is_kept};
 }
 
 std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::DockerSettings& settings) {
@@ -144,7 +149,9 @@ core::Result<Images::Wanted> image_to_look_up(const std::string& ns, const Image
                      .timeout = settings.image_pull_timeout,
                      .login = {},
                      .ns = ns,
-                     .refresh = asked.refresh};
+                     .refresh = asked.refresh,
+                     .may_be_exported = true,
+                     .digest = Images::Wanted::Digest::pinned};
   if (!asked.login.user.empty()) out.login = Login{asked.login.user, asked.login.password, "", ""};
   return out;
 }

@@ -22,6 +22,10 @@ class Supply {
   virtual std::unique_ptr<SetupStep> get(const core::model::ImageKey& image,
                                          std::function<void(const std::string&)> progress,
                                          net::uv::Done<Supplied> done) = 0;
+  // The copy that the cluster keeps of the registry image that a task of the allocation names so.
+  // Errc::not_found if there is none.
+  virtual void find_kept(const core::AllocId& alloc, const std::string& name,
+                         net::uv::Done<core::model::ImageKey> done) = 0;
   // The login that the allocation's namespace has for the registry.
   virtual void login(const core::AllocId& alloc, const std::string& registry,
                      net::uv::Done<core::model::RegistryLogin> done) = 0;

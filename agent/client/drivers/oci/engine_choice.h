@@ -13,7 +13,7 @@ namespace agent::client::oci {
 // Whether the engine is configured or installed.
 bool has_engine(const Docker::Kind& kind, const config::DockerSettings& settings);
 
-class EngineChoice final : public Driver {
+class EngineChoice final : public Driver, public images::Exporter {
  public:
   // `engine` is null if the node has none.
   EngineChoice(std::unique_ptr<Driver> engine, std::unique_ptr<Driver> builtin, bool uses_engine)
@@ -34,6 +34,10 @@ class EngineChoice final : public Driver {
   core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns, const ImageQuery& asked,
                                                    LookupOutlets outlets) override {
     return chosen_.look_up(ns, asked, std::move(outlets));
+  }
+  std::unique_ptr<SetupStep> export_image(images::ExportRequest request,
+                                          net::uv::Done<images::Exported> done) override {
+    return dynamic_cast<images::Exporter&>(chosen_).export_image(std::move(request), std::move(done));
   }
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;

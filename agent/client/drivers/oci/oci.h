@@ -11,7 +11,7 @@
 
 namespace agent::client::oci {
 
-class Oci final : public Driver {
+class Oci final : public Driver, public images::Exporter {
  public:
   Oci(Hub& hub, std::string name, config::DockerSettings settings, docker::Texts denied_users)
       : hub_(hub),
@@ -29,6 +29,10 @@ class Oci final : public Driver {
   std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override;
   core::Result<std::unique_ptr<SetupStep>> look_up(const std::string& ns, const ImageQuery& asked,
                                                    LookupOutlets outlets) override;
+  std::unique_ptr<SetupStep> export_image(images::ExportRequest request,
+                                          net::uv::Done<images::Exported> done) override {
+    return hub_.images().export_image(std::move(request), std::move(done));
+  }
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 

@@ -3,12 +3,11 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "agent/client/artifacts/checksum.h"
+#include "agent/client/drivers/images/export.h"
 #include "agent/client/posix.h"
-#include "core/base/limits/images.h"
 #include "core/oci/manifest.h"
 
 namespace agent::client::images {
@@ -22,17 +21,13 @@ std::optional<std::uint64_t> size_of_blob(const std::string& path) {
   return static_cast<std::uint64_t>(info.st_size);
 }
 
-core::Status check_room_for_blob(int file, std::uint64_t bytes) {
-  struct statvfs disk {};
-  if (::fstatvfs(file, &disk) != 0) return posix::failure("store a layer");
-  const std::uint64_t free = disk.f_bavail * disk.f_frsize;
-  const auto reserve =
-      std::min<std::uint64_t>(core::limits::kImageDiskReserveBytes, disk.f_blocks * disk.f_frsize / 10);
-  if (bytes + reserve <= free) return core::ok_status();
+core::Status check_room_for_blob(const std::string& directory, std::uint64_t bytes, bool spare) {
+  TRY(const auto shortage, disk_shortage(directory, bytes, spare ? DiskReserve::kept : DiskReserve::pushed));
+  if (shortage == 0) return core::ok_status();
   return core::Error{core::Errc::no_space, "the layer needs " + std::to_string((bytes >> 20) + 1) +
-                                               " MiB more, and the client's state_dir has " +
-                                               std::to_string(free >> 20) + " MiB free, of which " +
-                                               std::to_string(reserve >> 20) + " MiB must stay free"};
+                                               " MiB more, and the client's state_dir lacks " +
+                                               std::to_string((shortage >> 20) + 1) +
+                                               " MiB for that and for the space that must stay free"};
 }
 
 }  // namespace
@@ -65,11 +60,15 @@ core::Result<core::client::depot::Missing> BlobStore::missing(const std::string&
     const auto partial = size_of_blob(whole + kPartialBlob).value_or(0);
     out.blobs.push_back({blob, partial < blob.size ? partial : 0});
   }
+  std::uint64_t bytes = 0;
+  for (const auto& one : out.blobs) bytes += one.blob.size - one.offset;
+  if (const auto shortage = disk_shortage(parent(), bytes, DiskReserve::pushed); shortage.ok() && bytes > 0)
+    out.shortage = *shortage;
   return out;
 }
 
 core::Result<std::uint64_t> BlobStore::write(const std::string& ns, const core::model::ImageBlob& blob,
-                                             std::uint64_t offset, core::ByteView part) const {
+                                             std::uint64_t offset, core::ByteView part, bool spare) const {
   if (offset > blob.size || part.size() > blob.size - offset)
     return core::invalid("the part goes beyond the end of the layer");
   const auto whole = path(ns, blob.digest), partial = whole + kPartialBlob;
@@ -79,7 +78,7 @@ core::Result<std::uint64_t> BlobStore::write(const std::string& ns, const core::
   if (file.number() < 0) return posix::failure("open " + partial);
   auto size = size_of_blob(partial).value_or(0);
   if (offset > size) return size;
-  TRY(check_room_for_blob(file.number(), blob.size - offset));
+  TRY(check_room_for_blob(directory_, blob.size - offset, spare));
   if (::lseek(file.number(), static_cast<off_t>(offset), SEEK_SET) < 0)
     return posix::failure("store a layer");
   TRY(posix::write_all(file.number(), part, "a layer"));
@@ -93,11 +92,37 @@ core::Result<std::uint64_t> BlobStore::write(const std::string& ns, const core::
   }
   if (::fsync(file.number()) != 0 || ::rename(partial.c_str(), whole.c_str()) != 0)
     return posix::failure("store a layer");
-  for (const auto& name : {directory_of(ns), directory_}) {
-    TRY(const auto directory, posix::open_directory(name));
-    (void)::fsync(directory.number());
-  }
+  sync_directories(ns);
   return blob.size;
+}
+
+void BlobStore::sync_directories(const std::string& ns) const {
+  for (const auto& name : {directory_of(ns), directory_})
+    if (const auto directory = posix::open_directory(name); directory.ok())
+      (void)::fsync(directory->number());
+}
+
+core::Status BlobStore::adopt(const std::string& ns, const core::client::depot::Blobs& blobs,
+                              const std::string& from) const {
+  TRY(posix::make_directories(directory_of(ns), 0700));
+  for (const auto& blob : blobs) {
+    const auto exported = from + "/" + core::oci::hex_of(blob.digest),
+               shown = "layer " + blob.digest.substr(0, 19);
+    const posix::Descriptor file(::open(exported.c_str(), O_RDONLY | O_CLOEXEC));
+    if (file.number() < 0) return posix::failure("open the exported " + shown);
+    if (size_of_blob(exported) != blob.size ||
+        !compare_checksum(file.number(), "sha256", core::oci::hex_of(blob.digest)).ok())
+      return core::Error{core::Errc::corrupt, shown + " does not match its digest"};
+    if (::fsync(file.number()) != 0 || ::rename(exported.c_str(), path(ns, blob.digest).c_str()) != 0)
+      return posix::failure("store a layer");
+  }
+  sync_directories(ns);
+  return core::ok_status();
+}
+
+core::Result<core::client::depot::Shortage> BlobStore::shortage_for_spare() const {
+  TRY(const auto bytes, disk_shortage(parent(), 0, DiskReserve::before_giving_way));
+  return core::client::depot::Shortage{bytes};
 }
 
 core::Result<core::Bytes> BlobStore::read(const std::string& ns, const std::string& digest,

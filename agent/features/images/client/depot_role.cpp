@@ -3,6 +3,7 @@
 
 #include "agent/client/drivers/oci/images/layer_ids.h"
 #include "agent/client/link/peer_port.h"
+#include "agent/client/paths/remove_tree.h"
 #include "core/base/limits/images.h"
 #include "core/features/images/server/image_commands.h"
 #include "net/http/target.h"
@@ -40,6 +41,7 @@ core::Result<core::Bytes> gunzipped_part(core::ByteView compressed) {
 DepotRole::DepotRole(net::uv::Loop& loop, std::string directory, ServerLink& link,
                      std::function<net::tls::ContextPtr()> other_agents, core::Logger logger)
     : loop_(loop),
+      exports_(directory + "-exports"),
       store_(std::move(directory)),
       link_(link),
       other_agents_(std::move(other_agents)),
@@ -50,6 +52,7 @@ DepotRole::DepotRole(net::uv::Loop& loop, std::string directory, ServerLink& lin
       tunneled_(loop),
       machine_(
           loop, [this](depot::Output& out) { carry_out(out); }, store_.stocked()) {
+  (void)paths::remove_tree(exports_);
   link_.follow_images(
       lifetime_.guard([this](const std::string& stamp) { machine_.tell(depot::Announced{stamp}); }));
 }
@@ -80,10 +83,33 @@ void DepotRole::login(const core::AllocId& alloc, const std::string& registry,
             });
 }
 
+// Servers of an earlier release keep no copies.
+void DepotRole::find_kept(const core::AllocId& alloc, const std::string& name,
+                          net::uv::Done<core::model::ImageKey> done) {
+  link_.ask(core::model::FindKeptImage{alloc, name}, kLoginAnswerTime,
+            [done = std::move(done)](const core::Result<core::Bytes>& body) {
+              if (body.ok()) return done(net::rpc::decoded<core::model::ImageKey>(body));
+              const auto& error = body.error();
+              if (error.code == core::Errc::unsupported || error.code == core::Errc::not_found)
+                return done(core::Error{core::Errc::not_found, error.detail});
+              done(core::Error{core::Errc::unavailable, "the servers do not answer: " + error.detail});
+            });
+}
+
+void DepotRole::export_with(FindExporter find) {
+  exporting_.clear();
+  find_exporter_ = std::move(find);
+}
+
+// The sweep that makes room is queued before the first part of the push.
 void DepotRole::missing(const std::string& ns, depot::Blobs blobs, net::uv::Done<depot::Missing> done) {
   machine_.tell(depot::Uploading{ns, blobs});
   writer_.submit([store = store_, ns, blobs = std::move(blobs)] { return store.missing(ns, blobs, false); },
-                 std::move(done));
+                 [this, done = std::move(done)](const core::Result<depot::Missing>& missing) {
+                   if (missing.ok() && missing->shortage > 0)
+                     machine_.tell(depot::NeedRoom{missing->shortage});
+                   done(missing);
+                 });
 }
 
 void DepotRole::write(const std::string& ns, const core::model::ImageBlob& blob, std::uint64_t offset,
@@ -108,6 +134,8 @@ void DepotRole::read(const std::string& ns, const std::string& digest, std::uint
 void DepotRole::carry_out(depot::Output& out) {
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
+  for (const auto call : out.calls.cancelled)
+    if (exporting_.contains(call)) end_export(call, core::Error{core::Errc::unavailable, "cancelled"});
   for (const auto& [image, error] : out.failures)
     LOG(log_, warn, "cannot get a copy of a pushed image", {"namespace", image.ns}, {"digest", image.digest},
         {"error", error});
@@ -155,6 +183,58 @@ void DepotRole::begin(core::CallId call, const depot::Sweep& request) {
                  machine_.reply_to<depot::Replied>(call));
 }
 
+void DepotRole::begin(core::CallId call, const depot::MeasureDisk&) {
+  reader_.submit([store = store_] { return store.shortage_for_spare(); },
+                 machine_.reply_to<depot::Replied>(call));
+}
+
+void DepotRole::begin(core::CallId call, const depot::ReportExport& request) {
+  ask<core::Unit>(call, core::server::ReportImageExport{request.result});
+}
+
+void DepotRole::begin(core::CallId call, const depot::Export& request) {
+  exporting_[call] = nullptr;
+  const auto prepare = [own = export_directory(call)] { return make_export_directory(own); };
+  writer_.submit(prepare, [this, call, order = request.order](const core::Status& prepared) {
+    if (!exporting_.contains(call)) return;
+    if (!prepared.ok()) return end_export(call, prepared.error());
+    auto* const exporter = find_exporter_ ? find_exporter_(order.driver) : nullptr;
+    if (exporter == nullptr)
+      return end_export(call,
+                        core::Error{core::Errc::unavailable, "the node lacks the driver " + order.driver});
+    exporting_[call] = exporter->export_image(
+        {order.ns, order.name, order.alloc, this, order.known, export_directory(call),
+         store_.directory_of(order.ns), order.bytes_max},
+        [this, call](const core::Result<Exported>& result) { end_export(call, result); });
+  });
+}
+
+void DepotRole::end_export(core::CallId call, const core::Result<Exported>& result) {
+  exporting_.erase(call);
+  if (!result.ok() || !result->content)
+    writer_.submit([own = export_directory(call)] { return paths::remove_tree(own); },
+                   [](const core::Status&) {});
+  if (!result.ok()) return machine_.tell_soon(depot::Replied{call, result.error()});
+  machine_.tell_soon(depot::Replied{call, depot::Response(depot::Exported{result->digest, result->content})});
+}
+
+// An image whose layers a task would refuse is better reported now.
+void DepotRole::begin(core::CallId call, const depot::Adopt& request) {
+  const auto adopt = [store = store_, request, from = export_directory(request.exported)]() -> core::Status {
+    const auto adopted = store.adopt(request.ns, request.content.blobs(), from);
+    (void)paths::remove_tree(from);
+    return adopted;
+  };
+  writer_.submit(adopt, [this, call, request](const core::Status& adopted) {
+    reader_.submit(
+        [store = store_, request, adopted]() -> core::Status {
+          TRY(adopted);
+          return check_layer_ids(std::bind_front(&BlobStore::read, &store, request.ns), request.content);
+        },
+        machine_.reply_to<depot::Replied>(call));
+  });
+}
+
 void DepotRole::begin(core::CallId call, const depot::Copy& request) {
   const auto peer =
       peer_at(request.source.node, request.source.address, request.source.tokens.at(request.blob.digest),
@@ -187,7 +267,7 @@ void DepotRole::store_part(core::CallId call, const depot::Copy& request,
   }
   writer_.submit(
       [store = store_, request, part = std::move(part)]() -> core::Result<depot::Copied> {
-        TRY(const auto offset, store.write(request.ns, request.blob, request.offset, part));
+        TRY(const auto offset, store.write(request.ns, request.blob, request.offset, part, request.spare));
         return depot::Copied{offset};
       },
       machine_.reply_to<depot::Replied>(call));

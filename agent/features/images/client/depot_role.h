@@ -3,7 +3,7 @@
 // takes the blobs that users push to this node, and reads those that other nodes ask for.
 #pragma once
 
-#include "agent/client/drivers/images/supply.h"
+#include "agent/client/drivers/images/export.h"
 #include "agent/features/images/client/blob_store.h"
 #include "core/base/log.h"
 #include "core/features/images/client/depot.h"
@@ -33,6 +33,13 @@ class DepotRole final : public Supply {
   void login(const core::AllocId& alloc, const std::string& registry,
              net::uv::Done<core::model::RegistryLogin> done) override;
 
+  void find_kept(const core::AllocId& alloc, const std::string& name,
+                 net::uv::Done<core::model::ImageKey> done) override;
+
+  // Gives the driver of that name, or null. Setting another function cancels the export that is under way.
+  using FindExporter = std::function<Exporter*(const std::string& driver)>;
+  void export_with(FindExporter find);
+
   // For the HTTP API; see BlobStore. `gzipped`: the part is compressed.
   void missing(const std::string& ns, depot::Blobs blobs, net::uv::Done<depot::Missing> done);
   void write(const std::string& ns, const core::model::ImageBlob& blob, std::uint64_t offset,
@@ -55,10 +62,17 @@ class DepotRole final : public Supply {
   void begin(core::CallId call, const depot::Check& request);
   void begin(core::CallId call, const depot::Copy& request);
   void begin(core::CallId call, const depot::Sweep& request);
+  void begin(core::CallId call, const depot::Export& request);
+  void begin(core::CallId call, const depot::Adopt& request);
+  void begin(core::CallId call, const depot::ReportExport& request);
+  void begin(core::CallId call, const depot::MeasureDisk& request);
+  std::string export_directory(core::CallId call) const { return exports_ + "/" + std::to_string(call); }
+  void end_export(core::CallId call, const core::Result<Exported>& result);
   void store_part(core::CallId call, const depot::Copy& request,
                   const core::Result<net::http::Response>& answer);
 
   net::uv::Loop& loop_;
+  std::string exports_;  // the directory for blobs that drivers are writing
   BlobStore store_;
   ServerLink& link_;
   std::function<net::tls::ContextPtr()> other_agents_;
@@ -67,6 +81,8 @@ class DepotRole final : public Supply {
   net::http::Client direct_, tunneled_;  // each keeps its own connections to an address
   depot::Ticket last_ticket_ = 0;
   std::map<depot::Ticket, Waiter> waiters_;
+  FindExporter find_exporter_;
+  std::map<core::CallId, std::unique_ptr<SetupStep>> exporting_;
   net::uv::StepDriver<depot::Depot> machine_;
   net::uv::Lifetime lifetime_;
 };

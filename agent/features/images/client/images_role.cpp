@@ -13,6 +13,17 @@ ImagesRole::ImagesRole(const RoleContext& context, NodeAdditions& additions)
   additions.image_supply = &depot_;
 }
 
+void ImagesRole::attach(const NodeParts& node) {
+  node_ = &node.driver;
+  depot_.export_with(
+      [this](const std::string& driver) { return dynamic_cast<Exporter*>(node_->driver_named(driver)); });
+}
+
+void ImagesRole::detach() {
+  lookups_.reset();
+  depot_.export_with({});
+}
+
 core::model::ImageLookupState ImagesRole::look_up(const std::string& ns,
                                                   const core::model::ImageLookup& asked) {
   auto state = lookups_->poll(ns, asked, node_->driver_named(asked.driver), &depot_);

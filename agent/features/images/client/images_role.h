@@ -12,8 +12,8 @@ class ImagesRole final : public FeatureRole {
  public:
   ImagesRole(const RoleContext& context, NodeAdditions& additions);
 
-  void attach(const NodeParts& node) override { node_ = &node.driver; }
-  void detach() override { lookups_.reset(); }
+  void attach(const NodeParts& node) override;
+  void detach() override;
 
   DepotRole& depot() { return depot_; }
   // See ImageLookups::poll().

@@ -42,6 +42,12 @@ core::Result<core::Bytes> located_image(const core::model::StateView& view,
   return core::to_compact_json(located);
 }
 
+core::Result<core::Bytes> found_kept_image(const core::model::StateView& view,
+                                           const core::model::FindKeptImage& asked) {
+  TRY(const auto key, core::server::find_kept_image(view, asked));
+  return core::to_json(key);
+}
+
 class ImageService final : public FeatureService {
  public:
   explicit ImageService(const ServiceParts& parts) : parts_(parts) {}
@@ -51,6 +57,8 @@ class ImageService final : public FeatureService {
       answer_from_current_state<core::model::ListNodeImages>(parts_.driver, body, done, listed_images);
     else if (method == core::model::LocateImage::kMethod)
       answer_from_current_state<core::model::LocateImage>(parts_.driver, body, done, located_image);
+    else if (method == core::model::FindKeptImage::kMethod)
+      answer_from_current_state<core::model::FindKeptImage>(parts_.driver, body, done, found_kept_image);
     else if (method == core::model::FetchRegistryLogin::kMethod)
       answer_registry_login(parts_.driver, parts_.queries, body, done);
     else

@@ -14,6 +14,7 @@ using model::CopyState;
 // The servers do not announce that the last allocation with an image has ended.
 constexpr Duration kListEvery = 5min;
 constexpr Duration kVerifyEvery = 24h;
+constexpr Duration kMeasureDiskEvery = 15s;
 constexpr std::size_t kChecksAtOnce = 2;
 // A node's address may be unreachable, so the first part is small and has a short timeout.
 constexpr std::uint64_t kFirstPartBytes = 16 << 10;
@@ -41,6 +42,7 @@ Output Depot::step(const Input& input, Now now) {
     if (!waits) begin(*at);
     at = waits ? std::next(at) : queued_.erase(at);
   }
+  watch_disk();
   sweep();
   channel_.advance(now_.at);
   out_.calls = outbox_.take();
@@ -48,7 +50,7 @@ Output Depot::step(const Input& input, Now now) {
 }
 
 std::optional<Instant> Depot::next_deadline() const {
-  return earlier(earlier(list_at_, channel_.next_deadline()), checks_.next());
+  return earlier(earlier(list_at_, channel_.next_deadline()), earlier(checks_.next(), measure_at_));
 }
 
 // ---- the servers' list ---------------------------------------------------------------------------
@@ -64,10 +66,14 @@ void Depot::on_listed(const Result<model::ListedNodeImages>& answer) {
     auto known = before.extract(image.key);
     auto& listed = listed_[image.key] = known ? std::move(known.mapped()) : Listed{};
     listed.copy = image.copy;
+    listed.spare = std::ranges::count(answer->spare, image.key) > 0;
+    // The servers list a copy as pending after an export too, which has brought the blobs back.
+    listed.given_up = listed.given_up && listed.spare && image.copy != CopyState::pending;
+    if (listed.given_up && image.copy == CopyState::complete) report_given_up(image.key);
     const bool agreed =
         listed.whole &&
         (!image.copy || image.copy == (*listed.whole ? CopyState::complete : CopyState::failed));
-    if (!agreed) checks_.set(image.key, now_.at);
+    if (!agreed && !listed.given_up) checks_.set(image.key, now_.at);
   }
   for (const auto& [key, gone] : before) {
     checks_.erase(key);
@@ -77,6 +83,8 @@ void Depot::on_listed(const Result<model::ListedNodeImages>& answer) {
       work_.erase(work);
     }
   }
+  exports_.on_listed(answer->exports);
+  stocked_ = stocked_ || !exports_.empty();
   must_sweep_ = stocked_;
 }
 
@@ -139,7 +147,10 @@ Depot::Work& Depot::begin(const Key& key) {
   stocked_ = true;
   sweeping_ = 0;
   auto& work = work_[key];
-  if (const auto listed = listed_.find(key); listed != listed_.end()) work.content = listed->second.content;
+  if (const auto listed = listed_.find(key); listed != listed_.end()) {
+    work.content = listed->second.content;
+    listed->second.given_up = false;
+  }
   go_on(key, work);
   return work;
 }
@@ -147,6 +158,14 @@ Depot::Work& Depot::begin(const Key& key) {
 void Depot::on(const Replied& in) {
   if (channel_.take_fetched(in, now_.at)) return on_listed(in.as<model::ListedNodeImages>());
   if (channel_.take_reported(in, now_.at)) return;
+  if (exports_.take(in)) {
+    sweeping_ = 0;  // its answer would be out of date
+    return;
+  }
+  if (in.call == measuring_) {
+    measuring_ = 0;
+    if (const auto shortage = in.as<Shortage>(); shortage.ok()) make_room(shortage->bytes, true);
+  }
   if (in.call == sweeping_) {
     sweeping_ = 0;
     const auto swept = in.as<Swept>();
@@ -169,6 +188,7 @@ void Depot::on_reply(const Key& key, Work& work, const Replied& in) {
   }
   if (work.stage == Stage::checking) {
     work.missing = *in.as<Missing>();
+    if (!is_spare(key)) make_room(work.missing->shortage, false);
   } else {
     auto located = *in.as<model::LocatedImage>();
     work.content = std::move(located.content);
@@ -239,7 +259,8 @@ void Depot::go_on(const Key& key, Work& work) {
                                    from.address,
                                    {{blob.digest, token == from.tokens.end() ? "" : token->second}}},
                         .through_servers = !direct,
-                        .timeout = first ? kPortAnswersIn : kPartComesIn});
+                        .timeout = first ? kPortAnswersIn : kPartComesIn,
+                        .spare = is_spare(key)});
 }
 
 void Depot::finish(const Key& key, const Status& outcome) {
@@ -267,6 +288,52 @@ void Depot::finish(const Key& key, const Status& outcome) {
 
 // ---- removal -------------------------------------------------------------------------------------
 
+// A task that waits for a kept image, or holds it, makes it as important as a pushed one.
+bool Depot::is_spare(const Key& key) const {
+  const auto listed = listed_.find(key);
+  const auto work = work_.find(key);
+  return listed != listed_.end() && listed->second.spare &&
+         (work == work_.end() || work->second.waiters.empty()) &&
+         std::ranges::none_of(held_, [&](const auto& one) { return one.second.first == key; });
+}
+
+void Depot::watch_disk() {
+  if (measure_at_ && *measure_at_ <= now_.at) {
+    measure_at_.reset();
+    measuring_ = outbox_.call(MeasureDisk{});
+  }
+  if (!measure_at_ && measuring_ == 0 &&
+      std::ranges::any_of(listed_, [](const auto& one) { return one.second.spare && !one.second.given_up; }))
+    measure_at_ = now_.at + kMeasureDiskEvery;
+}
+
+// The largest go first, so that few images lose a copy.
+void Depot::make_room(std::uint64_t bytes, bool in_part) {
+  if (bytes == 0) return;
+  std::vector<std::pair<std::uint64_t, Key>> spare;
+  std::uint64_t total = 0;
+  for (const auto& [key, listed] : listed_)
+    if (listed.content && !listed.given_up && is_spare(key))
+      total += spare.emplace_back(listed.content->bytes(), key).first;
+  if (total < bytes && !in_part) return;
+  std::ranges::sort(spare, std::ranges::greater());
+  for (const auto& [size, key] : spare) {
+    if (bytes == 0) break;
+    bytes -= std::min(bytes, size);
+    if (const auto work = work_.extract(key)) outbox_.cancel(work.mapped().call);
+    auto& listed = listed_.at(key);
+    listed.given_up = must_sweep_ = true;
+    listed.whole = false;
+    queued_.erase(key);
+    checks_.set(key, now_.at + limits::kImageUploadIdleMax);
+    report_given_up(key);
+  }
+}
+
+void Depot::report_given_up(const Key& key) {
+  channel_.report(key.digest, Report{key, "the copy was given up for lack of disk space"});
+}
+
 // Waits until the blobs of all listed images are known.
 void Depot::sweep() {
   if (!must_sweep_ || std::ranges::any_of(listed_, [](const auto& one) { return !one.second.content; }) ||
@@ -277,7 +344,9 @@ void Depot::sweep() {
   const auto keep = [&](const Key& key, const model::ImageContent& content) {
     for (const auto& blob : content.blobs()) request.kept.emplace(key.ns, blob.digest);
   };
-  for (const auto& [key, listed] : listed_) keep(key, *listed.content);
+  for (const auto& [key, listed] : listed_)
+    if (!listed.given_up) keep(key, *listed.content);
+  exports_.add_blobs(request.kept);
   for (const auto& [key, work] : work_) keep(key, *work.content);
   for (const auto& [ticket, held] : held_) keep(held.first, held.second);
   std::erase_if(reserved_, [&](const auto& one) { return one.second <= now_.at; });

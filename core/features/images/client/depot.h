@@ -9,14 +9,15 @@
 //
 // Guarantees: a copy is reported complete, and a task gets an image, only after each blob has matched its
 // digest. No blob is removed that the servers list for this node, that a task holds, or that a push relies
-// on. A node without pushed images sends no request.
+// on. The exception is a spare image, the copy of a registry's: it is given up, and reported as failed, when
+// a pushed image needs the room or the disk fills. A node without images sends no request.
 #pragma once
 
 #include <map>
 
 #include "core/base/backoff.h"
 #include "core/client/orders/channel.h"
-#include "core/features/images/client/depot_io.h"
+#include "core/features/images/client/exports.h"
 
 namespace core::client::depot {
 
@@ -36,7 +37,7 @@ class Depot {
   [[nodiscard]] Output step(const Input& input, Now now);
   std::optional<Instant> next_deadline() const;
   // Nothing is listed, needed or being fetched.
-  bool empty() const { return listed_.empty() && work_.empty() && held_.empty(); }
+  bool empty() const { return listed_.empty() && work_.empty() && held_.empty() && exports_.empty(); }
 
  private:
   struct Listed {
@@ -44,6 +45,8 @@ class Depot {
     std::optional<model::ImageContent> content = {};
     std::optional<bool> whole = {};  // whether the last check or fetch has succeeded
     Backoff retry{2s, 5min};
+    bool spare = false;
+    bool given_up = false;  // its blobs have made room; until its next check
   };
   enum class Stage { locating, checking, copying };
   struct Work {
@@ -64,6 +67,7 @@ class Depot {
   void on(const Need& in);
   void on(const Release& in);
   void on(const Uploading& in);
+  void on(const NeedRoom& in) { make_room(in.bytes, false); }
   void on(const Replied& in);
   void on(const Woke&) {}
   void on_listed(const Result<model::ListedNodeImages>& answer);
@@ -75,11 +79,19 @@ class Depot {
   void note_result(const Key& key, Listed& listed, const Status& outcome);
   void reserve(const std::string& ns, const Blobs& blobs, Duration time);
   void sweep();
+  bool is_spare(const Key& key) const;
+  void watch_disk();
+  void report_given_up(const Key& key);
+  // `in_part`: even if the spare images have less than that.
+  void make_room(std::uint64_t bytes, bool in_part);
 
   Now now_ = {};
   Output out_;
   Outbox<Request> outbox_;
   OrderChannel<Request> channel_{outbox_, {{1s, 1min}}};
+  Exports exports_{outbox_, channel_};
+  std::optional<Instant> measure_at_;
+  CallId measuring_ = 0;
   bool stocked_;  // there may be blobs on the disk
   std::string stamp_;
   std::optional<Instant> list_at_;  // when to list the images again, even if the stamp is unchanged

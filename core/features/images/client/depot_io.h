@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The inputs and outputs of Depot. Requests are calls (core/base/calls.h); each names its response. The
-// driver carries out Check, Sweep and the writes of Copy in the order in which they reach the disk's queue.
+// driver carries out Check, Sweep, Adopt and the writes of Copy in the order in which they reach the disk's
+// queue.
 #pragma once
 
 #include <set>
@@ -40,11 +41,25 @@ struct Copy {
   model::ImageSource source;  // with the one token that is needed
   bool through_servers = false;
   Duration timeout{};
+  bool spare = false;  // it must leave more of the disk free
 };
 struct Sweep {  // removes all other blobs, also partial ones; response: Swept
   std::set<BlobKey> kept;
 };
-using Request = std::variant<List, Locate, Report, Check, Copy, Sweep>;
+struct Export {  // has the task's driver write the blobs to a directory of their own; response: Exported
+  model::ImageExport order;
+};
+struct Adopt {  // moves the blobs of an Export among the others, and checks its layers; response: Unit
+  CallId exported = 0;
+  std::string ns;
+  model::ImageContent content;
+};
+struct ReportExport {  // response: Unit
+  model::ImageExportResult result;
+};
+struct MeasureDisk {};  // response: Shortage
+using Request =
+    std::variant<List, Locate, Report, Check, Copy, Sweep, Export, Adopt, ReportExport, MeasureDisk>;
 
 struct Missing {
   struct Blob {
@@ -52,6 +67,7 @@ struct Missing {
     std::uint64_t offset = 0;  // the bytes that the node has of it
   };
   std::vector<Blob> blobs;
+  std::uint64_t shortage = 0;  // the bytes that the disk lacks for them
 };
 struct Copied {
   std::uint64_t offset = 0;  // the bytes that the node has now; the size if the blob is verified
@@ -59,7 +75,15 @@ struct Copied {
 struct Swept {
   bool empty = false;  // no blob is left
 };
-using Response = std::variant<Unit, model::ListedNodeImages, model::LocatedImage, Missing, Copied, Swept>;
+struct Exported {
+  std::string digest;                          // in the registry
+  std::optional<model::ImageContent> content;  // unset: the digest is the known one
+};
+struct Shortage {
+  std::uint64_t bytes = 0;  // that spare images should give up
+};
+using Response = std::variant<Unit, model::ListedNodeImages, model::LocatedImage, Missing, Copied, Swept,
+                              Exported, Shortage>;
 
 // ---- in ----
 
@@ -77,8 +101,11 @@ struct Uploading {  // a push sends these blobs, or relies on them
   std::string ns;
   Blobs blobs;
 };
+struct NeedRoom {  // a push lacks so much
+  std::uint64_t bytes = 0;
+};
 using Replied = Reply<Response>;
-using Input = std::variant<Announced, Need, Release, Uploading, Replied, Woke>;
+using Input = std::variant<Announced, Need, Release, Uploading, NeedRoom, Replied, Woke>;
 
 // ---- out ----
 

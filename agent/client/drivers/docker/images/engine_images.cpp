@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "agent/client/drivers/docker/images/engine_export.h"
 #include "agent/client/drivers/docker/images/pull_progress.h"
 #include "agent/client/drivers/docker/images/repack.h"
 #include "agent/client/drivers/docker/images/saved_archive.h"
@@ -17,8 +18,10 @@ using core::Errc;
 using core::Error;
 using core::Result;
 using net::http::Method;
+using Digest = Images::Wanted::Digest;
 
-constexpr std::size_t kPieceBytes = 256 << 10;
+constexpr std::size_t kPieceBytes = 256 << 10, kSavedAtOnceBytes = 4 << 20;
+constexpr core::Duration kConfirmTimeout = std::chrono::seconds(20);
 
 struct EngineImage {
   std::string id;
@@ -31,17 +34,21 @@ struct EngineImage {
     visit("RepoDigests", &EngineImage::digests);
     visit("Config", &EngineImage::config);
   }
-  // As JSON, with the digest in the repository of `name`. Empty if the configuration cannot be read.
-  std::string facts(const std::string& name) const {
+  // The digest in the repository of `name`; empty if it has none.
+  std::string digest_for(const std::string& name) const {
     const auto own = parse_image_name(name);
-    std::string digest;
+    std::string digest = own.ok() ? own->digest : "";
     for (const auto& text : digests)
       if (const auto one = parse_image_name(text); own.ok() && one.ok() && digest.empty() &&
                                                    one->registry() == own->registry() &&
                                                    repository_of(*one) == repository_of(*own))
         digest = one->digest;
+    return digest;
+  }
+  // As JSON. Empty if the configuration cannot be read.
+  std::string facts(const std::string& name) const {
     const auto read = core::from_json<core::oci::ImageConfig>(config.given() ? config.text : "{}");
-    return read.ok() ? core::to_compact_json(images::facts_of(digest, *read)) : "";
+    return read.ok() ? core::to_compact_json(images::facts_of(digest_for(name), *read)) : "";
   }
   bool is_only_loaded() const {
     return !tags.empty() &&
@@ -50,6 +57,12 @@ struct EngineImage {
 };
 
 std::string image_path(const std::string& name) { return "/images/" + net::http::percent_encode(name, true); }
+
+net::http::Headers login_headers(const Images::Wanted& wanted) {
+  net::http::Headers out;
+  if (wanted.login) out.set("X-Registry-Auth", registry_auth(*wanted.login));
+  return out;
+}
 
 }  // namespace
 
@@ -63,10 +76,11 @@ class EngineImages::Work final : public SetupStep {
   }
 
   // A name may be the beginning of an id, which must not lead to what another job has loaded.
-  void find(const std::string& name, bool fetched, const Found& done) {
-    inspect(name, [=](const Result<EngineImage>& image) {
+  void find(const std::string& name, bool fetched, const Found& done, Digest use = Digest::unused) {
+    inspect_named(name, [=, this](const Result<EngineImage>& image) {
       if (image.ok() && (fetched || !image->is_only_loaded()))
-        return done(manager::Image{image->id, name, fetched, image->facts(name)});
+        return done(
+            manager::Image{image->id, name, fetched, image->facts(name), doubt_of(*image, name, use)});
       if (!image.ok() && (!fetched || image.error().code != Errc::not_found)) return done(image.error());
       done(Error{Errc::not_found, fetched
                                       ? "the container engine reported success, but does not have the image"
@@ -74,17 +88,62 @@ class EngineImages::Work final : public SetupStep {
     });
   }
 
-  void pull(const Images::Wanted& wanted, const Images::Say& say, const Found& done) {
+  void pull(const Images::Wanted& wanted, const Images::Say& say, const Found& done,
+            core::Duration timeout = {}) {
     const auto& name = wanted.name;
-    net::http::Headers headers;
-    if (wanted.login) headers.set("X-Registry-Auth", registry_auth(*wanted.login));
     say(progress_.text());
     transfer({.method = Method::post,
               .target = "/images/create?fromImage=" + net::http::percent_encode(name.repository) +
                         "&tag=" + net::http::percent_encode(name.digest.empty() ? name.tag : name.digest),
-              .headers = std::move(headers),
-              .timeout = {}},
+              .headers = login_headers(wanted),
+              .timeout = timeout},
              name.text(), say, done);
+  }
+
+  // Docker may answer a pull by digest from its cache. Podman always asks the registry, and lacks the route
+  // that only asks.
+  void confirm(Images::Wanted wanted, const std::string& digest, const net::uv::Done<core::Unit>& done) {
+    wanted.name.digest = digest;
+    const auto answered = [done](const auto& answer) {
+      done(answer.ok() ? core::ok_status() : answer.error());
+    };
+    if (owner_.podman_)
+      return pull(
+          wanted, [](const std::string&) {}, answered, kConfirmTimeout);
+    ask({.target = "/distribution/" + net::http::percent_encode(wanted.name.text(), true) + "/json",
+         .headers = login_headers(wanted),
+         .timeout = kConfirmTimeout},
+        {}, answered);
+  }
+
+  // The engine waits while a worker writes.
+  void save(const SavedByEngine& image, const net::uv::Done<core::model::ImageContent>& done) {
+    const net::uv::Done<core::model::ImageContent> end =
+        lifetime_.guard([this, done](const Result<core::model::ImageContent>& content) {
+          if (call_) owner_.engine_.cancel(*std::exchange(call_, std::nullopt));
+          if (!std::exchange(ended_, true)) done(content);
+        });
+    const auto write = [this, image, end] {
+      saved_bytes_ += unwritten_.size();
+      owner_.exports_.submit([image, piece = std::exchange(unwritten_, {}),
+                              total = saved_bytes_] { return append_saved(image, piece, total); },
+                             lifetime_.guard([this, end](const core::Status& written) {
+                               if (!written.ok()) return end(written.error());
+                               if (call_) owner_.engine_.resume(*call_);
+                             }));
+    };
+    const auto on_piece = [this, write](core::ByteView piece) {
+      unwritten_ += piece;
+      if (unwritten_.size() < kSavedAtOnceBytes) return;
+      owner_.engine_.pause(*call_);
+      write();
+    };
+    ask({.target = image_path(image.id) + "/get", .connect_anew = true, .timeout = {}}, on_piece,
+        [this, image, write, end](const Result<core::Bytes>& answer) {
+          if (!answer.ok()) return end(answer.error());
+          write();
+          owner_.exports_.submit([image] { return unpack_saved(image); }, end);
+        });
   }
 
   void load(const Images::Wanted& wanted, const Found& done) {
@@ -139,6 +198,27 @@ class EngineImages::Work final : public SetupStep {
     });
   }
 
+  // In the containerd store the digest is the id, and an image loses its name when its tag moves on.
+  void inspect_named(const std::string& name, const net::uv::Done<EngineImage>& done) {
+    inspect(name, [=, this](const Result<EngineImage>& named) {
+      const auto digest = name.substr(std::min(name.find('@'), name.size() - 1) + 1);
+      if (named.ok() || named.error().code != Errc::not_found || !core::oci::is_digest(digest))
+        return done(named);
+      inspect(digest, [=](const Result<EngineImage>& image) {
+        done(image.ok() && image->id == digest ? image : named);
+      });
+    });
+  }
+
+  // Podman and the containerd store give a digest to an image that was built, imported or tagged here. With
+  // any engine, the image may have come with the login of another namespace.
+  std::string doubt_of(const EngineImage& image, const std::string& name, Digest use) const {
+    const auto digest = image.digest_for(name);
+    const bool may_be_local = name.find('@') == name.npos && (owner_.podman_ || digest == image.id);
+    if (digest.empty() || use == Digest::unused || (use == Digest::pinned && !may_be_local)) return "";
+    return "the node has the image, but its registry does not confirm it to this namespace";
+  }
+
   // The engine reports a failure in the body, after the status 200.
   void transfer(Engine::Asked asked, const std::string& name, const Images::Say& say, const Found& done) {
     ask(
@@ -181,11 +261,15 @@ class EngineImages::Work final : public SetupStep {
   std::optional<Engine::Call> call_;
   PullProgress progress_;
   std::unique_ptr<SetupStep> repacking_;
+  core::Bytes unwritten_;  // of an image that is being saved
+  std::uint64_t saved_bytes_ = 0;
+  bool ended_ = false;
+  net::uv::Lifetime lifetime_;
 };
 
 std::unique_ptr<SetupStep> EngineImages::find(const Images::Wanted& wanted, Found done) {
   auto work = std::make_unique<Work>(*this);
-  work->find(wanted.name.text(), !wanted.pushed.empty(), done);
+  work->find(wanted.name.text(), !wanted.pushed.empty(), done, wanted.digest);
   return work;
 }
 
@@ -196,6 +280,26 @@ std::unique_ptr<SetupStep> EngineImages::fetch(const Images::Wanted& wanted, Ima
     work->load_pushed(wanted, done);
   else
     wanted.archive ? work->load(wanted, done) : work->pull(wanted, progress, done);
+  return work;
+}
+
+std::unique_ptr<SetupStep> EngineImages::confirm(const Images::Wanted& wanted, const manager::Image& image,
+                                                 net::uv::Done<core::Unit> done) {
+  auto work = std::make_unique<Work>(*this);
+  work->confirm(wanted, digest_of(image), done);
+  return work;
+}
+
+std::string EngineImages::digest_of(const manager::Image& image) const {
+  const auto facts = core::from_json<core::model::ImageFacts>(image.record);
+  return facts.ok() ? facts->digest : "";
+}
+
+std::unique_ptr<SetupStep> EngineImages::save(const Images::Wanted&, const manager::Image& image,
+                                              const images::ExportRequest& request,
+                                              net::uv::Done<core::model::ImageContent> done) {
+  auto work = std::make_unique<Work>(*this);
+  work->save({request.directory, image.id, digest_of(image), podman_, request.bytes_max}, done);
   return work;
 }
 

@@ -13,31 +13,45 @@ struct ImageWait final : SetupStep {
   net::uv::Lifetime lifetime;
 };
 
-// The blobs must outlast the work of the back end.
-struct PushedFetch final : SetupStep {
-  std::unique_ptr<SetupStep> blobs, load;
+// The first outlasts the second, as the blobs of a pushed image must outlast the work of the back end.
+struct TwoSteps final : SetupStep {
+  std::unique_ptr<SetupStep> first, second;
 };
 
 bool has_own_login(const Images::Wanted& wanted) {
   return wanted.login && !(wanted.login->user.empty() && wanted.login->password.empty());
 }
 
+// The cluster's copy is loaded as a pushed image is, so it gets neither the registry's name nor its digest on
+// this node, and only its namespace finds it. The copy of a digest has the same name whatever its content.
+Images::Wanted as_copy(Images::Wanted wanted, const std::string& content) {
+  wanted.name = name_of_pushed(wanted.name, wanted.ns,
+                               wanted.name.digest.empty() ? content : "copy of " + wanted.name.digest);
+  wanted.pushed = content;
+  return wanted;
+}
+
 manager::Wanted for_manager(const Images::Wanted& wanted) {
   using From = manager::Wanted::From;
+  using Digest = Images::Wanted::Digest;
   if (!wanted.pushed.empty()) return {wanted.name.text(), From::pushed, "", wanted.timeout, wanted.shown};
   const auto login = wanted.login.value_or(Login{});
   // The ingress must start while the registry is away.
   const bool refreshes =
       wanted.refresh || (wanted.name.tag == "latest" && wanted.ns != core::model::kIngressNamespace);
   return {wanted.name.text(),
-          wanted.archive      ? From::archive
-          : wanted.force_pull ? From::registry_only
-          : refreshes         ? From::registry
-                              : From::node,
+          wanted.archive                      ? From::archive
+          : wanted.digest == Digest::exported ? From::node_only
+          : wanted.force_pull                 ? From::registry_only
+          : refreshes                         ? From::registry
+                                              : From::node,
           core::to_json(std::vector<std::string>{login.user, login.password, login.server,
-                                                 login.identity_token, wanted.may_lack_login ? "soft" : "",
-                                                 has_own_login(wanted) ? "" : wanted.ns}),
-          wanted.timeout};
+                                                 login.identity_token, wanted.may_lack_login ? "soft" : ""}),
+          wanted.timeout,
+          "",
+          wanted.ns,
+          wanted.kept_as.empty() ? "" : as_copy(wanted, "").name.repository + ":",
+          wanted.digest != Digest::unused};
 }
 
 }  // namespace
@@ -71,6 +85,8 @@ std::shared_ptr<manager::Image> Images::released_with(manager::Ticket ticket) {
 
 std::unique_ptr<SetupStep> Images::get(Wanted wanted, Say say, net::uv::Done<Held> done) {
   const manager::Want input{++last_ticket_, for_manager(wanted)};
+  if (has_own_login(wanted) && !wanted.kept_as.empty())
+    task_logins_[{wanted.ns, wanted.name.repository}] = *wanted.login;
   auto wait = std::make_unique<ImageWait>();
   wait->image = released_with(input.ticket);
   const auto found = [&image = wait->image,
@@ -83,6 +99,71 @@ std::unique_ptr<SetupStep> Images::get(Wanted wanted, Say say, net::uv::Done<Hel
                             wait->lifetime.guard(found)};
   machine_.tell(input);
   return wait;
+}
+
+// Holds the image while the back end saves it.
+class Images::Export final : public SetupStep {
+ public:
+  Export(Images& owner, images::ExportRequest request, net::uv::Done<images::Exported> done)
+      : owner_(owner), request_(std::move(request)), done_(lifetime_.guard(std::move(done))) {
+    auto name = parse_image_name(request_.image);
+    if (!name.ok() || is_name_of_pushed(*name)) {
+      end(not_from_registry());
+      return;
+    }
+    const auto login = owner.task_logins_.find({request_.ns, name->repository});
+    wanted_ = {.name = std::move(*name),
+               .archive = {},
+               .login = login == owner.task_logins_.end() ? std::nullopt : std::optional(login->second),
+               .may_lack_login = true,
+               .ns = request_.ns,
+               .alloc = request_.alloc,
+               .supply = request_.supply,
+               .digest = Wanted::Digest::exported};
+    finding_ = owner.get(
+        wanted_, [](const std::string&) {}, [this](const core::Result<Held>& image) { on_found(image); });
+  }
+
+ private:
+  static core::Error not_from_registry() {
+    return {core::Errc::unsupported,
+            "the node's image is not from a registry; send it with \"nomad image push\""};
+  }
+  void end(const core::Result<images::Exported>& result) {
+    owner_.loop_.defer([done = done_, result] { done(result); });
+  }
+
+  // A node that lacks an image of which the cluster has a copy has run the task from that copy.
+  void on_found(const core::Result<Held>& found) {
+    if (!found.ok() && found.error().code == core::Errc::not_found && !request_.known.empty())
+      return end(images::Exported{request_.known});
+    if (!found.ok()) return end(found.error());
+    const auto image = **found;
+    const auto digest = owner_.back_end_.digest_of(image);
+    if (digest.empty()) return end(not_from_registry());
+    if (digest == request_.known) return end(images::Exported{digest});
+    if (!image.doubt.empty()) return end(core::Error{core::Errc::denied, image.doubt});
+    const auto saved = [this, digest](const core::Result<core::model::ImageContent>& content) {
+      content.ok() ? end(images::Exported{digest, *content}) : end(content.error());
+    };
+    owner_.log_in(
+        wanted_, lifetime_.guard([this, image, saved](const core::Result<Wanted>& with, const core::Status&) {
+          if (!with.ok()) return end(with.error());
+          saving_ = owner_.back_end_.save(*with, image, request_, saved);
+        }));
+  }
+
+  net::uv::Lifetime lifetime_;
+  Images& owner_;
+  images::ExportRequest request_;
+  net::uv::Done<images::Exported> done_;
+  Wanted wanted_;
+  std::unique_ptr<SetupStep> finding_, saving_;
+};
+
+std::unique_ptr<SetupStep> Images::export_image(images::ExportRequest request,
+                                                net::uv::Done<images::Exported> done) {
+  return std::make_unique<Export>(*this, std::move(request), std::move(done));
 }
 
 Images::Held Images::hold(manager::Image image) {
@@ -123,8 +204,19 @@ net::uv::Done<T> Images::reply(core::CallId call) {
   });
 }
 
+// A node that has loaded the cluster's copy of a digest does not ask the registry or the servers again.
 void Images::begin(core::CallId call, const manager::Find& request) {
-  calls_[call] = back_end_.find(waiters_.at(request.ticket).wanted, reply<manager::Image>(call));
+  const auto& wanted = waiters_.at(request.ticket).wanted;
+  auto work = std::make_unique<TwoSteps>();
+  const auto found = [this, wanted, &second = work->second,
+                      done = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
+    if (image.ok() || image.error().code != core::Errc::not_found || wanted.kept_as.empty() ||
+        wanted.name.digest.empty())
+      return done(image);
+    second = back_end_.find(as_copy(wanted, wanted.name.digest), done);
+  };
+  work->first = back_end_.find(wanted, found);
+  calls_[call] = std::move(work);
 }
 
 Images::Say Images::progress_of(core::CallId call) {
@@ -132,6 +224,31 @@ Images::Say Images::progress_of(core::CallId call) {
 }
 
 // The task's own login comes first, then that of its namespace, then the node's.
+void Images::log_in(Wanted wanted, const LoggedIn& done) {
+  const auto complete = [this, done](Wanted with, const core::Status& asked_servers) {
+    auto found = [done, with, asked_servers](const core::Result<std::optional<Login>>& login) mutable {
+      if (!login.ok() && !with.may_lack_login)
+        return done(core::Error{core::Errc::denied, "no login for registry " + with.name.registry() + ": " +
+                                                        login.error().detail},
+                    asked_servers);
+      with.login = login.ok() ? *login : std::nullopt;
+      done(with, asked_servers);
+    };
+    logins_.find(with.name.registry(), with.login, lifetime_.guard(found));
+  };
+  if (wanted.supply == nullptr || has_own_login(wanted))
+    return complete(std::move(wanted), core::ok_status());
+  const auto answered = [complete, wanted](const core::Result<core::model::RegistryLogin>& login) {
+    auto with = wanted;
+    if (login.ok() && !login->user.empty())
+      with.login =
+          Login{.user = login->user, .password = login->password, .server = "", .identity_token = ""};
+    complete(std::move(with), login.ok() ? core::ok_status() : login.error());
+  };
+  wanted.supply->login(wanted.alloc, wanted.name.registry(), lifetime_.guard(answered));
+}
+
+// If the servers have not said whether there is a login, a refusal by the registry may pass.
 void Images::begin(core::CallId call, const manager::Fetch& request) {
   const auto& wanted = waiters_.at(request.ticket).wanted;
   calls_[call] = nullptr;
@@ -140,51 +257,57 @@ void Images::begin(core::CallId call, const manager::Fetch& request) {
     calls_[call] = back_end_.fetch(wanted, progress_of(call), reply<manager::Image>(call));
     return;
   }
-  if (wanted.supply == nullptr || has_own_login(wanted)) return pull(call, wanted, core::ok_status());
-  const auto answered = [this, call, wanted](const core::Result<core::model::RegistryLogin>& login) {
-    auto with = wanted;
-    if (login.ok() && !login->user.empty())
-      with.login =
-          Login{.user = login->user, .password = login->password, .server = "", .identity_token = ""};
-    pull(call, std::move(with), login.ok() ? core::ok_status() : login.error());
-  };
-  wanted.supply->login(wanted.alloc, wanted.name.registry(), lifetime_.guard(answered));
+  log_in(wanted, [this, call](const core::Result<Wanted>& with, const core::Status& asked_servers) {
+    if (!calls_.contains(call)) return;
+    const auto done = [asked_servers,
+                       reply = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
+      if (image.ok() || asked_servers.ok() || image.error().code != core::Errc::denied) return reply(image);
+      reply(core::Error{core::Errc::unavailable, image.error().detail +
+                                                     "; the servers did not give the namespace's login: " +
+                                                     asked_servers.error().detail});
+    };
+    if (!with.ok()) return done(with.error());
+    calls_[call] = back_end_.fetch(*with, progress_of(call), done);
+  });
 }
 
-// If the servers have not said whether there is a login, a refusal by the registry may pass.
-void Images::pull(core::CallId call, Wanted wanted, const core::Status& asked_servers) {
-  if (!calls_.contains(call)) return;
-  const auto done = [asked_servers,
-                     reply = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
-    if (image.ok() || asked_servers.ok() || image.error().code != core::Errc::denied) return reply(image);
-    reply(core::Error{core::Errc::unavailable, image.error().detail +
-                                                   "; the servers did not give the namespace's login: " +
-                                                   asked_servers.error().detail});
-  };
-  const auto registry = wanted.name.registry();
-  const auto own = wanted.login;
-  auto fetch = [this, call, done,
-                with = std::move(wanted)](const core::Result<std::optional<Login>>& login) mutable {
+void Images::begin(core::CallId call, const manager::Confirm& request) {
+  calls_[call] = nullptr;
+  log_in(waiters_.at(request.ticket).wanted,
+         [this, call, image = request.image](const core::Result<Wanted>& with, const core::Status&) {
+           if (!calls_.contains(call)) return;
+           if (!with.ok()) return reply<core::Unit>(call)(with.error());
+           calls_[call] = back_end_.confirm(*with, image, reply<core::Unit>(call));
+         });
+}
+
+void Images::begin(core::CallId call, const manager::FetchCopy& request) {
+  const auto& wanted = waiters_.at(request.ticket).wanted;
+  calls_[call] = nullptr;
+  const auto located = [this, call, wanted](const core::Result<core::model::ImageKey>& key) {
     if (!calls_.contains(call)) return;
-    if (!login.ok() && !with.may_lack_login)
-      return done(core::Error{core::Errc::denied,
-                              "no login for registry " + with.name.registry() + ": " + login.error().detail});
-    with.login = login.ok() ? *login : std::nullopt;
-    calls_[call] = back_end_.fetch(with, progress_of(call), done);
+    if (!key.ok()) return reply<manager::Image>(call)(key.error());
+    const auto copy = as_copy(wanted, key->digest);
+    calls_[call] = back_end_.find(copy, [this, call, copy](const core::Result<manager::Image>& image) {
+      if (image.ok()) return reply<manager::Image>(call)(image);
+      loop_.defer(lifetime_.guard([this, call, copy] {
+        if (calls_.contains(call)) fetch_pushed(call, copy);
+      }));
+    });
   };
-  logins_.find(registry, own, lifetime_.guard(fetch));
+  wanted.supply->find_kept(wanted.alloc, wanted.kept_as, lifetime_.guard(located));
 }
 
 void Images::fetch_pushed(core::CallId call, const Wanted& wanted) {
-  auto work = std::make_unique<PushedFetch>();
+  auto work = std::make_unique<TwoSteps>();
   const auto supplied = [this, call, wanted,
-                         &load = work->load](const core::Result<images::Supplied>& blobs) {
+                         &load = work->second](const core::Result<images::Supplied>& blobs) {
     if (!blobs.ok()) return reply<manager::Image>(call)(blobs.error());
     auto with = wanted;
     with.blobs = *blobs;
     load = back_end_.fetch(with, progress_of(call), reply<manager::Image>(call));
   };
-  work->blobs = wanted.supply->get({wanted.ns, wanted.pushed}, progress_of(call), supplied);
+  work->first = wanted.supply->get({wanted.ns, wanted.pushed}, progress_of(call), supplied);
   calls_[call] = std::move(work);
 }
 

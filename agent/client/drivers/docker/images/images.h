@@ -7,7 +7,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
-#include "agent/client/drivers/images/supply.h"
+#include "agent/client/drivers/images/export.h"
 #include "core/client/images/image_manager.h"
 #include "net/uv/pipe.h"
 #include "net/uv/step_driver.h"
@@ -32,6 +32,11 @@ class Images {
     std::string pushed = {}, shown = {};
     std::optional<images::Supplied> blobs = {};  // of a pushed image, for BackEnd::fetch()
     bool refresh = false;                        // asks the registry first, as for the tag "latest"
+    // The name under which the cluster may keep a copy, for when the registry fails. Empty: none is used.
+    std::string kept_as = {};
+    bool may_be_exported = false;  // soon after the pull
+    // The user relies on the image's digest in its registry: see manager::Image::doubt.
+    enum class Digest { unused, pinned, exported } digest = Digest::unused;
   };
   using Say = std::function<void(const std::string&)>;  // progress messages
   // The image is not removed while a copy of this exists.
@@ -46,6 +51,18 @@ class Images {
     virtual std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) = 0;
     // `wanted.login` is the task's or the node's.
     virtual std::unique_ptr<SetupStep> fetch(const Wanted& wanted, Say progress, Found done) = 0;
+    // For an image that find() has doubted. `wanted.login` is as for fetch().
+    virtual std::unique_ptr<SetupStep> confirm(const Wanted&, const manager::Image&,
+                                               net::uv::Done<core::Unit> done) {
+      done(core::ok_status());
+      return nullptr;
+    }
+    // The image's digest in its registry; empty if it is not from one.
+    virtual std::string digest_of(const manager::Image& image) const = 0;
+    // Writes the image's blobs. `wanted.login` is as for fetch().
+    virtual std::unique_ptr<SetupStep> save(const Wanted& wanted, const manager::Image& image,
+                                            const images::ExportRequest& request,
+                                            net::uv::Done<core::model::ImageContent> done) = 0;
     virtual manager::Stock survey() const { return {}; }
     virtual std::unique_ptr<SetupStep> remove(const manager::Remove& request,
                                               net::uv::Done<core::Unit> done) = 0;
@@ -57,12 +74,16 @@ class Images {
 
   // Destroying the result cancels the wait. The callbacks run in loop turns of their own.
   std::unique_ptr<SetupStep> get(Wanted wanted, Say say, net::uv::Done<Held> done);
+  // See images::Exporter.
+  std::unique_ptr<SetupStep> export_image(images::ExportRequest request,
+                                          net::uv::Done<images::Exported> done);
   Held hold(manager::Image image);
   manager::Listing list() const { return machine_.machine().with_holders(back_end_.survey().images); }
   // Removes all unused images, and gives their list. Errc::busy during a pull.
   void prune(net::uv::Done<manager::Listing> done);
 
  private:
+  class Export;
   struct Waiter {
     Wanted wanted;
     Say say;
@@ -72,7 +93,12 @@ class Images {
   void carry_out(manager::Output& out);
   void begin(core::CallId call, const manager::Find& request);
   void begin(core::CallId call, const manager::Fetch& request);
-  void pull(core::CallId call, Wanted wanted, const core::Status& asked_servers);
+  void begin(core::CallId call, const manager::FetchCopy& request);
+  void begin(core::CallId call, const manager::Confirm& request);
+  // Gives `wanted` with the login for its registry. `asked_servers` fails if they have not said whether the
+  // namespace has one.
+  using LoggedIn = std::function<void(const core::Result<Wanted>& wanted, const core::Status& asked_servers)>;
+  void log_in(Wanted wanted, const LoggedIn& done);
   void fetch_pushed(core::CallId call, const Wanted& wanted);
   Say progress_of(core::CallId call);
   void begin(core::CallId call, const manager::Survey& request);
@@ -83,6 +109,8 @@ class Images {
   net::uv::Loop& loop_;
   BackEnd& back_end_;
   Logins logins_;
+  // The logins in the configuration of tasks, by namespace and repository, for the exports of their images.
+  std::map<std::pair<std::string, std::string>, Login> task_logins_;
   manager::Ticket last_ticket_ = 0;
   std::map<manager::Ticket, Waiter> waiters_;
   std::deque<net::uv::Done<manager::Listing>> prunes_;

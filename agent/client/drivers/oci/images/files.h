@@ -37,6 +37,10 @@ class Files {
   std::string work(const std::string& digest) const {
     return directory_ + "/work/" + core::oci::hex_of(digest);
   }
+  // A verified download that the export of its image may need. It is stale after an hour, like other work.
+  std::string retained(const std::string& ns, const std::string& digest) const {
+    return work(core::oci::digest_of(ns + " " + digest)) + ".retained";
+  }
   // Turns the directory that layer.h has filled into the stored layer.
   core::Status commit_layer(const std::string& unpacked, const std::string& digest) const;
 

@@ -39,13 +39,13 @@ core::Status check_name(const docker::ImageName& name) {
 // The process `nomad images`. Its first report with a result counts.
 class ImageStore::Pull final : public SetupStep {
  public:
-  Pull(const ImageStore& store, docker::Images::Say progress, Found done)
+  Pull(const ImageStore& store, docker::Images::Say progress, net::uv::Done<std::string> done)
       : store_(store), progress_(std::move(progress)), done_(std::move(done)) {}
   ~Pull() override {
     if (process_) (void)process_->kill(SIGKILL);
   }
 
-  core::Status spawn(const Wanted& wanted) {
+  core::Status spawn(const Wanted& wanted, const ExportRequest& exported = {}) {
     const auto& name = wanted.name;
     TRY(check_name(name));
     const int archive = wanted.archive ? wanted.archive->number() : -1;
@@ -60,7 +60,11 @@ class ImageStore::Pull final : public SetupStep {
                             name.digest.empty() ? name.tag : name.digest,
                             store_.options_.layer_bytes_max,
                             wanted.blobs ? wanted.blobs->directory : "",
-                            wanted.blobs ? wanted.blobs->content : core::model::ImageContent{}};
+                            wanted.blobs ? wanted.blobs->content : core::model::ImageContent{},
+                            wanted.may_be_exported ? wanted.ns : exported.ns,
+                            exported.directory,
+                            exported.stock,
+                            exported.bytes_max};
     TRY(auto in, net::uv::pipe_to_child(store_.loop_));
     TRY(auto out, net::uv::pipe_from_child(store_.loop_));
     const net::uv::ProcessOptions options{.file = "/proc/self/exe",
@@ -91,7 +95,7 @@ class ImageStore::Pull final : public SetupStep {
       if (!report->error.empty())
         done_(Error{core::errc_from(report->code).value_or(Errc::io), report->error});
       else if (!report->record.empty())
-        done_(store_.stored(report->record));
+        done_(report->record);
       else
         progress_(fmt::format("{} of {} MiB", report->bytes >> 20, report->total >> 20));
     }
@@ -99,7 +103,7 @@ class ImageStore::Pull final : public SetupStep {
 
   const ImageStore& store_;
   docker::Images::Say progress_;
-  Found done_;
+  net::uv::Done<std::string> done_;
   std::string unread_;
   std::optional<net::uv::Process> process_;
   std::optional<net::uv::Stream> order_, reports_;
@@ -141,8 +145,27 @@ std::unique_ptr<SetupStep> ImageStore::find(const Wanted& wanted, Found done) {
 }
 
 std::unique_ptr<SetupStep> ImageStore::fetch(const Wanted& wanted, docker::Images::Say progress, Found done) {
-  auto pull = std::make_unique<Pull>(*this, std::move(progress), done);
+  auto pull = std::make_unique<Pull>(*this, std::move(progress),
+                                     [this, done](const core::Result<std::string>& record) {
+                                       done(record.ok() ? stored(*record) : record.error());
+                                     });
   if (const auto spawned = pull->spawn(wanted); !spawned.ok()) done(spawned.error());
+  return pull;
+}
+
+// The store has only unpacked layers, so the blobs are those that the namespace's pull has retained, or else
+// come from the registry again, with the namespace's login.
+std::unique_ptr<SetupStep> ImageStore::save(const Wanted& wanted, const docker::manager::Image& image,
+                                            const ExportRequest& request,
+                                            net::uv::Done<core::model::ImageContent> done) {
+  auto pinned = wanted;
+  pinned.name.digest = image.id;
+  auto pull = std::make_unique<Pull>(
+      *this, [](const std::string&) {},
+      [done](const core::Result<std::string>& content) {
+        done(content.ok() ? core::from_json<core::model::ImageContent>(*content) : content.error());
+      });
+  if (const auto spawned = pull->spawn(pinned, request); !spawned.ok()) done(spawned.error());
   return pull;
 }
 

@@ -29,6 +29,9 @@ class ImageStore final : private docker::Images::BackEnd {
 
   // See docker::Images for these.
   std::unique_ptr<SetupStep> get(Wanted wanted, docker::Images::Say on_progress, net::uv::Done<Held> done);
+  std::unique_ptr<SetupStep> export_image(ExportRequest request, net::uv::Done<Exported> done) {
+    return images_.export_image(std::move(request), std::move(done));
+  }
   Listing list() const { return images_.list(); }
   void prune(net::uv::Done<Listing> done) { images_.prune(std::move(done)); }
 
@@ -41,6 +44,10 @@ class ImageStore final : private docker::Images::BackEnd {
 
   std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) override;
   std::unique_ptr<SetupStep> fetch(const Wanted& wanted, docker::Images::Say progress, Found done) override;
+  std::string digest_of(const docker::manager::Image& image) const override { return image.id; }
+  std::unique_ptr<SetupStep> save(const Wanted& wanted, const docker::manager::Image& image,
+                                  const ExportRequest& request,
+                                  net::uv::Done<core::model::ImageContent> done) override;
   docker::manager::Stock survey() const override;
   std::unique_ptr<SetupStep> remove(const docker::manager::Remove& request,
                                     net::uv::Done<core::Unit> done) override;

@@ -46,6 +46,11 @@ struct PullRequest {
   std::uint64_t layer_bytes_max = 0;  // unpacked
   std::string blobs = {};             // the directory with the blobs of a pushed image; empty: it is another
   core::model::ImageContent pushed = {};
+  // The namespace for whose export the downloads are retained; empty: they are deleted.
+  std::string retained_for = {};
+  // If set, the blobs of `reference` go to that directory, and the store gets no image. See ExportRequest.
+  std::string export_to = {}, stock = {};
+  std::uint64_t export_bytes_max = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Store", &PullRequest::store);
@@ -56,13 +61,17 @@ struct PullRequest {
     visit("LayerBytesMax", &PullRequest::layer_bytes_max);
     visit("Blobs", &PullRequest::blobs);
     visit("Pushed", &PullRequest::pushed);
+    visit("RetainedFor", &PullRequest::retained_for);
+    visit("ExportTo", &PullRequest::export_to);
+    visit("Stock", &PullRequest::stock);
+    visit("ExportBytesMax", &PullRequest::export_bytes_max);
   }
 };
 
 // The child writes one report a line. The last report has `record` or `error`.
 struct Report {
   std::uint64_t bytes = 0, total = 0;
-  std::string record = {};  // the name under which the image is stored
+  std::string record = {};  // the name under which the image is stored, or an export's content as JSON
   std::string error = {}, code = {};
   template <class Visit>
   static void fields(Visit&& visit) {

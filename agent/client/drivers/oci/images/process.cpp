@@ -14,6 +14,7 @@
 
 #include "agent/client/artifacts/checksum.h"
 #include "agent/client/artifacts/confinement.h"
+#include "agent/client/drivers/images/export.h"
 #include "agent/client/drivers/oci/images/files.h"
 #include "agent/client/drivers/oci/images/layer.h"
 #include "agent/client/drivers/oci/images/layer_ids.h"
@@ -73,6 +74,7 @@ class Pull {
 
   Result<std::string> run() {
     TRY(files_.create());
+    if (!request_.export_to.empty()) return export_blobs();
     TRY(auto image, !request_.blobs.empty() ? load_pushed() : request_.sources.empty() ? load() : fetch());
     TRY(add_parents_layer(image));
     TRY(files_.record(image));
@@ -169,30 +171,45 @@ class Pull {
       return std::string(piece);
     };
     auto image = oci::resolve_image(request_.reference, architecture(),
-                                    [&](bool, const std::string&) { return Result<std::string>(next()); });
+                                    [&](bool, const std::string&) -> Result<std::string> {
+                                      auto text = next();
+                                      retain_document(text);
+                                      return text;
+                                    });
     authorization_ = next();
     return image;
   }
 
-  // A partial download of an earlier attempt may be corrupt after a power failure.
-  Status fetch_layer(const oci::Descriptor& layer, std::size_t source) const {
-    if (layer.size > request_.layer_bytes_max)
-      return Error{Errc::too_large,
-                   "the layer is larger than " + std::to_string(request_.layer_bytes_max) + " bytes"};
-    const auto path = files_.work(layer.digest) + ".blob";
-    TRY(const auto blob, open_work(path));
+  // Leaves the verified blob at `path`. A partial download of an earlier attempt may be corrupt after a power
+  // failure.
+  Result<Descriptor> download(const oci::Descriptor& layer, std::size_t source,
+                              const std::string& path) const {
+    TRY(auto blob, open_work(path));
     const bool resumed = ::lseek(blob.number(), 0, SEEK_END) > 0;
     auto done = without_rights([&] {
       return Registry(request_.sources[source], request_.repository, source == source_ ? authorization_ : "")
           .download(layer, blob.number());
     });
-    if (!done.ok() && done.error().code != Errc::corrupt && done.error().code != Errc::no_space) return done;
-    ::unlink(path.c_str());
+    if (!done.ok() && done.error().code != Errc::corrupt && done.error().code != Errc::no_space)
+      return done.error();
     if (done.ok()) done = compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest));
-    if (!done.ok() && done.error().code == Errc::corrupt && resumed) return fetch_layer(layer, source);
-    if (!done.ok() && done.error().code == Errc::corrupt)
-      return Error{Errc::corrupt, "the layer does not match its digest; " + done.error().detail};
-    return done.ok() ? install(blob.number(), layer.digest) : done;
+    if (done.ok()) return blob;
+    ::unlink(path.c_str());
+    if (done.error().code != Errc::corrupt) return done.error();
+    if (resumed) return download(layer, source, path);
+    return Error{Errc::corrupt, "the layer does not match its digest; " + done.error().detail};
+  }
+
+  Status fetch_layer(const oci::Descriptor& layer, std::size_t source) const {
+    if (layer.size > request_.layer_bytes_max)
+      return Error{Errc::too_large,
+                   "the layer is larger than " + std::to_string(request_.layer_bytes_max) + " bytes"};
+    const auto path = files_.work(layer.digest) + ".blob";
+    TRY(const auto blob, download(layer, source, path));
+    if (!retains() || ::rename(path.c_str(), retained(layer.digest).c_str()) != 0) ::unlink(path.c_str());
+    auto installed = install(blob.number(), layer.digest);
+    if (!installed.ok()) ::unlink(retained(layer.digest).c_str());
+    return installed;
   }
 
   [[noreturn]] void work_on(const std::vector<oci::Descriptor>& layers, int parent) const {
@@ -264,6 +281,56 @@ class Pull {
     Image image{request_.name, found.digest, {}, found.config};
     for (const auto& layer : found.layers) image.layers.push_back(layer.digest);
     return image;
+  }
+
+  // ---- for the cluster's copy
+
+  std::string retained(const std::string& digest) const {
+    return files_.retained(request_.retained_for, digest);
+  }
+  bool retains() const {
+    if (request_.retained_for.empty()) return false;
+    const auto shortage = disk_shortage(request_.store, 0, DiskReserve::kept);
+    return shortage.ok() && *shortage == 0;
+  }
+  void retain_document(const std::string& text) const {
+    if (!retains()) return;
+    const auto path = retained(oci::digest_of(text)), own = path + std::to_string(::getpid());
+    if (const auto file = open_work(own); file.ok() && posix::write_all(file->number(), text, own).ok())
+      ::rename(own.c_str(), path.c_str());
+  }
+
+  // Asks the registry for no manifest, which would count against its quota, if the pull was recent.
+  Result<std::string> export_blobs() {
+    const auto& to = request_.export_to;
+    const auto get = [&](bool is_blob, const std::string& digest) -> Result<std::string> {
+      TRY(auto text, posix::read_file(retained(digest)));
+      if (is_blob) TRY(posix::replace_file(to, oci::hex_of(digest), text, false));
+      return text;
+    };
+    auto content = content_below(request_.reference, architecture(), get);
+    if (!content.ok()) {
+      TRY(check_export_size(to, 0, 0, request_.export_bytes_max));
+      TRY(from_any(0, [&](std::size_t source) -> Status {
+        TRY(resolve(request_.sources[source_ = source], ""));
+        return core::ok_status();
+      }));
+      content = content_below(request_.reference, architecture(), get);
+    }
+    if (!content.ok()) return content.error();
+    for (const auto& layer : content->layers) {
+      const auto name = "/" + oci::hex_of(layer.digest), path = to + name;
+      TRY(check_export_size(to, content->bytes(), 0, request_.export_bytes_max));
+      if (posix::exists(path) || ::rename(retained(layer.digest).c_str(), path.c_str()) == 0 ||
+          ::link((request_.stock + name).c_str(), path.c_str()) == 0)
+        continue;
+      TRY(check_export_size(to, 0, layer.size, request_.export_bytes_max));
+      TRY(from_any(source_, [&](std::size_t source) -> Status {
+        TRY(download({"", layer.digest, layer.size}, source, path));
+        return core::ok_status();
+      }));
+    }
+    return core::to_compact_json(*content);
   }
 
   // ---- from an archive

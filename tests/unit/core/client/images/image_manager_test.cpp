@@ -69,6 +69,48 @@ TEST_CASE("an image that is in no registry is taken from the node", "[client][im
   CHECK_FALSE(k.manager.next_deadline());
 }
 
+TEST_CASE("the cluster's copy is used when the registry does not give the image", "[client][images]") {
+  const auto code = GENERATE(Errc::not_found, Errc::denied, Errc::unavailable, Errc::busy, Errc::timeout);
+  Keeping k;
+  k.tell(Want{
+      1, {.name = "app:latest", .from = Wanted::From::registry, .timeout = 30s, .copy_prefix = "copy:"}});
+  code == Errc::timeout ? k.wake() : k.reply(Error{code, "no"});
+  if (code == Errc::not_found) k.reply(Error{code, "not on this node"});
+  REQUIRE(std::holds_alternative<FetchCopy>(k.last.request));
+  SECTION("and the task is told why") {
+    CHECK(k.reply(Response(Image{"id", "copy:1", true})).found.at(0).second->name == "copy:1");
+    CHECK_THAT(k.out.remarks.at(0).second, Catch::StartsWith("Using the cluster's copy of image app:latest"));
+  }
+  SECTION("without one, the registry's error counts") {
+    k.reply(Error{Errc::not_found, "no copy"});
+    CHECK((code == Errc::unavailable ? k.out.found.empty() : k.out.found.at(0).second.error().code == code));
+  }
+  SECTION("one that cannot be had now makes the failure a passing one") {
+    k.reply(Error{Errc::unavailable, "its nodes are down"});
+    CHECK((code == Errc::unavailable ? k.out.found.empty()
+                                     : k.out.found.at(0).second.error().code == Errc::unavailable));
+  }
+}
+
+TEST_CASE("a doubtful digest is confirmed for each namespace that has not pulled it", "[client][images]") {
+  Keeping k;
+  const auto find_for = [&](Ticket ticket, const char* ns) {
+    k.tell(Want{ticket, {.name = "app:latest", .from = Wanted::From::node_only, .ns = ns, .confirms = true}});
+    k.reply(Response(Image{.id = "id", .name = "app:latest", .doubt = "whose?"}));
+  };
+  k.tell(Want{1, {.name = "app:latest", .from = Wanted::From::registry, .ns = "owner"}});
+  k.pulled("id");
+  find_for(2, "owner");
+  CHECK(k.out.found.at(0).second->doubt.empty());
+  find_for(3, "other");
+  REQUIRE(std::holds_alternative<Confirm>(k.last.request));
+  CHECK(k.reply(Error{Errc::denied, "status 401"}).found.at(0).second->doubt == "whose?: status 401");
+  find_for(4, "other");
+  CHECK(k.reply(Response()).found.at(0).second->doubt.empty());
+  find_for(5, "other");
+  CHECK(k.out.found.at(0).second->doubt.empty());
+}
+
 TEST_CASE("the image behind a moved tag is removed, and the new one stays", "[client][images]") {
   Keeping k;
   k.want(1);
