@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The images that users push to the cluster.
+// The images that users push to the cluster, and those that it keeps from registries.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -8,6 +8,7 @@
 
 #include "cli/commands.h"
 #include "cli/features/images/push.h"
+#include "cli/volume/volume_file.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/user_api.h"
 
@@ -66,29 +67,85 @@ core::Result<int> image_push(Call& call) {
   return 0;
 }
 
-std::string image_copies_text(const core::model::ShownImage& image) {
+std::string image_jobs_text(const std::vector<core::JobId>& jobs) {
+  std::string out;
+  for (const auto& job : jobs) out += (out.empty() ? "" : ", ") + job.text;
+  return out;
+}
+
+std::string image_copies_text(const std::vector<core::model::ShownImageCopy>& copies) {
   std::vector<std::string> out;
-  for (const auto& copy : image.copies)
+  for (const auto& copy : copies)
     out.push_back(copy.node_name + (copy.state == core::to_word(core::model::CopyState::complete)
                                         ? ""
                                         : " (" + copy.state + ")"));
   return fmt::format("{}", fmt::join(out, ", "));
 }
 
-core::Result<int> image_list(Call& call) {
-  constexpr const char* kFailing = "Error listing images";
-  TRY(const auto reply, call.get(kFailing, "/v1/images"));
+using KeptImages = std::vector<core::model::ShownKeptImage>;
+constexpr const char* kListingImages = "Error listing images";
+
+core::Result<int> list_kept_images(Call& call) {
+  TRY(const auto reply, call.get(kListingImages, "/v1/images/kept"));
   if (call.as_data()) return call.show_data(reply.body.root());
-  TRY(const auto images, call.shown<std::vector<core::model::ShownImage>>(kFailing, reply.body.root()));
+  TRY(const auto images, call.shown<KeptImages>(kListingImages, reply.body.root()));
+  const bool everywhere = call.api.name_space() == "*";
+  const auto name_of = [&](const core::model::ShownKeptImage& image) {
+    const auto digest = image.name.find('@');
+    return call.has("verbose") || digest == std::string::npos ? image.name
+                                                              : image.name.substr(0, digest + 20);
+  };
+  std::vector<Row> rows;
+  for (const auto& one : images) {
+    rows.push_back({name_of(one), one.architecture, one.bytes == 0 ? "" : size_text(one.bytes),
+                    image_jobs_text(one.jobs), one.state, image_copies_text(one.copies)});
+    if (everywhere) rows.back().insert(rows.back().begin(), one.ns);
+  }
+  std::ranges::sort(rows);
+  rows.insert(rows.begin(), Row{"Name", "Architecture", "Size", "Jobs", "State", "Copies"});
+  if (everywhere) rows.front().insert(rows.front().begin(), "Namespace");
+  call.out(images.empty() ? "No kept images" : call.table(std::move(rows)));
+  for (const auto& one : images)
+    if (!one.error.empty()) call.err("The last attempt to keep " + name_of(one) + " failed: " + one.error);
+  return 0;
+}
+
+// Servers of an earlier release lack the route.
+void warn_of_unkept_images(const Call& call) {
+  const auto reply = call.get(kListingImages, "/v1/images/kept");
+  if (!reply.ok()) return;
+  const auto images = call.shown<KeptImages>(kListingImages, reply->body.root());
+  if (images.ok() && std::ranges::any_of(*images, &core::model::ShownKeptImage::is_missing))
+    call.err("Warning: the cluster has no copy of an image that a job needs; see \"nomad image list -kept\"");
+}
+
+core::Result<int> image_budget(Call& call) {
+  if (!call.word(0).empty()) {
+    TRY(const auto bytes, bytes_in(call.word(0)));
+    TRY(call.put("Error setting the budget", "/v1/images/budget", "", {{"bytes", std::to_string(bytes)}}));
+    call.out(bytes == 0 ? "The cluster keeps no images from registries"
+                        : "Kept images may take " + size_text(static_cast<std::uint64_t>(bytes)));
+    return 0;
+  }
+  constexpr const char* kFailing = "Error reading the budget";
+  TRY(const auto reply, call.get(kFailing, "/v1/images/budget"));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto budget, call.shown<core::model::ShownImageBudget>(kFailing, reply.body.root()));
+  call.out("Kept images take " + size_text(budget.used) + " of " + size_text(budget.bytes));
+  return 0;
+}
+
+core::Result<int> image_list(Call& call) {
+  if (call.has("kept")) return list_kept_images(call);
+  TRY(const auto reply, call.get(kListingImages, "/v1/images"));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto images, call.shown<std::vector<core::model::ShownImage>>(kListingImages, reply.body.root()));
   const bool everywhere = call.api.name_space() == "*";
   std::vector<Row> rows;
   for (const auto& one : images) {
-    std::vector<std::string> jobs;
-    for (const auto& job : one.jobs) jobs.push_back(job.text);
     for (const auto& name : one.names.empty() ? std::vector{one.pushed_as + " (earlier)"} : one.names) {
       rows.push_back({name, call.has("verbose") ? one.digest : one.digest.substr(0, 19), size_text(one.bytes),
-                      call.time(one.pushed.at), fmt::format("{}", fmt::join(jobs, ", ")),
-                      image_copies_text(one)});
+                      call.time(one.pushed.at), image_jobs_text(one.jobs), image_copies_text(one.copies)});
       if (everywhere) rows.back().insert(rows.back().begin(), one.ns);
     }
   }
@@ -100,6 +157,7 @@ core::Result<int> image_list(Call& call) {
     for (const auto& copy : one.copies)
       if (!copy.error.empty())
         call.err(one.pushed_as + " has no copy on " + copy.node_name + ": " + copy.error);
+  warn_of_unkept_images(call);
   return 0;
 }
 
@@ -132,12 +190,22 @@ Commands image_commands() {
       {{"image list",
         "Lists the images that were pushed to the cluster",
         {},
-        {kVerbose, kJson, kTemplate},
+        {flag("kept", "List the copies that the cluster keeps of images from registries instead."), kVerbose,
+         kJson, kTemplate},
         "An image that is marked as earlier has lost its name, and is kept for the versions of jobs that use "
         "it.",
         {},
         {"image ls"}},
        image_list},
+      {{"image budget",
+        "Shows or sets the disk space for copies of images from registries",
+        {"[size]"},
+        {kJson, kTemplate},
+        "The cluster keeps the registry images of each job's running and last stable version on two nodes, "
+        "so "
+        "that tasks start when a registry fails. The size, such as 20GiB, limits these images together; 0 "
+        "keeps none."},
+       image_budget},
       {{"image delete",
         "Deletes an image that was pushed to the cluster",
         {"name"},

@@ -12,6 +12,9 @@ core::Status read_pushed_image(const Call& call);
 core::Status plan_image_push(const Call& call);
 core::Status push_image(const Call& call);
 core::Status delete_pushed_image(const Call& call);
+void list_kept_images(const Call& call);
+void read_image_budget(const Call& call);
+core::Status set_image_budget(const Call& call);
 // attachment_secret.cpp
 core::Status read_attachment_secret(const Call& call);
 // image_blobs.cpp

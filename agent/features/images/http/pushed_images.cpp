@@ -2,6 +2,7 @@
 // /v1/images and /v1/image: the names, contents and copies of pushed images.
 #include "agent/features/images/http/images.h"
 #include "agent/http/request_body.h"
+#include "core/base/text/integer.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/answers.h"
 #include "core/features/images/server/image_commands.h"
@@ -33,9 +34,36 @@ void list_pushed_images(const Call& call) {
   answer_from_image_state(call, [call](const auto& view) -> core::Result<std::string> {
     std::vector<core::model::ShownImage> out;
     for (const auto& image : core::model::images_of(view, call.ns()))
-      if (may(call.asker(), call.right(), image.key.ns)) out.push_back(cs::shown_image(view, image));
+      if (image.was_pushed() && may(call.asker(), call.right(), image.key.ns))
+        out.push_back(cs::shown_image(view, image));
     return out.empty() ? "[]" : core::to_json(out);
   });
+}
+
+void list_kept_images(const Call& call) {
+  answer_from_image_state(call, [call](const core::model::StateView& view) -> core::Result<std::string> {
+    std::vector<core::model::ShownKeptImage> out;
+    view.each<core::model::KeptImage>([&](const core::model::KeptImage& image) {
+      if ((call.ns() == "*" || call.ns() == image.ns) && may(call.asker(), call.right(), image.ns))
+        out.push_back(cs::shown_kept_image(view, image));
+    });
+    return out.empty() ? "[]" : core::to_json(out);
+  });
+}
+
+void read_image_budget(const Call& call) {
+  answer_from_image_state(call, [](const auto& view) -> core::Result<std::string> {
+    return core::to_json(cs::shown_image_budget(view));
+  });
+}
+
+core::Status set_image_budget(const Call& call) {
+  const auto bytes = core::parse_integer<std::int64_t>(call.request().query.get("bytes").value_or(""));
+  if (!bytes || *bytes < 0)
+    return core::invalid("the parameter bytes must be a number of bytes, or 0 to keep no images");
+  call.write(cs::SetImageBudget{static_cast<std::uint64_t>(*bytes)},
+             [](const cs::Answer& answer) { return "{\"Index\":" + core::to_string(answer.index) + "}"; });
+  return core::ok_status();
 }
 
 core::Status read_pushed_image(const Call& call) {
