@@ -55,7 +55,8 @@ struct Fleet {
   Writes writes;
   VolumeLedger volumes{*this};
   Repository repository;
-  bool troubled = false;  // disks and steps of backups fail now and then
+  bool troubled = false;        // disks and steps of backups fail now and then
+  bool has_containers = false;  // a group of Service::named has an image from a registry
   Disks disks;
   Authority authority{*this};
   std::vector<std::unique_ptr<Machine>> machines, clones;

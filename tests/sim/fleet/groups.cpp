@@ -189,8 +189,14 @@ void NameChecks::look() {
   const auto& state = fleet_.observed.state();
   if (std::exchange(restores_, fleet_.observed.restores()) != fleet_.observed.restores()) addresses_.clear();
   if (!core::model::ClusterNetwork::of(state).enabled) return;
-  if (!state.job(job_key(Service::named)))
-    fleet_.submit(core::server::RegisterJob{job_of(Service::named, 0), false, {}}, [](const auto&) {});
+  if (!state.job(job_key(Service::named))) {
+    auto job = job_of(Service::named, 0);
+    if (auto& task = job.groups.back().tasks[0]; fleet_.has_containers) {
+      task.driver = "docker";
+      task.config = {{"image", {"\"postgres:17\""}}};
+    }
+    fleet_.submit(core::server::RegisterJob{std::move(job), false, {}}, [](const auto&) {});
+  }
   std::map<std::string, core::model::Ipv4> stored;
   std::set<core::model::Ipv4> taken;
   state.each_record(core::model::RecordKind::name_address, [&](const core::model::RecordPtr& record) {

@@ -52,7 +52,7 @@ Machine::Machine(Fleet& in, std::size_t number)
                   .attribute("plugins.host_volume.mkdir.version", "1")
                   .attribute(core::model::kStandbyAttribute, "true")
                   .attribute("network.modes", "bridge")
-                  .driver("docker")
+                  .driver(in.has_containers ? "docker" : "exec")
                   .build()) {
   node.http_addr = "192.0.2." + std::to_string(number) + ":4646";
   if (const auto& servers = in.cluster.nodes(); number <= servers.size())

@@ -55,6 +55,7 @@ class History {
         options_(draw_servers(world_.rng(), setup.servers)),
         pair_(seed % 2 == 0 ? std::optional(pair_of(seed / 2)) : std::nullopt) {
     world_.set_talking(setup.talk);
+    fleet_.has_containers = seed % 8 == 5;
   }
 
   Outcome run(const std::vector<Strike>& strikes, core::Duration trouble) {

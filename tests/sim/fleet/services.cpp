@@ -60,8 +60,6 @@ void add_names(core::model::Job& job) {
   job.groups[0].networks.emplace_back().mode = core::model::NetworkMode::cluster;
   auto db = job.groups[0];
   db.name = "db";
-  db.tasks[0].driver = "docker";  // for images.h
-  db.tasks[0].config = {{"image", {"\"postgres:17\""}}};
   job.groups[0].count = 2;
   auto& segment = job.groups[0].networks[0].segments.emplace_back();
   segment.name = "front";
