@@ -10,6 +10,7 @@
 #include "core/model/job/properties.h"
 #include "core/sched/reconcile/reschedule.h"
 #include "core/sched/reconcile/turns.h"
+#include "core/sched/update_hold.h"
 
 namespace core::leader {
 namespace {
@@ -159,14 +160,16 @@ bool others_go_on(const model::Deployment& deployment, std::set<std::string> stu
   });
 }
 
-bool promotes_itself(const model::Deployment& deployment, const model::FindAlloc& find) {
+bool promotes_itself(const model::Deployment& deployment, const model::FindAlloc& find,
+                     const model::StateView& view) {
   bool any = false;
   for (const auto& [name, group] : deployment.groups) {
     if (!group.awaits_promotion()) continue;
     if (!group.auto_promote || model::healthy_canaries(group, find) < group.desired_canaries) return false;
     any = true;
   }
-  return any;
+  const auto job = any ? view.job(deployment.job_key()) : nullptr;
+  return any && !(job && sched::is_undecided(view, *job, deployment));
 }
 
 // Whether an evaluation of the job has seen the state at index `health`, when the last allocation became
@@ -273,7 +276,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     if (ask(id, at.now)) step.fail.push_back({id, model::deployment::kTooSlow, revert});
     return;
   }
-  if (!paused && promotes_itself(deployment, find)) {
+  if (!paused && promotes_itself(deployment, find, at.view)) {
     if (ask(id, at.now)) step.promote.push_back(id);
   } else if (!allocs.again.empty()) {
     if (ask(id, at.now)) step.reschedule.emplace(id, std::move(allocs.again));

@@ -14,6 +14,7 @@
 
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/job.h"
+#include "core/sched/update_hold.h"
 
 namespace core::sched {
 
@@ -49,6 +50,8 @@ struct FeatureTable {
   bool (*passes_checks)(const model::Allocation&) = nullptr;
   // Adds each pair in both directions.
   void (*add_siblings)(const model::Job&, Siblings&) = nullptr;
+  // See update_hold().
+  UpdateHold (*hold_update)(const model::StateView&, const model::Job&, const model::TaskGroup&) = nullptr;
 };
 
 // None for a user's job.

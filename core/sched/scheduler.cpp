@@ -136,6 +136,8 @@ class Pass {
     for (const auto& stop : work.stops) selector_->stop(*stop.alloc);
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
+    if (options_.follow_depends_on)  // a dry run shows what follows the wait
+      for (auto& group : work.groups) deploying_->apply_hold(group);
     take_turns(work);
     for (auto& group : work.groups)
       if (options_.follow_prefetch && !deploying_->id_for(group.group->name)->empty())

@@ -9,6 +9,7 @@
 #include "core/base/uuid_order.h"
 #include "core/model/job/usual_update.h"
 #include "core/sched/reconcile/changes.h"
+#include "core/sched/update_hold.h"
 
 namespace core::sched {
 namespace {
@@ -22,7 +23,7 @@ std::int64_t canary_nodes(const model::UpdateStrategy& update, std::size_t nodes
 }  // namespace
 
 Deploying::Deploying(const model::Job* job, const model::JobKey& key, const model::StateView& view)
-    : job_(job != nullptr && !job->stop ? job : nullptr) {
+    : job_(job != nullptr && !job->stop ? job : nullptr), view_(view) {
   for (const auto& deployment : view.deployments_of(key)) {
     const bool ours = job_ != nullptr && model::is_of(*deployment, *job_);
     if (deployment->active() && !ours)
@@ -124,6 +125,18 @@ void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& alloc
   work.replace_max = static_cast<std::size_t>(may_go);
 }
 
+void Deploying::apply_hold(GroupWork& work) const {
+  if (work.replace.empty() || id_for(work.group->name)->empty()) return;
+  const auto hold = update_hold(view_, *job_, *work.group);
+  if (hold.replaces_none) work.replace_max = 0;
+  if (hold.serving.empty()) return;
+  const auto serving =
+      std::stable_partition(work.replace.begin(), work.replace.end(),
+                            [&](const Place& place) { return !hold.serving.contains(place.previous->id); });
+  if (hold.keeps_one && serving != work.replace.end())
+    work.replace_max = std::min(work.replace_max, work.replace.size() - 1);
+}
+
 // Until the canaries are promoted, a node where the job has ended gets another canary if one is missing, or
 // else the version that it had. Returns how many canaries are still missing, for nodes that run an older
 // version.
@@ -222,7 +235,8 @@ void Deploying::finish_everywhere(const model::Plan& plan, const std::vector<Gro
 
 void Deploying::finish(model::Plan& plan, const std::vector<GroupWork>& groups) {
   if (job_ != nullptr && job_->any_group_everywhere()) finish_everywhere(plan, groups);
-  if (current_ && current_->status == model::DeploymentStatus::running && complete_)
+  if (current_ && current_->status == model::DeploymentStatus::running && complete_ &&
+      !is_undecided(view_, *job_, *current_))
     over_.push_back({.id = current_->id,
                      .status = model::DeploymentStatus::successful,
                      .description = model::deployment::kSuccessful});

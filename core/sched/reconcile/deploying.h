@@ -32,6 +32,8 @@ class Deploying {
   void expect_canaries(const model::TaskGroup& group, std::size_t replaced);
   // Sets work.replace_max, and removes from work.place what has to wait. `allocs` are all of the job.
   void limit(GroupWork& work, const std::vector<model::AllocPtr>& allocs);
+  // Lowers work.replace_max as the features ask (core/sched/update_hold.h).
+  void apply_hold(GroupWork& work) const;
   // The deployment that new allocations of the group belong to; may be empty.
   const model::Shared<DeploymentId>& id_for(const std::string& group) const;
   // The deployment that the evaluation names, once that is finished.
@@ -50,6 +52,7 @@ class Deploying {
   void finish_everywhere(const model::Plan& plan, const std::vector<GroupWork>& groups);
 
   const model::Job* job_;
+  const model::StateView& view_;
   model::DeploymentPtr current_;
   std::optional<model::Deployment> made_;
   model::Shared<DeploymentId> id_;
