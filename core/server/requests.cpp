@@ -4,6 +4,7 @@
 
 #include "core/base/limits/load.h"
 #include "core/server/commands/record_commands.h"
+#include "core/server/commands/revert_notice.h"
 #include "core/server/event_parts.h"
 #include "core/server/feature_table.h"
 #include "core/server/load/backlog.h"
@@ -152,6 +153,12 @@ struct Take {
     if (held.ok()) held = s.duties->variable_locks.renew(command.variable, s.now);
     if (!held.ok()) return out.replies.push_back({request.ticket, held.error()});
     on_barrier(s, {request.ticket}, out);
+  }
+
+  void operator()(RegisterJob& command) const {
+    if (command.reverts)
+      call_hooks(&Feature::server, &FeatureTable::on_input, s, std::any(RevertNotice{&command.job}));
+    carry_out(command);
   }
 
   void operator()(FeatureCommand& command) const {
