@@ -22,6 +22,10 @@ inline constexpr size_t kIngressTagBytesMax = 8 * kKiB;
 inline constexpr size_t kHeaderAliasesMax = 256, kHeaderAliasBytesMax = 64;  // each costs time in a request
 /// Nesting in the rule of a Traefik router
 inline constexpr size_t kIngressRuleDepthMax = 16;
+/// Paths in `nomad.release.paths` of one group; its routes whose roots are requested
+inline constexpr size_t kReleasePathsMax = 16, kReleaseRootsMax = 8;
+/// One path in `nomad.release.paths`
+inline constexpr size_t kReleasePathBytesMax = 512;
 /// Failed orders of one certificate in an hour
 inline constexpr size_t kFailedOrdersPerHourMax = 4;  // Let's Encrypt allows 5
 /// Orders of certificates in three hours; at a time

@@ -6,6 +6,7 @@
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/orders.h"
 #include "core/features/ingress/owners.h"
+#include "core/features/ingress/release/effects.h"
 #include "core/features/ingress/traffic/problems.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/settings/cluster_level.h"
@@ -163,7 +164,16 @@ JobReport report_of(const model::StateView& view, const model::JobKey& job, Wall
   const bool settled = judged != nullptr && judged->health != model::Health::deploying &&
                        judged->job_modify_index == view.job(job)->job_modify_index;
   const auto routing = settled ? routing_of(view, book) : Routing{};
-  return job_report(view, book, settled ? &routing : nullptr, Owners(book).grant(job, *requested), now);
+  auto out = job_report(view, book, settled ? &routing : nullptr, Owners(book).grant(job, *requested), now);
+  const auto current = view.job(job);
+  for (const auto* release : releases_of(view, job)) {
+    out.releases.push_back(*release);
+    const auto* group =
+        release->stage == ReleaseStage::judging ? current->group(release->key.group) : nullptr;
+    if (group != nullptr && hold_of(ReleaseGroup(view, *current, *group)).undecided)
+      out.checking.push_back(group->name);
+  }
+  return out;
 }
 
 std::vector<health::Suspicion> problems_of(const model::StateView& view, WallTime now) {

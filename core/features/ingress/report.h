@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/features/ingress/records.h"
+#include "core/features/ingress/release/record.h"
 #include "core/health/problem.h"
 
 namespace core::ingress {
@@ -25,12 +26,17 @@ struct JobReport {
   std::string ns = {}, job = {};
   std::vector<UrlReport> urls = {};
   std::vector<std::string> faults = {};
+  // Only in the report on one job: the last check of each group, and the groups whose check is undecided.
+  std::vector<Release> releases = {};
+  std::vector<std::string> checking = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &JobReport::ns);
     visit("JobID", &JobReport::job);
     visit("URLs", &JobReport::urls);
     visit("Faults", &JobReport::faults);
+    visit("Releases", &JobReport::releases, kLevel6, kOmittedIfUnused);
+    visit("Checking", &JobReport::checking, kLevel6, kOmittedIfUnused);
   }
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
+#include "core/features/ingress/release/effects.h"
 
 namespace core::ingress {
 namespace {
@@ -66,7 +67,8 @@ bool may_guard(const Options& middleware) {
 void NamespaceRoutes::add(const model::StateView& view, const Claim& claim) {
   const auto job = view.job(claim.job);
   if (!job) return;
-  const auto instances = instances_of(view, claim.job);
+  auto instances = instances_of(view, claim.job);
+  withhold_traffic(view, *job, instances);
   const auto scope = to_hex(digest({to_json(claim.entries)}));
   const auto objects_in = [&](std::map<std::string, Objects>& all) -> Objects& {
     if (all[scope].scope.empty()) all[scope].scope = scope, all[scope].job = job->id;

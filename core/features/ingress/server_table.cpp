@@ -4,13 +4,16 @@
 
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/owners.h"
+#include "core/features/ingress/release/effects.h"
 #include "core/features/ingress/report.h"
 #include "core/features/ingress/server/duty.h"
 #include "core/features/ingress/server/ingress_commands.h"
 #include "core/features/ingress/server/order_steps.h"
 #include "core/features/ingress/server/queries.h"
+#include "core/features/ingress/server/release_duty.h"
 #include "core/features/ingress/traffic/problems.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/commands/revert_notice.h"
 #include "core/server/duties/usual.h"
 #include "core/server/feature_rows.h"
 
@@ -18,7 +21,8 @@ namespace core::server {
 namespace {
 
 constexpr CommandRow kIngressCommands[] = {command_row<ConfigureIngress>(), command_row<ChangeCertificate>(),
-                                           command_row<ReportOrder>(), command_row<ReportTraffic>()};
+                                           command_row<ReportOrder>(), command_row<ReportTraffic>(),
+                                           command_row<ReportReleases>()};
 constexpr QueryRow kIngressQueries[] = {query_row<GetIngress>(), query_row<GetIngressPart>()};
 
 using Part = leader::ProblemTracker::Part;
@@ -37,8 +41,27 @@ void advance_ingress(State& s, Output&) {
   propose_for(s, duty, duty.advance(context, s.log, s.now));
 }
 
-constexpr Duty kIngressDuties[] = {{FeatureDuty<IngressDuty>::rebuild, on_ingress_change, advance_ingress,
-                                    FeatureDuty<IngressDuty>::next, Duty::Order::before_health}};
+void on_release_change(State& s, const model::Change& change) {
+  s.duties->features.get<ReleaseDuty>().on_change(change, *s.view, s.now);
+}
+
+void advance_releases(State& s, Output&) {
+  auto& duty = s.duties->features.get<ReleaseDuty>();
+  auto context = setting(s);
+  auto step = duty.advance(context, s.log, s.now);
+  for (const auto& deployment : step.released) s.duties->deployments.agenda.look_by(deployment, s.now);
+  propose_for(s, duty, std::move(step.events));
+}
+
+void on_revert_notice(State& s, const std::any& input) {
+  if (const auto* revert = std::any_cast<RevertNotice>(&input))
+    s.duties->features.get<ReleaseDuty>().expect_revert(*revert->job, *s.view);
+}
+
+constexpr Duty kIngressDuties[] = {
+    {FeatureDuty<IngressDuty>::rebuild, on_ingress_change, advance_ingress, FeatureDuty<IngressDuty>::next,
+     Duty::Order::before_health},
+    {FeatureDuty<ReleaseDuty>::rebuild, on_release_change, advance_releases, FeatureDuty<ReleaseDuty>::next}};
 
 void find_certificate_problems(State& s, ProblemSource::Findings& out) {
   for (auto& one : ingress::problems_of(*s.view, s.wall)) out.found.push_back(std::move(one));
@@ -49,6 +72,7 @@ void find_route_problems(State& s, ProblemSource::Findings& out) {
   auto& traffic = s.duties->features.get<ingress::TrafficJudge>();
   for (auto& one : ingress::route_problems(*s.view, traffic, s.now, s.wall))
     out.found.push_back(std::move(one));
+  for (auto& one : ingress::release_problems(*s.view, s.wall)) out.found.push_back(std::move(one));
   out.next = std::min(out.next, kRouteLooksApart);
 }
 
@@ -66,9 +90,9 @@ Command cancel_order(const procedures::Procedure& order) {
 constexpr ProcedureSteps kIngressProcedures[] = {
     {procedures::Kind::certificate, next_in_order, cancel_order}};
 
-Status check_routes_of_job(model::Job& job, bool /*as_written*/, const model::StateView& view,
-                           Answer& answer) {
+Status check_routes_of_job(model::Job& job, bool as_written, const model::StateView& view, Answer& answer) {
   if (job.stop) return ok_status();
+  if (as_written) TRY(ingress::check_release_tags(job, answer.warnings));
   TRY(const auto warnings, ingress::check_job(job, view));
   answer.warnings.insert(answer.warnings.end(), warnings.begin(), warnings.end());
   return ok_status();
@@ -120,13 +144,25 @@ void unblock_proxy_ports(State& s, const model::Change& change) {
     unblock_all_classes(s, change.index);
 }
 
-}  // namespace
-
-Status take_report(State& s, const ReportTraffic& report) {
-  TRY(authenticated(report.node, report.secret_id, setting(s)));
-  const auto allocs = s.view->pick_on(report.node, model::is_live);
+Status check_proxy_node(State& s, const NodeId& node, const std::string& secret) {
+  TRY(authenticated(node, secret, setting(s)));
+  const auto allocs = s.view->pick_on(node, model::is_live);
   if (std::ranges::count(allocs, ingress::job_key(ingress::kProxyJob), &model::Allocation::job_key) == 0)
     return Error{Errc::denied, "this node runs no proxy"};
+  return ok_status();
+}
+
+}  // namespace
+
+Status take_report(State& s, const ReportReleases& report) {
+  TRY(check_proxy_node(s, report.node, report.secret_id));
+  for (const auto& sample : report.releases)
+    s.duties->features.get<ReleaseDuty>().note(report.node, sample, s.now);
+  return ok_status();
+}
+
+Status take_report(State& s, const ReportTraffic& report) {
+  TRY(check_proxy_node(s, report.node, report.secret_id));
   for (const auto& sample : report.routes)
     s.duties->features.get<ingress::TrafficJudge>().note(sample, s.now);
   return ok_status();
@@ -140,6 +176,7 @@ extern const FeatureTable kIngressTable{.commands = kIngressCommands,
                                         .complete_job = check_routes_of_job,
                                         .add_losses = add_site_losses,
                                         .add_watch_keys = add_ingress_watch,
-                                        .react = unblock_proxy_ports};
+                                        .react = unblock_proxy_ports,
+                                        .on_input = on_revert_notice};
 
 }  // namespace core::server

@@ -61,9 +61,10 @@ metrics:
   if (settings.access_log == AccessLog::off) return out;
   out += "accessLog:\n  format: json\n  bufferingSize: 256\n  fields:\n    defaultMode: drop\n    names:\n";
   for (const char* field : kLoggedFields) out += fmt::format("      {}: keep\n", field);
+  // Content-Length shows that an answer has broken off.
   return out + (settings.access_log == AccessLog::queries
-                    ? "      RequestPath: keep\n"
-                    : "    headers: { names: { X-Replaced-Path: keep } }\n");
+                    ? "      RequestPath: keep\n    headers: { names: { Content-Length: keep } }\n"
+                    : "    headers: { names: { X-Replaced-Path: keep, Content-Length: keep } }\n");
 }
 
 // Exposes only the list of routers. The rest of Traefik's API would show password hashes to every user of the

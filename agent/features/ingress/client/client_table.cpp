@@ -3,6 +3,7 @@
 #include "agent/client/feature_role.h"
 #include "agent/features/ingress/client/order_reporter.h"
 #include "agent/features/ingress/client/proxy_care_driver.h"
+#include "agent/features/ingress/client/release_reporter.h"
 #include "agent/features/ingress/client/traffic_reporter.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/server/queries.h"
@@ -19,10 +20,12 @@ class IngressRole final : public FeatureRole {
   }
   void begin(const NodeParts& node) override {
     traffic_.emplace(context_.loop, node.driver, context_.gateway, node.watch, context_.metrics);
+    releases_.emplace(context_.loop, node.driver, context_.gateway);
     proxy_care_.emplace(context_.loop, node.driver, context_.logger);
   }
   void detach() override {
     proxy_care_.reset();
+    releases_.reset();
     traffic_.reset();
     orders_.reset();
   }
@@ -31,6 +34,7 @@ class IngressRole final : public FeatureRole {
   RoleContext context_;
   std::optional<OrderReporter> orders_;
   std::optional<TrafficReporter> traffic_;
+  std::optional<ReleaseReporter> releases_;
   std::optional<ProxyCareDriver> proxy_care_;
 };
 

@@ -7,7 +7,6 @@
 
 #include "agent/features/ingress/client/file_end.h"
 #include "core/base/limits/ingress.h"
-#include "core/base/text/integer.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/server/ingress_commands.h"
 #include "core/features/ingress/traefik_files.h"
@@ -15,8 +14,6 @@
 
 namespace agent::client {
 namespace {
-
-constexpr std::size_t kAccessLogSample = 256 * core::limits::kKiB;
 
 // 0 unless it is a proxy with metrics.
 std::uint16_t metrics_port(const core::model::Allocation& alloc) {
@@ -26,16 +23,6 @@ std::uint16_t metrics_port(const core::model::Allocation& alloc) {
       if (port.label == core::ingress::kMetricsPort) out = static_cast<std::uint16_t>(port.value);
     });
   return out;
-}
-
-std::string newest_access_log(int root) {
-  const auto start = std::string(core::ingress::kProxyTask) + ".stdout.";
-  int newest = 0;
-  if (const auto logs = paths::find_directory(root, "alloc/logs"); logs.ok())
-    for (const auto& name : paths::list(logs->number()))
-      if (name.starts_with(start))
-        newest = std::max(newest, core::parse_integer<int>(name.substr(start.size())).value_or(0));
-  return "alloc/logs/" + start + std::to_string(newest);
 }
 
 }  // namespace
@@ -95,11 +82,7 @@ void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTe
                         fmt::format("{}/{}", core::ingress::kProxyTask, core::ingress::kRoutesFile),
                         core::limits::kProxySecretsBytesMax)
                 .text;
-        const auto file = newest_access_log(root.number());
-        auto lines = end_of_file(root.number(), file, kAccessLogSample,
-                                 log->file == directory + file ? log->offset : 0);
-        *log = {directory + file, lines.size};
-        texts.log = std::move(lines.text);
+        texts.log = log->read_on(root.number(), directory);
         return core::ingress::read_proxy(texts);
       },
       done);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "agent/client/usage/node_watch.h"
+#include "agent/features/ingress/client/access_log.h"
 #include "agent/gateway.h"
 #include "core/features/ingress/traffic/meter.h"
 #include "core/metrics/registry.h"
@@ -20,10 +21,6 @@ class TrafficReporter {
  private:
   using Meter = core::ingress::TrafficMeter;
   using Done = net::uv::Done<core::ingress::ProxyReading>;
-  struct LogPlace {
-    std::string file;
-    std::int64_t offset = 0;
-  };
 
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
   void ask_proxy(const core::AllocId& id, const Done& done);
@@ -36,7 +33,7 @@ class TrafficReporter {
   NodeWatch& history_;
   core::metrics::Registry& metrics_;
   std::map<core::usage::RouteKey, std::vector<core::metrics::Counter>> counters_;
-  std::shared_ptr<LogPlace> log_ = std::make_shared<LogPlace>();  // accessed only by the worker
+  std::shared_ptr<AccessLogReader> log_ = std::make_shared<AccessLogReader>();  // accessed only by the worker
   bool sending_ = false;
   net::http::Client client_;
   net::uv::StepDriver<Meter> meter_;

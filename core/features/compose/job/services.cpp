@@ -6,6 +6,7 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/features/compose/job/draft.h"
+#include "core/features/ingress/release_policy.h"
 #include "core/features/ingress/requested_routes.h"
 #include "core/model/job/check_schedule.h"
 #include "core/model/network/routed_ports.h"
@@ -130,6 +131,24 @@ void draft_tags(Draft& draft, Service& service, ServedPorts& ports) {
   service.group.block.time("shutdown_delay", kTagsShutdownDelay);
 }
 
+// The labels that say how a release is checked become tags of the routed services.
+void draft_release_tags(Draft& draft, const Service& service, ServedPorts& ports) {
+  std::map<std::string, const Node*> labels;
+  for (const auto* map : {&service["deploy"]["labels"], &service["labels"]})
+    for (const auto& label : map->children)
+      if (label.key.starts_with(ingress::kReleaseTags)) labels[label.key] = &label;
+  ingress::ReleasePolicy policy;
+  for (const auto& [key, label] : labels) {
+    const auto tag = key + "=" + label->text;
+    if (const auto read = ingress::read_release_tag(tag, policy); !read.ok())
+      draft.refuse(*label, read.error().detail);
+    else if (ports.empty())
+      draft.warn(*label, "has no effect: the ingress does not route this service");
+    else
+      ports.begin()->second.tags.push_back(literal(tag));
+  }
+}
+
 // A single text counts as a list of one.
 Texts guard_list(const Node& node) {
   Texts out;
@@ -195,6 +214,7 @@ void draft_services(Draft& draft, Service& service) {
   if (!ports.empty() && service.group.owner()["network_mode"].text == "none")
     draft.refuse(service.group.owner()["network_mode"],
                  "the ingress cannot reach a service without a network; remove this");
+  draft_release_tags(draft, service, ports);
   if (ports.empty() && check) ports[0] = {};
   for (auto& [port, served] : ports) {
     auto& block = service.add("service");  // in the task, so that its checks have the task's attachments

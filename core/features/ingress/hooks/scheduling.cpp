@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// How the scheduler treats the jobs of the ingress (jobs.h).
+// How the scheduler treats the jobs of the ingress (jobs.h), and the updates of routed groups.
 #include "core/features/ingress/jobs.h"
+#include "core/features/ingress/release/effects.h"
 #include "core/model/job/ingress.h"
 #include "core/sched/feature_table.h"
 
@@ -26,8 +27,15 @@ constexpr sched::PrivilegedJobs kIngressJobs[] = {
     {.ns = model::kIngressNamespace, .privileges = {.oversubscribes_memory = true, .keeps_outdated = true}},
 };
 
+sched::UpdateHold hold_for_release(const model::StateView& view, const model::Job& job,
+                                   const model::TaskGroup& group) {
+  if (!model::asks_for_ingress(group)) return {};
+  return ingress::hold_of(ingress::ReleaseGroup(view, job, group));
+}
+
 }  // namespace
 
-extern const sched::FeatureTable kIngressSched{.privileged_jobs = kIngressJobs};
+extern const sched::FeatureTable kIngressSched{.privileged_jobs = kIngressJobs,
+                                               .hold_update = hold_for_release};
 
 }  // namespace core

@@ -5,6 +5,7 @@
 #include "core/base/text/integer.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/proxy_config.h"
+#include "core/features/ingress/release/effects.h"
 #include "core/features/ingress/report.h"
 #include "core/features/ingress/server/queries.h"
 
@@ -37,6 +38,8 @@ std::optional<std::string> ingress_part(const model::StateView& view, const ingr
                                         const std::string& part) {
   if (part == ingress::kRoutesPart) return ingress::routes_file(ingress::routing_of(view, book));
   if (part == ingress::kCertificatesPart) return ingress::served_certificates(book);
+  if (part.starts_with(ingress::kWatchesPart))
+    return to_json(ingress::watches_for(view, NodeId{part.substr(ingress::kWatchesPart.size())}));
   if (part.starts_with(ingress::kTcpPart))
     if (const auto port = parse_integer<std::int64_t>(part.substr(ingress::kTcpPart.size())))
       return ingress::tcp_proxy_config(view, book, *port);
@@ -54,7 +57,8 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetIngressPa
     return Error{Errc::denied, "Permission denied: nomadIngress is only for the jobs of the ingress"};
   const auto book = ingress::Book::of(view);
   const auto text = ingress_part(view, book, request.id);
-  const bool of_routes = request.id == ingress::kRoutesPart || request.id.starts_with(ingress::kTcpPart);
+  const bool of_routes = request.id == ingress::kRoutesPart || request.id.starts_with(ingress::kTcpPart) ||
+                         request.id.starts_with(ingress::kWatchesPart);
   return ingress_answer(of_routes ? routes_index(view, book) : book.index,
                         text ? std::optional(to_json(*text)) : std::nullopt);
 }

@@ -9,6 +9,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/features/ingress/records.h"
+#include "core/features/ingress/release/messages.h"
 #include "core/model/caller.h"
 #include "core/server/commands/commands.h"
 #include "core/usage/traffic.h"
@@ -111,10 +112,28 @@ struct ReportTraffic {
   }
 };
 
+// Sent by the node of a proxy while routed groups are updated. The leader keeps the samples in memory only.
+struct ReportReleases {
+  static constexpr const char* kName = "Ingress.ReportReleases";
+  static constexpr std::uint16_t kMethod = 174;
+  static constexpr FeatureLevel kSince = kLevel6;
+  static constexpr auto kCaller = model::Caller::node;
+  NodeId node;
+  std::string secret_id;
+  std::vector<ingress::ReleaseSample> releases = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("NodeID", &ReportReleases::node);
+    visit("SecretID", &ReportReleases::secret_id);
+    visit("Releases", &ReportReleases::releases);
+  }
+};
+
 Result<Prepared> prepare(ConfigureIngress&& command, Setting& s);
 Result<Prepared> prepare(ChangeCertificate&& command, Setting& s);
 Result<Prepared> prepare(ReportOrder&& command, Setting& s);
 
 Status take_report(State& s, const ReportTraffic& report);
+Status take_report(State& s, const ReportReleases& report);
 
 }  // namespace core::server

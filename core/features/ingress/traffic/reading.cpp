@@ -10,7 +10,6 @@ namespace core::ingress {
 namespace {
 
 constexpr std::string_view kDurationBuckets = "traefik_router_request_duration_seconds_bucket{";
-constexpr std::int64_t kVisitorLeft = 499;
 
 struct RejectedRouter {
   std::string name;
@@ -76,11 +75,6 @@ void add_metrics(std::string_view text, ProxyReading& out) {
 }
 
 }  // namespace
-
-std::optional<LoggedRequest> read_logged_request(std::string_view line) {
-  auto request = from_json<LoggedRequest>(line);
-  return request.ok() && !request->method.empty() ? std::optional(std::move(*request)) : std::nullopt;
-}
 
 Result<ProxyReading> read_proxy(const ProxyTexts& texts) {
   TRY(const auto index, read_router_index(texts.routes));

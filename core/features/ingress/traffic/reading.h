@@ -3,31 +3,9 @@
 #pragma once
 
 #include "core/features/ingress/proxy_config.h"
+#include "core/features/ingress/traffic/logged_request.h"
 
 namespace core::ingress {
-
-// A line of the access log.
-struct LoggedRequest {
-  std::string visitor, method, host;
-  std::string path, path_with_query;  // only one of the two is set
-  std::int64_t status = 0, bytes = 0;
-  Duration duration{};
-  std::string router, instance;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ClientHost", &LoggedRequest::visitor);
-    visit("RequestMethod", &LoggedRequest::method);
-    visit("RequestHost", &LoggedRequest::host);
-    visit("request_X-Replaced-Path", &LoggedRequest::path);
-    visit("RequestPath", &LoggedRequest::path_with_query);
-    visit("DownstreamStatus", &LoggedRequest::status);
-    visit("DownstreamContentSize", &LoggedRequest::bytes);
-    visit("Duration", &LoggedRequest::duration);
-    visit("RouterName", &LoggedRequest::router);
-    visit("ServiceAddr", &LoggedRequest::instance);
-  }
-};
-std::optional<LoggedRequest> read_logged_request(std::string_view line);
 
 struct ProxyTexts {
   std::string metrics = {}, rejected = {};  // the answers to kMetricsTarget and kRejectedTarget
