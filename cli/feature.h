@@ -69,6 +69,9 @@ struct Feature {
   core::Result<std::shared_ptr<void>> (*before_register)(const Call& call, const ReadJob& file) = nullptr;
   // Adds lines to the end of `job run`, and to the head of `job status`.
   void (*describe_job)(const Call& call, const core::model::Job& job, KeyValues& lines) = nullptr;
+  // Prints what the feature has found out about a version of the job, once `job run` has followed its
+  // deployment to the end.
+  void (*after_deployment)(const Call& call, const core::model::Job& job, core::Index version) = nullptr;
   DrainFollower (*follow_drain)(const std::string& node) = nullptr;
   // May print warnings about the snapshot that is about to be restored.
   void (*before_restore)(const Call& call, const std::string& path) = nullptr;

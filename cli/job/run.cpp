@@ -138,6 +138,9 @@ core::Result<int> run_job(Call& call) {
   const bool follows = !call.has("detach") && !eval.empty();
   if (follows) {
     TRY(const int code, call.follow(eval));
+    if (const auto registered = call.shown<Registration>("", reply->body.root()); registered.ok())
+      for (const auto explain : feature_hooks(&Feature::after_deployment))
+        explain(call, checked, registered->version);
     if (code != 0) return code;
   }
   if (!eval.empty()) TRY(check_not_failed(call, job, reply->body.root()));

@@ -7,6 +7,7 @@
 #include "cli/common/log_stream.h"
 #include "cli/features/compose/logs.h"
 #include "cli/features/compose/ps.h"
+#include "cli/features/compose/release_check.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/ingress/job_urls.h"
 #include "core/features/ingress/requested_routes.h"
@@ -152,8 +153,9 @@ core::Result<int> up(Call& call) {
   for (const auto* flag : {"attach", "no-attach", "exit-code-from"})
     for (const auto& name : call.all(flag))
       if (read.root["services"].find(name) == nullptr) return core::invalid("no such service: " + name);
-  TRY(const auto done, roll_out(call, options, files, std::move(how)));
+  TRY(auto done, roll_out(call, options, files, how));
   if (call.has("dry-run")) return done.code;
+  TRY(done.code, conclude_release(call, done, how));
   if (done.code == 1 && aborts(call)) return Attached(call, done).follow();
   if (done.code != 0) return done.code;
   TRY(show_result(call, done.project));

@@ -9,7 +9,7 @@
 #include "core/base/json_members.h"
 #include "core/base/text/ascii.h"
 #include "core/features/ingress/jobs.h"
-#include "core/features/ingress/traffic/reading.h"
+#include "core/features/ingress/traffic/logged_request.h"
 
 namespace cli {
 namespace {

@@ -2,6 +2,8 @@
 // What the feature `ingress` adds to cli.
 #include "cli/feature.h"
 #include "cli/features/ingress/job_urls.h"
+#include "cli/features/ingress/release_outcome.h"
+#include "core/features/ingress/requested_routes.h"
 
 namespace cli {
 
@@ -20,6 +22,10 @@ void add_job_urls(const Call& call, const core::model::Job& job, KeyValues& line
   for (auto& url : job_urls(call, job)) lines.emplace_back("URL", std::move(url));
 }
 
+void explain_release(const Call& call, const core::model::Job& job, core::Index version) {
+  if (core::ingress::asks_for_ingress(job)) print_release_outcome(call, core::model::key(job), version);
+}
+
 }  // namespace
 
 extern const Feature kIngressFeature{
@@ -27,6 +33,7 @@ extern const Feature kIngressFeature{
     .commands = kIngressCommands,
     .help_groups = kIngressGroups,
     .describe_job = add_job_urls,
+    .after_deployment = explain_release,
 };
 
 }  // namespace cli
