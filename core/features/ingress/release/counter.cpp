@@ -35,11 +35,13 @@ std::vector<EndedRequest> read_ended_requests(std::string_view log) {
   return out;
 }
 
+// A page that is known to fail counts on neither side, or it would hide the failure of another one.
 void ReleaseCounter::add(const EndedRequest& request, bool old, RequestCounts& out) {
+  const bool known = request.failed && failing_paths_.contains(request.path);
   if (old && !request.failed) failing_paths_.erase(request.path);
   if (old && request.failed && !request.path.empty() && failing_paths_.size() < kFailingPathsKept)
     failing_paths_.insert(request.path);
-  if (!old && request.failed && failing_paths_.contains(request.path)) {
+  if (known) {
     ++out.shared;
     return;
   }

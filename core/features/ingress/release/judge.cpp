@@ -186,7 +186,8 @@ void ReleaseJudge::judge_turns(Release& release, Instant now) {
 void ReleaseJudge::decide_watch(Release& release, Instant now) const {
   const auto counts = evidence();
   const auto served_for = now - *serving_since_;
-  const bool has_visitors = counts.earlier.requests + counts.beside.requests >= kRequestsOfVisitedSite;
+  const bool has_visitors =
+      counts.earlier.requests + counts.earlier.shared + counts.beside.requests >= kRequestsOfVisitedSite;
   const bool resumed_lately = paused_at_ && now - *paused_at_ < kPauseTime + kWatchTime;
   const bool suspected = counts.is_worse(&RequestCounts::failed) || lags_by(kLagSuspected) || resumed_lately;
   const bool long_enough = !has_visitors || served_for >= kWatchTime || !release.proven.empty();

@@ -230,6 +230,7 @@ TEST_CASE("the access log is counted by instance, without the failures that an o
            path + R"(","DownstreamStatus":)" + std::to_string(status) + more + "}\n";
   };
   add("old", "/broken?a", 500);
+  add("old", "/broken", 500);
   add("new", "/broken?b", 500);
   add("new", "/", 502);
   add("new", "/", 200, R"(,"DownstreamContentSize":5,"downstream_Content-Length":"9")");
@@ -242,6 +243,7 @@ TEST_CASE("the access log is counted by instance, without the failures that an o
   ingress::ReleaseCounter().count({{}, {{AllocId{"o"}, true, {}, {"old"}}, {fresh, false, {}, {"new"}}}},
                                   ingress::read_ended_requests(log), samples);
   CHECK(samples.size() == 2);
+  CHECK(samples[AllocId{"o"}].counts.failed == 1);
   CHECK(to_json(samples[fresh].counts) == to_json(ingress::RequestCounts{5, 3, 1, 1, 1}));
 }
 
