@@ -7,6 +7,7 @@
 #include "core/model/job/turn_wait.h"
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/changes.h"
+#include "core/sched/update_hold.h"
 
 namespace core::sched {
 namespace {
@@ -91,6 +92,8 @@ Turns::Member Turns::survey(const model::TaskGroup& group, const std::vector<mod
       out.queued.insert(alloc->id);
     }
   }
+  // A feature may still find a healthy instance faulty.
+  out.unproven = out.unproven || (out.begun && update_hold(view_, job_, group).undecided);
   out.needed = job_.everywhere(group) ? live : group.count.value_or(1);
   // The canaries of all groups are promoted together, so a group whose canaries are healthy has had its turn.
   if (canaries > 0 && group.update && canaries >= group.update->canary) {
