@@ -24,7 +24,7 @@ constexpr std::size_t kSeededPartBytes = 1 << 20;
 
 // Parsing takes memory for each value, and a task can replace the record.
 bool is_of_record_size(std::string_view text) {
-  constexpr std::size_t kValuesPerEntry = 3, kVersions = 3;
+  constexpr std::size_t kValuesPerEntry = 3, kVersions = 4;
   const auto values = std::ranges::count_if(text, [](char c) { return c == ',' || c == '[' || c == '{'; });
   return text.size() <= core::limits::kSeedRecordBytesMax &&
          static_cast<std::size_t>(values) <= kValuesPerEntry * kVersions * core::limits::kLargeFilesMax;
@@ -106,6 +106,16 @@ std::string SeededVolume::content(const std::string& path) const {
   return steady ? core::hex(sum.take()) : SeedEntry::kOther;
 }
 
+std::map<std::string, bool> SeededVolume::list(const std::string& path) const {
+  std::map<std::string, bool> out;
+  const auto folder = paths::find_directory(root_, path);
+  if (!folder.ok()) return out;
+  for (const auto& name : paths::list(folder->number()))
+    if (struct stat info{}; ::fstatat(folder->number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) == 0)
+      out[name] = S_ISDIR(info.st_mode);
+  return out;
+}
+
 std::uint64_t SeededVolume::size(const std::string& path) const {
   const auto found = paths::find(root_, path);
   return found.ok() ? size_of_open(found->number()) : 0;
@@ -132,11 +142,13 @@ core::Status SeededVolume::clear_stage() {
 // A file that is replaced keeps its owner, whom an entrypoint may have set.
 core::Status SeededVolume::stage(const std::string& path, const std::string& staged) {
   const auto& file = listed(path);
-  auto owner = owner_of(path).value_or(paths::Owner{0, files_.use->uid, files_.use->gid});
-  owner.mode = file.mode;
+  const auto replaced = owner_of(path);
+  const auto owner = replaced ? paths::Owner{file.mode, replaced->uid, replaced->gid} : first_owner(path);
   const auto [above, name] = paths::split_last(staged);
   TRY(const auto folder, paths::make_directory(root_, above, {0700, {}, {}}));
-  return files_.source->write(file, folder.number(), name, owner);
+  TRY(files_.source->write(file, folder.number(), name, owner));
+  // A file that replaces another must look newer, also after a revert, or caches would keep the old one.
+  return replaced ? core::ok_status() : set_time(folder.number(), name, path);
 }
 
 core::Status SeededVolume::rename(const std::string& from, const std::string& to) {
@@ -201,8 +213,39 @@ core::Status SeededVolume::set_mode(const std::string& path, std::uint32_t mode)
 core::Status SeededVolume::claim(const std::string& path) {
   const auto owner = owner_of(path);
   const auto found = paths::find_directory(root_, path);
-  if (!found.ok() || !owner || owner->uid != ::geteuid() || owner->mode != 0755) return core::ok_status();
-  return paths::set_owner(found->number(), {listed(path).mode, files_.use->uid, files_.use->gid}, path);
+  if (!found.ok() || !owner) return core::ok_status();
+  if (owner->uid == ::geteuid() && owner->mode == 0755)
+    TRY(paths::set_owner(found->number(), first_owner(path), path));
+  const auto [above, name] = paths::split_last(path);
+  TRY(const auto parent, paths::find_directory(root_, above));
+  return set_time(parent.number(), name, path);
+}
+
+const core::model::ManifestFile* SeededVolume::described(const std::string& path) const {
+  return files_.manifest != nullptr ? files_.manifest->find(listed(path).path) : nullptr;
+}
+
+// The block's uid and gid stand for the owner of the mounted folder, who may not exist in the container. An
+// agent that is not root cannot give files to others, and must be able to enter its folders.
+paths::Owner SeededVolume::first_owner(const std::string& path) const {
+  paths::Owner out{listed(path).mode, files_.use->uid, files_.use->gid};
+  const auto* file = described(path);
+  if (file == nullptr || ::geteuid() != 0) return out;
+  const auto& top = files_.manifest->files.front();
+  if (file->uid != top.uid) out.uid = file->uid;
+  if (file->uid != top.uid || file->gid != top.gid) out.gid = file->gid;
+  if (files_.use->perms.empty()) out.mode = file->mode;
+  return out;
+}
+
+core::Status SeededVolume::set_time(int folder, const std::string& name, const std::string& path) const {
+  const auto* file = described(path);
+  if (file == nullptr) return core::ok_status();
+  const timespec times[] = {{0, UTIME_OMIT}, {file->seconds, file->nanoseconds}};
+  // An agent that is not root may not set the time of a folder that a task owns.
+  return ::utimensat(folder, name.c_str(), times, AT_SYMLINK_NOFOLLOW) == 0 || errno == EPERM
+             ? core::ok_status()
+             : posix::failure("set the time of " + path);
 }
 
 const core::model::ListedFile& SeededVolume::listed(const std::string& path) const {

@@ -6,6 +6,7 @@
 #include "agent/client/attachments/source.h"
 #include "core/base/limits/attachments.h"
 #include "core/client/seeding/seeder.h"
+#include "core/model/volume/seed_manifest.h"
 
 namespace agent::client {
 
@@ -19,6 +20,7 @@ class SeededVolume final : public core::client::SeedTarget {
     const core::model::Attach* use;
     std::string subpath;
     AddToTrash add_to_trash;
+    const core::model::SeedManifest* manifest;  // null if the attachment has none
   };
   explicit SeededVolume(int root, Files files = {}) : root_(root), files_(std::move(files)) {}
   // These files of the seed are overwritten, and not replaced, because running tasks have mounted them.
@@ -27,6 +29,7 @@ class SeededVolume final : public core::client::SeedTarget {
   bool is_mounted(const std::string& path) const override { return mounted_.contains(path); }
   core::model::SeedRecord record() const override;
   std::string content(const std::string& path) const override;
+  std::map<std::string, bool> list(const std::string& path) const override;
   std::uint64_t size(const std::string& path) const override;
   core::Bytes read(const std::string& path, std::uint64_t offset, std::size_t length) const override;
 
@@ -43,6 +46,9 @@ class SeededVolume final : public core::client::SeedTarget {
 
  private:
   const core::model::ListedFile& listed(const std::string& path) const;
+  const core::model::ManifestFile* described(const std::string& path) const;
+  paths::Owner first_owner(const std::string& path) const;
+  core::Status set_time(int folder, const std::string& name, const std::string& path) const;
   core::Status keep_file(const std::string& path, int entry, bool may_link) const;
   std::optional<paths::Owner> owner_of(const std::string& path) const;
 

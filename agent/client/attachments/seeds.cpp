@@ -10,6 +10,7 @@
 #include "agent/client/attachments/seeded_volume.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/model/job/properties.h"
 #include "net/uv/lazy_worker.h"
 
 namespace agent::client {
@@ -95,6 +96,15 @@ core::Status unpack_all_large(const SeedingJob& job) {
   return core::ok_status();
 }
 
+core::Result<std::optional<core::model::SeedManifest>> manifest_of(AttachedSource& source) {
+  const auto& files = source.files();
+  const auto file = std::ranges::find(files, core::model::kSeedManifestFile, &core::model::ListedFile::path);
+  if (file == files.end()) return std::optional<core::model::SeedManifest>();
+  TRY(const auto packed, source.read(*file));
+  TRY(auto manifest, core::model::unpack_manifest(packed));
+  return std::optional(std::move(manifest));
+}
+
 // Returns the conflicts. A task that only restarts must not find a file that another's seeding has torn.
 core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, std::size_t number,
                                                        SeedRemarks& remarks) {
@@ -110,7 +120,10 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
     return std::vector<std::string>();
   }
   TRY(auto source, job.source_of(use));
-  if (mount.subpath.size() * source.files().size() > core::limits::kLargeNamesBytesMax)
+  TRY(const auto manifest, manifest_of(source));
+  const auto count =
+      source.files().size() + (manifest ? manifest->files.size() + manifest->deleted.size() : 0);
+  if (mount.subpath.size() * count > (manifest ? 2 : 1) * core::limits::kLargeNamesBytesMax)
     return core::Error{core::Errc::too_large, "the subpath is too long for so many files"};
   const auto add_to_trash = [&](const std::function<core::Status(int)>& fill) -> core::Status {
     const auto& alloc = *job.spec.alloc;
@@ -126,12 +139,16 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
                     use.destination, entry->name, entry->id.substr(0, 8)));
     return core::ok_status();
   };
-  SeededVolume volume(root.number(), {&source, &use, mount.subpath, add_to_trash});
+  SeededVolume volume(root.number(),
+                      {&source, &use, mount.subpath, add_to_trash, manifest ? &*manifest : nullptr});
   if (const auto& alloc = *job.spec.alloc; job.seeds_again())
     volume.keep_inodes(
         mounted_subpaths(*alloc.job, alloc.job->group(alloc.task_group)->volumes.at(mount.volume).source));
-  return core::client::seed_volume(volume, core::model::seed_of("", mount.subpath, source.files()),
-                                   is_large_use(use));
+  auto seed = core::model::seed_of("", mount.subpath, source.files());
+  if (manifest) core::model::apply_manifest(*manifest, seed);
+  // A job that runs once is not submitted again, and its revisions would push the others out of the record.
+  if (!properties_of(*job.spec.alloc->job).runs_at_most_once) seed.revision = use.revision;
+  return core::client::seed_volume(volume, seed, is_large_use(use));
 }
 
 core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {

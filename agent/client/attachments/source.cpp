@@ -100,17 +100,29 @@ core::Result<core::ByteView> AttachedSource::piece(std::size_t layer, std::uint6
   return core::ByteView(piece_);
 }
 
-core::Status AttachedSource::copy(const ListedFile& file, int out) {
-  if (!key_) return posix::write_all(out, small_.at(file.offset).data, file.path);
+core::Status AttachedSource::copy(const ListedFile& file,
+                                  const std::function<core::Status(core::ByteView)>& take) {
+  if (!key_) return take(small_.at(file.offset).data);
   for (auto at = file.offset; at < file.offset + file.size;) {
     TRY(const auto plain, piece(file.layer, at / kLargePieceBytes));
     if (at % kLargePieceBytes >= plain.size())
       return core::Error{core::Errc::corrupt, "a layer is too short"};
     const auto part = plain.substr(at % kLargePieceBytes, file.offset + file.size - at);
-    TRY(posix::write_all(out, part, file.path));
+    TRY(take(part));
     at += part.size();
   }
   return core::ok_status();
+}
+
+core::Result<core::Bytes> AttachedSource::read(const ListedFile& file) {
+  if (file.size > core::limits::kFileListBytesMax)
+    return core::Error{core::Errc::too_large, "its file " + core::quoted(file.path) + " is too large"};
+  core::Bytes out;
+  TRY(copy(file, [&](core::ByteView part) {
+    out += part;
+    return core::ok_status();
+  }));
+  return out;
 }
 
 core::Status AttachedSource::write(const ListedFile& file, int directory, const std::string& name,
@@ -118,7 +130,7 @@ core::Status AttachedSource::write(const ListedFile& file, int directory, const 
   if (key_) TRY(check_room_for_file(directory, file.size));
   if (file.kind == ListedFile::Kind::file) {
     TRY(const auto out, paths::create_file(directory, name, 0600));
-    TRY(copy(file, out.number()));
+    TRY(copy(file, [&](core::ByteView part) { return posix::write_all(out.number(), part, file.path); }));
     return paths::set_owner(out.number(), owner, file.path);
   }
   if (file.kind == ListedFile::Kind::folder ? ::mkdirat(directory, name.c_str(), 0700) != 0

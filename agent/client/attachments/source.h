@@ -2,6 +2,7 @@
 // The files of one `attach` block, from memory or from the layers of a large attachment. Blocking.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "agent/client/drivers/images/supply.h"
@@ -21,11 +22,13 @@ class AttachedSource {
   // Creates the file, folder or link as `name`, which must not exist. Errc::no_space before the disk is full.
   core::Status write(const core::model::ListedFile& file, int directory, const std::string& name,
                      const paths::Owner& owner);
+  core::Result<core::Bytes> read(const core::model::ListedFile& file);
 
  private:
   core::Status read_list();
   core::Result<core::ByteView> piece(std::size_t layer, std::uint64_t number);
-  core::Status copy(const core::model::ListedFile& file, int out);
+  core::Status copy(const core::model::ListedFile& file,
+                    const std::function<core::Status(core::ByteView)>& take);
 
   core::model::Attachment small_;
   core::model::FileList files_;

@@ -5,6 +5,8 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
+#include "core/client/seeding/data_paths.h"
+#include "core/client/seeding/seed_notes.h"
 #include "core/model/volume/seed_databases.h"
 
 namespace core::client {
@@ -80,20 +82,27 @@ std::vector<std::string> adopt_pending(const SeedTarget& volume, model::SeedReco
 
 class SeedRun {
  public:
-  SeedRun(SeedTarget& volume, const model::Seed& seed)
+  // `record`: as sort_seed() has left it.
+  SeedRun(SeedTarget& volume, const SortedSeed& sorted, model::SeedRecord record)
       : volume_(volume),
-        seed_(seed),
-        top_(model::seed_path(seed.subpath, "")),
-        before_(volume.record().base),
+        sorted_(sorted),
+        seed_(sorted.source),
+        top_(model::seed_path(seed_.subpath, "")),
+        record_(std::move(record)),
+        before_(record_.base),
         after_(before_),
-        plan_(model::plan_seeding(after_, seed,
+        plan_(model::plan_seeding(after_, seed_,
                                   [&](const std::string& path) { return volume.content(path); })) {}
 
   Result<std::vector<std::string>> run(bool cautious) {
     const auto below = before_.lower_bound(top_ + "/");
     const bool first =
         !before_.contains(top_) && (below == before_.end() || !below->first.starts_with(top_ + "/"));
-    if ((cautious && first && !plan_.conflicts.empty()) || after_ == before_) return plan_.conflicts;
+    if (cautious && first && !plan_.conflicts.empty()) return plan_.conflicts;
+    if (after_ == before_) {
+      if (const auto record = final_record(); record != volume_.record()) TRY(volume_.store(record));
+      return plan_.conflicts;
+    }
     TRY(announce());
     diverged_ = model::paths_of_diverged_units(
         before_, seed_, plan_, [&](const std::string& path) { return volume_.content(path); });
@@ -104,12 +113,18 @@ class SeedRun {
     for (const auto& [path, entry] : seed_.entries)
       if (entry.content == SeedEntry::kFolder && !before_.contains(path)) TRY(volume_.claim(path));
     TRY(volume_.sync());
-    TRY(volume_.store({after_}));
+    TRY(volume_.store(final_record()));
     TRY(volume_.clear_stage());
     return plan_.conflicts;
   }
 
  private:
+  model::SeedRecord final_record() const {
+    auto record = record_;
+    complete_record(record, sorted_, after_);
+    return with_absent_apart(std::move(record));
+  }
+
   bool is_untouched(const std::string& path) const {
     return !diverged_.contains(path) && volume_.content(path) == seeded_content(before_, path);
   }
@@ -133,7 +148,7 @@ class SeedRun {
   }
 
   Status announce() {
-    model::SeedRecord record{before_};
+    auto record = with_absent_apart(record_);
     for (const auto& path : plan_.remove) record.pending[path] = {};
     for (const auto& path : plan_.set_mode) record.pending[path] = seed_.entries.at(path);
     for (const auto& path : plan_.write) {
@@ -166,8 +181,10 @@ class SeedRun {
   }
 
   SeedTarget& volume_;
+  const SortedSeed& sorted_;
   const model::Seed& seed_;
   std::string top_;
+  model::SeedRecord record_;
   SeedEntries before_, after_;
   model::SeedPlan plan_;
   std::set<std::string>
@@ -177,28 +194,40 @@ class SeedRun {
 }  // namespace
 
 model::SeedPlan preview_seed(const SeedTarget& volume, const model::Seed& seed) {
-  auto record = volume.record();
+  auto record = with_whole_base(volume.record());
   const auto torn = adopt_pending(volume, record);
-  auto plan = model::plan_seeding(record.base, seed, [&](const std::string& path) {
+  auto sorted = sort_seed(volume, seed, record);
+  auto after = record.base;
+  auto plan = model::plan_seeding(after, sorted.source, [&](const std::string& path) {
     return volume.content(std::ranges::binary_search(torn, path) ? staged_seed(path) : path);
   });
   plan.uses_trash = true;
+  plan.changes_source = after != record.base;
+  if (seed.checkout.empty()) return plan;
+  plan.knows_data = true;
+  plan.data = std::move(sorted.data);
+  plan.changed_data = std::move(sorted.changed_data);
+  plan.moving_in = std::move(sorted.moving_in);
+  plan.kept = std::move(sorted.kept);
+  plan.revisions = current_revisions(record, model::seed_path(seed.subpath, ""));
   return plan;
 }
 
 // After a crash of only the agent, what it has written may not be durable yet.
 Status recover_seeding(SeedTarget& volume) {
-  if (auto record = volume.record(); !record.pending.empty()) {
+  if (auto record = with_whole_base(volume.record()); !record.pending.empty()) {
     for (const auto& path : adopt_pending(volume, record)) TRY(volume.copy(staged_seed(path), path));
     TRY(volume.sync());
-    TRY(volume.store(record));
+    TRY(volume.store(with_absent_apart(std::move(record))));
   }
   return volume.clear_stage();
 }
 
 Result<std::vector<std::string>> seed_volume(SeedTarget& volume, const model::Seed& seed, bool cautious) {
   TRY(recover_seeding(volume));
-  return SeedRun(volume, seed).run(cautious);
+  auto record = with_whole_base(volume.record());
+  const auto sorted = sort_seed(volume, seed, record);
+  return SeedRun(volume, sorted, std::move(record)).run(cautious);
 }
 
 }  // namespace core::client

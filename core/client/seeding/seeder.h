@@ -26,6 +26,8 @@ class SeedTarget {
   virtual model::SeedRecord record() const = 0;
   // As model::ReadSeeded.
   virtual std::string content(const std::string& path) const = 0;
+  // The names in a folder, and whether each is a folder. Empty for what is no folder.
+  virtual std::map<std::string, bool> list(const std::string& path) const = 0;
   // 0 for what is no file. Reading gives fewer bytes at the end.
   virtual std::uint64_t size(const std::string& path) const = 0;
   virtual Bytes read(const std::string& path, std::uint64_t offset, std::size_t length) const = 0;
@@ -46,7 +48,7 @@ class SeedTarget {
   // Leaves a folder that has files.
   virtual Status remove(const std::string& path) = 0;
   virtual Status set_mode(const std::string& path, std::uint32_t mode) = 0;
-  // Gives a folder of the seed its owner, if it is still as the agent has created it.
+  // Gives a folder of the seed its time, and its owner if it is still as the agent has created it.
   virtual Status claim(const std::string& path) = 0;
 };
 

@@ -104,6 +104,26 @@ class SeedUnits {
 
 bool is_named_like_database(const std::string& path) { return size_of_ending(path, kDatabaseEndings) > 0; }
 
+bool is_named_like_settings(const std::string& path) { return size_of_ending(path, kSettingsEndings) > 0; }
+
+std::vector<std::string> database_with_logs(const std::string& path) {
+  std::vector<std::string> out{path.substr(0, path.size() - size_of_ending(path, kLogEndings))};
+  for (const auto ending : kLogEndings) out.push_back(out.front() + std::string(ending));
+  return out;
+}
+
+std::set<std::string> database_paths(const SeedEntries& entries) {
+  std::set<std::string> out;
+  for (const auto& [path, entry] : entries) {
+    if (auto folder = engine_folder_of(path); !folder.empty()) out.insert(std::move(folder));
+    const auto ending = size_of_ending(path, kLogEndings);
+    if (ending == 0 || entry.content == SeedEntry::kFolder) continue;
+    const auto file = entries.find(path.substr(0, path.size() - ending));
+    if (file != entries.end() && file->second.content != SeedEntry::kFolder) out.insert({path, file->first});
+  }
+  return out;
+}
+
 std::set<std::string> paths_of_diverged_units(const SeedEntries& base, const Seed& seed, const SeedPlan& plan,
                                               const ReadSeeded& read) {
   SeedUnits units(base, seed, plan, read);

@@ -15,6 +15,13 @@ namespace core::model {
 // Whether the path has an ending that is usual for a database in a single file, such as ".db".
 bool is_named_like_database(const std::string& path);
 
+// Whether the name is usual for a file of settings, or for a placeholder.
+bool is_named_like_settings(const std::string& path);
+// The file of a database and its possible logs, of which `path` is one. The database comes first.
+std::vector<std::string> database_with_logs(const std::string& path);
+// The folders of database engines, and the files that have a log beside them, with these logs.
+std::set<std::string> database_paths(const SeedEntries& entries);
+
 // Those of the plan's paths that are in a unit which has diverged. `base` is as
 // before the plan.
 std::set<std::string> paths_of_diverged_units(const SeedEntries& base, const Seed& seed, const SeedPlan& plan,

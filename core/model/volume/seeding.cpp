@@ -70,6 +70,12 @@ std::vector<Seed> split_seed(const Seed& seed) {
          at = seed.entries.find(at->first.substr(0, at->first.rfind('/'))))
       bytes += at->first.size();
   }
+  for (auto& part : out) {
+    part.checkout = seed.checkout;
+    part.is_shallow = seed.is_shallow;
+    for (const auto& [path, entry] : part.entries)
+      if (const auto known = seed.traits.find(path); known != seed.traits.end()) part.traits.insert(*known);
+  }
   return out;
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/rng.h"
+#include "core/model/volume/seed_manifest.h"
 
 using namespace core;
 using namespace core::model;
@@ -79,6 +80,12 @@ class CrashingVolume final : public client::SeedTarget {
     return found == files.end()   ? ""
            : found->second.folder ? SeedEntry::kFolder
                                   : hex(sha256(found->second.data));
+  }
+  std::map<std::string, bool> list(const std::string& path) const override {
+    std::map<std::string, bool> out;
+    for (const auto& [name, file] : files)
+      if (name.substr(0, name.rfind('/')) == path) out[name.substr(path.size() + 1)] = file.folder;
+    return out;
   }
   std::uint64_t size(const std::string& path) const override {
     return read(path, 0, std::string::npos).size();
@@ -261,8 +268,8 @@ bool seed_through_crash(std::uint64_t number, int crash_at) {
 using TextByPath = std::map<std::string, std::string>;
 using SeedPaths = std::vector<std::string>;
 
-// Seeds the volume with these files and their folders. Returns the conflicts.
-SeedPaths seed_with(CrashingVolume& volume, const TextByPath& texts) {
+// A seed of these files and their folders.
+Seed offer(CrashingVolume& volume, const TextByPath& texts) {
   Seed seed{"", "", {{".", {SeedEntry::kFolder, 0755}}}};
   for (const auto& [path, text] : texts) {
     volume.wanted[path] = {false, 0644, text};
@@ -272,8 +279,39 @@ SeedPaths seed_with(CrashingVolume& volume, const TextByPath& texts) {
       seed.entries[path.substr(0, end)] = {SeedEntry::kFolder, 0755};
     }
   }
-  return seed_volume(volume, seed, false).value();
+  return seed;
 }
+
+// Returns the conflicts.
+SeedPaths seed_with(CrashingVolume& volume, const TextByPath& texts) {
+  return seed_volume(volume, offer(volume, texts), false).value();
+}
+
+// A checkout, with what it knows of files and folders. A trait holds for all that is below its path.
+struct SeedingCheckout {
+  std::string name;
+  SeedTraits traits = {};
+  SeedPaths deleted = {};
+  bool is_shallow = false;
+
+  Seed seed(CrashingVolume& volume, const TextByPath& texts, const std::string& revision = "") const {
+    auto out = offer(volume, texts);
+    out.checkout = name;
+    out.deleted = deleted;
+    out.is_shallow = is_shallow;
+    out.revision = revision;
+    for (const auto& [path, entry] : out.entries)
+      for (const auto& [above, bits] : traits)
+        if ((path + "/").starts_with(above + "/")) out.traits[path] = bits;
+    return out;
+  }
+  // Returns the plan that the preview has shown.
+  SeedPlan up(CrashingVolume& volume, const TextByPath& texts, const std::string& revision = "") const {
+    const auto plan = preview_seed(volume, seed(volume, texts));
+    REQUIRE(seed_volume(volume, seed(volume, texts, revision), false).value() == plan.conflicts);
+    return plan;
+  }
+};
 
 TextByPath texts_in(const SeededFiles& files) {
   TextByPath out;
@@ -411,4 +449,144 @@ TEST_CASE("a folder in which a service has changed an uploaded file is not remov
                                              {"./store/parts/1", "rows"},
                                              {"./plugin/cache", "compiled"},
                                              {"./settings", "1"}});
+}
+
+TEST_CASE("data moves in once, and no later seed changes it", "[volume]") {
+  const auto trait = GENERATE(SeedTrait::kDeclaredData, SeedTrait::kIgnored, SeedTrait::kDatabase);
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00", {{"./data", trait}}};
+  const TextByPath first{{"./data/a", "1"}, {"./data/b", "1"}, {"./data/sent", "1"}, {"./page", "1"}};
+  CHECK(laptop.up(volume, first).moving_in == SeedPaths{"./data"});
+  volume.files.erase("./data/sent");
+  const TextByPath later{{"./data/a", "2"}, {"./data/new", "2"}, {"./data/sent", "2"}, {"./page", "2"}};
+  const auto plan = laptop.up(volume, later);
+  CHECK(plan.changed_data == SeedPaths{"./data/a", "./data/b", "./data/new", "./data/sent"});
+  CHECK(plan.data == SeedPaths{"./data/a", "./data/new", "./data/sent"});
+  SECTION("from a checkout that lacks it") {
+    CHECK(SeedingCheckout{"clone000"}.up(volume, {{"./page", "2"}}).kept.empty());
+  }
+  SECTION("from a checkout without git") { SeedingCheckout{"archive0"}.up(volume, later); }
+  SECTION("without a manifest") { CHECK(seed_with(volume, later).empty()); }
+  CHECK(texts_in(volume.files) == TextByPath{{"./data/a", "1"}, {"./data/b", "1"}, {"./page", "2"}});
+  REQUIRE(volume.trash.size() == 1);
+  CHECK(texts_in(volume.trash[0]) == TextByPath{{"./page", "1"}});
+}
+
+TEST_CASE("data that a crash interrupts moves in whole", "[volume]") {
+  const auto trait = GENERATE(SeedTrait::kDeclaredData, SeedTrait::kIgnored, SeedTrait::kDatabase);
+  const SeedingCheckout laptop{"laptop00", {{"./d", trait}}};
+  const TextByPath files{{"./a", "1"}, {"./a-wal", "2"}, {"./d/x", "3"}, {"./d/y", "4"}};
+  int crashes = 0;
+  for (std::uint64_t number = 1; number <= 20; ++number)
+    for (int at = 0;; ++at, ++crashes) {
+      CAPTURE(number, at);
+      CrashingVolume volume(number);
+      volume.crash_at = at;
+      if (seed_volume(volume, laptop.seed(volume, files), false).ok()) break;
+      if (number > 1) volume.lose_power();
+      laptop.up(volume, files);
+      REQUIRE(texts_in(volume.files) == files);
+      REQUIRE(volume.record().moving_in.empty());
+    }
+  CHECK(crashes > 200);
+}
+
+TEST_CASE("ignored files are source where no task has written", "[volume]") {
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00",
+                               {{"./dist", SeedTrait::kIgnored},
+                                {"./.env", SeedTrait::kIgnored},
+                                {"./state", SeedTrait::kIgnored},
+                                {"./server", SeedTrait::kIgnored | SeedTrait::kProgram}}};
+  laptop.up(volume, {{"./dist/1.js", "1"}, {"./.env", "1"}, {"./state", "1"}, {"./server", "1"}});
+  volume.files["./log"].data = "started";
+  const auto plan =
+      laptop.up(volume, {{"./dist/2.js", "2"}, {"./.env", "2"}, {"./state", "2"}, {"./server", "2"}});
+  CHECK(plan.changed_data == SeedPaths{"./state"});
+  const TextByPath wanted{
+      {"./dist/2.js", "2"}, {"./.env", "2"}, {"./state", "1"}, {"./server", "2"}, {"./log", "started"}};
+  CHECK(texts_in(volume.files) == wanted);
+  CHECK_FALSE(laptop.up(volume, {}).changes_source);
+  CHECK(texts_in(volume.files) == wanted);
+}
+
+TEST_CASE("a file with a journal beside it is data, unless its owner says otherwise", "[volume]") {
+  CrashingVolume volume(1);
+  SeedingCheckout laptop{"laptop00"};
+  laptop.up(volume, {{"./rows", "tea"}});
+  volume.files["./rows-journal"].data = "coffee";
+  CHECK(laptop.up(volume, {{"./rows", "milk"}}).changed_data == SeedPaths{"./rows"});
+  volume.files.erase("./rows-journal");
+  CHECK(laptop.up(volume, {{"./rows", "milk"}, {"./rows-wal", "milk"}}).write.empty());
+  laptop.traits["."] = SeedTrait::kDeclaredSource;
+  laptop.up(volume, {{"./rows", "milk"}});
+  CHECK(texts_in(volume.files) == TextByPath{{"./rows", "milk"}});
+}
+
+TEST_CASE("a source file goes only if its owner has removed it", "[volume]") {
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00", {{"./old/page", SeedTrait::kTracked}}};
+  SeedingCheckout other{"other000"};
+  other.up(volume, {{"./index", "1"}}, "first");
+  laptop.up(volume, {{"./index", "1"}, {"./old/page", "1"}, {"./draft", "1"}}, "second");
+  TextByPath wanted{{"./index", "1"}, {"./draft", "1"}};
+  SECTION("not if another checkout lacks it") {
+    for (int again = 0; again < 2; ++again)
+      CHECK(other.up(volume, {{"./index", "1"}}, "third").kept == SeedPaths{"./draft", "./old/page"});
+    wanted["./old/page"] = "1";
+    CHECK(volume.record().absent.contains("./draft"));
+    CHECK_FALSE(volume.record().base.contains("./draft"));
+  }
+  SECTION("in the checkout that had it") { laptop.up(volume, wanted); }
+  SECTION("in git") {
+    other.deleted = {"./old/page"};
+    other.up(volume, {{"./index", "1"}});
+  }
+  SECTION("in a clone that has no history") {
+    other.is_shallow = true;
+    other.up(volume, {{"./index", "1"}});
+  }
+  SECTION("by a revert") { other.up(volume, {{"./index", "1"}}, "first"); }
+  CHECK(texts_in(volume.files) == wanted);
+  CHECK(volume.files.contains("./old") == wanted.contains("./old/page"));
+}
+
+TEST_CASE("the data of a volume that was imported or seeded without a manifest stays", "[volume]") {
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00", {{"./data", SeedTrait::kIgnored}}};
+  const TextByPath files{{"./data/a", "1"}, {"./data/b", "1"}};
+  SECTION("imported") {
+    volume.files = {{"./data", {true}}, {"./data/a", {false, 0644, "1"}}, {"./data/b", {false, 0644, "1"}}};
+    CHECK(laptop.up(volume, {{"./data/a", "1"}, {"./data/older", "0"}}).changed_data ==
+          SeedPaths{"./data/older"});
+  }
+  SECTION("seeded") {
+    seed_with(volume, files);
+    CHECK(laptop.up(volume, {}).revisions == SeedPaths{""});
+  }
+  CHECK(texts_in(volume.files) == files);
+}
+
+TEST_CASE("a revision is current until the source changes", "[volume]") {
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00", {{"./data", SeedTrait::kDeclaredData}}};
+  laptop.up(volume, {{"./data/a", "1"}, {"./page", "1"}}, "first");
+  CHECK_FALSE(laptop.up(volume, {{"./data/a", "2"}, {"./page", "1"}}, "second").changes_source);
+  CHECK(laptop.up(volume, {{"./page", "2"}}, "third").revisions == SeedPaths{"first", "second"});
+  CHECK(laptop.up(volume, {{"./page", "2"}}).revisions == SeedPaths{"third"});
+}
+
+TEST_CASE("a manifest names the files that were left out, and a damaged one is refused", "[volume]") {
+  SeedManifest manifest{
+      "laptop00", true, {"gone"}, {{"", true}, {"a", false, SeedTrait::kAbsent, 0644, 7, 8, -5, 9, "sum"}}};
+  const auto packed = pack_manifest(manifest);
+  CHECK((unpack_manifest(packed).value() == manifest));
+  CHECK_FALSE(unpack_manifest(packed.substr(0, packed.size() - 1)).ok());
+  CrashingVolume volume(1);
+  auto seed = offer(volume, {{seed_path("", std::string(kSeedManifestFile)), packed}});
+  apply_manifest(manifest, seed);
+  CHECK(seed_volume(volume, seed, false).value().empty());
+  CHECK(volume.files.empty());
+  manifest.files[1].path = "../a";
+  CHECK_FALSE(unpack_manifest(pack_manifest(manifest)).ok());
 }
