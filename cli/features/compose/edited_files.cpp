@@ -9,6 +9,7 @@
 
 #include "cli/contexts.h"
 #include "cli/features/compose/commands.h"
+#include "cli/features/compose/project/seeds.h"
 #include "core/base/digests/digest.h"
 #include "core/features/compose/read/print.h"
 
@@ -165,7 +166,7 @@ core::Status check_merge(const Call& call, const Stack& stack,
                          const core::model::AttachmentContents& chosen) {
   TRY(auto mounts, read_mounts(call, stack));
   std::erase_if(mounts.attachments, [&](const auto& content) { return !chosen.contains(content.first); });
-  TRY(project::check_seeds(call, project::as_job_file(call, std::move(mounts))));
+  TRY(project::settle_seeds(call, mounts, {}));
   return core::ok_status();
 }
 
@@ -174,6 +175,8 @@ core::Result<LocalMounts> compare_mounts(const Call& call, const Stack& stack) {
   // A token that may only plan is told that every file has changed. This route refuses such a token.
   TRY(call.put(kFailing, "/v1/images/attachment-secret", "{}"));
   TRY(auto mounts, read_mounts(call, stack));
+  // Data is no edit, and is never delivered.
+  TRY(project::settle_seeds(call, mounts, {.refuses = false, .is_silent = true}));
   ReadJob file;
   file.job = *stack.job;
   file.attached = std::move(mounts.attachments);

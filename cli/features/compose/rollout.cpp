@@ -8,6 +8,7 @@
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
 #include "cli/features/compose/project/ports.h"
+#include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/project/shared_routes.h"
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/compose/renewal.h"
@@ -134,9 +135,10 @@ class Proposal {
   // Renews the anonymous volumes for `up -V`, which stops their services. Returns the exit code.
   core::Result<int> renew_volumes(project::Uploads& uploads) const {
     TRY(check());
-    TRY(project::check_seeds(call_, file()));
+    auto settled = next_;
+    TRY(project::settle_seeds(call_, settled, {.asks = how_.asks}));
     // A failed upload must not leave the services stopped.
-    TRY(uploads.send(next_.attachments));
+    TRY(uploads.send(settled.attachments));
     return renew_anonymous_volumes(call_, running_ ? &*running_ : nullptr, update_.recreated);
   }
 
@@ -152,7 +154,7 @@ class Proposal {
   core::Result<std::optional<RolledOut>> carry_out() {
     RolledOut out{
         .project = project_.name, .services = selected_, .index = {}, .doubtful_orphans = kept_orphans_};
-    TRY(const auto outdated, project::check_seeds(call_, file()));
+    TRY(const auto outdated, project::settle_seeds(call_, next_, {.asks = how_.asks && !how_.dry_run}));
     for (auto& group : next_.job.groups)
       if (core::compose::has_service(group, outdated)) core::compose::mark_recreated(group);
     TRY(auto answer, plan_of(call_, file()));

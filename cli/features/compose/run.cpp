@@ -16,6 +16,7 @@
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/images.h"
+#include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/up.h"
 #include "core/base/rng.h"
 #include "core/base/text/integer.h"
@@ -349,8 +350,9 @@ core::Result<int> run(Call& call) {
   }
   TRY(pinning.settle(draft, {call.word(0)}));
   TRY(auto translation, pinning.translate());
+  TRY(project::settle_seeds(call, translation,
+                            {.asks = call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0}));
   const auto file = project::as_job_file(call, std::move(translation));
-  TRY(project::check_seeds(call, file));
   note_interruptions();
   TRY(submit(call, file, {}));
   if (call.has("detach")) {

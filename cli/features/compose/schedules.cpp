@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "cli/features/compose/project/seeds.h"
+
 namespace cli::compose {
 namespace {
 
@@ -50,8 +52,8 @@ core::Status ScheduleUpdate::prepare(const Call& call, const core::compose::Proj
     if (registered && !registered->meta.contains(kScheduleMeta)) return foreign_job(id);
     const core::compose::OneOff one_off{.service = service, .job_id = id, .scheduled = true};
     TRY(auto translation, project::job_of(call, project, true, one_off, core::compose::images_in(&next)));
+    TRY(project::settle_seeds(call, translation, {}));
     auto file = project::as_job_file(call, std::move(translation));
-    TRY(project::check_seeds(call, file));
     TRY(const auto reply, project::plan_of(call, file));
     TRY(const auto plan, call.shown<project::Planned>("Error during plan", reply.body.root()));
     if (!plan.diff || plan.diff->type != core::model::DiffType::none)

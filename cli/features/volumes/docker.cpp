@@ -79,6 +79,11 @@ core::Result<std::vector<Container>> containers(const std::string& filter) {
   return out;
 }
 
+bool can_write_to(const Container::Mount& mount, const std::string& path) {
+  return mount.writable && !mount.source.empty() &&
+         ((mount.source + "/").starts_with(path + "/") || path.starts_with(mount.source + "/"));
+}
+
 Holder::Holder(std::string volume)
     : volume_(std::move(volume)), name_(kPrefix + core::to_hex(core::digest({volume_})).substr(0, 12)) {}
 

@@ -38,6 +38,10 @@ core::Result<Words> ask(Words words, int input = -1);
 // Lists containers, including stopped ones. `filter`: as for `docker ps`.
 core::Result<std::vector<Container>> containers(const std::string& filter);
 
+// Whether a container can write to the file or folder, or to a part of it. `path` is absolute, and has no
+// links.
+bool can_write_to(const Container::Mount& mount, const std::string& path);
+
 // A container that never runs, and has the volume at kMountPoint. `docker cp` needs one.
 class Holder {
  public:

@@ -199,9 +199,7 @@ core::Result<std::set<std::string>> source_writers(const Call& call, const std::
   const auto all = docker::containers(volume.empty() ? "status=running" : "volume=" + volume);
   if (!all.ok()) return volume.empty() ? core::Result<std::set<std::string>>(out) : all.error();
   const auto writes = [&](const docker::Container::Mount& mount) {
-    if (!volume.empty()) return mount.writable && mount.volume == volume;
-    return mount.writable && !mount.source.empty() &&
-           ((mount.source + "/").starts_with(folder + "/") || folder.starts_with(mount.source + "/"));
+    return volume.empty() ? docker::can_write_to(mount, folder) : mount.writable && mount.volume == volume;
   };
   docker::Words running;
   for (const auto& one : *all) {

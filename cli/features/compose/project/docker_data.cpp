@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <filesystem>
+
 #include "cli/features/compose/project/requests.h"
 #include "cli/features/volumes/docker.h"
 #include "core/features/compose/job/docker_data.h"
@@ -76,6 +78,32 @@ core::Status notice_docker_data(const Call& call, const core::compose::Translati
                     fmt::join(names, "\n  ")));
   if (how == OnDockerData::ask &&
       unless_confirmed(call.context, "Start with empty volumes instead?", "Cancelled"))
+    return core::Error{core::Errc::rejected, "Nothing was changed."};
+  return core::ok_status();
+}
+
+core::Status notice_local_writers(const Call& call, const std::string& path, bool asks) {
+  if (!docker::may_be_there(call.context)) return core::ok_status();
+  const auto containers = docker::containers("status=running");
+  if (!containers.ok() && containers.error().code != core::Errc::not_found)
+    call.err("Warning: cannot tell whether a container on this machine writes to " + path + ": " +
+             containers.error().detail);
+  if (!containers.ok()) return core::ok_status();
+  std::error_code ignored;
+  const auto real = std::filesystem::canonical(path, ignored).string();
+  const auto writes = [&](const auto& mount) {
+    return docker::can_write_to(mount, path) || docker::can_write_to(mount, real);
+  };
+  docker::Words writers;
+  for (const auto& one : *containers)
+    if (std::ranges::any_of(one.mounts, writes)) writers.push_back(one.name);
+  if (writers.empty()) return core::ok_status();
+  call.err(
+      fmt::format("Warning: a running container on this machine can write to {}. Its data moves in only "
+                  "once, so the copy "
+                  "may be inconsistent, and will lack later writes. To stop the writer:\n  docker stop {}",
+                  path, fmt::join(writers, " ")));
+  if (asks && unless_confirmed(call.context, "Move the data in while it runs?", "Cancelled"))
     return core::Error{core::Errc::rejected, "Nothing was changed."};
   return core::ok_status();
 }

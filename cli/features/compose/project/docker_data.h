@@ -17,4 +17,8 @@ enum class OnDockerData : std::uint8_t {
 core::Status notice_docker_data(const Call& call, const core::compose::Translation& next,
                                 const core::model::Job* running, OnDockerData how);
 
+// Says so if a container of the user's Docker can write to the path, whose data is about to move in. With
+// `asks`, Errc::rejected unless the user wants to go on.
+core::Status notice_local_writers(const Call& call, const std::string& path, bool asks);
+
 }  // namespace cli::project

@@ -153,6 +153,11 @@ core::Result<core::model::ImageContent> pack_tree(LocalTree& tree, const net::se
       out.layers.push_back(layer->finish());
       layer.emplace(key, take);
     }
+    if (const auto held = tree.in_memory.find(file.path); held != tree.in_memory.end()) {
+      file.content = core::hex(core::sha256(held->second));
+      layer->add(held->second);
+      continue;
+    }
     TRY(file.content, pack_local_file(path_in_tree(tree, file.path), file.size, *layer));
   }
   if (auto last = layer->finish(); last.size > 0) out.layers.push_back(std::move(last));

@@ -13,8 +13,9 @@ namespace cli::project {
 
 struct LocalTree {
   std::string root;
-  core::model::FileList files = {};  // without the digests, until pack_tree()
-  std::string stamp = {};            // changes whenever a file does
+  core::model::FileList files = {};                   // without the digests, until pack_tree()
+  std::string stamp = {};                             // changes whenever a file does
+  std::map<std::string, core::Bytes> in_memory = {};  // by path: the files that are not read from the disk
 };
 // Reads no data. Links in a folder stay links. Sockets, devices and files that cannot be read are refused.
 core::Result<LocalTree> scan_tree(const std::string& path);

@@ -11,6 +11,7 @@
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
 #include "cli/features/compose/project/requests.h"
+#include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/images/build.h"
 #include "cli/features/images/push.h"
@@ -307,9 +308,8 @@ core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style sty
     if (struct stat found{}; ::stat(other.c_str(), &found) == 0)
       translation.warnings.push_back(other + " is not read; `nomad compose up` reads it");
   }
-  auto file = as_job_file(call, std::move(translation));
-  if (purpose == Purpose::run) TRY(check_seeds(call, file));
-  return file;
+  if (purpose != Purpose::check) TRY(settle_seeds(call, translation, {.refuses = purpose == Purpose::run}));
+  return as_job_file(call, std::move(translation));
 }
 
 }  // namespace cli::project

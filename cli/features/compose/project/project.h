@@ -47,10 +47,6 @@ std::set<std::string> selected_services(const core::compose::Project& project);
 // The service's `image`, or the name that its build gets.
 std::string image_of(const core::compose::Project& project, const core::compose::Node& service);
 
-// Asks the nodes what the project's files would change in their volumes, and prints what is removed.
-// Errc::conflict: a file was changed on both sides.
-// Returns the services that need a new container to get their files.
-core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob& file);
 // The job with the text that is stored with its version.
 ReadJob as_job_file(const Call& call, core::compose::Translation translation);
 

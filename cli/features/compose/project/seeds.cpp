@@ -1,119 +1,389 @@
 // SPDX-License-Identifier: MPL-2.0
-// Compares the project's writable files with the volumes that they seed.
-#include <fmt/format.h>
-#include "cli/features/compose/project/project.h"
-#include "cli/features/compose/project/requests.h"
+#include "cli/features/compose/project/seeds.h"
+
+#include <filesystem>
+
+#include "cli/features/compose/project/covered_files.h"
+#include "cli/features/compose/project/docker_data.h"
+#include "cli/features/compose/project/local_folder.h"
+#include "cli/features/compose/project/seed_report.h"
 #include "cli/features/compose/project/uploads.h"
-#include "core/model/volume/seeding.h"
+#include "core/features/compose/decisions/folder_uploads.h"
+#include "core/model/job/properties.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace cli::project {
 namespace {
 
-constexpr std::size_t kSeedPathsShown = 10;
+using core::compose::FolderState;
+using core::compose::FolderUpload;
+using core::model::Seed;
+using core::model::SeedPlan;
+
+struct SeededNode {
+  std::map<std::string, std::string> attributes;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Attributes", &SeededNode::attributes);
+  }
+};
+
+// What registered_job() leaves out, since it cannot be submitted.
+struct SeededJob {
+  bool stable = false;
+  core::Index job_modify_index;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Stable", &SeededJob::stable);
+    visit("JobModifyIndex", &SeededJob::job_modify_index);
+  }
+};
+
+// Only the revisions that are current for both stay.
+void merge_seed_plan(SeedPlan& all, const SeedPlan& more) {
+  for (const auto list :
+       {&SeedPlan::write, &SeedPlan::set_mode, &SeedPlan::remove, &SeedPlan::conflicts, &SeedPlan::databases,
+        &SeedPlan::data, &SeedPlan::changed_data, &SeedPlan::moving_in, &SeedPlan::kept}) {
+    std::vector<std::string> both;
+    std::ranges::set_union(all.*list, more.*list, std::back_inserter(both));
+    all.*list = std::move(both);
+  }
+  std::erase_if(all.revisions, [&](const auto& one) { return std::ranges::count(more.revisions, one) == 0; });
+  all.uses_trash = all.uses_trash && more.uses_trash;
+  all.knows_data = all.knows_data && more.knows_data;
+  all.changes_source = all.changes_source || more.changes_source;
+}
 
 class SeedCheck {
  public:
-  SeedCheck(const Call& call, const ReadJob& file) : call_(call), file_(file) {}
+  SeedCheck(const Call& call, core::compose::Translation& next, SeedOptions options)
+      : call_(call), next_(next), options_(options), report_(call, project_of(next.job), options.is_silent) {}
 
-  core::Status add(const core::model::Task& task, const core::model::Attach& use) {
-    const auto* mount = seeded_mount(task, use);
-    if (mount == nullptr || !file_.attached.contains(use.name) || !seen_.insert(use.name).second)
-      return core::ok_status();
-    TRY(const auto volumes, host_volumes(call_));
-    TRY(const auto files, files_of(file_.attached.at(use.name)));
-    const auto seed = core::model::seed_of(mount->volume, mount->subpath, files);
-    const auto list = [&](const std::vector<std::string>& paths) {
-      const auto scope = core::model::seed_path(seed.subpath, "").size();
-      std::string out;
-      for (std::size_t i = 0; i < std::min(paths.size(), kSeedPathsShown); ++i)
-        out += "\n  " + task.name + ":" + use.destination + paths[i].substr(std::min(scope, paths[i].size()));
-      return paths.size() > kSeedPathsShown
-                 ? fmt::format("{}\n  and {} more", out, paths.size() - kSeedPathsShown)
-                 : out;
-    };
-    for (const auto& volume : volumes) {
-      if (volume.name != seed.volume) continue;
-      const auto plan = preview(seed, volume.node);
-      if (!plan.ok())
-        call_.err("Warning: " + plan.error().detail + ". Files that a service has changed stay as they are");
-      if (!plan.ok()) continue;
-      std::vector<std::string> plain;
-      std::ranges::set_difference(plan->conflicts, plan->databases, std::back_inserter(plain));
-      conflicts += list(plain);
-      databases += list(plan->databases);
-      if (!plan->databases.empty())
-        deletions += "\n  nomad volume delete -type host " + volume.id + "    # " + volume.name;
-      (plan->uses_trash ? removals : final_removals) += list(plan->remove);
-      if (!plan->write.empty() || !plan->remove.empty()) outdated.insert(task.name);
+  core::Result<std::set<std::string>> run() && {
+    TRY(registered_, registered_job(call_, next_.job.id.text));
+    const auto places = seeded_places();
+    if (places.empty() && !lacks_registered_seed()) return outdated_;
+    auto volumes = host_volumes(call_);
+    // A token that may only plan sees every attachment as changed anyway.
+    if (!volumes.ok() && volumes.error().code == core::Errc::denied && (places.empty() || !options_.refuses))
+      return outdated_;
+    TRY(volumes_, std::move(volumes));
+    if (registered_) {
+      TRY(const auto state,
+          call_.read<SeededJob>("Error querying job", "/v1/job/" + path_id(next_.job.id.text)));
+      is_stable_ = state.stable && state.job_modify_index == registered_->job_modify_index;
     }
-    return core::ok_status();
+    const auto before = next_.job;
+    restore_absent_folders();
+    for (const auto& [name, place] : places) TRY(settle(name, place));
+    if (options_.refuses) TRY(report_.refusal());
+    report_.print();
+    for (const auto& path : moving_in_)
+      if (!options_.is_silent && is_first_mention("writers of " + path))
+        TRY(notice_local_writers(call_, path, options_.asks));
+    if (core::to_json(before) != core::to_json(next_.job)) next_.text.clear();
+    return outdated_;
   }
 
-  std::string conflicts, databases, removals, final_removals;
-  std::string deletions;  // the commands for the volumes of `databases`
-  std::set<std::string> outdated;
-
  private:
-  core::Result<core::model::SeedPlan> preview(const core::model::Seed& seed, const std::string& node) const {
-    const auto failing = "cannot compare the files of volume " + seed.volume;
-    core::model::SeedPlan all;
-    const auto merge = [](std::vector<std::string>& into, const std::vector<std::string>& more) {
-      std::vector<std::string> both;
-      std::ranges::set_union(into, more, std::back_inserter(both));
-      into = std::move(both);
+  static std::string project_of(const core::model::Job& job) {
+    const auto found = job.meta.find(core::model::kProjectMeta);
+    return found != job.meta.end() ? found->second : job.id.text;
+  }
+
+  // By the name of the attachment.
+  std::map<std::string, SeededPlace> seeded_places() const {
+    std::map<std::string, SeededPlace> out;
+    for (const auto& group : next_.job.groups)
+      for (const auto& task : group.tasks)
+        for (const auto& use : task.attachments)
+          if (const auto* mount = seeded_mount(task, use);
+              mount != nullptr && next_.attachments.contains(use.name) && next_.folders.contains(use.name))
+            out.try_emplace(use.name, SeededPlace{task.name, *mount, next_.folders.at(use.name)});
+    return out;
+  }
+
+  template <class Matches>
+  bool any_use(const core::model::Job& job, const std::string& name, const Matches& matches) const {
+    for (const auto& group : job.groups)
+      for (const auto& task : group.tasks)
+        for (const auto& use : task.attachments)
+          if (use.name == name && matches(group, task, use)) return true;
+    return false;
+  }
+
+  std::vector<ProjectVolume> volumes_named(const std::string& name) const {
+    auto out = volumes_;
+    std::erase_if(out, [&](const ProjectVolume& volume) { return volume.name != name; });
+    return out;
+  }
+
+  // ---- asking the nodes
+
+  // A node of release 0.5 refuses the fields that it does not know.
+  core::Result<Reply> ask_node(const std::string& failing, const std::string& node, const Seed& part) const {
+    const auto ask = [&](const Seed& seed) {
+      return call_.put(failing, "/v1/client/volume/seed", core::to_compact_json(seed), {{"node_id", node}});
     };
-    for (const auto& part : core::model::split_seed(seed)) {
-      TRY(const auto reply,
-          call_.put(failing, "/v1/client/volume/seed", core::to_json(part), {{"node_id", node}}));
-      TRY(const auto plan, call_.shown<core::model::SeedPlan>(failing, reply.body.root()));
-      merge(all.write, plan.write);
-      merge(all.remove, plan.remove);
-      merge(all.conflicts, plan.conflicts);
-      merge(all.databases, plan.databases);
-      all.uses_trash = plan.uses_trash;
-    }
+    auto reply = ask(part);
+    if (reply.ok() || part.checkout.empty() || knows_data(node)) return reply;
+    return ask({part.volume, part.subpath, part.entries, part.from, part.to});
+  }
+
+  // Unset if no node has the volume yet.
+  core::Result<std::optional<SeedPlan>> preview(const Seed& seed) const {
+    const auto failing = "cannot compare the files of volume " + seed.volume;
+    std::optional<SeedPlan> all;
+    for (const auto& volume : volumes_named(seed.volume))
+      for (const auto& part : core::model::split_seed(seed)) {
+        const auto reply = ask_node(failing, volume.node, part);
+        if (!reply.ok() && reply.error().code == core::Errc::not_found) break;
+        if (!reply.ok()) return reply.error();
+        TRY(auto plan, call_.shown<SeedPlan>(failing, reply->body.root()));
+        if (all)
+          merge_seed_plan(*all, plan);
+        else
+          all = std::move(plan);
+      }
     return all;
   }
 
+  bool knows_data(const std::string& node) const {
+    auto known = call_.read<SeededNode>("Error querying node", "/v1/node/" + path_id(node));
+    return known.ok() &&
+           core::model::announced_level(known->attributes[core::model::kLevelAttribute], "") >= core::kLevel6;
+  }
+
+  // Whether all files are as an earlier release has seeded them.
+  bool matches_base(const std::string& name, const SeededPlace& place) const {
+    const auto files = files_of(next_.attachments.at(name));
+    if (!files.ok()) return false;
+    const auto plan = preview(core::model::seed_of(place.mount.volume, place.mount.subpath, *files));
+    return plan.ok() && *plan && !(*plan)->changes_source && (*plan)->conflicts.empty();
+  }
+
+  FolderState state_of(const std::string& name, const SeededPlace& place, SeedPlan plan) const {
+    FolderState out{.plan = std::move(plan), .is_file = place.is_file};
+    out.is_one_off = properties_of(next_.job).runs_at_most_once && !next_.job.periodic;
+    if (!registered_) return out;
+    any_use(*registered_, name, [&](const auto&, const auto& task, const auto& use) {
+      const auto* mount = seeded_mount(task, use);
+      if (mount != nullptr && mount->volume == place.mount.volume && mount->subpath == place.mount.subpath)
+        out.revision = use.revision;
+      return !out.revision.empty();
+    });
+    out.is_stable = is_stable_;
+    out.runs_without_it = out.revision.empty() && !registered_->stop &&
+                          core::compose::task_named(*registered_, place.service) != nullptr;
+    return out;
+  }
+
+  // ---- folders that this checkout has
+
+  core::Status settle(const std::string& name, SeededPlace place) {
+    TRY(auto local,
+        LocalFolder::read(place.folder, next_.directory, next_.attachments.at(name), place.mount));
+    if (!local.git_problem().empty())
+      report_.warn("cannot tell which files git ignores, so they do not count as data: " +
+                   local.git_problem());
+    place.is_file = local.is_file();
+    place.volumes = volumes_named(place.mount.volume);
+    const auto seed = local.seed();
+    auto plan = preview(seed);
+    if (!plan.ok()) return settle_unanswered(name, place, local, plan.error());
+    if (!*plan) return settle_new(name, place, local);
+    if (!(*plan)->knows_data) TRY(plan_for_old_node(name, seed, **plan));
+    core::compose::accept_deletions(local.note_deleted((*plan)->kept), **plan);
+
+    auto state = state_of(name, place, std::move(**plan));
+    state.has_source = std::ranges::any_of(seed.entries, [&](const auto& entry) {
+      return entry.second.content != core::model::SeedEntry::kFolder &&
+             !std::ranges::binary_search(state.plan.data, entry.first);
+    });
+    // The volume has a copy in place of a link that release 0.5 has uploaded.
+    std::erase_if(state.plan.changed_data, [&](const std::string& path) {
+      return state.plan.knows_data && local.has_followed_link_at(path);
+    });
+    if (std::ranges::count(state.plan.revisions, "") > 0 && state.plan.changed_data.empty())
+      state.matches_base = matches_base(name, place);
+    // What the plan still has to do then comes from links of which the volume has copies.
+    if (state.matches_base)
+      state.plan.write = state.plan.remove = state.plan.conflicts = state.plan.kept = {};
+    const auto upload = choose_upload(state);
+    if (is_deployed(name)) report(place, state, upload);
+    return carry_out(name, upload, local, state.plan.data);
+  }
+
+  // Such a node gets the attachment as it was read, with copies in place of links, so the plan is for that.
+  core::Status plan_for_old_node(const std::string& name, const Seed& seed, SeedPlan& plan) const {
+    TRY(const auto files, files_of(next_.attachments.at(name)));
+    if (const auto plain = core::model::seed_of(seed.volume, seed.subpath, files);
+        plain.entries != seed.entries) {
+      TRY(auto again, preview(plain));
+      if (again) plan = std::move(*again);
+    }
+    plan.knows_data = false;
+    core::compose::sort_old_plan(seed, plan);
+    return core::ok_status();
+  }
+
+  bool is_deployed(const std::string& name) const {
+    return any_use(next_.job, name,
+                   [](const auto& group, const auto&, const auto&) { return group.count != 0; });
+  }
+
+  void report(const SeededPlace& place, const FolderState& state, FolderUpload upload) {
+    const auto& plan = state.plan;
+    if (upload == FolderUpload::unsafe) return report_.add_unsafe(place, plan);
+    report_.add(place, plan, state.is_one_off);
+    if (!plan.write.empty() || !plan.remove.empty()) outdated_.insert(place.service);
+    if (!plan.moving_in.empty()) moving_in_.insert(place.folder.path);
+  }
+
+  core::Status settle_new(const std::string& name, const SeededPlace& place, const LocalFolder& local) {
+    if (local.may_have_data() && is_deployed(name)) moving_in_.insert(place.folder.path);
+    const auto is_old = [&](const core::NodeId& node) { return !knows_data(node.text); };
+    const bool meets_old_node = any_use(next_.job, name, [&](const auto& group, const auto&, const auto&) {
+      return next_.nodes.contains(group.name) && std::ranges::any_of(next_.nodes.at(group.name), is_old);
+    });
+    if (meets_old_node && local.may_have_data())
+      report_.warn("while a node has release 0.5, the files in " + place.folder.path +
+                   " lose their owners and times; 'nomad volume import' keeps them");
+    // Such a node would take the manifest for a file of the folder.
+    const bool is_plain = place.is_file || meets_old_node;
+    return carry_out(name, is_plain ? FolderUpload::all : FolderUpload::source, local, {});
+  }
+
+  // A node that knows of data keeps the seed away from it, once it is back.
+  core::Status settle_unanswered(const std::string& name, const SeededPlace& place, const LocalFolder& local,
+                                 const core::Error& error) {
+    if (error.code == core::Errc::denied && !options_.refuses) return core::ok_status();
+    const bool is_safe = place.is_file ? !local.may_have_data()
+                                       : std::ranges::all_of(place.volumes, [&](const ProjectVolume& volume) {
+                                           return knows_data(volume.node);
+                                         });
+    if (is_safe) {
+      report_.warn(error.detail + ". Data, and files that a service has changed, stay as they are");
+      return carry_out(name, place.is_file ? FolderUpload::all : FolderUpload::source, local, {});
+    }
+    if (state_of(name, place, {}).revision.empty()) return error;
+    report_.warn(error.detail + ". " + place.folder.path +
+                 " is not uploaded; run 'up' again when the node answers");
+    return carry_out(name, FolderUpload::stored, local, {});
+  }
+
+  core::Status carry_out(const std::string& name, FolderUpload upload, const LocalFolder& local,
+                         const std::vector<std::string>& data) {
+    // A secret or a config of the same path needs all of it.
+    const bool is_copied = any_use(next_.job, name, [](const auto&, const auto& task, const auto& use) {
+      return seeded_mount(task, use) == nullptr;
+    });
+    if (is_copied || upload == FolderUpload::all || upload == FolderUpload::unsafe) return core::ok_status();
+    if (upload == FolderUpload::source) {
+      // The data moves into the volume of each node that joins later.
+      const bool is_global = any_use(
+          next_.job, name, [](const auto& group, const auto&, const auto&) { return group.every_node; });
+      // `compose sync` cannot turn a large attachment into a small one, as leaving out its data would.
+      const auto is_large = [](const auto&, const auto&, const auto& use) {
+        return !core::model::image_of_revision(use.revision).empty();
+      };
+      if (registered_ && any_use(*registered_, name, is_large))
+        next_.attachments.at(name).front().mode |= core::model::kLargeMark;
+      const auto attached =
+          attach_tree(call_, next_.job, name, local.upload(is_global ? std::vector<std::string>() : data),
+                      next_.attachments);
+      return attached.ok() ? attached : core::within("attachment " + core::quoted(name), attached.error());
+    }
+    next_.attachments.erase(name);
+    if (upload == FolderUpload::stored) {
+      core::compose::keep_attach_blocks(*registered_, name, next_.job);
+      return core::ok_status();
+    }
+    for (auto& group : next_.job.groups)
+      for (auto& task : group.tasks)
+        std::erase_if(task.attachments, [&](const core::model::Attach& use) { return use.name == name; });
+    if (registered_) core::compose::keep_volume_parameters(*registered_, local.seed().volume, next_.job);
+    return core::ok_status();
+  }
+
+  // ---- folders that this checkout lacks
+
+  // Calls `visit` for each registered block that seeds a volume which the task still mounts there without
+  // one.
+  template <class Visit>
+  void each_absent_folder(const Visit& visit) {
+    if (!registered_ || registered_->stop) return;
+    for (auto& group : next_.job.groups)
+      for (auto& task : group.tasks) {
+        const auto* old = core::compose::task_named(*registered_, task.name);
+        if (old == nullptr) continue;
+        for (const auto& use : old->attachments) {
+          const auto *before = seeded_mount(*old, use), *now = seeded_mount(task, use);
+          if (before != nullptr && now != nullptr && before->volume == now->volume &&
+              before->subpath == now->subpath && !next_.attachments.contains(use.name) &&
+              std::ranges::count(task.attachments, use.destination, &core::model::Attach::destination) == 0)
+            visit(*old, use, task, SeededPlace{task.name, *now, {}});
+        }
+      }
+  }
+
+  bool lacks_registered_seed() {
+    bool found = false;
+    each_absent_folder([&](const auto&...) { found = true; });
+    return found;
+  }
+
+  // Without its block the task would be replaced. But an old content must not meet a volume that was
+  // replaced.
+  void restore_absent_folders() {
+    each_absent_folder([&](const auto& old, const auto& use, auto& task, const SeededPlace& place) {
+      const auto top = core::model::seed_path(place.mount.subpath, "");
+      auto plan = preview({.volume = place.mount.volume,
+                           .subpath = place.mount.subpath,
+                           .from = top,
+                           .to = top,
+                           .checkout = "none"});
+      if (!plan.ok() || !*plan) return;
+      if (!is_seeded_with_registered(state_of(use.name, place, std::move(**plan)))) return;
+      core::compose::restore_attach_block(old, use, task);
+      core::compose::keep_volume_parameters(*registered_, place.mount.volume, next_.job);
+    });
+  }
+
   const Call& call_;
-  const ReadJob& file_;
-  std::set<std::string> seen_;
+  core::compose::Translation& next_;
+  SeedOptions options_;
+  SeedReport report_;
+  std::optional<core::model::Job> registered_;
+  bool is_stable_ = false;
+  std::vector<ProjectVolume> volumes_;
+  std::set<std::string> outdated_;   // services
+  std::set<std::string> moving_in_;  // local paths
 };
 
 }  // namespace
 
-core::Result<std::set<std::string>> check_seeds(const Call& call, const ReadJob& file) {
-  SeedCheck check(call, file);
-  for (const auto& group : file.job.groups)
-    for (const auto& task : group.tasks)
-      for (const auto& use : task.attachments)
-        if (group.count != 0) TRY(check.add(task, use));
-  std::string refusal;
-  if (!check.conflicts.empty())
-    refusal += "These files were changed both here and by a service:" + check.conflicts +
-               "\nTo keep the service's version, remove yours, or run: nomad compose cp SERVICE:PATH FILE"
-               "\nTo keep yours, or one that you have merged, run: nomad compose cp FILE SERVICE:PATH\n";
-  // A copy of single files, in either direction, would mix the two databases.
-  if (!check.databases.empty())
-    refusal += "Your copies of these files do not fit a database that a service has changed or has open:" +
-               check.databases +
-               "\nTo keep the service's database, move yours out of the project."
-               "\nTo begin anew with only your files, move all data of the volume to the trash:\n  nomad "
-               "compose down" +
-               check.deletions + "\n";
-  if (!refusal.empty()) return core::Error{core::Errc::conflict, refusal + "Nothing was changed."};
-  if (!check.removals.empty())
-    call.err(fmt::format(
-        "Warning: the project no longer has these files, so they go from their volumes to the trash. "
-        "'nomad volume trash' lists them for a week, as VOLUME{}:{}",
-        core::model::kSupersededEnding, check.removals));
-  if (!check.final_removals.empty())
-    call.err(
-        "Warning: the project no longer has these files, so they are deleted from their volumes. Their node "
-        "has "
-        "release 0.5, which does not keep them in the trash:" +
-        check.final_removals);
-  return check.outdated;
+core::Result<std::set<std::string>> settle_seeds(const Call& call, core::compose::Translation& next,
+                                                 SeedOptions options) {
+  const auto has_volumes = [](const core::model::TaskGroup& group) { return !group.volumes.empty(); };
+  if (std::ranges::none_of(next.job.groups, has_volumes)) return std::set<std::string>();
+  TRY(auto outdated, SeedCheck(call, next, options).run());
+  TRY(leave_out_covered(call, next));
+  return outdated;
+}
+
+core::Status settle_converted(const Call& call, ReadJob& file, const std::string& folder) {
+  core::compose::Translation next;
+  next.job = file.job;
+  next.attachments = std::move(file.attached);
+  next.directory = folder.empty() ? "." : folder;
+  for (const auto& source : file.attachments)
+    if (source.kind == core::jobspec::AttachmentSource::Kind::path)
+      next.folders[source.name].path = (std::filesystem::path(folder) / source.text).string();
+  TRY(settle_seeds(call, next, {.refuses = false}));
+  file.job = std::move(next.job);
+  file.attached = std::move(next.attachments);
+  return core::ok_status();
 }
 
 }  // namespace cli::project

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "cli/common/attachments.h"
-#include "cli/features/compose/project/large_files.h"
+#include "cli/features/compose/project/seeds.h"
 #include "cli/features/images/push.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits/attachments.h"
@@ -58,21 +58,22 @@ core::Result<net::secure::Key> namespace_secret(const Call& call) {
 }
 
 // The jobs of `compose run` share the images of their project.
+// A tree without a stamp is a selection of files, which is cached beside the whole tree.
 core::Result<core::model::Attachment> reference_to(const Call& call, const core::model::Job& job,
-                                                   const std::string& name, const std::string& path) {
+                                                   const std::string& name, LocalTree tree) {
   const auto project = job.meta.find(core::model::kProjectMeta);
   const auto purpose = fmt::format("{}\n{}\n{}", call.api.name_space(),
                                    project != job.meta.end() ? project->second : job.id.text, name);
-  TRY(auto tree, scan_tree(path));
-  auto known = packed_trees().find(purpose);
+  auto known = tree.stamp.empty() ? packed_trees().end() : packed_trees().find(purpose);
   if (known == packed_trees().end() || known->second.tree.stamp != tree.stamp) {
     TRY(const auto secret, namespace_secret(call));
     const auto key = net::secure::derived(secret, purpose);
     TRY(auto content, pack_tree(tree, key, [](core::ByteView) {}));
     const auto image_name =
         fmt::format("attachment.local/{:.12}:latest", core::to_hex(core::digest({purpose})));
+    const auto slot = tree.stamp.empty() ? content.digest() : purpose;
     known = packed_trees()
-                .insert_or_assign(purpose, PackedTree{std::move(tree), key, std::move(content), image_name})
+                .insert_or_assign(slot, PackedTree{std::move(tree), key, std::move(content), image_name})
                 .first;
   }
   return core::model::large_content(
@@ -149,10 +150,28 @@ core::Status refer_to_large(const Call& call, const core::jobspec::JobFile& file
       candidates.push_back(source.name);
   for (const auto& name : core::model::choose_large(with_values_as_one(file.job, contents), candidates)) {
     const auto& path = std::ranges::find(file.attachments, name, &AttachmentSource::name)->text;
-    auto reference = reference_to(call, file.job, name, (std::filesystem::path(folder) / path).string());
+    auto tree = scan_tree((std::filesystem::path(folder) / path).string());
+    auto reference = tree.ok() ? reference_to(call, file.job, name, std::move(*tree)) : tree.error();
     if (!reference.ok()) return core::within("attachment " + core::quoted(name), reference.error());
     contents[name] = std::move(*reference);
   }
+  return core::ok_status();
+}
+
+core::Status attach_tree(const Call& call, const core::model::Job& job, const std::string& name,
+                         LocalTree tree, core::model::AttachmentContents& contents) {
+  const auto is_in_memory = [&](const core::model::ListedFile& file) {
+    return file.kind == core::model::ListedFile::Kind::folder || tree.in_memory.contains(file.path);
+  };
+  if (!core::model::is_large(contents[name]) && std::ranges::all_of(tree.files, is_in_memory)) {
+    auto& content = contents[name] = core::model::outline_of(tree.files);
+    for (auto& file : content)
+      if (!file.folder) file.data = tree.in_memory.at(file.path);
+    if (core::model::choose_large(with_values_as_one(job, contents), {name}).empty())
+      return core::ok_status();
+  }
+  core::model::assign_layers(tree.files);
+  TRY(contents[name], reference_to(call, job, name, std::move(tree)));
   return core::ok_status();
 }
 
@@ -174,6 +193,7 @@ core::Status attach_files(Call& call, ReadJob& file, const std::string& path) {
   if (!file.job.ns.empty() && file.job.ns != "default") call.api.use_namespace(file.job.ns);
   if (!file.job.region.empty() && file.job.region != "global") call.api.use_region(file.job.region);
   TRY(refer_to_large(call, file, folder.string(), file.attached));
+  if (file.job.meta.contains(core::model::kProjectMeta)) TRY(settle_converted(call, file, folder));
   // Sources with an inline value stay in the list, since their presence keeps the job file from being stored.
   std::erase_if(file.attachments,
                 [](const auto& source) { return source.kind != AttachmentSource::Kind::value; });

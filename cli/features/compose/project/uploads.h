@@ -6,6 +6,7 @@
 
 #include "cli/call.h"
 #include "cli/common/job_file.h"
+#include "cli/features/compose/project/large_files.h"
 #include "core/model/job/large_attachment.h"
 
 namespace cli::project {
@@ -18,6 +19,10 @@ core::Result<core::model::Attachment> read_local(const std::string& path);
 // `folder`.
 core::Status refer_to_large(const Call& call, const core::jobspec::JobFile& file, const std::string& folder,
                             core::model::AttachmentContents& contents);
+// Replaces the content `name` with the tree, whose files are sorted. It is large unless all of it is in
+// memory, and fits into the log.
+core::Status attach_tree(const Call& call, const core::model::Job& job, const std::string& name,
+                         LocalTree tree, core::model::AttachmentContents& contents);
 // Reads the files that a job file mounts, and calls refer_to_large(). Later requests go to the job's
 // namespace.
 core::Status attach_files(Call& call, ReadJob& file, const std::string& path);

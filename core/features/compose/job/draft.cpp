@@ -231,6 +231,7 @@ std::string Draft::attach_path(const std::string& path, const Node& at) {
   const auto name = "./" + plain_name(short_path(path), "/._", limits::kAttachmentNameBytesMax - 9);
   auto unique = name.substr(2) == short_path(path) ? name : name + "-" + short_digest(short_path(path));
   sources.emplace(unique, Block("attachment", unique).text("path", path));
+  attached_paths.emplace(unique, path);
   // The CLI uploads attachments that do not fit into the Raft log. Only the first entry of such a large
   // attachment is kept, since the others have names but no data.
   const auto& content = *found->second;

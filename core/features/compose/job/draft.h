@@ -56,7 +56,8 @@ class Draft {
   // By node name: the grants of `nomad node allow` that would resolve refusals.
   std::map<std::string, std::set<std::string>> missing_grants;
   model::AttachmentContents attachments;
-  std::map<std::string, Block> sources;  // the `attachment` blocks
+  std::map<std::string, Block> sources;               // the `attachment` blocks
+  std::map<std::string, std::string> attached_paths;  // by the name of the attachment
 
  private:
   void note_paths(const Node& node, const std::string& path);
@@ -159,6 +160,8 @@ void draft_backup(Draft& draft, const Node& asked, Block& create);
 void draft_standby(Draft& draft, const Node& volume, Block& create);
 // folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
 std::string project_path(const Project& project, const Node& mount);
+// folders.cpp: reads `x-data`, and returns Translation::folders.
+std::map<std::string, ProjectFolder> draft_folders(Draft& draft);
 // container.cpp: the file that an entry of `security_opt` names; empty for other entries.
 std::string seccomp_path(const Project& project, const Node& option);
 // secrets.cpp: makes the service's user the owner of the files of an `attach` block, if `user` is numeric.

@@ -44,6 +44,8 @@ Folders::Folders(const Draft& draft, bool legacy) : draft_(draft), legacy_(legac
         if (path.empty() || (one_off && one_off->own_paths.contains(path))) continue;
         uses_[path].written |= !mount["read_only"].is_true();
         uses_[path].backed_up |= !mount["x-backup"].is_null() || !mount["x-standby"].is_null();
+        if (!mount["x-data"].is_null())
+          uses_[path].is_data = uses_[path].is_data.value_or(false) || mount["x-data"].text == "true";
       }
   };
   add(draft.project.root["services"]);
@@ -126,6 +128,45 @@ std::vector<std::string> Folders::roots_below(const std::string& path) const {
     return other == path || !is_below(other, path) || root_of(other) != other;
   });
   return {out.begin(), out.end()};
+}
+
+// A folder is sorted before what is in it, so the nearest declaration above the path is the last.
+ProjectFolder Folders::describe(const std::string& path) const {
+  ProjectFolder out{path, root_of(path)};
+  for (const auto& [other, use] : uses_) {
+    if (!use.is_data) continue;
+    if (is_below(path, other))
+      out.declared[""] = *use.is_data;
+    else if (is_below(other, path))
+      out.declared[other.substr(path.size() + 1)] = *use.is_data;
+  }
+  // No service sees this volume's copy of those files, so their changes must not count as source.
+  for (const auto& inner : roots_below(path)) {
+    out.covered.push_back(inner.substr(path.size() + 1));
+    out.declared[out.covered.back()] = true;
+  }
+  return out;
+}
+
+std::map<std::string, ProjectFolder> draft_folders(Draft& draft) {
+  const Folders folders(draft, false);
+  for (const auto& service : draft.project.root["services"].children) {
+    if (service["x-data"].is_true())
+      draft.warn(service["x-data"], "has no effect here; put it into the long form of a mount");
+    for (const auto& mount : service["volumes"].children) {
+      const auto& declared = draft.take(mount["x-data"]);
+      const auto path = project_path(draft.project, mount);
+      if (declared.text != "true" && declared.text != "false")
+        draft.refuse(declared, "must be true or false");
+      else if (path.empty())
+        draft.warn(declared, "has no effect: it is for the mount of a file or folder of the project");
+      else if (folders.root_of(path).empty())
+        draft.warn(declared, "has no effect: no service may write to " + draft.short_path(path));
+    }
+  }
+  std::map<std::string, ProjectFolder> out;
+  for (const auto& [name, path] : draft.attached_paths) out.emplace(name, folders.describe(path));
+  return out;
 }
 
 }  // namespace core::compose::drafting

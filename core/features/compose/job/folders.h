@@ -36,10 +36,12 @@ class Folders {
   std::string subpath_of(const std::string& path, const std::string& root) const;
   // The paths below this one that have volumes of their own, also from earlier versions of the file.
   std::vector<std::string> roots_below(const std::string& path) const;
+  ProjectFolder describe(const std::string& path) const;
 
  private:
   struct Use {
     bool written = false, backed_up = false;
+    std::optional<bool> is_data;  // what `x-data` says; true wins over false
   };
   bool is_file(const std::string& path) const;
   std::string file_volume(const std::string& path) const;

@@ -136,6 +136,7 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   }
   drafting::draft_dependencies(draft, services);
   for (const auto& [name, service] : services) drafting::draft_check_times(draft, *service);
+  auto folders = drafting::draft_folders(draft);
   for (const auto& [name, service] : services) draft.refuse_rest(service->node);
   // Top-level `x-` keys also hold YAML anchors, so these are only warnings.
   for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-schedule"})
@@ -150,6 +151,8 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   drafting::check_groups(draft, out.job, groups);
   if (!draft.refusals.empty()) return drafting::refusal(draft);
   out.attachments = std::move(draft.attachments);
+  out.directory = project.directory;
+  out.folders = std::move(folders);
   out.warnings = draft.warnings();
   for (auto& group : groups) out.nodes[group.name] = std::move(group.nodes);
   return out;

@@ -61,6 +61,16 @@ struct Facts {
 // The absolute paths on the user's machine that the translation needs to know.
 std::set<std::string> local_paths(const Project& project);
 
+// A mounted file or folder of the project.
+struct ProjectFolder {
+  std::string path;  // on the user's machine
+  std::string root =
+      {};  // the path that its whole volume stands for; empty if there is none, or it is not known
+  // What `x-data` says, by the path in the folder. The empty path is the folder itself.
+  std::map<std::string, bool> declared = {};
+  std::vector<std::string> covered = {};  // the paths in it at which other volumes are mounted
+};
+
 struct Translation {
   std::string text;                       // the job file
   model::Job job;                         // parsed from `text`, not canonicalized
@@ -68,6 +78,8 @@ struct Translation {
   std::vector<std::string> warnings;      // "compose.yaml:12: services.web.mac_address: ..."
   // The nodes that suit each group. Empty if the cluster's nodes are not known.
   std::map<std::string, std::vector<NodeId>> nodes;
+  std::string directory = {};                         // of the project
+  std::map<std::string, ProjectFolder> folders = {};  // by the name of the attachment
 };
 
 // Errc::invalid with a line for each refusal, in the form of the warnings.

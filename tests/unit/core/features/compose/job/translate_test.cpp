@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/container/options.h"
+#include "core/features/compose/decisions/folder_uploads.h"
 #include "core/features/compose/decisions/platform.h"
 #include "core/features/compose/job/schedule.h"
 #include "core/features/compose/job/stopping.h"
@@ -391,6 +392,22 @@ TEST_CASE("a writable folder seeds a volume, which the mounts above and below it
   REQUIRE(seeded == Texts{"/sub sub", "/site/data "});
   CHECK(task.volume_mounts[0].volume == task.volume_mounts[1].volume);
   CHECK(task.volume_mounts[1].read_only);
+}
+
+TEST_CASE("x-data holds for a mount and for the mounts inside it", "[compose][job]") {
+  Shop shop;
+  for (const char* path : {"/shop/site", "/shop/site/data"})
+    shop.facts.paths.emplace(path, model::Attachment{{.folder = true}, {.path = "file"}});
+  const std::string mount = "{type: bind, source: ./site/data, target: /data, x-data: ";
+  const auto folders = shop.made("volumes: [./site:/site, " + mount + "true}]").folders;
+  CHECK(folders.at("./site").declared == std::map<std::string, bool>{{"data", true}});
+  CHECK(folders.at("./site/data").declared == std::map<std::string, bool>{{"", true}});
+  CHECK(folders.at("./site/data").root == "/shop/site");
+  const auto job = shop.made("volumes: [./site:/site:ro, ./site/data:/site/data]").job;
+  CHECK(compose::covered_folders(job, "./site") == std::set<std::string>{"data"});
+  CHECK_THAT(shop.refusal("volumes: [" + mount + "maybe}]"), Contains("x-data: must be true or false"));
+  CHECK_THAT(to_json(shop.made("volumes: [" + mount + "true, read_only: true}]").warnings),
+             Contains("no effect"));
 }
 
 TEST_CASE("the first instance keeps its own volumes through edits of the file", "[compose][job]") {
