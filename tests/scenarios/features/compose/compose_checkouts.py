@@ -7,7 +7,7 @@ import subprocess
 from typing import Any
 
 from features.compose.compose_commands import Shop, shop_on
-from features.compose.compose_lasting import IDLE, begin, inside, locally, project, release
+from features.compose.compose_lasting import IDLE, begin, inside, locally, looks_up, project, release
 from harness import host, programs, registry
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
@@ -32,33 +32,102 @@ def trash(shop: Shop) -> list[dict[str, Any]]:
     return shop.api.get('/v1/volumes/trash') or []
 
 
+def commit(folder: str) -> None:
+    host.shell(f'cd {host.WORK}/{folder}; git add -A; git -c user.name=a -c user.email=a@example.com commit -qm edit')
+
+
+def changed_data(results: Results, shop: Shop) -> None:
+    before = shop.ids()
+    locally('echo mine | tee data/orders data/new notes/old; printf "SQLite format 3\\0mine" >app.db')
+    done = shop.run('up')
+    for part in ('app:/data/orders', 'app:/data/new', 'app:/notes/old', 'app:/app.db', 'volume import -replace shop_dir_data'):
+        results.check(done.returncode == 0 and part in done.stderr, f'up does not say {part}: {done}')
+    results.equal('the containers after a change of data', shop.ids(), before)
+    shop.out('run', '--rm', 'app', 'true')
+    locally('echo two >site/dist/two.js; rm site/dist/one.js; echo two >data/settings')
+    shop.out('up')
+    results.equal('the source', inside(shop, 'app', 'ls /site/dist; cat /data/settings'), 'two.js two')
+
+
+def second_checkout(results: Results, shop: Shop) -> None:
+    locally('echo draft >site/draft')
+    shop.out('up')
+    locally('git -c user.name=a -c user.email=a@example.com commit -qam edit; git clone -q . ../clone/shop')
+    before = shop.ids()
+    done = compose_in(shop, 'clone/shop', 'up')
+    results.check(done.returncode == 0 and 'app:/site/draft' in done.stderr and shop.ids() == before, f'up of a clone: {done}')
+    host.shell(f'rm {host.WORK}/clone/shop/site/page')
+    commit('clone/shop')
+    done = compose_in(shop, 'clone/shop', 'up')
+    results.check(done.returncode == 0 and 'trash' in done.stderr and 'app:/site/page' in done.stderr, f'a removal: {done}')
+    results.equal('the source after a removal', inside(shop, 'app', 'ls /site /site/dist'), '/site: dist draft index /site/dist: two.js')
+    host.until('the trash has the page', lambda: 'shop_dir_site-superseded' in json.dumps(trash(shop)))
+
+
 def fresh_checkout(results: Results) -> None:
     shop = begin(results)
-    locally('mkdir -p data/photos; echo old | tee state data/settings data/app.db data/photos/cat; echo ten years >data/orders; ln -s orders data/link')
-    project(app={'volumes': ['./data:/data', './state:/state']})
+    locally("""mkdir -p data/photos notes site/dist; echo old | tee data/settings data/photos/cat notes/old site/index site/page site/dist/one.js
+        echo ten years >data/orders; ln -s orders data/link; printf "SQLite format 3\\0old" >app.db
+        chown -R 70:71 data/photos; chmod 2750 data/photos; touch -d @1500000000 data/photos data/photos/cat
+        printf '/data/*\\n!/data/settings\\n/notes\\n*.db\\ndist\\n' >.gitignore; git init -q""")
+    declared = {'type': 'bind', 'source': './notes', 'target': '/notes', 'x-data': True}
+    project(app={'volumes': ['./data:/data', './site:/site', './app.db:/app.db', declared]})
+    commit('shop')
     shop.out('up')
-    inside(shop, 'app', 'echo row >/data/app.db-wal')
+    results.equal('what has moved in', inside(shop, 'app', 'stat -c "%u:%g %a %Y" /data/photos /data/photos/cat; readlink /data/link'),
+                  '70:71 2750 1500000000 70:71 644 1500000000 orders')
+    inside(shop, 'app', 'echo row >/data/log')
+    data = 'ls /data; cat /data/orders /notes/old; tail -c 3 /app.db'
+    for step in (changed_data, second_checkout):
+        step(results, shop)
+        results.equal(f'the data after {step.__name__}', inside(shop, 'app', data), 'link log orders photos settings ten years old old')
 
-    locally('echo changed >data/app.db')
-    done = shop.run('up')
-    results.check(done.returncode == 1 and 'app:/data/app.db' in done.stderr and 'compose cp' not in done.stderr, f'a changed database: {done}')
+    before = shop.ids()
+    results.equal('job revert', shop.api.command('job', 'revert', 'shop', '0')[0], 0)
+    host.until('the first source is back', lambda: shop.ids() != before and shop.run('exec', 'app', 'cat', '/site/page').stdout == 'old\n')
+    results.equal('the data after a revert', inside(shop, 'app', data), 'link log orders photos settings ten years old old')
 
-    locally('rm -r data/app.db data/orders data/link data/photos; echo new | tee state data/settings')
-    done = shop.run('up')
-    results.check(done.returncode == 0 and 'trash' in done.stderr and 'app:/data/orders' in done.stderr, f'the removal is not named: {done}')
-    results.equal('the volume', inside(shop, 'app', 'ls /data; cat /data/app.db /state'), 'app.db app.db-wal settings old new')
-    host.until('the trash has the files of both volumes', lambda: len(trash(shop)) == 2)
-    for name, script, wanted in (('data', 'cat orders link photos/cat settings', 'ten years ten years old old'), ('state.file', 'cat state', 'old')):
-        volume = f'shop_dir_{name}-superseded'
-        results.equal(f'undelete of {volume}', shop.api.command('volume', 'undelete', volume)[0], 0)
-        results.equal('export', shop.api.command('volume', 'export', volume, str(host.WORK / 'shop' / f'saved-{name}'))[0], 0)
-        results.equal(f'the files of {volume}', locally(f'cd saved-{name}; {script}'), wanted)
-
-    locally('echo mine >data/app.db')
-    for advice in re.findall(r'^  nomad ([^#\n]*)', shop.run('up').stderr, re.MULTILINE):
+    for advice in dict.fromkeys(re.findall(r'^  nomad (.*)', shop.run('up', '--dry-run').stderr, re.MULTILINE)):
         locally(f'NOMAD_ADDR={shop.api.url} {shop.api.program} {advice}')
+    done = shop.run('up')
+    results.check(done.returncode == 0 and 'only once' not in done.stderr, f'up after the replacement: {done}')
+    results.equal("the owner's data", inside(shop, 'app', data), 'link new orders photos settings mine mine ine')
+
+
+def folders_of_05(results: Results) -> None:
+    ours, programs.OURS = programs.OURS, programs.path('last-release')
+    shop = begin(results)
+    locally("""mkdir -p data site/uploads; echo old | tee data/rows data/photo data/settings site/page site/uploads/cat; ln -s rows data/link
+        printf '/data/*\\n!/data/settings\\n/site/uploads/*\\n!.keep\\n' >.gitignore; touch site/uploads/.keep; git init -q""")
+    project(app={'volumes': ['./data:/data', './site:/site:ro', './site/uploads:/site/uploads']})
+    commit('shop')
+    locally('git clone -q . ../clone/shop; echo new >../clone/shop/data/settings')
     shop.out('up')
-    results.equal("the owner's database", inside(shop, 'app', 'ls /data; cat /data/app.db'), 'app.db settings mine')
+    inside(shop, 'app', 'echo app >>/data/rows')
+    before, shop.api.program = shop.ids(), ours
+    for agent in ('old', 'new'):
+        if agent == 'new':
+            shop.api.stop()
+            shop.api.start()
+            host.until('the cluster is upgraded', lambda: looks_up(shop) and shop.run('exec', 'app', 'true').returncode == 0)
+        for rows in ('mine', 'old'):
+            locally(f'echo {rows} >data/rows')
+            done = shop.run('up')
+            results.equal(f'up with {rows} data on the {agent} agent: {done}',
+                          (done.returncode, 'app:/data/rows' in done.stderr, shop.ids()), (0, rows == 'mine', before))
+        done = compose_in(shop, 'clone/shop', 'up')
+        results.equal(f'up of a clone on the {agent} agent: {done}', (done.returncode, 'app:/data/photo' in done.stderr), (1, True) if agent == 'old' else (0, False))
+    results.equal('the files', inside(shop, 'app', 'cat /data/photo /data/rows /data/settings /site/uploads/cat'), 'old old app new old')
+
+
+def local_writer(results: Results) -> None:
+    shop = begin(results, 'docker')
+    os.environ['DOCKER_HOST'] = host.DOCKER
+    locally('mkdir data; echo old >data/rows; docker run -d --network none --name writer -v $PWD/data:/data pause:1')
+    project(app={'volumes': ['./data:/data']})
+    for warns in (True, False):
+        done = shop.run('up', '-d')
+        results.equal(f'the warning of {done}', (done.returncode, 'docker stop writer' in done.stderr), (0, warns))
 
 
 def same_name(results: Results) -> None:
@@ -213,6 +282,8 @@ def scripts_of_04(results: Results) -> None:
     results.check('shop_app_cache[0]' not in shop.volumes(), 'the anonymous volume is still there')
 
 
-SCENARIOS = [Scenario('compose-fresh-checkout', NEEDS, fresh_checkout), Scenario('compose-same-name', NEEDS, same_name),
+SCENARIOS = [Scenario('compose-folders-of-0.5', [*NEEDS, 'last-release'], folders_of_05),
+             Scenario('compose-local-writer', [*NEEDS, 'dockerd'], local_writer),
+             Scenario('compose-fresh-checkout', NEEDS, fresh_checkout), Scenario('compose-same-name', NEEDS, same_name),
              Scenario('compose-fewer-services', NEEDS, fewer_services), Scenario('compose-unrecorded-folder', NEEDS, unrecorded_folder),
              Scenario('compose-scripts-of-0.4', [*NEEDS, 'release-0.4'], scripts_of_04)]
