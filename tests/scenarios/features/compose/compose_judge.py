@@ -2,7 +2,8 @@
 """Random sequences of commands, edits, moved tags, crashes and reboots, on Docker Compose and on us. COMPOSE_SEEDS=4-9 chooses them.
 
 At each start a container adds a line to a journal: its image, its settings, whether its host name is as given or as
-before, and how many starts it and each of its volumes have seen.
+before, how many starts it and each of its volumes have seen, its source, and the state of its SQLite database.
+Docker Compose keeps the data in the project's folder. So it stays there when we go on from a clone, and its data has no stale copy.
 Anonymous volumes outlast a plain `down`, `rm` and a lower count here (docs/reference/compose.md), so no sequence has those."""
 import concurrent.futures
 import functools
@@ -31,6 +32,9 @@ mkdir -p /own
 for place in /own /image /anonymous /named /folder; do
   [ ! -d $place ] || { echo >>$place/starts; line="$line $place=$(wc -l <$place/starts)"; }
 done
+[ ! -d /site ] || line="$line site=$(cat /site/*.html | xargs)"
+[ ! -d /store ] || line="$line rows=$(sqlite3 /store/rows.db '.dbconfig no_ckpt_on_close on' \\
+  'insert into starts values (1); select count(*) from starts; pragma integrity_check' 2>&1 | tail -n 2 | xargs)"
 echo "$line" >>/journal/lines
 [ "$1" = migrate ] || exec tail -f /dev/null "/idle/$2/$1"
 """
@@ -50,7 +54,17 @@ def draw(seed: int) -> tuple[dict[str, Any], list[str]]:
              'up -d --no-deps --force-recreate -V {}', 'tag;restart {}', 'tag;pull {}', 'tag;pull;up -d {}', 'tag;up -d --pull always {}',
              'stop {}', 'stop {0};start {0}', 'kill {}', 'rm -fsv {}', 'crash db', 'crash web', 'scale;up -d web', 'down -v;up -d',
              'restart {}', 'stop {};up -d', 'stop {0};edit {0};start {0}', 'rm -fsv {};up -d', 'reboot', 'stop {0};reboot;start {0}']
-    return services, ['up -d', *(step for form in rng.choices(forms, k=STEPS) for step in form.format(rng.choice(list(services))).split(';'))]
+    chosen = [form.format(rng.choice(list(services))) for form in rng.choices(forms, k=STEPS)]
+    services['db']['volumes'].append('./store:/store')
+    services['web']['volumes'].append('./site:/site')
+    for form in ('source;up -d --no-deps --force-recreate web', 'stale;up -d', 'clone;up -d'):
+        chosen.insert(rng.randrange(len(chosen) + 1), form)
+    return services, ['up -d', *(step for form in chosen for step in form.split(';')), 'up -d --no-deps --force-recreate db']
+
+
+@functools.cache
+def tools() -> list[bytes]:
+    return [registry.base(), *registry.installed(programs.path('sqlite3'))]
 
 
 class Side:
@@ -59,19 +73,45 @@ class Side:
     def __init__(self, name: str, program: list[str], services: dict[str, Any]) -> None:
         self.name, self.program, self.release, self.folder = name, program, 0, host.WORK / name
         host.shell(f'mkdir -p {self.folder}/folder {self.folder}.journal; echo >{self.folder}/folder/starts')
-        self.before_reboot = 0
+        self.in_folder("""mkdir site store; echo 0 >site/0.html; echo 'page = 1' >store/settings.ini; printf '/folder/\\n*.db*\\n' >.gitignore
+            sqlite3 store/rows.db 'pragma journal_mode = wal; create table starts (one)'; git init -q""")
+        self.before_reboot = self.pages = 0
         self.journal = host.write(f'{name}.journal/lines')
         common = {'image': self.move_tag(), 'stop_signal': 'SIGKILL'}
         self.services = {key: {**common, **own, 'command': ['sh', '/script', key, name], 'environment': {'EDITION': 0, 'GIVEN_NAME': own.get('hostname', '')},
                                'volumes': [*own['volumes'], f'{self.journal.parent}:/journal']} for key, own in services.items()}
+        self.write_file()
+        self.commit()
+
+    def in_folder(self, script: str) -> None:
+        host.shell(f'cd {self.folder}; {script}')
+
+    def commit(self) -> None:
+        self.in_folder('git add -A; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m edit')
+
+    def edit_source(self) -> None:
+        self.pages += 1
+        self.in_folder(f'rm site/*.html; echo {self.pages} >site/{self.pages}.html')
+        self.commit()
+
+    def change_local_data(self) -> None:
+        self.in_folder("""sqlite3 store/rows.db 'create table if not exists starts (one); insert into starts values (2)'
+            mkdir -p folder; seq 9 >folder/starts""")
+
+    def clone(self) -> None:
+        first, self.folder = self.folder, host.WORK / 'clone' / self.name
+        host.shell(f'git clone -q {first} {self.folder}')
 
     def move_tag(self) -> str:
         self.release += 1
         own = registry.layer([registry.entry('script', SCRIPT), registry.entry('image/'), registry.entry('image/starts', '\n')])
-        return registry.push(self.name, [registry.base(), own], Env=[f'RELEASE={self.release}', f'SIDE={self.name}'], Volumes={'/image': {}})
+        return registry.push(self.name, [*tools(), own], Env=[f'RELEASE={self.release}', f'SIDE={self.name}'], Volumes={'/image': {}})
+
+    def write_file(self) -> None:
+        (self.folder / 'compose.yaml').write_text(json.dumps({'services': self.services, 'volumes': {'named': {}}}))
 
     def compose(self, words: str) -> subprocess.CompletedProcess[str]:
-        (self.folder / 'compose.yaml').write_text(json.dumps({'services': self.services, 'volumes': {'named': {}}}))
+        self.write_file()
         return subprocess.run([*self.program, *words.split()], cwd=self.folder, capture_output=True, text=True, timeout=180, stdin=subprocess.DEVNULL)
 
     def idle(self, service: str = '') -> set[str]:
@@ -107,6 +147,12 @@ class Side:
             del self.services[service]
         elif verb == 'tag':
             self.move_tag()
+        elif verb == 'source':
+            self.edit_source()
+        elif verb == 'stale':
+            self.change_local_data()
+        elif verb == 'clone':
+            self.clone()
         elif verb == 'crash':
             self.crash(service)
         elif verb == 'reboot':
@@ -114,7 +160,9 @@ class Side:
         else:
             done = self.compose(step)
         running, = host.until(f'{self.name} is at rest after {step}', self.at_rest)
-        return {'code': done.returncode, 'running': running, 'starts': sorted(self.journal.read_text().splitlines())}, done.stderr
+        starts = sorted(self.journal.read_text().splitlines())
+        assert all(line.endswith(' ok') for line in starts if line.startswith('db ')), f'the database of {self.name} is not sound: {starts}'
+        return {'code': done.returncode, 'running': running, 'starts': starts}, done.stderr
 
 
 class DockerSide(Side):
@@ -122,6 +170,12 @@ class DockerSide(Side):
 
     def __init__(self, name: str, services: dict[str, Any]) -> None:
         super().__init__(name, [programs.path('docker-compose')], {key: {**own, 'network_mode': 'none'} for key, own in services.items()})
+
+    def change_local_data(self) -> None:
+        pass
+
+    def clone(self) -> None:
+        pass
 
     def containers(self) -> list[tuple[str, str]]:
         engine = http.client.HTTPConnection('engine')
@@ -185,6 +239,6 @@ def compare(engine: str, seeds: str, results: Results) -> None:
         results.equal('the difference in other checkouts', judge.difference(CHECKOUT_SERVICES, CHECKOUT_STEPS), None)
 
 
-JUDGE_NEEDS = [*NEEDS, 'nft', 'dockerd', 'docker-compose']
+JUDGE_NEEDS = [*NEEDS, 'nft', 'dockerd', 'docker-compose', 'sqlite3']
 SCENARIOS = [Scenario('compose-judge', JUDGE_NEEDS, functools.partial(compare, 'builtin', '1-2')),
              Scenario('compose-judge-docker', JUDGE_NEEDS, functools.partial(compare, 'docker', '3-3'))]
