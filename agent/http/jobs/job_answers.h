@@ -16,8 +16,9 @@ core::model::JobKey key_of(const Call& call, std::string id);
 // The answer to all writes that may create an evaluation.
 std::string eval_answer(const core::server::Answer& answer);
 std::string eval_answer_with(const core::server::Answer& answer, std::vector<std::string> warnings);
-// Registers a version of a job: the only way from a route to that write. The asker needs the rights to the
-// job's volumes and plugins, unless the command only scales the version that is in force.
+// Registers a version of a job: the only way from a route to that write, beside registration.h. The asker
+// needs the rights to the job's volumes and plugins, unless the command only scales the version that is in
+// force.
 void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings = {});
 
 // Reads an object and calls `then` with it. If there is none, answers the call itself.

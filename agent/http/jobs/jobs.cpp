@@ -6,6 +6,7 @@
 #include "agent/http/jobs/attachments.h"
 #include "agent/http/jobs/job_answers.h"
 #include "agent/http/jobs/older_command.h"
+#include "agent/http/jobs/registration.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/feature_level.h"
@@ -156,27 +157,26 @@ core::Result<std::optional<core::model::JobSubmission>> submission_in(json::Valu
   return submission;
 }
 
-core::Result<Registration> registration(const Call& call) {
-  TRY(const auto document, call.body());
-  TRY(auto sent, job_in(call, document.root(),
+core::Result<Registration> registration(const Call& call, json::Value body) {
+  TRY(auto sent, job_in(call, body,
                         {"EnforceIndex", "PreserveCounts", "PreserveResources", "JobModifyIndex",
                          "EvalPriority", "Stopped", "Attachments"}));
   if (!sent.refused.empty()) return Error{Errc::rejected, core::model::multi_error(sent.refused)};
   core::server::RegisterJob command;
   command.job = std::move(sent.job);
   if (command.job.id.empty()) return Error{Errc::invalid, "Job ID hasn't been provided"};
-  TRY(command.enforce_index, flag(document.root(), "EnforceIndex"));
-  TRY(command.preserve_counts, flag(document.root(), "PreserveCounts"));
-  TRY(command.preserve_resources, flag(document.root(), "PreserveResources"));
-  TRY(command.stopped, flag(document.root(), "Stopped"));
-  if (const auto found = document.root().find("JobModifyIndex"); found.present && !found.value.is_null())
+  TRY(command.enforce_index, flag(body, "EnforceIndex"));
+  TRY(command.preserve_counts, flag(body, "PreserveCounts"));
+  TRY(command.preserve_resources, flag(body, "PreserveResources"));
+  TRY(command.stopped, flag(body, "Stopped"));
+  if (const auto found = body.find("JobModifyIndex"); found.present && !found.value.is_null())
     TRY(core::decode(found.value, command.job_modify_index));
-  if (const auto found = document.root().find("EvalPriority"); found.present && !found.value.is_null())
+  if (const auto found = body.find("EvalPriority"); found.present && !found.value.is_null())
     TRY(core::decode(found.value, command.eval_priority));
-  TRY(command.submission, submission_in(document.root()));
-  TRY(command.job.region, region_of(call, document.root(), command.job));
+  TRY(command.submission, submission_in(body));
+  TRY(command.job.region, region_of(call, body, command.job));
   settle_namespace(call, command.job);
-  TRY(auto attached, attachments_in(document.root(), command.job));
+  TRY(auto attached, attachments_in(body, command.job));
   return Registration{std::move(command), std::move(sent.warnings), std::move(attached)};
 }
 
@@ -196,6 +196,21 @@ Error mount_refusal(const Call& call) {
                            "a host_volume rule for each host volume of the job, host-volume-create for those "
                            "that it creates, csi-mount-volume and "
                            "plugin:read for CSI volumes, and csi-register-plugin for a CSI plugin");
+}
+
+core::Result<Registration> local_registration(const Call& call, json::Value body) {
+  TRY(auto sent, registration(call, body));
+  const auto& job = sent.command.job;
+  if (job.region != call.api().self.region || job.ns != call.ns())
+    return core::invalid("job " + core::quoted(job.id.text) +
+                         " is of another region or namespace than the request");
+  if (const auto faults = driver_faults(job); !faults.empty())
+    return core::Error{Errc::rejected, core::model::multi_error(faults)};
+  if (!may(call.asker(), Right::submit_job, job.ns))
+    return permission_denied(call.asker(), describe(Right::submit_job, job.ns));
+  if (!may_mount(call.asker(), job)) return mount_refusal(call);
+  sent.command.by_management = call.asker().manages();
+  return sent;
 }
 
 // Why this agent would not register a job that it plans.
@@ -254,7 +269,8 @@ core::model::JobKey key_of(const Call& call, std::string id) {
 }
 
 core::Status register_job(const Call& call) {
-  TRY(auto sent, registration(call));
+  TRY(const auto document, call.body());
+  TRY(auto sent, registration(call, document.root()));
   auto& command = sent.command;
   const bool named = call.request().path != "/v1/jobs";
   if (named && call.id().empty()) return core::Error{core::Errc::rejected, "missing job ID"};
@@ -279,6 +295,19 @@ core::Status register_job(const Call& call) {
                    unless_stripped(known, sent->command, [known, sent] { submit_registration(known, sent); });
                  });
   return core::ok_status();
+}
+
+void with_registration(const Call& call, json::Value body, OnRegistration then) {
+  auto read = local_registration(call, body);
+  if (!read.ok()) return call.fail(read.error());
+  const auto sent = std::make_shared<Registration>(std::move(*read));
+  unless_stripped(call, sent->command, [call, sent, then = std::move(then)] {
+    with_attachments(call, std::move(sent->command.job), sent->attached, [sent, then](auto settled) {
+      sent->command.job = std::move(settled.job);
+      sent->command.attachments = std::move(settled.added);
+      then(std::move(sent->command), std::move(sent->warnings));
+    });
+  });
 }
 
 void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings) {
