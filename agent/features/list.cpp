@@ -11,10 +11,12 @@ extern const Feature kImagesFeature;
 extern const Feature kNetworkFeature;
 extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
+extern const Feature kComposeFeature;
 
 std::span<const Feature* const> features() {
   static constexpr const Feature* kAll[] = {&kNetworkFeature, &kMachinesFeature, &kVolumesFeature,
-                                            &kImagesFeature,  &kIngressFeature,  &kAlertsFeature};
+                                            &kImagesFeature,  &kIngressFeature,  &kAlertsFeature,
+                                            &kComposeFeature};
   return kAll;
 }
 

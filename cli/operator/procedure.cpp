@@ -63,20 +63,22 @@ Commands procedure_commands() {
             {},
             {flag("all", "Also those that have ended recently."), kVerbose, kJson, kTemplate},
             "Lists moves, failovers, backups and restores of volumes, removals of machines, the rotation of "
-            "the CA, and orders of certificates."},
+            "the CA, orders of certificates, and `compose up` and `down`."},
            list_procedures},
           {{"procedure follow",
             "Follows a procedure to its end",
             {"procedure"},
             {},
-            "Shows the stages of a procedure, named by its ID or by its volume, machine or host. Exits with "
+            "Shows the stages of a procedure, named by its ID or by its volume, machine, host or project. "
+            "Exits with "
             "1 if it fails."},
            follow_named_procedure},
           {{"procedure cancel",
             "Cancels a procedure",
             {"procedure"},
             {},
-            "Cancels a procedure, named by its ID or by its volume or machine. Not every stage allows that."},
+            "Cancels a procedure, named by its ID or by its volume, machine or project. Not every stage "
+            "allows that."},
            cancel_procedure}};
 }
 

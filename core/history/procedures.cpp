@@ -14,7 +14,10 @@ void say_procedure(const procedures::Procedure& procedure, HistoryEntries& out) 
   auto& one = out.emplace_back();
   one.kind = !procedure.ns.empty() ? Kind::volume : procedure.subject_id.empty() ? Kind::setting : Kind::node;
   one.id = one.kind == Kind::setting ? procedure.subject : procedure.subject_id;
-  if (one.kind != Kind::setting) one.name = procedure.subject;
+  if (procedures::is_about_job(procedure.kind))
+    one.kind = Kind::job, one.job = procedure.subject_id;
+  else if (one.kind != Kind::setting)
+    one.name = procedure.subject;
   one.ns = procedure.ns;
   one.what = procedure.title + ": " + (procedure.active() ? "begun" : procedure.stage) +
              (procedure.error.empty() ? "" : ": " + procedure.error);

@@ -13,10 +13,12 @@
 
 namespace core::procedures {
 
-enum class Kind { move, backup, restore, removal, ca_rotation, certificate, failover };
-constexpr std::array<std::string_view, 7> words(Kind) {
-  return {"move", "backup", "restore", "removal", "ca-rotation", "certificate", "failover"};
+enum class Kind { move, backup, restore, removal, ca_rotation, certificate, failover, up, down };
+constexpr std::array<std::string_view, 9> words(Kind) {
+  return {"move", "backup", "restore", "removal", "ca-rotation", "certificate", "failover", "up", "down"};
 }
+// Such a procedure has the rights and the history of its job.
+constexpr bool is_about_job(Kind kind) { return kind == Kind::up || kind == Kind::down; }
 
 // On a volume, on a node, or with both on the volume's directory on that node.
 struct Lock {
@@ -41,7 +43,7 @@ struct Procedure {
   std::string id = {};
   Kind kind = Kind::move;
   std::string ns = {};                        // empty: its subject is in no namespace
-  std::string subject = {}, subject_id = {};  // a volume, a machine or a host
+  std::string subject = {}, subject_id = {};  // a volume, a machine, a host or a job
   std::string title = {};                     // such as `move of volume "a" from one to two`
   std::string stage = {};
   Timestamp since = {};    // when it reached that stage

@@ -80,6 +80,8 @@ struct FeatureTable {
   Status (*check_job)(const model::JobRegistered&, const model::StateView&) = nullptr;
   // The last step of a registration. `as_written`: the job is no revert and no scaling of a stored version.
   Status (*complete_job)(model::Job&, bool as_written, const model::StateView&, Answer&) = nullptr;
+  // May refuse a complete registration because of what is running now. Dry runs do not call it.
+  Status (*admit_job)(const model::JobRegistered&, const model::StateView&) = nullptr;
   void (*complete_drain)(model::NodeDrainChanged&, Setting&, Answer&) = nullptr;
   void (*warn_of_purge)(const NodeId&, const model::StateView&, Answer&) = nullptr;
   // Removes what is not credible from a node's report about an allocation.

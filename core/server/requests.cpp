@@ -77,6 +77,13 @@ bool would_wait_for_scheduler(const State& s, const Command& command) {
          (registered == nullptr || registered->job.priority <= next->priority);
 }
 
+Result<Prepared> admitted(Result<Prepared> registration, const model::StateView& view) {
+  if (registration.ok())
+    TRY(check_hooks(&Feature::server, &FeatureTable::admit_job,
+                    std::get<Write>(*registration).event.as<model::JobRegistered>(), view));
+  return registration;
+}
+
 std::size_t estimated_bytes(const model::AllocsUpdatedByClient& report) {
   constexpr std::size_t kEach = 200;
   auto bytes = kEach * report.allocs.size();
@@ -212,6 +219,7 @@ struct Take {
     auto context = setting(s);
     const auto heartbeat = heartbeat_in(command);
     auto prepared = prepare(std::move(command), context);
+    if constexpr (std::is_same_v<Command, RegisterJob>) prepared = admitted(std::move(prepared), *s.view);
     if (!prepared.ok()) {
       // The first copy of the request may still be on its way through the log, and be the reason why this one
       // was refused. Then the caller is told to ask again.

@@ -9,10 +9,11 @@ extern const Feature kMachinesFeature;
 extern const Feature kVolumesFeature;
 extern const Feature kImagesFeature;
 extern const Feature kIngressFeature;
+extern const Feature kComposeFeature;
 
 std::span<const Feature* const> features() {
   static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature, &kImagesFeature,
-                                            &kIngressFeature};
+                                            &kIngressFeature, &kComposeFeature};
   return kAll;
 }
 

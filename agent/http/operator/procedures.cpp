@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/procedures and /v1/procedure/:procedure. Those about volumes need the rights for volumes in their
-// namespace.
+// namespace, and those about jobs the rights for jobs.
 #include "agent/http/routes.h"
 #include "core/procedures/adapters.h"
 #include "core/server/procedures/kinds.h"
@@ -35,21 +35,29 @@ struct ShownProcedure : Procedure {
   }
 };
 
+bool may_see(const Call& call, const Procedure& one) {
+  if (one.ns.empty()) return may(call.asker(), Right::operator_read, "");
+  return (call.ns() == "*" || call.ns() == one.ns) &&
+         may(call.asker(), is_about_job(one.kind) ? Right::read_job : Right::host_volume_read, one.ns);
+}
+
 void with_procedures(const Call& call, std::function<void(std::vector<Procedure>)> then) {
-  // An empty list would say that nothing is under way.
-  if (const auto& asker = call.asker();
-      !may(asker, Right::host_volume_read, call.ns()) && !may(asker, Right::operator_read, ""))
-    return call.fail(permission_denied(
-        asker, describe(Right::host_volume_read, call.ns()) + ", or " + describe(Right::operator_read, "")));
   call.api().gateway.current_state([call, then = std::move(then)](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     auto all = core::procedures::all_procedures(**view);
-    std::erase_if(all, [&](const Procedure& one) {
-      if (one.ns.empty()) return !may(call.asker(), Right::operator_read, "");
-      return (call.ns() != "*" && call.ns() != one.ns) || !may(call.asker(), Right::host_volume_read, one.ns);
-    });
+    std::erase_if(all, [&](const Procedure& one) { return !may_see(call, one); });
+    // An empty list would say that nothing is under way.
+    if (const auto& asker = call.asker(); all.empty() && !may(asker, Right::host_volume_read, call.ns()) &&
+                                          !may(asker, Right::operator_read, ""))
+      return call.fail(permission_denied(asker, describe(Right::host_volume_read, call.ns()) + ", or " +
+                                                    describe(Right::operator_read, "")));
     then(std::move(all));
   });
+}
+
+Right right_to_cancel(const Procedure& one) {
+  if (one.ns.empty()) return Right::management;
+  return is_about_job(one.kind) ? Right::submit_job : Right::host_volume_delete;
 }
 
 void with_procedure(const Call& call, std::function<void(const Procedure&)> then) {
@@ -73,7 +81,7 @@ void read_procedure(const Call& call) {
 
 void cancel_procedure(const Call& call) {
   with_procedure(call, [call](const Procedure& one) {
-    const auto right = one.ns.empty() ? Right::management : Right::host_volume_delete;
+    const auto right = right_to_cancel(one);
     if (!may(call.asker(), right, one.ns))
       return call.fail(permission_denied(call.asker(), describe(right, one.ns)));
     auto command = cs::cancellation(one);

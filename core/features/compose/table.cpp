@@ -4,17 +4,25 @@
 
 namespace core {
 
+namespace model {
+extern const FeatureTable kComposeTable;
+}
 extern const health::FeatureTable kComposeHealth;
 namespace server {
 extern const FeatureTable kComposeTable;
 }
 extern const sched::FeatureTable kComposeSched;
+namespace procedures {
+extern const FeatureTable kComposeTable;
+}
 
 extern const Feature kComposeFeature{
     .name = "compose",
+    .model = &model::kComposeTable,
     .sched = &kComposeSched,
     .health = &kComposeHealth,
     .server = &server::kComposeTable,
+    .procedures = &procedures::kComposeTable,
 };
 
 }  // namespace core

@@ -76,15 +76,22 @@ constexpr RecordTopic topic_of(RecordKind kind) {
 
 class Teller {
  public:
-  Teller(std::uint16_t type, Index index) : type_(type_name(type)), index_(index) {}
+  Teller(std::uint16_t type, Index index)
+      : type_(type_name(type)), index_(index), of_feature_(model::EventRow::find(type) != nullptr) {}
   std::vector<StreamEvent> take() && { return std::move(out_); }
 
   void plugin(const std::string& id, std::string_view json) {
     add("CSIPlugin", type_, id, "", {id}, "{\"Plugin\":" + std::string(json) + "}");
   }
 
-  void operator()(const model::JobChanged& c) { job(*c.job); }
+  // A feature's event that registers or stops a job gets the type that clients of Nomad look for.
+  void operator()(const model::JobChanged& c) {
+    if (of_feature_ && c.job->job_modify_index == index_)
+      type_ = type_name(c.job->stop ? model::JobDeregistered::kType : model::JobRegistered::kType);
+    job(*c.job);
+  }
   void operator()(const model::JobRemoved& c) {
+    if (of_feature_) type_ = type_name(model::JobDeregistered::kType);
     if (c.before) job(*c.before, ",\"Deleted\":true");
   }
   void operator()(const model::NodeChanged& c) { node(*c.node); }
@@ -213,6 +220,7 @@ class Teller {
 
   std::string_view type_;
   Index index_;
+  bool of_feature_;
   std::vector<StreamEvent> out_;
 };
 

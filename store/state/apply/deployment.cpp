@@ -2,6 +2,7 @@
 // Changes of deployments that do not come from a scheduler's plan: made by a person, or by the leader when a
 // deadline has passed. The proposer may have seen an older state, so the result is decided here.
 #include "core/model/alloc/deployed.h"
+#include "store/feature.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -42,6 +43,9 @@ std::string revert(const model::Deployment& deployment, std::size_t evals_coming
   next.stop = false;
   next.submit_time = draft.time();
   draft.put_version(std::move(next), evals_coming, draft.inherited_submission(deployment.job_key(), *good));
+  for (const auto* feature : features())
+    if (draft.level() >= core::kLevel6 && feature->on_job_version != nullptr)
+      feature->on_job_version(*draft.job(deployment.job_key()), draft);
   applied.reverted_to = *good;
   applied.job_modify_index = draft.index();
   return " - rolling back to job version " + number;

@@ -54,7 +54,9 @@ core::Status add_procedures_view(Connection& db) {
        string_member("part", "Phase"), "Started"},
       {"kind = 'cluster' AND name GLOB 'ingress/certificate/*'", R"("Order":{)",
        string_member("part", "JobID"), "'certificate'",
-       R"(iif(instr(part, '"Released":true'), 'ordering', 'placing'))", "Began"}};
+       R"(iif(instr(part, '"Released":true'), 'ordering', 'placing'))", "Began"},
+      {"kind = 'cluster' AND name GLOB 'project-operations/*'", R"("Operations":[)",
+       string_member("part", "ID"), string_member("part", "Verb"), stage, "Changed"}};
   std::string selects;
   for (const auto& one : sources)
     selects += fmt::format(
@@ -64,7 +66,8 @@ core::Status add_procedures_view(Connection& db) {
         selects.empty() ? "" : " UNION ALL", one.id, one.kind, string_member("doc", "Namespace"),
         string_member("doc", "Name"), one.stage, string_member("part", one.since),
         text_after("doc", one.part), one.records);
-  return db.execute("CREATE VIEW IF NOT EXISTS procedures AS SELECT * FROM (" + selects +
+  // The view of a lower level lacks the kinds that came later.
+  return db.execute("DROP VIEW IF EXISTS procedures; CREATE VIEW procedures AS SELECT * FROM (" + selects +
                     ") WHERE stage NOT IN (" + ended_stages() + ")");
 }
 
