@@ -2,6 +2,7 @@
 // `compose down`.
 #include <algorithm>
 
+#include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/renewal.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/up.h"
@@ -52,6 +53,19 @@ core::model::Job without_services(core::model::Job job, const Names& named) {
   return job;
 }
 
+ProjectChange shutdown_of(const Stack& stack) {
+  return {.verb = core::model::ProjectVerb::down,
+          .project = stack.name,
+          .base = stack.job ? stack.job->job_modify_index : core::Index()};
+}
+
+// Returns the exit code.
+core::Result<int> carry_out_shutdown(const Call& call, ProjectChange change) {
+  if (call.has("dry-run")) return delete_volumes(call, change.volumes, true);
+  TRY(const auto applied, apply_change(call, std::move(change)));
+  return applied.code;
+}
+
 core::Result<int> remove_services(const Call& call, const Stack& stack, core::model::Job rest,
                                   std::vector<ProjectVolume> volumes) {
   // To submit a stopped job would start it.
@@ -61,19 +75,21 @@ core::Result<int> remove_services(const Call& call, const Stack& stack, core::mo
     call.say((call.has("dry-run") ? "==> Would remove service " : "==> Removing service ") + name);
   const auto used = volume_sources(rest);
   std::erase_if(volumes, [&](const ProjectVolume& volume) { return is_among(volume, used); });
+  auto change = shutdown_of(stack);
+  change.volumes = std::move(volumes);
   if (!call.has("dry-run") && !removed.empty()) {
     TRY(const auto now, progress_of(call, *stack.job));
-    TRY(submit_change(call, now, {}, std::move(rest)));
-    TRY(remove_schedules(call, stack.name, Removal::stale));
-    TRY(await_end(call, stack.name, removed));
+    TRY(change.work.removed_jobs, announce_removed_schedules(call, stack.name, &rest, false));
+    TRY(change.add_version(now, {}, std::move(rest)));
+    change.work.ending_services.assign(removed.begin(), removed.end());
   } else if (!call.has("dry-run")) {
     // The job is stopped already, but `nomad job stop` does not stop its periodic jobs.
-    TRY(pause_schedules(call, stack, {call.words.begin(), call.words.end()}));
+    TRY(plan_pauses(call, stack, {call.words.begin(), call.words.end()}, change));
   }
-  return delete_volumes(call, volumes, call.has("dry-run"));
+  return carry_out_shutdown(call, std::move(change));
 }
 
-core::Status delete_one_off_jobs(const Call& call, const Stack& stack) {
+core::Status plan_removal_of_runs(const Call& call, const Stack& stack, ProjectChange& change) {
   TRY(const auto ids, one_off_jobs(call, stack.name));
   for (const auto& id : ids) {
     if (stack.checkout.unconfirmed) {
@@ -81,11 +97,22 @@ core::Status delete_one_off_jobs(const Call& call, const Stack& stack) {
       if (!job || !stack.checkout.may_end(*stack.files, job->meta.at(core::model::kOneOffMeta))) continue;
     }
     call.say((call.has("dry-run") ? "==> Would delete job " : "==> Deleting job ") + id);
-    if (call.has("dry-run")) continue;
-    TRY(stop_job(call, id));
-    TRY(purge_job(call, id));
+    change.work.removed_jobs.push_back(id);
   }
   return core::ok_status();
+}
+
+core::Status plan_retirement(const Call& call, const Stack& stack, const Names& services,
+                             ProjectChange& change) {
+  TRY(core::compose::check_orphans_spared(*stack.job, stack.checkout.doubtful_orphans, services));
+  // To submit a stopped job would start it.
+  if (stack.job->stop) return core::ok_status();
+  TRY(const auto now, progress_of(call, *stack.job));
+  auto next = now.job;
+  TRY(core::compose::retire_services(now, services, next));
+  if (core::to_json(next) != core::to_json(now.job)) TRY(change.add_version(now, services, std::move(next)));
+  change.work.ending_services.assign(services.begin(), services.end());
+  return plan_pauses(call, stack, services, change);
 }
 
 // REQUIRES: the job is registered.
@@ -105,42 +132,31 @@ core::Result<int> down_beside_orphans(const Call& call, const Stack& stack,
                                                *stack.job, {call.words.begin(), call.words.end()}, orphans);
   TRY(core::compose::check_orphans_spared(*stack.job, orphans, ending));
   warn_of_orphans(call, stack);
-  if (call.words.empty()) TRY(delete_one_off_jobs(call, stack));
+  auto change = shutdown_of(stack);
+  if (call.words.empty()) TRY(plan_removal_of_runs(call, stack, change));
   for (const auto& name : stack.job->stop ? Names() : ending)
     call.say((dry ? "==> Would remove service " : "==> Removing service ") + name);
-  if (!dry) TRY(retire_services(call, stack, ending));
+  if (!dry) TRY(plan_retirement(call, stack, ending, change));
   auto rest = *stack.job;
   std::erase_if(rest.groups, [&](const auto& group) { return core::compose::has_service(group, ending); });
   const auto used = volume_sources(rest);
   std::erase_if(volumes, [&](const ProjectVolume& volume) {
     return volume.why_kept.empty() && is_among(volume, used);
   });
-  return delete_volumes(call, volumes, dry);
+  change.volumes = std::move(volumes);
+  return carry_out_shutdown(call, std::move(change));
 }
 
-}  // namespace
-
-core::Status retire_services(const Call& call, const Stack& stack, const Names& services) {
-  TRY(core::compose::check_orphans_spared(*stack.job, stack.checkout.doubtful_orphans, services));
-  // To submit a stopped job would start it.
-  if (stack.job->stop) return core::ok_status();
-  TRY(const auto now, progress_of(call, *stack.job));
-  auto next = now.job;
-  TRY(core::compose::retire_services(now, services, next));
-  if (core::to_json(next) != core::to_json(now.job)) TRY(submit_change(call, now, services, std::move(next)));
-  TRY(pause_schedules(call, stack, services));
-  return await_end(call, stack.name, services);
+// The files are not read again, since they may have come from standard input.
+core::Status read_job_again(const Call& call, Stack& stack) {
+  TRY(stack.job, registered_job(call, stack.name));
+  if (stack.job && !is_from_compose(*stack.job)) return foreign_job(stack.name);
+  if (!stack.files) return core::ok_status();
+  TRY(stack.checkout, project::check_checkout(call, *stack.files, stack.job));
+  return core::ok_status();
 }
 
-core::Status stop_project(const Call& call, const Stack& stack) {
-  if (stack.job && !stack.checkout.doubtful_orphans.empty())
-    return retire_services(call, stack, services_but_orphans(stack));
-  TRY(remove_schedules(call, stack.name, Removal::all));
-  return stop_job(call, stack.name);
-}
-
-core::Result<int> down(Call& call) {
-  TRY(const auto stack, find_own_stack(call, Profiles::selected));
+core::Result<int> take_down(const Call& call, const Stack& stack) {
   TRY(check_services(stack, call.words));
   const bool has_orphans = !stack.checkout.doubtful_orphans.empty();
   const core::compose::VolumeRemoval removal(stack.name, stack.files ? &*stack.files : nullptr,
@@ -161,13 +177,15 @@ core::Result<int> down(Call& call) {
     if (auto rest = without_services(*stack.job, {call.words.begin(), call.words.end()});
         !rest.groups.empty())
       return remove_services(call, stack, std::move(rest), std::move(volumes));
-  TRY(remove_schedules(call, stack.name, dry ? Removal::dry_run_of_all : Removal::all));
-  TRY(delete_one_off_jobs(call, stack));
+  auto change = shutdown_of(stack);
+  TRY(change.work.removed_jobs, announce_removed_schedules(call, stack.name, nullptr, dry));
+  TRY(plan_removal_of_runs(call, stack, change));
   if (runs) call.say((dry ? "==> Would stop project " : "==> Stopping project ") + core::quoted(stack.name));
-  if (stack.job && !dry) TRY(stop_job(call, stack.name));
-  const int code = delete_volumes(call, volumes, call.has("dry-run"));
+  change.work.stops_job = stack.job.has_value();
+  change.work.purges_job = call.has("volumes") && stack.job && !removal.keeps_job();
+  change.volumes = std::move(volumes);
+  TRY(const int code, carry_out_shutdown(call, std::move(change)));
   if (dry) return code;
-  if (call.has("volumes") && stack.job && code == 0 && !removal.keeps_job()) TRY(purge_job(call, stack.name));
   const bool keeps_data = !call.has("volumes") && stack.job && !volume_sources(*stack.job).empty();
   call.say("==> Project " + core::quoted(stack.name) + (runs ? " is stopped" : " is not running") +
            (keeps_data
@@ -176,22 +194,35 @@ core::Result<int> down(Call& call) {
   return code;
 }
 
-int delete_volumes(const Call& call, const std::vector<ProjectVolume>& volumes, bool dry) {
-  int code = 0;
-  for (const auto& volume : volumes) {
-    if (!volume.why_kept.empty()) {
-      call.say("==> Keeping volume " + volume.name + ": " + volume.why_kept +
-               ". To delete it: nomad volume delete -type host " + volume.id);
-      continue;
-    }
-    call.say((dry ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
-    if (dry) continue;
-    if (const auto gone = call.api.remove("/v1/volume/host/" + path_id(volume.id)); !gone.ok()) {
-      call.err("Error deleting volume " + volume.name + ": " + gone.error().detail);
-      code = 1;
-    }
+}  // namespace
+
+core::Status retire_services(const Call& call, const Stack& stack, const Names& services) {
+  auto change = shutdown_of(stack);
+  TRY(plan_retirement(call, stack, services, change));
+  TRY(apply_change(call, std::move(change)));
+  return core::ok_status();
+}
+
+core::Status stop_project(const Call& call, const Stack& stack) {
+  if (stack.job && !stack.checkout.doubtful_orphans.empty())
+    return retire_services(call, stack, services_but_orphans(stack));
+  TRY(remove_schedules(call, stack.name, Removal::all));
+  return stop_job(call, stack.name);
+}
+
+core::Result<int> down(Call& call) {
+  constexpr int kTries = 5;
+  TRY(auto stack, find_own_stack(call, Profiles::selected));
+  // Stopping the whole project ends a migration on purpose. Removing some services waits for it, if the
+  // servers have found that this would kill it.
+  auto wait = only_exclusive({}, call.has("dry-run"));
+  for (int tries = 1;; ++tries) {
+    TRY(const bool waited, await_unlock(call, stack.name, wait));
+    if (waited || tries > 1) TRY(read_job_again(call, stack));
+    auto code = take_down(call, stack);
+    if (code.ok() || code.error().code != core::Errc::in_use || tries == kTries) return code;
+    if (!call.words.empty() || !stack.checkout.doubtful_orphans.empty()) wait.services.reset();
   }
-  return code;
 }
 
 core::Result<std::vector<ProjectVolume>> anonymous_volumes(const Call& call, const Stack& stack,

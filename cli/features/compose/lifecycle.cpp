@@ -129,6 +129,8 @@ core::Result<int> stop_named(const Call& call, const Stack& stack, const Names& 
 }
 
 core::Result<int> restart_named(const Call& call, const Stack& stack, const Names& services) {
+  // The requests go to the nodes, where the project's lock cannot refuse them.
+  TRY(await_unlock(call, stack.name, {.services = services}));
   TRY(confirm_unsaved(call, stack, services));
   TRY(const auto containers, containers_of(call, stack.name));
   auto next = *stack.job;

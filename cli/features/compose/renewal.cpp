@@ -17,33 +17,39 @@ Names ids_of_volumes(const std::vector<project::ProjectVolume>& volumes) {
 
 }  // namespace
 
-core::Result<int> renew_anonymous_volumes(const Call& call, const core::compose::Progress* running,
-                                          const Names& services) {
+core::Status plan_renewal(const Call& call, const core::compose::Progress* running, const Names& services,
+                          core::model::Job& next, ProjectChange& change) {
   TRY(const auto stack, find_stack(call));  // with the volumes of all services
-  if (running == nullptr) return delete_anonymous_volumes(call, stack, services);
-  auto next = running->job;
-  TRY(core::compose::stop_groups(*running, services, next));
-  for (auto& group : next.groups) {
+  TRY(change.volumes, anonymous_volumes(call, stack, services));
+  if (running == nullptr) return core::ok_status();
+  auto stopped = running->job;
+  TRY(core::compose::stop_groups(*running, services, stopped));
+  for (auto& group : stopped.groups) {
     if (!core::compose::has_service(group, services)) continue;
     Names own;
     for (const auto& task : group.tasks) own.insert(task.name);
     TRY(const auto volumes, anonymous_volumes(call, stack, own));
     core::compose::mark_renewing(group, ids_of_volumes(volumes));
+    const auto nodes = group.meta.find(core::model::kNodesMeta);
+    const auto started = std::ranges::find(next.groups, group.name, &core::model::TaskGroup::name);
+    if (nodes != group.meta.end() && started != next.groups.end())
+      started->meta[nodes->first] = nodes->second;
   }
-  if (core::to_json(next) != core::to_json(running->job))
-    TRY(submit_change(call, *running, services, std::move(next)));
-  // A run must not begin on a volume that is being deleted. `up` enables the schedule again.
-  TRY(pause_schedules(call, stack, services));
-  TRY(await_end(call, stack.name, services));
-  return delete_anonymous_volumes(call, stack, services);
+  if (core::to_json(stopped) != core::to_json(running->job))
+    TRY(change.add_version(*running, services, std::move(stopped)));
+  change.work.ending_services.assign(services.begin(), services.end());
+  // A run must not begin on a volume that is being deleted. The deferred jobs enable the schedule again.
+  return plan_pauses(call, stack, services, change);
+}
+
+bool is_renewing(const core::model::Job& job) {
+  return std::ranges::any_of(
+      job.groups, [](const auto& group) { return group.meta.contains(core::compose::kRenewingMeta); });
 }
 
 core::Result<Names> settle_renewal(const Call& call, const core::model::Job& registered,
                                    const Names& selected, const Names& resumed, bool dry_run) {
-  if (std::ranges::none_of(registered.groups, [](const auto& group) {
-        return group.meta.contains(core::compose::kRenewingMeta);
-      }))
-    return Names();
+  if (!is_renewing(registered)) return Names();
   TRY(auto volumes, project::host_volumes(call));
   auto renewal = core::compose::interrupted_renewal(registered, resumed, ids_of_volumes(volumes));
   std::erase_if(renewal.others, [&](const std::string& name) { return selected.contains(name); });

@@ -15,7 +15,6 @@
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/up.h"
 #include "cli/job/plan_text.h"
-#include "cli/job/run_wait.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/update.h"
 #include "core/features/compose/job_notes.h"
@@ -52,8 +51,8 @@ class Proposal {
  public:
   Proposal(Call& call, const Rollout& how) : call_(call), how_(how) {}
 
-  // Reads the files and the registered job. `first` is true in the command's first attempt.
-  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files, bool first) {
+  // Reads the files and the registered job. `settles`: finish an `up -V` that was left half done.
+  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files, bool settles) {
     TRY(project_, core::compose::read_project(options, files));
     update_.services = selected_ = project::selected_services(project_);
     if (selected_.empty())
@@ -63,12 +62,12 @@ class Proposal {
       update_.recreated =
           options.services.empty() ? selected_ : Names(options.services.begin(), options.services.end());
     update_.remove_orphans = how_.remove_orphans;
-    TRY(registered_, registered_job(call_, project_.name));
+    TRY(read_registered(settles));
     if (registered_ && !registered_->stop) {
       if (!is_from_compose(*registered_)) return foreign_job(project_.name);
       TRY(running_, progress_of(call_, *registered_));
     }
-    if (first && registered_ && is_from_compose(*registered_)) {
+    if (settles && registered_ && is_from_compose(*registered_)) {
       auto resumed = selected_;
       std::erase_if(resumed,
                     [&](const auto& name) { return how_.renew_volumes && update_.recreated.contains(name); });
@@ -132,16 +131,6 @@ class Proposal {
                                        how_.dry_run ? On::tell : (how_.asks ? On::ask : On::warn));
   }
 
-  // Renews the anonymous volumes for `up -V`, which stops their services. Returns the exit code.
-  core::Result<int> renew_volumes(project::Uploads& uploads) const {
-    TRY(check());
-    auto settled = next_;
-    TRY(project::settle_seeds(call_, settled, {.asks = how_.asks}));
-    // A failed upload must not leave the services stopped.
-    TRY(uploads.send(settled.attachments));
-    return renew_anonymous_volumes(call_, running_ ? &*running_ : nullptr, update_.recreated);
-  }
-
   // Translates the files alone, without merging the registered job, so that the result has the text of a job
   // file.
   core::Result<core::compose::Translation> unmerged() const {
@@ -150,7 +139,11 @@ class Proposal {
     return out;
   }
 
-  // Plans and registers the job. Returns nothing if the registered job has changed since read().
+  // Whether carry_out() has waited for the project's lock.
+  bool has_waited() const { return waited_; }
+
+  // Plans the job, and hands all writes to the servers. Returns nothing if the registered job may have
+  // changed since read().
   core::Result<std::optional<RolledOut>> carry_out() {
     RolledOut out{
         .project = project_.name, .services = selected_, .index = {}, .doubtful_orphans = kept_orphans_};
@@ -161,9 +154,9 @@ class Proposal {
     TRY(const auto plan, call_.shown<Planned>("Error during plan", answer.body.root()));
     if (plan.job_modify_index != base()) return std::optional<RolledOut>();
     ScheduleUpdate schedules;
-    TRY(schedules.prepare(call_, project_, next_.job, update_.services));
-    std::string evaluation;
-    if (running_ && plan.diff && plan.diff->type == core::model::DiffType::none) {
+    TRY(prepare_schedules(schedules));
+    const bool unchanged = running_ && plan.diff && plan.diff->type == core::model::DiffType::none;
+    if (unchanged) {
       // Upload even if the job is unchanged: the cluster may have lost all copies of a large attachment.
       if (!how_.dry_run) TRY(project::Uploads(call_).send(next_.attachments));
       if (schedules.empty())
@@ -173,6 +166,8 @@ class Proposal {
         out.code = 2;
       }
     } else {
+      TRY(waited_, await_unlock(call_, project_.name, {how_.deadline, how_.dry_run}));
+      if (waited_) return std::optional<RolledOut>();
       if (running_ && keep_ended(*running_, selected_, next_.job)) {
         TRY(answer, plan_of(call_, file()));
       }
@@ -180,25 +175,20 @@ class Proposal {
       TRY(refuse_unplaceable(project_, plan));
       TRY(project::check_ports(call_, running_ ? &*running_ : nullptr, next_, answer, how_.dry_run));
       if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
-      if (how_.dry_run) {
-        TRY(foresee_registration(call_, answer));
-      } else {
-        if (guard_) guard_->note_origin(next_.job);
-        const auto submitted = register_job(out.index);
-        if (!submitted.ok() && is_overtaken()) return std::optional<RolledOut>();
-        TRY(evaluation, submitted);
-      }
+      if (how_.dry_run) TRY(foresee_registration(call_, answer));
+      if (guard_ && !how_.dry_run) guard_->note_origin(next_.job);
     }
     if (how_.dry_run) {
       TRY(out.code, foresee_placement(call_, answer, next_.job, running_ ? &*running_ : nullptr, selected_));
+      schedules.announce(call_, true);
+      return std::optional(out);
     }
-    if (guard_ && !how_.dry_run) guard_->remember(!evaluation.empty());
-    TRY(schedules.carry_out(call_, out.project, how_.dry_run));
-    if (how_.keep_running && !how_.dry_run)
-      TRY(resume_schedules(call_, {out.project, {}, next_.job}, selected_));
-    if (how_.dry_run || out.code != 0) return std::optional(out);
-    if (const auto stored = pinning_->store(); !stored.ok() && !evaluation.empty())
-      print_warnings(call_, {stored.error().detail + ". After 'down', the tags may be looked up again"});
+    const auto applied = write(unchanged, schedules);
+    if (!applied.ok() && applied.error().code == core::Errc::in_use) return std::optional<RolledOut>();
+    if (!applied.ok()) return applied.error();
+    if (out.code != 0) return std::optional(out);
+    out.index = applied->version;
+    const auto& evaluation = applied->evaluation;
     TRY(out.code, follow_services(call_, out.project, selected_, how_, evaluation));
     return std::optional(out);
   }
@@ -241,20 +231,52 @@ class Proposal {
     return core::ok_status();
   }
 
-  bool is_overtaken() const {
-    const auto now = registered_job(call_, project_.name);
-    return now.ok() && *now && (*now)->job_modify_index != base();
+  // The job that `down -v` or `up -V` has left in between is no base for the next version.
+  core::Status read_registered(bool waits) {
+    for (bool again = true; again;) {
+      TRY(registered_, registered_job(call_, project_.name));
+      if (!waits || how_.dry_run || !registered_ || !(registered_->stop || is_renewing(*registered_))) break;
+      TRY(again, await_unlock(call_, project_.name, only_exclusive(how_.deadline)));
+    }
+    return core::ok_status();
   }
 
-  // Returns the id of the evaluation.
-  core::Result<std::string> register_job(core::Index& version) const {
-    TRY(const auto reply, submit(call_, file(), base()));
-    if (const auto found = reply.body.root().find("Warnings");
-        found.present && found.value.kind() == core::json::Kind::string && !found.value.string().empty())
-      call_.err(fitted("Job Warnings:\n" + std::string(found.value.string()), call_.context.columns));
-    TRY(const auto registration, call_.shown<Registration>("Error submitting job", reply.body.root()));
-    version = registration.version;
-    return call_.evaluation("Error submitting job", reply);
+  bool renews() const { return how_.renew_volumes && !how_.dry_run; }
+
+  core::Status prepare_schedules(ScheduleUpdate& schedules) const {
+    TRY(schedules.prepare(call_, project_, next_.job, update_.services,
+                          renews() ? update_.recreated : Names()));
+    if (!how_.keep_running || how_.dry_run) return core::ok_status();
+    auto kept = selected_;
+    std::erase_if(kept, [&](const std::string& name) { return update_.services.contains(name); });
+    return schedules.prepare_resumption(call_, {project_.name, {}, next_.job}, kept);
+  }
+
+  // Records the checkout and the pins.
+  void store_variables(bool changes_job) const {
+    if (guard_) guard_->remember(changes_job);
+    if (const auto stored = pinning_->store(); !stored.ok() && changes_job)
+      print_warnings(call_, {stored.error().detail + ". After 'down', the tags may be looked up again"});
+  }
+
+  // Every write of the command to the project is here.
+  core::Result<AppliedChange> write(bool unchanged, const ScheduleUpdate& schedules) {
+    ProjectChange change{.project = project_.name, .base = base()};
+    if (renews())
+      TRY(plan_renewal(call_, running_ ? &*running_ : nullptr, update_.recreated, next_.job, change));
+    auto& jobs = renews() ? change.deferred_jobs : change.jobs;
+    if (!unchanged || renews()) jobs.push_back({file(), base()});
+    jobs.insert(jobs.end(), schedules.versions().begin(), schedules.versions().end());
+    TRY(change.work.removed_jobs, announce_removed_schedules(call_, project_.name, &next_.job, false));
+    const bool has_variables = !jobs.empty();
+    if (has_variables) change.variables = project::collect_variables([&] { store_variables(!unchanged); });
+    TRY(auto applied, apply_change(call_, std::move(change), how_.deadline));
+    if (applied.code != 0)
+      return core::Error{core::Errc::conflict,
+                         "The services are stopped; 'nomad compose start' starts them."};
+    if (!has_variables || !applied.stored_variables) store_variables(!unchanged);
+    schedules.announce(call_, false);
+    return applied;
   }
 
   Call& call_;
@@ -268,6 +290,7 @@ class Proposal {
   Names kept_orphans_;  // they may be the services of another project
   std::optional<project::Pinning> pinning_;
   core::compose::Translation next_;
+  bool waited_ = false;
 };
 
 }  // namespace
@@ -291,25 +314,19 @@ core::Result<core::compose::Translation> job_for_cluster(Call& call,
 core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& options,
                                  const project::LocalFiles& files, Rollout how) {
   constexpr int kTries = 5;
-  project::Uploads uploads(call);
   auto said = how.warned;
-  for (int tries = 0; tries < kTries; ++tries) {
+  for (int tries = 0, failures = 0; failures < kTries; ++tries) {
     Proposal proposal(call, how);
-    TRY(proposal.read(options, files, tries == 0));
+    TRY(proposal.read(options, files, true));
     if (tries == 0) TRY(proposal.build());
     TRY(proposal.pin());
     proposal.warn(said);
     if (tries == 0) TRY(proposal.notice_docker_data());
-    if (!how.dry_run && std::exchange(how.renew_volumes, false)) {
-      TRY(const int code, proposal.renew_volumes(uploads));
-      if (code != 0)
-        return core::Error{core::Errc::conflict,
-                           "The services are stopped; 'nomad compose start' starts them."};
-      continue;
-    }
     TRY(auto done, proposal.carry_out());
     if (done) return std::move(*done);
-    call.say("==> The project has changed meanwhile; planning again");
+    failures = proposal.has_waited() ? 0 : failures + 1;
+    call.say(proposal.has_waited() ? "==> The project is free; planning again"
+                                   : "==> The project has changed meanwhile; planning again");
   }
   return core::Error{core::Errc::conflict, "Others keep changing the project. Try again."};
 }

@@ -3,8 +3,8 @@
 // job first, and then brings the periodic jobs in line with it.
 #pragma once
 
+#include "cli/features/compose/change.h"
 #include "cli/features/compose/project/project.h"
-#include "cli/features/compose/stack.h"
 #include "core/features/compose/job/schedule.h"
 
 namespace cli::compose {
@@ -13,21 +13,32 @@ namespace cli::compose {
 class ScheduleUpdate {
  public:
   // Plans the periodic jobs of those `services` that are scheduled in `next`, the project's job. Changes
-  // nothing.
+  // nothing. Those of `paused` are registered even if they are unchanged, because `up -V` disables them.
   core::Status prepare(const Call& call, const core::compose::Project& project, const core::model::Job& next,
-                       const Names& services);
+                       const Names& services, const Names& paused);
+  // Adds the paused schedules of these services, as they are registered.
+  core::Status prepare_resumption(const Call& call, const Stack& stack, const Names& services);
   bool empty() const { return changed_.empty(); }
-  // Registers the planned jobs, and removes the periodic jobs that are no longer wanted. Call it after the
-  // project's job is registered.
-  core::Status carry_out(const Call& call, const std::string& project, bool dry_run) const;
+  const std::vector<JobVersion>& versions() const { return changed_; }
+  void announce(const Call& call, bool dry_run) const;
 
  private:
-  std::vector<std::pair<ReadJob, core::Index>> changed_;  // with the modify index of the registered one
+  std::vector<JobVersion> changed_;
 };
 
-enum class Removal : std::uint8_t { stale, all, dry_run_of_all };
+// Names the periodic jobs of the project that `wanted`, its next job, does not schedule, and returns their
+// ids. If `wanted` is null, that is all of them.
+core::Result<std::vector<std::string>> announce_removed_schedules(const Call& call,
+                                                                  const std::string& project,
+                                                                  const core::model::Job* wanted,
+                                                                  bool dry_run);
+enum class Removal : std::uint8_t { stale, all };
 // Deletes periodic jobs with their runs, and waits until those have ended.
 core::Status remove_schedules(const Call& call, const std::string& project, Removal which);
+// The same for one job, which need not be periodic.
+core::Status remove_with_runs(const Call& call, const std::string& id);
+// Ends the runs of a periodic job that are under way.
+core::Status stop_runs(const Call& call, const std::string& id);
 
 struct Schedule {
   std::string service;
@@ -44,6 +55,8 @@ inline core::Result<std::vector<Container>> last_containers(const Call& call, co
 }
 // Launches no more runs, and ends those that are under way.
 core::Status pause_schedules(const Call& call, const Stack& stack, const Names& services);
+// The same as a part of a change.
+core::Status plan_pauses(const Call& call, const Stack& stack, const Names& services, ProjectChange& change);
 // Enables the schedules again. Runs that were missed are not launched.
 core::Status resume_schedules(const Call& call, const Stack& stack, const Names& services);
 

@@ -16,6 +16,8 @@ struct ProjectVariable {
   }
 };
 
+Variables* collected_variables = nullptr;  // set during collect_variables()
+
 core::json::Writer request_for(const ReadJob& file) {
   core::json::Writer w;
   w.begin_object();
@@ -43,9 +45,7 @@ core::Result<Reply> plan_of(const Call& call, const ReadJob& file) {
   return call.put("Error during plan", "/v1/job/" + path_id(file.job.id.text) + "/plan", w.take());
 }
 
-core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected) {
-  Uploads uploads(call);
-  TRY(uploads.send(file.attached));
+std::string registration_body(const ReadJob& file, core::Index expected) {
   auto w = request_for(file);
   if (!file.submission.source.empty() && file.submission.size() <= core::limits::kSubmissionBytesMax) {
     w.key("Submission");
@@ -56,7 +56,13 @@ core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index ex
   w.key("JobModifyIndex");
   w.uint64(expected.value);
   w.end_object();
-  return call.put("Error submitting job", "/v1/jobs", w.take());
+  return w.take();
+}
+
+core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected) {
+  Uploads uploads(call);
+  TRY(uploads.send(file.attached));
+  return call.put("Error submitting job", "/v1/jobs", registration_body(file, expected));
 }
 
 core::Result<VariableItems> read_variable(const Call& call, std::string_view failing,
@@ -70,8 +76,19 @@ core::Result<VariableItems> read_variable(const Call& call, std::string_view fai
 
 core::Status store_variable(const Call& call, std::string_view failing, const std::string& path,
                             VariableItems items) {
-  TRY(call.put(failing, "/v1/var/" + path, core::to_json(ProjectVariable{std::move(items)})));
+  if (collected_variables != nullptr)
+    (*collected_variables)[path] = std::move(items);
+  else
+    TRY(call.put(failing, "/v1/var/" + path, core::to_json(ProjectVariable{std::move(items)})));
   return core::ok_status();
+}
+
+Variables collect_variables(const std::function<void()>& stores) {
+  Variables out;
+  collected_variables = &out;
+  stores();
+  collected_variables = nullptr;
+  return out;
 }
 
 core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call) {

@@ -2,6 +2,8 @@
 // The requests about a project's job, variables and volumes.
 #pragma once
 
+#include <functional>
+
 #include "cli/call.h"
 #include "cli/common/job_file.h"
 #include "core/api/diff.h"
@@ -29,6 +31,7 @@ struct Planned {
 // Plans the job. The body of the reply decodes as Planned.
 core::Result<Reply> plan_of(const Call& call, const ReadJob& file);
 // `expected`: the modify index of the registered job, or 0 if there is none.
+std::string registration_body(const ReadJob& file, core::Index expected);
 core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index expected);
 
 using VariableItems = std::map<std::string, std::string>;
@@ -37,6 +40,9 @@ core::Result<VariableItems> read_variable(const Call& call, std::string_view fai
                                           const std::string& path);
 core::Status store_variable(const Call& call, std::string_view failing, const std::string& path,
                             VariableItems items);
+using Variables = std::map<std::string, VariableItems>;  // by path
+// Returns what `stores` passes to store_variable(), and writes none of it.
+Variables collect_variables(const std::function<void()>& stores);
 
 struct ProjectVolume {
   std::string id, name, node, created_by;

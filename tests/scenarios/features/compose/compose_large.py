@@ -54,15 +54,18 @@ def converted(results: Results, shop: Shop) -> None:
     results.check('Do not run it over' in shop.run('-p', 'other', 'convert').stderr, 'convert of another project does not warn')
 
 
-def interrupt_renewal(shop: Shop) -> str:
-    """The command waits for the service, which waits for the file "end". Returns the id of that file's volume."""
+def interrupt_renewal(shop: Shop, cancel: bool) -> str:
+    """The servers wait for the service, which waits for the file "end". Returns the id of that file's volume."""
     cache = next(one['ID'] for one in shop.api.get('/v1/volumes?type=host') if 'cache' in one['Name'])
     inside(shop, 'app', 'echo kept >cache/file; echo kept >store/file')
+    before = {one['ID'] for one in shop.api.allocations('shop')}
     up = host.start('up', shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', 'up', '-V')
     host.until('the service is stopped', lambda: 'compose_renewing' in json.dumps(shop.api.get('/v1/job/shop')))
     up.kill()
+    if cancel:
+        nomad(shop, 'procedure', 'cancel', 'shop')
     (pathlib.Path(shop.api.get(f'/v1/volume/host/{cache}')['HostPath']) / 'end').touch()
-    host.until('it has ended', lambda: all(one['ClientStatus'] != 'running' for one in shop.api.allocations('shop')))
+    host.until('it has ended', lambda: all(one['ClientStatus'] != 'running' for one in shop.api.allocations('shop') if one['ID'] in before))
     return str(cache)
 
 
@@ -70,12 +73,15 @@ def renewals(results: Results, shop: Shop) -> None:
     project(app={'volumes': ['/cache'], 'stop_signal': 'SIGTERM', 'stop_grace_period': '2m',
                  'command': ['sh', '-c', 'trap "until rm cache/end; do sleep 0.1; done; exit" TERM; sleep 1000 & wait']})
     shop.out('up')
-    interrupt_renewal(shop)
+    interrupt_renewal(shop, cancel=True)
     shop.out('up')
     results.equal('a renewal that had not begun', inside(shop, 'app', 'cat cache/file store/file'), 'kept kept')
-    nomad(shop, 'volume', 'delete', '-type', 'host', interrupt_renewal(shop))
+    nomad(shop, 'volume', 'delete', '-type', 'host', interrupt_renewal(shop, cancel=True))
     shop.out('up')
     results.equal('one that had', inside(shop, 'app', 'find cache store -type f'), '')
+    interrupt_renewal(shop, cancel=False)
+    host.until('the servers have started the service', lambda: shop.run('exec', 'app', 'true').returncode == 0)
+    results.equal('one that the servers have finished', inside(shop, 'app', 'find cache store -type f'), '')
 
 
 def large(engine: str, results: Results) -> None:
