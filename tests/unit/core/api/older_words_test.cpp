@@ -46,6 +46,8 @@ TEST_CASE("an entry with an unknown word is left out, or gets a known word", "[a
                    R"({"Changes":[{"Kind":"volume"},{"Kind":"job"}],"Older":7})") ==
         R"({"Changes":[{"Kind":"job"}],"Older":7})");
   CHECK(as_read_at(kLevel5, "/v1/node/a", R"({"Conditions":[{"Kind":"later"}]})") == R"({"Conditions":[]})");
+  CHECK(as_read_at(kLevel5, "/v1/procedures", R"([{"Kind":"up"},{"Kind":"move"}])") ==
+        R"([{"Kind":"move"}])");
   CHECK(as_read_at(kLevel4, "/v1/problems",
                    R"([{"Kind":"route","Name":"stuck","Cause":"stuck"},{"Kind":"volume"}])") ==
         R"([{"Kind":"job","Name":"stuck","Cause":""},{"Kind":"backup"}])");
