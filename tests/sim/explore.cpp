@@ -135,6 +135,9 @@ std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
   if (setup.subject == sim::Subject::client)
     for (const auto check : client_checks())
       if (auto broken = check(seed); !broken.empty()) return broken;
+  if (setup.subject == sim::Subject::servers)
+    for (const auto check : sim::feature_list().server_checks)
+      if (auto broken = check(seed); !broken.empty()) return broken;
   if (auto broken = overload_of(seed, setup); !broken.empty()) return broken;
   const auto first = with_history(seed, setup, run);
   if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;

@@ -59,6 +59,7 @@ using SeedCheck = std::string (*)(std::uint64_t seed);
 
 struct FeatureList {
   Participants (*participants)(const HistoryParts&) = nullptr;
+  std::vector<SeedCheck> server_checks = {};  // each seed of `sim` runs them
   std::vector<SeedCheck> client_checks = {};  // each seed of `sim --client` runs them
   std::unique_ptr<ClusterHistory> (*cluster_history)(std::uint64_t seed, const Setup&) = nullptr;
 };
