@@ -17,6 +17,7 @@ namespace {
 using core::model::ProjectOperation;
 using core::model::ProjectResponse;
 using core::model::ProjectStage;
+using project::poll_project;
 using project::ProjectVolume;
 
 // Most containers stop sooner, and the command then prints nothing about it.

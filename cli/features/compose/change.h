@@ -3,10 +3,14 @@
 // the servers in one request, so it may be killed at any moment.
 #pragma once
 
-#include "cli/features/compose/lock.h"
+#include "cli/features/compose/project/lock.h"
 #include "cli/features/compose/stack.h"
 
 namespace cli::compose {
+
+using project::await_unlock;
+using project::Deadline;
+using project::only_exclusive;
 
 struct JobVersion {
   ReadJob file;

@@ -3,11 +3,12 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "cli/call.h"
 #include "core/features/compose/model/operation.h"
 
-namespace cli::compose {
+namespace cli::project {
 
 using Deadline = std::optional<core::WallTime>;
 
@@ -32,4 +33,4 @@ inline LockWait only_exclusive(Deadline deadline = {}, bool dry_run = false) {
   return {deadline, dry_run, std::set<std::string>()};
 }
 
-}  // namespace cli::compose
+}  // namespace cli::project

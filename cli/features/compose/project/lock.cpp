@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "cli/features/compose/lock.h"
+#include "cli/features/compose/project/lock.h"
 
 #include <algorithm>
 
 #include "cli/common/progress.h"
-#include "cli/features/compose/stack.h"
 
-namespace cli::compose {
+namespace cli::project {
 namespace {
 
+constexpr core::Duration kStatusLooksApart = std::chrono::milliseconds(200);
 // Long enough for an election, or the restart of a server.
 constexpr core::Duration kStatusUnseenFor = std::chrono::minutes(1);
 
@@ -32,7 +32,7 @@ core::Status poll_project(
     const Call& call, const std::string& project,
     const std::function<core::Result<bool>(const core::model::ProjectStatus&)>& is_done) {
   auto seen_at = call.context.now();
-  return poll_eagerly(kPollInterval, [&]() -> core::Result<bool> {
+  return poll_eagerly(kStatusLooksApart, [&]() -> core::Result<bool> {
     const auto status = project_status(call, project);
     if (!status.ok() && status.error().code != core::Errc::denied &&
         call.context.now() - seen_at < kStatusUnseenFor)
@@ -61,4 +61,4 @@ core::Result<bool> await_unlock(const Call& call, const std::string& project, co
   return !said.empty();
 }
 
-}  // namespace cli::compose
+}  // namespace cli::project
