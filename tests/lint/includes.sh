@@ -73,13 +73,14 @@ for folder in core/features/*/model; do
 done
 for folder in core/features/*/client; do may "$folder" "$client|core/$any/(model|client)/"; done
 # All else is the servers' part, but for most of Compose, which runs in the commands.
-may core/features "$server|core/$any/|core/history/feature_table\.h" '[a-z]+/(model|client)/|compose/(read|job|decisions)/'
+may core/features "$server|core/$any/|core/history/feature_table\.h" '[a-z]+/(model|client)/|compose/'
 if includes core/features | grep -E "\"core/$any/client/" | grep -vE "^core/$any/client/"; then bad=1; fi
 ingress='core/(base|model)/|core/features/(ingress/(traffic/|release/|[a-z_]+\.h)|network/model/)'
 may core/features/ingress "$ingress|core/usage/traffic\.h|core/sched/rules/regex\.h|core/sched/(update_hold|reconcile/changes)\.h|core/health/problems?\.h" \
   'client/|server/|hooks/|(server_table|procedures)\.cpp'
 may core/features/compose "core/(base|model|cron|hcl|jobspec|container|health)/|core/sched/feature_table\.h|core/features/(compose/|ingress/[a-z_]+\.h)|core/$any/model/" \
   'server/|server_table\.cpp|procedures\.'
+may core/features/compose/server "$server|core/features/compose/|core/features/volumes/host_volumes/"
 may core/features/compose/read 'core/base/|core/features/compose/read/'
 may store/features "core/(base|model)/|core/$any/model/|core/features/ingress/(event|records)\.h|store/(state/|feature)"
 for folder in agent/features/*/server; do may "$folder" "$agent_server|agent/$any/(server|config)/"; done

@@ -2,8 +2,8 @@
 // `compose down`.
 #include <algorithm>
 
+#include "cli/features/compose/change.h"
 #include "cli/features/compose/project/checkout_guard.h"
-#include "cli/features/compose/renewal.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/up.h"
 #include "core/features/compose/job/volume_removal.h"

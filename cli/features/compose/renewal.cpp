@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "cli/features/compose/renewal.h"
+// Renews anonymous volumes for `up -V`.
+#include "cli/features/compose/change.h"
 
 #include <fmt/format.h>
 

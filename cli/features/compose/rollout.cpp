@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/common/monitor.h"
+#include "cli/features/compose/change.h"
 #include "cli/features/compose/dry_run.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
@@ -11,7 +12,6 @@
 #include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/project/shared_routes.h"
 #include "cli/features/compose/project/uploads.h"
-#include "cli/features/compose/renewal.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/up.h"
 #include "cli/job/plan_text.h"
