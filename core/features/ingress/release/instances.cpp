@@ -53,6 +53,13 @@ bool ReleaseGroup::is_at(ReleaseStage stage) const {
   return stored != nullptr && stored->key.version == job.job_modify_index && stored->stage == stage;
 }
 
+bool ReleaseGroup::has_only_baseline() const {
+  return stored != nullptr && stored->has_baseline && stored->until != stored->key.version &&
+         std::ranges::none_of(members, [&](const ReleaseMember& member) {
+           return member.is_reference() && member.alloc->create_index < job.job_modify_index;
+         });
+}
+
 bool ReleaseGroup::awaits_record() const {
   const auto version = job.job_modify_index;
   if (policy.check == ReleaseCheck::off || job.stable ||
@@ -61,8 +68,8 @@ bool ReleaseGroup::awaits_record() const {
   const auto calls_for_check = [&](const ReleaseMember& member) {
     return member.suspect || (is_outgoing(member) && !routes(member).addresses.empty());
   };
-  return std::ranges::any_of(members, calls_for_check) && !is_automatic_revert(view, job) &&
-         !watching_nodes(view).empty();
+  return (std::ranges::any_of(members, calls_for_check) || has_only_baseline()) &&
+         !is_automatic_revert(view, job) && !watching_nodes(view).empty();
 }
 
 bool ReleaseGroup::is_outgoing(const ReleaseMember& member) const {

@@ -36,6 +36,9 @@ struct ReleaseGroup {
 
   // Whether the stored release is that of the current version, and is at this stage.
   bool is_at(ReleaseStage stage) const;
+  // Whether a release that has not passed has replaced the last good instance, and none has succeeded since.
+  // The stored answers of that instance are then the measure.
+  bool has_only_baseline() const;
   // Whether a deployment of the current version is to be checked, and has no record yet.
   bool awaits_record() const;
   // Whether the update replaces this reference.

@@ -31,8 +31,8 @@ Release first_record(const ReleaseGroup& group, WallTime now) {
     out.inherited.push_back(member.alloc->id);
     if (ingress::is_among(group.stored->admitted, member.alloc->id)) out.admitted.push_back(member.alloc->id);
   }
-  if (!out.inherited.empty() && std::ranges::none_of(group.members, &ingress::ReleaseMember::is_reference)) {
-    out.has_baseline = group.stored->has_baseline;
+  if (group.has_only_baseline()) {
+    out.has_baseline = true;
     out.baseline = group.stored->baseline;
     out.before = group.stored->before;
   }

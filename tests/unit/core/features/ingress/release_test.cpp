@@ -170,6 +170,28 @@ TEST_CASE("visitors fail a release, whose instance then gets no traffic in later
   CHECK(scene.hold().undecided == !reverts);
 }
 
+TEST_CASE("the successor of a failed single instance is compared with the last good one") {
+  UpdateScene scene(1);
+  const auto stop = [&](Allocation alloc) {
+    alloc.desired_status = DesiredStatus::stop;
+    alloc.client_status = ClientStatus::complete;
+    scene.state.put(std::make_shared<const Allocation>(std::move(alloc)));
+  };
+  scene.look();
+  scene.answers(scene.old[0], 200);
+  stop(*scene.old[0]);
+  for (const int port : {22000, 23000}) {
+    const auto fresh = scene.start(port);
+    scene.look();
+    scene.failures.clear();
+    for (int second = 0; second < 12; ++second, scene.now += 1s) scene.answers(fresh, 500);
+    CHECK_FALSE(scene.failures.empty());
+    scene.add_version({});
+    scene.deploy();
+    stop(*fresh);  // the scheduler is quicker than the leader's first record
+  }
+}
+
 TEST_CASE("a release is not checked if that is off, has no old instance, or no node can") {
   const auto [replicas, tag, level] = GENERATE(table<int, std::string, const char*>(
       {{1, "nomad.release.check=off", "6"}, {0, "other", "6"}, {1, "other", "5"}}));
