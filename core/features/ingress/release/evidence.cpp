@@ -14,7 +14,7 @@ constexpr double kShareMargin = 0.02;
 // The G-test exceeds this by chance about once in 10,000 times.
 constexpr double kSignificantG = 15;
 
-// 501 is the answer to a method that the service lacks, and no failure.
+// A service that lacks GET answers 501, which is no failure in itself.
 bool has_failed(const ProbeResult& result) {
   if (result.end == ProbeEnd::answered) return result.status >= 500 && result.status != 501;
   return result.end != ProbeEnd::redirect_loop;
@@ -33,7 +33,7 @@ std::optional<FindingKind> kind_of_fault(const ProbeResult& result, const ProbeR
   if (has_failed(old)) return std::nullopt;
   if (result.end == ProbeEnd::timed_out)
     return old.took < kProbeTimeout / 2 ? std::optional(hanging) : std::nullopt;
-  if (has_failed(result)) return failing;
+  if (has_failed(result) || (result.status == 501 && old.status != 501)) return failing;
   if (old.end == ProbeEnd::redirect_loop) return std::nullopt;
   if (result.end == ProbeEnd::redirect_loop) return redirect_loop;
   if (result.status == 404 && old.status != 404) return not_found;

@@ -16,6 +16,20 @@ bool is_request_path(std::string_view path) {
          std::ranges::all_of(path, [](char c) { return c > ' ' && c <= '~'; });
 }
 
+// Resolves "." and "..", as a browser does with a Location (RFC 3986, 5.2.4). REQUIRES: it starts with "/".
+std::string without_dot_segments(std::string_view target) {
+  const auto query = std::min(target.find('?'), target.size());
+  std::string out;
+  bool in_folder = false;
+  for (const auto segment : ascii::split(target.substr(1, query - 1), '/')) {
+    in_folder = segment == "." || segment == "..";
+    if (segment == ".." && !out.empty()) out.erase(out.rfind('/'));
+    if (!in_folder) out.append("/").append(segment);
+  }
+  if (in_folder || out.empty()) out += '/';
+  return out.append(target.substr(query));
+}
+
 // A route over HTTPS replaces its twin over HTTP, which mostly just redirects.
 void add_root(Probe probe, InstanceRoutes& out) {
   if (probe.host.starts_with('*')) probe.host.replace(0, 1, "www");
@@ -146,7 +160,9 @@ std::optional<Probe> redirected(const Probe& probe, std::string_view location) {
     next.path =
         (location.starts_with('?') ? file : file.substr(0, file.rfind('/') + 1)) + std::string(location);
   }
-  if (!is_request_path(next.path) || !next.path.starts_with(probe.root)) return std::nullopt;
+  if (!is_request_path(next.path)) return std::nullopt;
+  next.path = without_dot_segments(next.path);
+  if (!next.path.starts_with(probe.root)) return std::nullopt;
   return next;
 }
 
