@@ -27,6 +27,38 @@ bool is_automatic_revert(const model::StateView& view, const model::Job& job) {
   });
 }
 
+bool has_service_with_tags(const model::Allocation& alloc, const model::Service& service) {
+  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  return group != nullptr && std::ranges::any_of(all_services(*group), [&](const model::Service* one) {
+           return one->name == service.name && one->tags == service.tags;
+         });
+}
+
+// Only nodes replace variables, so such tags are taken from an old instance. Empty if none has them.
+std::vector<std::string> promoted_tags(const ReleaseGroup& group, const model::Service& service) {
+  if (std::ranges::all_of(service.tags, [](const std::string& tag) { return tag.find("${") == tag.npos; }))
+    return service.tags;
+  for (const auto& one : group.of_job)
+    if (!one.alloc->is_canary() && is_instance_of(one, group.group, service) &&
+        has_service_with_tags(*one.alloc, service))
+      return one.service->tags;
+  return {};
+}
+
+std::vector<Instance> promoted_instances(const ReleaseGroup& group, const AllocId& canary) {
+  std::vector<Instance> out;
+  for (const auto* service : all_services(group.group)) {
+    if (service->canary_tags.empty()) continue;
+    for (const auto& one : group.of_job) {
+      if (one.alloc->id != canary || !is_instance_of(one, group.group, *service)) continue;
+      auto later = std::make_shared<model::ServiceRegistration>(*one.service);
+      later->tags = promoted_tags(group, *service);
+      if (model::enables_traefik(later->tags)) out.push_back({one.alloc, std::move(later), one.ready});
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 ReleaseGroup::ReleaseGroup(const model::StateView& state, const model::Job& of, const model::TaskGroup& which)
@@ -43,9 +75,12 @@ ReleaseGroup::ReleaseGroup(const model::StateView& state, const model::Job& of, 
   for (const auto& alloc : view.pick_of(model::key(job), model::is_live)) {
     if (alloc->task_group != group.name) continue;
     auto& member = members.emplace_back(ReleaseMember{alloc, std::move(routed[alloc->id])});
-    member.ready = std::ranges::any_of(member.instances, &Instance::ready);
     member.current = alloc->job && alloc->job->job_modify_index == job.job_modify_index;
     member.suspect = stored != nullptr && belongs_to(*stored, *alloc, job);
+    if (member.suspect && member.current && alloc->is_canary())
+      member.promoted = promoted_instances(*this, alloc->id);
+    member.ready = std::ranges::any_of(member.instances, &Instance::ready) ||
+                   std::ranges::any_of(member.promoted, &Instance::ready);
   }
 }
 
@@ -78,7 +113,12 @@ bool ReleaseGroup::is_outgoing(const ReleaseMember& member) const {
 }
 
 InstanceRoutes ReleaseGroup::routes(const ReleaseMember& member) const {
-  return routes_of(member.instances, group, of_job);
+  if (member.promoted.empty()) return routes_of(member.instances, group, of_job);
+  auto all = member.promoted;
+  all.insert(all.end(), member.instances.begin(), member.instances.end());
+  auto out = routes_of(all, group, of_job);
+  out.in_turns = false;  // it does not get the visitors of the old instances yet
+  return out;
 }
 
 model::DeploymentPtr current_deployment(const model::StateView& view, const model::Job& job) {

@@ -14,6 +14,9 @@ struct ReleaseMember {
   bool ready = false;                    // one of them is
   bool current = false;                  // it is of the job's current version
   bool suspect = false;                  // it is of the stored release, which has not passed
+  // Of a canary with canary_tags: its services with the tags that its promotion gives them. They count for
+  // `ready`, so that it is probed while the old instances still run.
+  std::vector<Instance> promoted = {};
 
   // New instances are compared with these.
   bool is_reference() const { return ready && !suspect; }
