@@ -23,6 +23,7 @@ using core::compose::Translation;
 using core::model::ImageLookupState;
 
 constexpr core::Duration kLookupInterval = std::chrono::milliseconds(100);
+constexpr core::Duration kSilentLookup = std::chrono::seconds(5);
 
 struct PlannedUpdates {
   std::map<std::string, core::model::DesiredUpdates> groups;
@@ -60,14 +61,22 @@ core::Result<ImageLookupState> look_up_once(const Call& call, core::model::Image
   asked.id = net::secure::random_uuid();
   ImageLookupState state;
   std::string said;
+  const auto began = call.context.now();
+  const auto awaited = "the lookup of image " + asked.image;
   const auto poll = [&]() -> core::Result<bool> {
-    const auto reply = call.put(kFailing, "/v1/images/lookup", core::to_json(asked));
+    const auto reply = ask_aloud(call, awaited, [&](const Call& one) {
+      return one.put(kFailing, "/v1/images/lookup", core::to_json(asked));
+    });
     if (!reply.ok() && reply.error().code == core::Errc::not_found && state.node.empty()) return true;
     if (!reply.ok()) return reply.error();
     TRY(state, call.shown<ImageLookupState>(kFailing, reply->body.root()));
     asked.nodes = {state.node};
     if (!quiet && !state.progress.empty() && std::exchange(said, state.progress) != state.progress)
       call.err("==> " + state.node_name + ": " + said);
+    if (!state.done && said.empty() && call.context.now() - began > kSilentLookup) {
+      said = "Waiting for " + awaited + " on node " + state.node_name;
+      call.err("==> " + said);
+    }
     return state.done;
   };
   TRY(poll_eagerly(kLookupInterval, poll));

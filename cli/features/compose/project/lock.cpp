@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/common/progress.h"
+#include "cli/features/compose/project/requests.h"
 
 namespace cli::project {
 namespace {
@@ -22,8 +23,8 @@ bool must_wait(const std::optional<core::model::ProjectLock>& lock, const LockWa
 }  // namespace
 
 core::Result<core::model::ProjectStatus> project_status(const Call& call, const std::string& project) {
-  auto status = call.read<core::model::ProjectStatus>("Error querying the project's procedures",
-                                                      "/v1/compose/" + path_id(project) + "/operations");
+  auto status = read_aloud<core::model::ProjectStatus>(call, "Error querying the project's procedures",
+                                                       "/v1/compose/" + path_id(project) + "/operations");
   if (!status.ok() && status.error().code == core::Errc::not_found) return core::model::ProjectStatus();
   return status;
 }

@@ -55,7 +55,7 @@ struct KnownNode {
 
 // Adds the cluster's nodes and volumes. Either stays unset if the token may not read it.
 core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
-  auto nodes = call.read<std::vector<KnownNode>>("Error querying nodes", "/v1/nodes");
+  auto nodes = read_aloud<std::vector<KnownNode>>(call, "Error querying nodes", "/v1/nodes");
   if (!nodes.ok() && nodes.error().code == core::Errc::unavailable) return nodes.error();
   if (nodes.ok())
     std::erase_if(*nodes, [](const KnownNode& node) {

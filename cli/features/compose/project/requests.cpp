@@ -8,6 +8,8 @@
 namespace cli::project {
 namespace {
 
+constexpr core::Duration kSilentRequest = std::chrono::seconds(5);
+
 struct ProjectVariable {
   VariableItems items;
   template <class Visit>
@@ -29,8 +31,28 @@ core::json::Writer request_for(const ReadJob& file) {
 
 }  // namespace
 
+core::Result<Reply> ask_aloud(const Call& call, const std::string& awaited,
+                              const std::function<core::Result<Reply>(const Call&)>& send) {
+  auto hasty = call;
+  hasty.api.use_timeout(kSilentRequest);
+  const auto began = std::chrono::steady_clock::now();
+  auto reply = send(hasty);
+  // A timeout has the same code as a refused connection. Its timer may fire a little early.
+  if (reply.ok() || reply.error().code != core::Errc::unavailable ||
+      std::chrono::steady_clock::now() - began < kSilentRequest / 2)
+    return reply;
+  call.err("==> Waiting for " + awaited);
+  return send(call);
+}
+
+core::Result<Reply> get_aloud(const Call& call, std::string_view failing, const std::string& path,
+                              const Api::Parameters& parameters) {
+  return ask_aloud(call, "an answer from " + call.api.address(),
+                   [&](const Call& one) { return one.get(failing, path, parameters); });
+}
+
 core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id) {
-  const auto reply = call.get("Error querying job", "/v1/job/" + path_id(id));
+  const auto reply = get_aloud(call, "Error querying job", "/v1/job/" + path_id(id));
   if (!reply.ok() && reply.error().code == core::Errc::not_found) return std::optional<core::model::Job>();
   if (!reply.ok()) return reply.error();
   TRY(auto job, core::model::job_from_api(reply->body.root()));
@@ -42,7 +64,10 @@ core::Result<Reply> plan_of(const Call& call, const ReadJob& file) {
   w.key("Diff");
   w.boolean(true);
   w.end_object();
-  return call.put("Error during plan", "/v1/job/" + path_id(file.job.id.text) + "/plan", w.take());
+  const auto body = w.take();
+  return ask_aloud(call, "the plan from " + call.api.address(), [&](const Call& one) {
+    return one.put("Error during plan", "/v1/job/" + path_id(file.job.id.text) + "/plan", body);
+  });
 }
 
 std::string registration_body(const ReadJob& file, core::Index expected) {
@@ -67,7 +92,7 @@ core::Result<Reply> submit(const Call& call, const ReadJob& file, core::Index ex
 
 core::Result<VariableItems> read_variable(const Call& call, std::string_view failing,
                                           const std::string& path) {
-  auto stored = call.read<ProjectVariable>(failing, "/v1/var/" + path);
+  auto stored = read_aloud<ProjectVariable>(call, failing, "/v1/var/" + path);
   if (stored.ok()) return std::move(stored->items);
   if (stored.error().code == core::Errc::not_found || stored.error().code == core::Errc::denied)
     return VariableItems();
@@ -92,7 +117,8 @@ Variables collect_variables(const std::function<void()>& stores) {
 }
 
 core::Result<std::vector<ProjectVolume>> host_volumes(const Call& call) {
-  return call.read<std::vector<ProjectVolume>>("Error querying volumes", "/v1/volumes", {{"type", "host"}});
+  return read_aloud<std::vector<ProjectVolume>>(call, "Error querying volumes", "/v1/volumes",
+                                                {{"type", "host"}});
 }
 
 }  // namespace cli::project

@@ -11,6 +11,20 @@
 
 namespace cli::project {
 
+// Sends a request that changes nothing. If it gets no answer within some seconds, says that the command waits
+// for `awaited`, and sends it again with the usual timeout.
+core::Result<Reply> ask_aloud(const Call& call, const std::string& awaited,
+                              const std::function<core::Result<Reply>(const Call&)>& send);
+// Call::get() and Call::read() by way of ask_aloud().
+core::Result<Reply> get_aloud(const Call& call, std::string_view failing, const std::string& path,
+                              const Api::Parameters& parameters = {});
+template <class T>
+core::Result<T> read_aloud(const Call& call, std::string_view failing, const std::string& path,
+                           const Api::Parameters& parameters = {}) {
+  TRY(const auto reply, get_aloud(call, failing, path, parameters));
+  return call.shown<T>(failing, reply.body.root());
+}
+
 // Unset if there is no such job. Its strings are exactly as stored, so that the job can be submitted again.
 core::Result<std::optional<core::model::Job>> registered_job(const Call& call, const std::string& id);
 

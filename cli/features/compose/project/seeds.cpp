@@ -123,7 +123,11 @@ class SeedCheck {
   // A node of release 0.5 refuses the fields that it does not know.
   core::Result<Reply> ask_node(const std::string& failing, const std::string& node, const Seed& part) const {
     const auto ask = [&](const Seed& seed) {
-      return call_.put(failing, "/v1/client/volume/seed", core::to_compact_json(seed), {{"node_id", node}});
+      return ask_aloud(call_, "node " + call_.id(node) + " to compare the files of volume " + seed.volume,
+                       [&](const Call& one) {
+                         return one.put(failing, "/v1/client/volume/seed", core::to_compact_json(seed),
+                                        {{"node_id", node}});
+                       });
     };
     auto reply = ask(part);
     if (reply.ok() || part.checkout.empty() || knows_data(node)) return reply;
