@@ -197,7 +197,13 @@ void warn_of_edited_files(const Call& call, const Stack& stack, const Names& ser
       if (services.contains(task.name) &&
           std::ranges::any_of(task.attachments, core::compose::is_mounted_path))
         mounting.insert(task.name);
-  if (!mounting.empty()) (void)check_edited_files(call, stack, mounting);
+  if (mounting.empty()) return;
+  // One file that cannot be read hides the edits of all others. A token that may not compare hears nothing.
+  if (const auto checked = check_edited_files(call, stack, mounting);
+      !checked.ok() && checked.error().code != core::Errc::denied)
+    print_warnings(call,
+                   {"cannot tell whether mounted files were edited, so the containers may have older ones: " +
+                    checked.error().detail});
 }
 
 }  // namespace cli::compose

@@ -41,6 +41,10 @@ def warnings(results: Results, shop: Shop) -> None:
         results.check(done.returncode == 0 and './nginx.conf differs' in done.stderr and 'compose sync web' in done.stderr
                       and './key' not in done.stderr and 'differs' not in done.stdout, f'{words}: {done}')
     results.equal('the warnings without the files', shop.run('-p', 'shop', 'exec', 'web', 'true').stderr, '')
+    locally('mv key key.away')
+    unread = shop.run('exec', 'web', 'true')
+    results.check(unread.returncode == 0 and ('cannot tell whether' in unread.stderr or 'differs' in unread.stderr), f'a missing secret hides an edit: {unread}')
+    locally('mv key.away key')
     nodes = [one['ID'] for one in shop.api.get('/v1/nodes')]
     shop.api.command('node', 'eligibility', '-disable', *nodes)
     results.check('./key differs' in shop.run('exec', 'app', 'true').stderr, 'no warning while no node could take a new container')
