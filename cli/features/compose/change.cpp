@@ -123,7 +123,8 @@ core::Result<std::optional<ProjectResponse>> hand_over(const Call& call, const P
   core::model::ProjectRequest request{.by = user_and_host(call),
                                       .job_modify_index = change.base,
                                       .variables = change.variables,
-                                      .work = change.work};
+                                      .work = change.work,
+                                      .intent = change.intent};
   TRY(request.jobs, upload_versions(change.jobs, uploads));
   TRY(request.deferred_jobs, upload_versions(change.deferred_jobs, uploads));
   auto body = core::to_json(request);
@@ -153,7 +154,7 @@ core::Result<ProjectOperation> await_work(const Call& call, const std::string& p
                                           Deadline deadline) {
   ProjectOperation last;
   const auto began = call.context.now();
-  bool said = false;
+  std::optional<ProjectStage> said;
   TRY(poll_project(call, project, [&](const core::model::ProjectStatus& status) -> core::Result<bool> {
     const auto found = std::ranges::find(status.operations, id, &ProjectOperation::id);
     if (found == status.operations.end())
@@ -162,7 +163,7 @@ core::Result<ProjectOperation> await_work(const Call& call, const std::string& p
     last = *found;
     if (!last.has_work()) return true;
     const auto now = call.context.now();
-    if (now - began > kQuietStop && !std::exchange(said, true))
+    if (now - began > kQuietStop && std::exchange(said, last.stage) != last.stage)
       call.say(std::string("==> Waiting for ") +
                (last.stage == ProjectStage::stopping ? "the containers to stop" : "the volumes' nodes") +
                ". The servers go on if this command is interrupted");

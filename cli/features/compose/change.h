@@ -26,6 +26,7 @@ struct ProjectChange {
   core::model::ProjectWork work = {};                // apply_change() adds the volumes
   std::vector<project::ProjectVolume> volumes = {};  // also those that are kept, which are only named
   std::vector<JobVersion> deferred_jobs = {};        // registered if all volumes were deleted
+  core::model::ProjectIntent intent = {};
 
   // Adds a version of the project's job that changes these services, as submit_change() would register it.
   core::Status add_version(const core::compose::Progress& now, const Names& services, core::model::Job next);

@@ -15,6 +15,7 @@
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/up.h"
 #include "cli/job/plan_text.h"
+#include "core/features/compose/decisions/arrival.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/update.h"
 #include "core/features/compose/job_notes.h"
@@ -45,14 +46,25 @@ core::Status refuse_unplaceable(const core::compose::Project& project, const Pla
   return text.empty() ? core::ok_status() : core::Error{core::Errc::rejected, text + "Nothing was changed."};
 }
 
+Names changed_groups(const Planned& plan) {
+  Names out;
+  if (plan.diff)
+    for (const auto& group : plan.diff->groups)
+      if (group.type != core::model::DiffType::none) out.insert(group.name);
+  return out;
+}
+
 // One attempt to update the project: the next version of its job, built from the files and from the
 // registered version that was read.
 class Proposal {
  public:
   Proposal(Call& call, const Rollout& how) : call_(call), how_(how) {}
 
-  // Reads the files and the registered job. `settles`: finish an `up -V` that was left half done.
-  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files, bool settles) {
+  // Reads the files and the registered job. With `arrival`, which the first attempt fills in, it also
+  // finishes an `up -V` that was left half done.
+  core::Status read(core::compose::ReadOptions options, const project::LocalFiles& files,
+                    std::optional<core::compose::Arrival>* arrival) {
+    const bool settles = arrival != nullptr;
     TRY(project_, core::compose::read_project(options, files));
     update_.services = selected_ = project::selected_services(project_);
     if (selected_.empty())
@@ -62,6 +74,11 @@ class Proposal {
       update_.recreated =
           options.services.empty() ? selected_ : Names(options.services.begin(), options.services.end());
     update_.remove_orphans = how_.remove_orphans;
+    if (settles && !*arrival) {
+      const auto began = call_.context.now();
+      TRY(read_status());
+      arrival->emplace(began, status_);
+    }
     TRY(read_registered(settles));
     if (registered_ && !registered_->stop) {
       if (!is_from_compose(*registered_)) return foreign_job(project_.name);
@@ -144,10 +161,16 @@ class Proposal {
 
   // Plans the job, and hands all writes to the servers. Returns nothing if the registered job may have
   // changed since read().
-  core::Result<std::optional<RolledOut>> carry_out() {
+  core::Result<std::optional<RolledOut>> carry_out(const core::compose::Arrival& arrival) {
     RolledOut out{
         .project = project_.name, .services = selected_, .index = {}, .doubtful_orphans = kept_orphans_};
-    TRY(const auto outdated, project::settle_seeds(call_, next_, {.asks = how_.asks && !how_.dry_run}));
+    auto seeded = project::settle_seeds(call_, next_, {.asks = how_.asks && !how_.dry_run});
+    // A migration may be in the middle of writing those files.
+    if (!seeded.ok() && seeded.error().code == core::Errc::conflict && status_.lock) {
+      TRY(wait_for_lock());
+      if (waited_) return std::optional<RolledOut>();
+    }
+    TRY(const auto outdated, std::move(seeded));
     for (auto& group : next_.job.groups)
       if (core::compose::has_service(group, outdated)) core::compose::mark_recreated(group);
     TRY(auto answer, plan_of(call_, file()));
@@ -166,7 +189,8 @@ class Proposal {
         out.code = 2;
       }
     } else {
-      TRY(waited_, await_unlock(call_, project_.name, {how_.deadline, how_.dry_run}));
+      if (!how_.dry_run) TRY(arrival.check_not_overtaken(status_, changed_groups(plan)));
+      TRY(wait_for_lock());
       if (waited_) return std::optional<RolledOut>();
       if (running_ && keep_ended(*running_, selected_, next_.job)) {
         TRY(answer, plan_of(call_, file()));
@@ -183,7 +207,9 @@ class Proposal {
       schedules.announce(call_, true);
       return std::optional(out);
     }
-    const auto applied = write(unchanged, schedules);
+    auto groups = changed_groups(plan);
+    groups.insert(update_.services.begin(), update_.services.end());
+    const auto applied = write(unchanged, schedules, {{arrival.at()}, {groups.begin(), groups.end()}});
     if (!applied.ok() && applied.error().code == core::Errc::in_use) return std::optional<RolledOut>();
     if (!applied.ok()) return applied.error();
     if (out.code != 0) return std::optional(out);
@@ -238,6 +264,19 @@ class Proposal {
       if (!waits || how_.dry_run || !registered_ || !(registered_->stop || is_renewing(*registered_))) break;
       TRY(again, await_unlock(call_, project_.name, only_exclusive(how_.deadline)));
     }
+    return waits ? read_status() : core::ok_status();
+  }
+
+  core::Status read_status() {
+    if (how_.dry_run) return core::ok_status();
+    TRY(status_, project::project_status(call_, project_.name));
+    return core::ok_status();
+  }
+
+  // What was read while the lock was held is stale, even if the lock is free by now.
+  core::Status wait_for_lock() {
+    TRY(waited_, await_unlock(call_, project_.name, {how_.deadline, how_.dry_run}));
+    waited_ = waited_ || status_.lock.has_value();
     return core::ok_status();
   }
 
@@ -260,8 +299,9 @@ class Proposal {
   }
 
   // Every write of the command to the project is here.
-  core::Result<AppliedChange> write(bool unchanged, const ScheduleUpdate& schedules) {
-    ProjectChange change{.project = project_.name, .base = base()};
+  core::Result<AppliedChange> write(bool unchanged, const ScheduleUpdate& schedules,
+                                    core::model::ProjectIntent intent) {
+    ProjectChange change{.project = project_.name, .base = base(), .intent = std::move(intent)};
     if (renews())
       TRY(plan_renewal(call_, running_ ? &*running_ : nullptr, update_.recreated, next_.job, change));
     auto& jobs = renews() ? change.deferred_jobs : change.jobs;
@@ -290,6 +330,7 @@ class Proposal {
   Names kept_orphans_;  // they may be the services of another project
   std::optional<project::Pinning> pinning_;
   core::compose::Translation next_;
+  core::model::ProjectStatus status_;
   bool waited_ = false;
 };
 
@@ -306,7 +347,7 @@ core::Result<core::compose::Translation> job_for_cluster(Call& call,
                                                          const project::LocalFiles& files) {
   const Rollout how{.checks_checkout = false, .dry_run = true};
   Proposal proposal(call, how);
-  TRY(proposal.read(options, files, false));
+  TRY(proposal.read(options, files, nullptr));
   TRY(proposal.pin());
   return proposal.unmerged();
 }
@@ -315,14 +356,15 @@ core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& o
                                  const project::LocalFiles& files, Rollout how) {
   constexpr int kTries = 5;
   auto said = how.warned;
+  std::optional<core::compose::Arrival> arrival;
   for (int tries = 0, failures = 0; failures < kTries; ++tries) {
     Proposal proposal(call, how);
-    TRY(proposal.read(options, files, true));
+    TRY(proposal.read(options, files, &arrival));
     if (tries == 0) TRY(proposal.build());
     TRY(proposal.pin());
     proposal.warn(said);
     if (tries == 0) TRY(proposal.notice_docker_data());
-    TRY(auto done, proposal.carry_out());
+    TRY(auto done, proposal.carry_out(*arrival));
     if (done) return std::move(*done);
     failures = proposal.has_waited() ? 0 : failures + 1;
     call.say(proposal.has_waited() ? "==> The project is free; planning again"

@@ -7,6 +7,7 @@
 #include "cli/common/progress.h"
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/edited_files.h"
+#include "cli/features/compose/project/lock.h"
 #include "cli/features/compose/schedules.h"
 #include "core/features/compose/job/update.h"
 
@@ -24,6 +25,11 @@ constexpr core::Duration kNodeAnswerAwaited = std::chrono::seconds(15);
 core::Error refused_sync(const std::string& why) {
   return {core::Errc::rejected,
           why + "\nNothing was changed. 'nomad compose up' delivers the files in new containers."};
+}
+
+core::WallTime deadline_of(const Call& call) {
+  const auto seconds = std::clamp<std::int64_t>(call.number("wait-timeout", kSyncWaitSeconds), 0, 1'000'000);
+  return call.context.now() + std::chrono::seconds(seconds);
 }
 
 std::string container_on_node(const Container& one) {
@@ -48,9 +54,7 @@ class DeliveryWait {
 
   // Returns the exit code.
   core::Result<int> run() {
-    const auto seconds =
-        std::clamp<std::int64_t>(call_.number("wait-timeout", kSyncWaitSeconds), 0, 1'000'000);
-    deadline_ = call_.context.now() + std::chrono::seconds(seconds);
+    deadline_ = deadline_of(call_);
     TRY(poll_eagerly(kPollInterval, [this] { return look(); }));
     if (!failed_) return 0;
     call_.err(
@@ -123,9 +127,29 @@ class FileSync {
  public:
   FileSync(const Call& call, const Stack& stack) : call_(call), stack_(stack), job_(*stack.job) {}
 
-  core::Result<int> run() {
+  // Returns nothing if it has waited for the project's lock, so that what it has read is stale.
+  core::Result<std::optional<int>> run() {
     TRY(const auto local, compare_mounts(call_, stack_));
     TRY(choose(local));
+    TRY(const bool waited, await_lock());
+    if (waited) return std::optional<int>();
+    TRY(const int code, deliver(local));
+    return std::optional(code);
+  }
+
+ private:
+  // The servers would take the version, since it replaces no container. But a migration must not get other
+  // files halfway.
+  core::Result<bool> await_lock() const {
+    if (file_.attached.empty()) return false;
+    auto next = job_;
+    project::LockWait wait{.dry_run = call_.has("dry-run"),
+                           .services = core::compose::request_in_place(next, file_.attached)};
+    if (call_.has("wait-timeout")) wait.deadline = deadline_of(call_);
+    return project::await_unlock(call_, stack_.name, wait);
+  }
+
+  core::Result<int> deliver(const LocalMounts& local) {
     if (!file_.attached.empty()) TRY(prepare());
     warn_of_other_changes();
     show_choice();
@@ -143,7 +167,6 @@ class FileSync {
     return 1;
   }
 
- private:
   bool is_selected(const std::string& service) const {
     return call_.words.empty() ? !stack_.checkout.doubtful_orphans.contains(service)
                                : std::ranges::count(call_.words, service) > 0;
@@ -291,7 +314,7 @@ class FileSync {
   Names receivers_;
 };
 
-core::Result<int> sync_files(Call& call) {
+core::Result<std::optional<int>> try_sync(Call& call) {
   TRY(const auto stack, find_own_stack(call));
   TRY(check_services(stack, call.words));
   if (!stack.job || stack.job->stop)
@@ -304,6 +327,13 @@ core::Result<int> sync_files(Call& call) {
       return core::invalid("service " + core::quoted(name) +
                            " has no container; 'nomad compose up' creates one");
   return FileSync(call, stack).run();
+}
+
+core::Result<int> sync_files(Call& call) {
+  for (;;) {
+    TRY(const auto code, try_sync(call));
+    if (code) return *code;
+  }
 }
 
 }  // namespace

@@ -133,7 +133,8 @@ core::Status begin_project_operation(const Call& call) {
                                     .verb = kVerb,
                                     .by = holder_name(call, request.by),
                                     .job_modify_index = request.job_modify_index,
-                                    .work = request.work};
+                                    .work = request.work,
+                                    .intent = request.intent};
   const auto handover = std::make_shared<Handover>(Handover{std::move(request), std::move(command)});
   handover->response.operation = handover->command.id;
   take_variables(call, *handover);

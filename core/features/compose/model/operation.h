@@ -47,6 +47,17 @@ struct ProjectWork {
   }
 };
 
+// By this an `up` that was begun earlier, and has had to wait, sees that it would undo a later one.
+struct ProjectIntent {
+  Timestamp asked = {};                  // when the command began, by the clock of its machine
+  std::vector<std::string> groups = {};  // those that it deploys or removes
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Asked", &ProjectIntent::asked);
+    visit("Groups", &ProjectIntent::groups);
+  }
+};
+
 struct ProjectOperation {
   std::string id = {};
   ProjectVerb verb = ProjectVerb::up;
@@ -62,6 +73,7 @@ struct ProjectOperation {
   ProjectWork work = {};
   std::vector<std::string> deleting = {};                 // the volumes whose nodes were told to delete them
   std::map<std::string, std::string> volume_errors = {};  // by id
+  ProjectIntent intent = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &ProjectOperation::id);
@@ -78,6 +90,7 @@ struct ProjectOperation {
     visit("Work", &ProjectOperation::work);
     visit("Deleting", &ProjectOperation::deleting);
     visit("VolumeErrors", &ProjectOperation::volume_errors);
+    visit("Intent", &ProjectOperation::intent);
   }
   bool active() const { return stage <= ProjectStage::migrating; }
   bool has_work() const { return stage < ProjectStage::migrating; }

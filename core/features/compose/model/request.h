@@ -13,6 +13,7 @@ struct ProjectRequest {
   std::vector<json::Raw> jobs = {}, deferred_jobs = {};
   std::map<std::string, std::map<std::string, std::string>> variables = {};  // the items, by path
   ProjectWork work = {};
+  ProjectIntent intent = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("By", &ProjectRequest::by);
@@ -21,6 +22,7 @@ struct ProjectRequest {
     visit("DeferredJobs", &ProjectRequest::deferred_jobs);
     visit("Variables", &ProjectRequest::variables);
     visit("Work", &ProjectRequest::work);
+    visit("Intent", &ProjectRequest::intent);
   }
 };
 

@@ -92,7 +92,8 @@ Result<Prepared> prepare(BeginProjectOperation&& command, Setting& s) {
                     .verb = command.verb,
                     .by = command.by,
                     .exclusive = !work.volumes.empty() || work.purges_job || !command.deferred_jobs.empty(),
-                    .work = work},
+                    .work = work,
+                    .intent = command.intent},
       .yields_to_migration =
           command.verb == model::ProjectVerb::up &&
           (std::ranges::any_of(command.jobs, is_own) || std::ranges::any_of(command.deferred_jobs, is_own)),

@@ -21,6 +21,7 @@ struct BeginProjectOperation {
   std::vector<RegisterJob> jobs = {}, deferred_jobs = {};
   std::vector<SetVariable> variables = {};
   model::ProjectWork work = {};
+  model::ProjectIntent intent = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Project", &BeginProjectOperation::project);
@@ -32,6 +33,7 @@ struct BeginProjectOperation {
     visit("DeferredJobs", &BeginProjectOperation::deferred_jobs);
     visit("Variables", &BeginProjectOperation::variables);
     visit("Work", &BeginProjectOperation::work);
+    visit("Intent", &BeginProjectOperation::intent);
   }
 };
 Result<Prepared> prepare(BeginProjectOperation&& command, Setting& s);

@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 
 from features.compose.compose_commands import Shop, shop_on
@@ -27,7 +28,7 @@ services:
     environment: [RELEASE]
     command: [sh, -c, 'trap "exit 1" TERM; echo begin $$RELEASE >>/rows/log;
                        until [ -e /rows/may-end-$$RELEASE ]; do sleep 0.1; done; echo end $$RELEASE >>/rows/log']
-    volumes: [rows:/rows]
+    volumes: [rows:/rows, ./schema:/schema:ro]
   web:
     image: shell:1
     command: [sh, -c, 'trap exit TERM; sleep 1000 & wait']
@@ -71,8 +72,16 @@ def migrations(results: Results, shop: Shop) -> None:
     late = shop.run('up', '--wait-timeout', '1')
     results.check(late.returncode == 1 and bool(re.search(r'ada@.*token ci.*service migrate.*Nothing was changed', late.stderr, re.S)), f'--wait-timeout: {late}')
     results.check('Would wait for' in shop.out('up', '--dry-run'), 'the dry run does not name the lock')
+    host.write('shop/schema', 'two')
+    held = shop.run('sync', '--wait-timeout', '1')
+    results.check(held.returncode == 1 and 'still locked' in held.stderr, f'sync: {held}')
     done = nomad(shop, 'job', 'run', str(host.WORK / 'shop/compose.yaml'))
     results.check(done.returncode == 1 and 'is locked by' in done.stderr, f'job run: {done}')
+    os.environ['RELEASE'] = 'overtaken'
+    older = begin(shop, 'older', 'up', '-d')
+    host.until('the older up waits', lambda: 'Waiting for the update' in said('older'))
+    older.send_signal(signal.SIGSTOP)
+    os.environ['RELEASE'] = '2'
     second = begin(shop, 'second', 'up', '-d')
     host.until('the second up waits', lambda: 'Waiting for the update' in said('second'))
     (rows(shop) / 'may-end-1').touch()
@@ -86,6 +95,8 @@ def migrations(results: Results, shop: Shop) -> None:
     done = nomad(shop, *advice.split())
     results.check('by bob@' in done.stdout, f'the advice: {done}')
     results.equal('the exit code of the third up', third.wait(120), 0)
+    older.send_signal(signal.SIGCONT)
+    results.check(older.wait(120) == 1 and 'was overtaken' in said('older'), f'the older up: {said("older")}')
     results.equal('the migrations', (rows(shop) / 'log').read_text(), 'begin 1\nend 1\nbegin 2\nbegin 3\nend 3\n')
 
 
@@ -119,7 +130,7 @@ def lock(results: Results) -> None:
     api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), ROOT)
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': ROOT})[0] == 200)
     host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
-    shop = shop_on(results, api, {'compose.yaml': PROJECT})
+    shop = shop_on(results, api, {'compose.yaml': PROJECT, 'schema': 'one'})
     host.shell(f'{programs.ROOT}/tests/demo/pack_busybox.sh {host.WORK}/shell.tar')
     results.equal('image push', api.command('image', 'push', host.WORK / 'shell.tar')[0], 0)
     api.ask('/v1/acl/policy/deployer', {'Name': 'deployer', 'Rules': DEPLOYER})
