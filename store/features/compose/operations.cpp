@@ -69,6 +69,11 @@ Status check_may_begin(const model::ProjectOperationBegun& event, const ProjectO
     return core::Error{core::Errc::in_use, "another command has locked the project meanwhile"};
   if (event.job_modify_index != version_index(event.project, draft))
     return core::Error{core::Errc::in_use, "the project has changed meanwhile"};
+  // A run uses its schedule's attachments, which a new version of that may drop after check_registrations().
+  for (const auto* all : {&event.registered, &event.deferred})
+    for (const auto& one : *all)
+      if (!one.job.parent_id.empty())
+        return core::invalid("job " + core::quoted(one.job.id.text) + " is a run of another job");
   return check_registrations(event.registered, draft);
 }
 

@@ -271,6 +271,11 @@ TEST_CASE("a schedule is removed with its runs", "[compose]") {
   nightly.periodic->enabled = true;
   REQUIRE(shop.run(nightly) == "");
   REQUIRE(shop.ask(server::ForcePeriodic{key(nightly)}) == "");
+  auto with_run = project::command(shop.view(), "run");
+  shop.view().each_child(key(nightly), [&](const JobPtr& run) {
+    with_run.jobs.push_back({*run, false, {}});
+  });
+  CHECK_THAT(shop.ask(with_run), Catch::Contains("is a run of another job"));
   auto command = project::command(shop.view(), "up");
   command.work.removed_jobs = {"wiki"};
   CHECK_THAT(shop.ask(command), Catch::Contains("does not belong to project"));
