@@ -10,6 +10,8 @@
 #include "cli/common/progress.h"
 #include "cli/features/compose/waiting.h"
 #include "core/features/compose/decisions/verdict.h"
+#include "core/features/ingress/report.h"
+#include "core/features/ingress/requested_routes.h"
 
 namespace cli::compose {
 namespace {
@@ -194,6 +196,11 @@ class Follower {
     around.scheduler_paused =
         std::ranges::any_of(around.evals, [](const auto& eval) { return !eval.terminal(); }) &&
         is_scheduler_paused(call_);
+    if (core::ingress::asks_for_ingress(now_.job))
+      if (const auto report = call_.read<core::ingress::JobReport>(
+              "Error querying the ingress", "/v1/job/" + path_id(now_.job.id.text) + "/ingress");
+          report.ok())
+        around.checking.insert(report->checking.begin(), report->checking.end());
     return waits_of(now_, around, services_, how_.until_started);
   }
 

@@ -63,9 +63,10 @@ class GroupWaits {
   }
 
   Wait first() const {
-    for (const auto find : {&GroupWaits::stopping, &GroupWaits::starting, &GroupWaits::paused,
-                            &GroupWaits::blocked, &GroupWaits::node_down, &GroupWaits::failed,
-                            &GroupWaits::fetching, &GroupWaits::promotion, &GroupWaits::queued})
+    for (const auto find :
+         {&GroupWaits::stopping, &GroupWaits::starting, &GroupWaits::paused, &GroupWaits::blocked,
+          &GroupWaits::node_down, &GroupWaits::failed, &GroupWaits::fetching, &GroupWaits::release_check,
+          &GroupWaits::promotion, &GroupWaits::queued})
       if (auto wait = (this->*find)()) return std::move(*wait);
     return stalled_wait("the deployment to go on", "", kLongPatience,
                         "To have the scheduler look at the project again: nomad job eval " + job_);
@@ -165,14 +166,38 @@ class GroupWaits {
     return {Wait::Kind::unplaced, "a node that can run it", model::failure_text(metric), kBriefPatience};
   }
 
-  static Wait dependencies(const std::vector<std::string>& texts) {
+  bool is_ill(const model::TaskGroup& sibling) const {
+    return now_.down_node(sibling) || now_.failed_instance(sibling) != nullptr ||
+           std::ranges::any_of(now_.allocs, [&](const model::Allocation& alloc) {
+             return alloc.task_group == sibling.name && !alloc.terminal() &&
+                    (alloc.is_unhealthy() || container_wait(alloc));
+           });
+  }
+
+  // It is said at once, since the deployment gives an ill container minutes to pass its checks. Not for a
+  // sibling that this version has replaced: the others would then fail like it.
+  std::string turn_remedy(const std::string& sibling) const {
+    const bool is_replaced = std::ranges::any_of(now_.allocs, [&](const model::Allocation& alloc) {
+      return alloc.task_group == sibling && alloc.create_index > now_.job.job_modify_index;
+    });
+    if (is_replaced) return "";
+    return fmt::format(
+        ". If {0} cannot be repaired, and the others can do without it while one of them restarts, add "
+        "'--scale {0}=0' to 'nomad compose up'",
+        sibling);
+  }
+
+  Wait dependencies(const std::vector<std::string>& texts) const {
     Wait out{Wait::Kind::following, ""};
     std::vector<std::string> parts;
     for (const auto& text : texts) {
       const auto wanted = model::read_group_wait(text);
       if (!wanted) return stalled_wait("the job " + text, "", kLongPatience);
-      if (model::is_turn_wait(text))
+      if (model::is_turn_wait(text)) {
         out.detail = "services with one image and a volume each are replaced one at a time";
+        if (const auto* sibling = now_.job.group(wanted->group); sibling != nullptr && is_ill(*sibling))
+          out.detail += turn_remedy(sibling->name);
+      }
       if (std::ranges::count(out.awaited, wanted->group) > 0) continue;
       out.awaited.push_back(wanted->group);
       parts.push_back(wanted->group + (wanted->state == model::GroupState::started   ? " to start"
@@ -215,6 +240,12 @@ class GroupWaits {
     return std::nullopt;
   }
 
+  // The leader ends the check, however long its `monitor` is.
+  Found release_check() const {
+    if (!deploys() || !around_.checking.contains(group_.name)) return std::nullopt;
+    return Wait{Wait::Kind::progressing, "the check of its new release"};
+  }
+
   // The canaries of all groups are promoted together.
   Found promotion() const {
     if (!deploys()) return std::nullopt;
@@ -228,7 +259,9 @@ class GroupWaits {
       if (!other.auto_promote)
         return stalled_wait("the promotion of its new containers", "", kActionPatience,
                             "If they do well: " + deployment_command("promote"));
-      if (name != group_.name && other.healthy_allocs < other.desired_canaries) others.push_back(name);
+      if (name != group_.name &&
+          (other.healthy_allocs < other.desired_canaries || around_.checking.contains(name)))
+        others.push_back(name);
     }
     if (others.empty()) return std::nullopt;
     return Wait{
@@ -262,6 +295,8 @@ std::vector<Wait> waits_of(const Progress& now, const Circumstances& around,
     if (has_service(group, services) &&
         (!arrived || (group.count != 0 && now.is_awaited_by(group, services))))
       open.push_back(group.name);
+    else if (!until_started && around.checking.contains(group.name))
+      open.push_back(group.name);  // it is healthy, but the deployment does not end
   }
   std::vector<Wait> out;
   for (std::size_t i = 0; i < open.size(); ++i) {

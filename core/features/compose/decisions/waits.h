@@ -30,6 +30,7 @@ struct Circumstances {
   std::vector<model::Evaluation> evals = {};  // of the job
   std::vector<health::Cause> causes = {};     // of the job's health
   bool scheduler_paused = false;
+  std::set<std::string> checking = {};  // the groups whose release check is undecided
 };
 
 // One wait for each of the services that is not as far as the command wants, and for each group that holds

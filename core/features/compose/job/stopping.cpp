@@ -74,6 +74,15 @@ std::set<std::string> awaited_groups(const Progress& now, const model::TaskGroup
   return out;
 }
 
+// Only for a sibling that the update has left alone. One that it has replaced may show that it is bad.
+std::string way_past(const Progress& now, const std::string& waiting, const std::string& awaited) {
+  const bool is_replaced = std::ranges::any_of(now.allocs, [&](const model::Allocation& alloc) {
+    return alloc.task_group == awaited && alloc.create_index > now.job.job_modify_index;
+  });
+  if (is_replaced || !siblings_of(now.job)[waiting].contains(awaited)) return "";
+  return " To update them without it, add '--scale " + awaited + "=0' to 'nomad compose up'.";
+}
+
 // True if the group has failed and another group waits for it. Stopping it would release the other group,
 // because a dependency with the count 0 is not waited for.
 bool holds_others_back(const Progress& now, const model::TaskGroup& ended) {
@@ -156,10 +165,11 @@ Status hold_dependents(const Progress& now, model::Job& next) {
           (after != nullptr && after->count != 0))
         continue;
       if (has_live_instance(now, group))
-        return Error{
-            Errc::conflict,
-            "The update of " + group.name + " waits for " + name +
-                ", and would begin without it. Stop both, or take the update back with 'nomad job revert'."};
+        return Error{Errc::conflict,
+                     "The update of " + group.name + " waits for " + name +
+                         ", and would begin without it. Stop all services that wait for it too, or take the "
+                         "update back with 'nomad job revert'." +
+                         way_past(now, group.name, name)};
       stop_group(now, group);
       return hold_dependents(now, next);
     }

@@ -4,6 +4,7 @@ from typing import Any
 
 from features.compose.compose_commands import Shop
 from features.compose.compose_lasting import IMAGE, begin, project
+from harness import host
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS
 
@@ -37,6 +38,28 @@ def in_turn(results: Results, shop: Shop) -> None:
     shop.out('down')
 
 
+def without_ill_member(results: Results, shop: Shop) -> None:
+    def write(edition: str) -> None:
+        check = {'test': 'test ! -e /store/ill', 'interval': '1s', 'retries': 1}
+        project({name: {} for name in MEMBERS},
+                **{name: {'environment': {'EDITION': 'one' if name == 'm1' else edition}, 'healthcheck': check, 'volumes': [f'{name}:/store']} for name in MEMBERS})
+    write('one')
+    shop.out('up')
+    before = shop.ids()
+    shop.out('exec', 'm1', 'touch', '/store/ill')
+    host.until('m1 is ill', lambda: 'unhealthy' in shop.out('ps'))
+    write('two')
+    blocked = host.start('blocked', shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', 'up')
+    host.until('up names the way out', lambda: "'--scale m1=0'" in (host.WORK / 'blocked.log').read_text())
+    blocked.kill()
+    results.equal('the containers beside an ill member', shop.ids(), before)
+    refused = shop.run('stop', 'm1')
+    results.check(refused.returncode == 1 and "'--scale m1=0'" in refused.stderr, f'stop of the ill member: {refused}')
+    shop.out('up', '--scale', 'm1=0')
+    results.equal('the editions', [shop.out('exec', name, 'sh', '-c', 'echo $EDITION') for name in MEMBERS[1:]], ['two\n'] * 2)
+    shop.out('down')
+
+
 def in_vain(results: Results, shop: Shop) -> None:
     project(db={'image': f'{IMAGE}-missing'})
     results.equal('a missing image, with and without -dry-run', [shop.run('up', *flags).returncode for flags in (['-dry-run'], [])], [1, 1])
@@ -49,6 +72,7 @@ def in_vain(results: Results, shop: Shop) -> None:
 def turns(results: Results) -> None:
     shop = begin(results)
     in_turn(results, shop)
+    without_ill_member(results, shop)
     in_vain(results, shop)
 
 

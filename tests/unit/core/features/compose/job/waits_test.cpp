@@ -90,6 +90,12 @@ TEST_CASE("a wait that the cluster ends is named after seconds, and then once a 
            R"("State":"running","UnpassedChecks":[{"Service":"web","Check":"up","Output":"refused\nmore"}])");
     expected = R"(its check "up" to pass: refused)";
   }
+  SECTION("the check of a release") {
+    up.add("web", 1).health.healthy = true;
+    up.add("db", 1).health.healthy = true;
+    up.around.checking = {"web"};
+    expected = "the check of its new release";
+  }
   expected = "web waits for " + expected + "\n";
   CHECK(up.after(3s).empty());
   CHECK(up.after(50s) == expected);
@@ -135,7 +141,7 @@ TEST_CASE("a wait that nothing ends is given up with its cause", "[compose]") {
   SECTION("a sibling that was healthy, and crashes now") {
     up.eval(model::EvalStatus::blocked).waits_for["web"] = {model::turn_wait("db")};
     up.add("db", 1, R"("State":"pending","Restarts":3)").health.healthy = true;
-    cause = "one at a time\n  db waits for its container to recover";
+    cause = "add '--scale db=0' to 'nomad compose up'\n  db waits for its container to recover";
   }
   CHECK_THAT(up.after(5s), Contains("web waits for") && !Contains("exit"));
   CHECK_THAT(up.after(70s), Contains(code));
