@@ -2,6 +2,7 @@
 #include "agent/features/ingress/client/release_reporter.h"
 
 #include "agent/client/paths/beneath.h"
+#include "core/base/text/ascii.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/release/probes.h"
 #include "core/features/ingress/server/ingress_commands.h"
@@ -42,13 +43,20 @@ net::http::Outgoing probe_request(const ReleaseWatcher::SendProbe& asked) {
   out.headers.add("X-Forwarded-Proto", probe.https ? "https" : "http");
   out.headers.add("X-Forwarded-Port", probe.https ? "443" : "80");
   if (!probe.stripped.empty()) out.headers.add("X-Forwarded-Prefix", probe.stripped);
+  if (!asked.cookies.empty()) out.headers.add("Cookie", asked.cookies);
   return out;
 }
 
 // `status` is that of a streamed answer's head, or 0.
 ReleaseWatcher::ProbeAnswer probe_answer(const core::Result<net::http::Response>& answer, int status) {
-  if (answer.ok())
-    return {ProbeEnd::answered, answer->status, std::string(answer->headers.find("Location").value_or(""))};
+  if (answer.ok()) {
+    ReleaseWatcher::ProbeAnswer out{ProbeEnd::answered, answer->status,
+                                    std::string(answer->headers.find("Location").value_or(""))};
+    answer->headers.for_each([&](std::string_view name, std::string_view value) {
+      if (core::ascii::same_word(name, "Set-Cookie")) out.cookies.emplace_back(value);
+    });
+    return out;
+  }
   if (answer.error().code == core::Errc::timeout) return {ProbeEnd::timed_out, status};
   const bool connected = status != 0 || answer.error().code != core::Errc::unavailable;
   return {connected ? ProbeEnd::broke_off : ProbeEnd::unreachable, status};
@@ -133,14 +141,18 @@ void ReleaseReporter::start(core::CallId call, const Watcher::SendProbe& request
     std::size_t bytes = 0;
   };
   const auto arrived = std::make_shared<Arrived>();
+  const auto read_no_more = [this, call, arrived] {
+    client_.cancel(arrived->id);
+    watcher_.tell_soon(Watcher::Replied{call, {Watcher::ProbeAnswer{ProbeEnd::answered, arrived->status}}});
+  };
   arrived->id = client_.stream(
       *server, std::move(outgoing),
-      [arrived](const net::http::Response& head) { arrived->status = head.status; },
-      [this, call, arrived](core::ByteView piece) {
-        if ((arrived->bytes += piece.size()) <= kProbedBodyRead) return;
-        client_.cancel(arrived->id);
-        watcher_.tell_soon(
-            Watcher::Replied{call, {Watcher::ProbeAnswer{ProbeEnd::answered, arrived->status}}});
+      [arrived, read_no_more](const net::http::Response& head) {
+        arrived->status = head.status;
+        if (core::ingress::is_endless_stream(head.headers.find("Content-Type").value_or(""))) read_no_more();
+      },
+      [arrived, read_no_more](core::ByteView piece) {
+        if ((arrived->bytes += piece.size()) > kProbedBodyRead) read_no_more();
       },
       [done, arrived](const core::Result<net::http::Response>& answer) {
         done(probe_answer(answer, arrived->status));

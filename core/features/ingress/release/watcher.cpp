@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/text/ascii.h"
 #include "core/features/ingress/release/evidence.h"
 #include "core/features/ingress/release/probes.h"
 
@@ -10,9 +11,29 @@ namespace core::ingress {
 namespace {
 
 constexpr Duration kFetchesApart = 20ms, kFetchRetry = 1s, kLogReadsApart = 500ms, kRoundsApart = 1s;
-constexpr std::size_t kRedirectsFollowed = 10;
+constexpr std::size_t kRedirectsFollowed = 10, kCookieBytesSent = 4096;
+
+// A chain stays on one host and lasts seconds, so the attributes are ignored.
+void keep_cookie(std::string_view header, std::map<std::string, std::string>& jar) {
+  const auto pair = header.substr(0, header.find(';'));
+  if (const auto equals = pair.find('='); equals != std::string_view::npos)
+    jar[std::string(ascii::trim(pair.substr(0, equals)))] = ascii::trim(pair.substr(equals + 1));
+}
+
+std::string cookie_header(const std::map<std::string, std::string>& jar) {
+  std::string out;
+  for (const auto& [name, value] : jar)
+    if (!value.empty() && out.size() + name.size() + value.size() < kCookieBytesSent)
+      out.append(out.empty() ? "" : "; ").append(name).append("=").append(value);
+  return out;
+}
 
 }  // namespace
+
+bool is_endless_stream(std::string_view content_type) {
+  const auto type = ascii::trim(content_type.substr(0, content_type.find(';')));
+  return ascii::same_word(type, "text/event-stream") || ascii::same_word(type, "multipart/x-mixed-replace");
+}
 
 ReleaseWatcher::Output ReleaseWatcher::step(const Input& input, Now now) {
   if (const auto* proxy = std::get_if<Proxy>(&input); proxy != nullptr && proxy->alloc != proxy_) {
@@ -92,12 +113,13 @@ void ReleaseWatcher::on_log(const std::vector<EndedRequest>& requests, WallTime 
   }
 }
 
-// Without cookies, a login may redirect to a page twice. So only a long chain counts as a loop.
+// A login may set a cookie and redirect to the same page. So only a long chain counts as a loop.
 void ReleaseWatcher::on_answer(Chain chain, const ProbeAnswer& answer, Instant now) {
   const bool redirects = answer.end == ProbeEnd::answered && answer.status / 100 == 3;
   const auto next = redirects ? redirected(chain.probe, answer.location) : std::nullopt;
   if (next && ++chain.redirects <= kRedirectsFollowed) {
     chain.probe = *next;
+    for (const auto& cookie : answer.cookies) keep_cookie(cookie, chain.cookies);
     return send(std::move(chain), now);
   }
   auto& watched = watched_.at(chain.release);
@@ -113,7 +135,8 @@ void ReleaseWatcher::on_answer(Chain chain, const ProbeAnswer& answer, Instant n
 
 void ReleaseWatcher::send(Chain chain, Instant now) {
   const auto call =
-      outbox_.call(SendProbe{chain.probe, std::max<Duration>(kProbeTimeout - (now - chain.began), 1ms)});
+      outbox_.call(SendProbe{chain.probe, std::max<Duration>(kProbeTimeout - (now - chain.began), 1ms),
+                             cookie_header(chain.cookies)});
   chains_.emplace(call, std::move(chain));
 }
 

@@ -31,11 +31,13 @@ class ReleaseWatcher {
   struct SendProbe {
     Probe probe;
     Duration timeout;
+    std::string cookies = {};  // the value of the Cookie header
   };
   struct ProbeAnswer {
     ProbeEnd end = ProbeEnd::answered;
     std::int64_t status = 0;
     std::string location = {};
+    std::vector<std::string> cookies = {};  // the values of the Set-Cookie headers
   };
   struct Report {
     std::vector<ReleaseSample> samples;
@@ -81,6 +83,7 @@ class ReleaseWatcher {
     Probe probe;
     Instant began;
     std::size_t redirects = 0;
+    std::map<std::string, std::string> cookies = {};
   };
 
   void on_reply(const Replied& reply, Now now);
@@ -100,5 +103,8 @@ class ReleaseWatcher {
   bool looks_back_ = false;  // the reading in flight does
   Instant fetch_at_ = {}, read_at_ = {};
 };
+
+// Whether a response of this Content-Type is meant never to end. Its head then answers a probe.
+bool is_endless_stream(std::string_view content_type);
 
 }  // namespace core::ingress

@@ -36,6 +36,7 @@ def releases(results: Results) -> None:
 
     code, said = release(one, '/gone')
     results.check(code == 0 and 'answers worse: GET shop/gone gets 404' in said, f'a new 404 ends with {code}: {said}')
+    results.check('GET shop/ ' not in said, f'the stream behind a cookie is a fault: {said}')
     host.until('the new 404 is a problem', lambda: 'shop' in route_problems(one))
 
     host.start('visitor', 'sh', '-c',
