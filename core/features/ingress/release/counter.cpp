@@ -30,18 +30,23 @@ std::vector<EndedRequest> read_ended_requests(std::string_view log) {
     const auto time = parse_rfc3339(request->time);
     out.push_back({request->instance, path.substr(0, std::min(path.find('?'), limits::kReleasePathBytesMax)),
                    time.ok() ? *time : WallTime{}, request->has_failed(), request->status == 404,
-                   request->duration > kSlowRequest});
+                   request->duration > kSlowRequest, request->status == kVisitorLeft});
   }
   return out;
 }
 
 // A page that is known to fail counts on neither side, or it would hide the failure of another one.
+// Of a page that only the new release has, nobody knows how long it should take: it may be a long poll.
 void ReleaseCounter::add(const EndedRequest& request, bool old, RequestCounts& out) {
   const bool known = request.failed && failing_paths_.contains(request.path);
   if (old && !request.failed) failing_paths_.erase(request.path);
   if (old && request.failed && !request.path.empty() && failing_paths_.size() < kFailingPathsKept)
     failing_paths_.insert(request.path);
-  if (known) {
+  if (old && !request.not_found) missing_paths_.erase(request.path);
+  if (old && request.not_found && !request.path.empty() && missing_paths_.size() < kFailingPathsKept)
+    missing_paths_.insert(request.path);
+  const bool only_lasts = request.slow && (request.abandoned || !request.failed);
+  if (known || (only_lasts && !request.not_found && missing_paths_.contains(request.path))) {
     ++out.shared;
     return;
   }

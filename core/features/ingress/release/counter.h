@@ -15,6 +15,7 @@ struct EndedRequest {
   std::string path = {};  // without the query; empty if it is not logged
   WallTime time = {};     // in whole seconds
   bool failed = false, not_found = false, slow = false;
+  bool abandoned = false;  // by the visitor
 };
 // Skips the lines that it does not understand.
 std::vector<EndedRequest> read_ended_requests(std::string_view log);
@@ -31,6 +32,7 @@ class ReleaseCounter {
   void add(const EndedRequest& request, bool old, RequestCounts& out);
 
   std::set<std::string> failing_paths_;  // their last request to an old instance has failed
+  std::set<std::string> missing_paths_;  // it has got 404
 };
 
 }  // namespace core::ingress

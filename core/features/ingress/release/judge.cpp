@@ -34,7 +34,7 @@ void ReleaseJudge::note(const NodeId& node, const ReleaseSample& sample, Instant
     const auto ended = serving_since_ && now >= turns_.from ? counts.requests + counts.shared : 0;
     if (facts_.references.contains(alloc)) {
       (serving_since_ ? beside_ : earlier_).add(counts);
-      turns_.old += ended;
+      turns_.old += ended - std::min(ended, counts.not_found);  // the new release may have a long poll there
       if (!probes.empty()) reference_results_ = bounded_results(probes), reference_results_at_ = now;
     } else if (admitted_.contains(alloc)) {
       fresh_[alloc].add(counts);

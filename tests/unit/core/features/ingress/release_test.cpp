@@ -260,13 +260,17 @@ TEST_CASE("the access log is counted by instance, without the failures that an o
   add("new", "/", 499);
   add("new", "/", 404);
   add("other", "/", 500);
+  add("old", "/poll", 404);
+  add("new", "/poll", 499, R"(,"Duration":2000000000)");
+  add("new", "/poll", 200, R"(,"Duration":2000000000)");
+  add("new", "/poll", 500, R"(,"Duration":2000000000)");
   const AllocId fresh{"n"};
   std::map<AllocId, ingress::InstanceSample> samples;
   ingress::ReleaseCounter().count({{}, {{AllocId{"o"}, true, {}, {"old"}}, {fresh, false, {}, {"new"}}}},
                                   ingress::read_ended_requests(log), samples);
   CHECK(samples.size() == 2);
   CHECK(samples[AllocId{"o"}].counts.failed == 1);
-  CHECK(to_json(samples[fresh].counts) == to_json(ingress::RequestCounts{5, 3, 1, 1, 1}));
+  CHECK(to_json(samples[fresh].counts) == to_json(ingress::RequestCounts{6, 4, 1, 2, 3}));
 }
 
 }  // namespace
