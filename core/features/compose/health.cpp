@@ -45,7 +45,8 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
     case unplaced:
       return "Add or free a node that fits, or change the service's ports, deploy.resources.reservations or "
              "deploy.placement. "
-             "With deploy.update_config.order: stop-first, an update needs no room for a second instance.";
+             "With deploy.update_config.order: stop-first, an update needs no room for a second instance. "
+             "If services swap their ports, run `nomad compose down` before `up`.";
     case update_failed:
     case update_outage:
       return "Correct the Compose file, or go back to one that worked, and run `nomad compose up`. Its "
