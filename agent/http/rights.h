@@ -62,6 +62,7 @@ enum class Right {
   host_volume_create,
   host_volume_register,
   host_volume_delete,
+  cancel_procedure,  // of any kind; the handler requires the right for the procedure's kind
   // In the whole cluster.
   plugin_list,
   plugin_read,
@@ -87,7 +88,7 @@ enum class Right {
   variables_write,
   variables_destroy,
 };
-constexpr std::array<std::string_view, 66> words(Right) {
+constexpr std::array<std::string_view, 67> words(Right) {
   return {"",
           "none",
           "own",
@@ -132,6 +133,7 @@ constexpr std::array<std::string_view, 66> words(Right) {
           "host-volume-create",
           "host-volume-register",
           "host-volume-delete",
+          "cancel-procedure",
           "plugin:list",
           "plugin:read",
           "node:read",
@@ -238,6 +240,8 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
       return bit(Capability::host_volume_register) | bit(Capability::host_volume_write);
     case Right::host_volume_delete:
       return bit(Capability::host_volume_delete) | bit(Capability::host_volume_write);
+    case Right::cancel_procedure:
+      return capabilities_of(Right::host_volume_delete) | capabilities_of(Right::submit_job);
     default:
       return 0;
   }
@@ -284,6 +288,7 @@ constexpr bool harmful(Right right) {
     case Right::host_volume_create:
     case Right::host_volume_register:
     case Right::host_volume_delete:
+    case Right::cancel_procedure:
     case Right::cluster_key:
       return true;
     default:

@@ -269,7 +269,7 @@ constexpr Route kRoutes[] = {
 
     {"/v1/procedures", kGet, Right::own, list_procedures, "", For::server},
     {"/v1/procedure/:procedure", kGet, Right::own, read_procedure, "", For::server},
-    {"/v1/procedure/:procedure", kDelete, Right::own, cancel_procedure, "", For::server},
+    {"/v1/procedure/:procedure", kDelete, Right::cancel_procedure, cancel_procedure, "", For::server},
     {"/v1/problems", kGet, Right::own, list_problems, "", For::server},
 
     {"/v1/status/leader", kGet, Right::none, status_leader},

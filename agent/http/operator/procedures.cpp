@@ -41,16 +41,24 @@ bool may_see(const Call& call, const Procedure& one) {
          may(call.asker(), is_about_job(one.kind) ? Right::read_job : Right::host_volume_read, one.ns);
 }
 
+bool may_list_procedures(const Call& call) {
+  return may(call.asker(), Right::host_volume_read, call.ns()) || may(call.asker(), Right::operator_read, "");
+}
+
+void refuse_listing(const Call& call) {
+  call.fail(permission_denied(call.asker(), describe(Right::host_volume_read, call.ns()) + ", or " +
+                                                describe(Right::operator_read, "")));
+}
+
 void with_procedures(const Call& call, std::function<void(std::vector<Procedure>)> then) {
+  if (!may_list_procedures(call) && !may(call.asker(), Right::read_job, call.ns()))
+    return refuse_listing(call);
   call.api().gateway.current_state([call, then = std::move(then)](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     auto all = core::procedures::all_procedures(**view);
     std::erase_if(all, [&](const Procedure& one) { return !may_see(call, one); });
-    // An empty list would say that nothing is under way.
-    if (const auto& asker = call.asker(); all.empty() && !may(asker, Right::host_volume_read, call.ns()) &&
-                                          !may(asker, Right::operator_read, ""))
-      return call.fail(permission_denied(asker, describe(Right::host_volume_read, call.ns()) + ", or " +
-                                                    describe(Right::operator_read, "")));
+    // To somebody who may only read jobs, an empty list would say that nothing is under way.
+    if (all.empty() && !may_list_procedures(call)) return refuse_listing(call);
     then(std::move(all));
   });
 }
