@@ -24,6 +24,8 @@ PATIENCE = int(os.environ.get('PATIENCE', '1'))  # multiplies time limits, for a
 DOCKER = 'unix:///run/engine.sock'
 CONSUL = 'http://127.0.0.1:8500/v1'
 IMAGE = 'tools:1'
+# A folder with dockerd 25 or later and its containerd. Docker then keeps its images in containerd, as Docker 29 does by default.
+NEW_ENGINE = os.environ.get('NEW_ENGINE')
 
 
 def shell(script: str) -> str:
@@ -38,6 +40,9 @@ def prepare() -> None:
         mkdir {WORK} {WORK}/tools; cp /bin/busybox {WORK}/tools
         ip link set lo up; ip link add eth0 type veth peer name far0; ip address add {ADDRESS}/24 dev eth0
         ip link set eth0 up; ip link set far0 up; ip route add default via 10.9.0.1""")
+    if NEW_ENGINE:
+        os.environ['PATH'] = f'{NEW_ENGINE}:{os.environ["PATH"]}'
+        shell('mount -t tmpfs tmpfs /etc/docker')
     for name in set(shell('/bin/busybox --list').split()) - {'busybox'}:
         (WORK / 'tools' / name).symlink_to('busybox')
 
@@ -104,10 +109,20 @@ def image_archive() -> pathlib.Path:
     return WORK / 'image.tar'
 
 
+def allow_plain_registry(address: str) -> None:
+    """Only Docker's older store falls back to HTTP by itself."""
+    if NEW_ENGINE:
+        folder = pathlib.Path('/etc/docker/certs.d', address)
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / 'hosts.toml').write_text(f'server = "http://{address}"\n')
+
+
 def start_dockerd(*options: str) -> subprocess.Popen[bytes]:
+    settings = {'features': {'containerd-snapshotter': True}} if NEW_ENGINE else {'storage-driver': 'vfs'}
     engine = start('dockerd', programs.path('dockerd'), '--host', DOCKER, '--data-root', WORK / 'docker', '--exec-root', '/run/d',
-                   '--pidfile', '/run/d.pid', '--storage-driver', 'vfs', '--config-file', write('daemon.json', '{}'), *options)
+                   '--pidfile', '/run/d.pid', '--config-file', write('daemon.json', json.dumps(settings)), *options)
     until('dockerd answers', lambda: subprocess.call(f'docker -H {DOCKER} version >/dev/null 2>&1', shell=True) == 0)
+    assert not NEW_ENGINE or 'io.containerd.snapshotter' in shell(f'docker -H {DOCKER} info'), f'{NEW_ENGINE} has no newer dockerd'
     return engine
 
 

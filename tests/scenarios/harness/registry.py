@@ -141,6 +141,7 @@ class Proxy(http.server.ThreadingHTTPServer):
     def __init__(self, fault: Callable[[Relay], bool] = lambda _: False) -> None:
         super().__init__(('127.0.0.1', 0), Relay)
         self.fault, self.address = fault, f'127.0.0.1:{self.server_port}'
+        host.allow_plain_registry(self.address)
         self.asked: list[tuple[str, dict[str, str]]] = []
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
