@@ -54,7 +54,7 @@ class Follower {
         !evaluation.empty() && whole && !how_.is_brief(call_) && !how_.until_started && !how_.deadline;
     if (!evaluation.empty()) TRY(await_scheduler(evaluation));
     const int code = evaluation.empty() || has_given_up() ? 0 : follow_evaluation(evaluation);
-    if (code != 0 && !has_given_up() && !was_cut_off(code)) return code;
+    if (code != 0 && !has_given_up() && !was_cut_off(code) && !may_get_room(code)) return code;
     if (code != 0) monitored_ = false;
     if (!has_given_up()) TRY(await_verdict(!evaluation.empty()));
     if (has_given_up()) return std::max(code, give_up());
@@ -136,6 +136,14 @@ class Follower {
     if (!now_.deployment) return deployment_.empty();
     return now_.deployment->id == deployment_ && now_.deployment->status != failed &&
            now_.deployment->status != cancelled;
+  }
+
+  // A service that this version removes keeps its ports and its memory until its container has ended.
+  bool may_get_room(int code) {
+    return code == 2 && read_progress().ok() && std::ranges::any_of(now_.allocs, [&](const auto& alloc) {
+             return now_.job.group(alloc.task_group) == nullptr &&
+                    (!alloc.client_terminal() || alloc.modify_index >= now_.job.job_modify_index);
+           });
   }
 
   void show(const core::model::TaskGroup& group, Stage stage) {

@@ -62,6 +62,14 @@ def name_server(results: Results, api: Member) -> None:
         results.check('Address: 10.' in (said := inside(api, 'web', 'nslookup -type=a web')), f'a name in a container: {said}')
 
 
+def rename(results: Results, api: Member) -> None:
+    file = host.WORK / 'shop/compose.yaml'
+    file.write_text(file.read_text().replace('"web"', '"site"'))
+    code, said = compose(api, 'up')
+    results.check(code == 0, f'up of a renamed service: {said}')
+    await_site(8080)
+
+
 def ports(results: Results) -> None:
     push_tools()
     api = node('builtin', name='one')
@@ -72,6 +80,7 @@ def ports(results: Results) -> None:
     first_start(results, api)
     updates(results, api)
     name_server(results, api)
+    rename(results, api)
 
 
 SCENARIOS = [Scenario('compose-ports', NEEDS, ports)]
