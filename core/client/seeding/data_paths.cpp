@@ -2,6 +2,7 @@
 #include "core/client/seeding/data_paths.h"
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <set>
 
@@ -18,6 +19,13 @@ using Trait = model::SeedTrait;
 std::string seed_parent(const std::string& path) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? "" : path.substr(0, slash);
+}
+
+// Runtimes fill these folders inside their dependencies and build output, which are not data because of that.
+bool is_in_runtime_cache(const std::string& path) {
+  const auto closed = path + "/";
+  return std::ranges::any_of(std::array{"/__pycache__/", "/.cache/", "/.vite/", "/.next/cache/"},
+                             [&](const char* cache) { return closed.find(cache) != std::string::npos; });
 }
 
 // A path of the seed or of the base.
@@ -59,7 +67,7 @@ class TaskWrites {
            (place.wanted == nullptr || present != place.wanted->content);
   }
 
-  // `deep`: also in its subfolders.
+  // `deep`: also in its subfolders, except for caches.
   bool has_written_in(const std::string& folder, bool deep) {
     const auto [known, added] = written_.try_emplace({folder, deep}, false);
     if (added) known->second = has_new_file(folder, deep) || has_changed_file(folder, deep);
@@ -97,7 +105,7 @@ class TaskWrites {
     return std::ranges::any_of(names_in(folder), [&](const auto& one) {
       const auto path = folder + "/" + one.first;
       const auto* place = place_at(path);
-      if (one.second) return deep && has_new_file(path, true);
+      if (one.second) return deep && !is_in_runtime_cache(path) && has_new_file(path, true);
       return place == nullptr ? has_unseeded(path) : place->old == nullptr && has_changed(path, *place);
     });
   }
@@ -109,7 +117,7 @@ class TaskWrites {
          at != places_.end() && at->first.starts_with(prefix) && (seed_.to.empty() || at->first < seed_.to);
          ++at)
       if (at->second.old != nullptr && (deep || at->first.find('/', prefix.size()) == std::string::npos) &&
-          has_changed(at->first, at->second))
+          !is_in_runtime_cache(at->first) && has_changed(at->first, at->second))
         return true;
     return false;
   }
@@ -301,7 +309,7 @@ class SeedSorter {
       out_.source.entries.erase(path);
     if (place.old != nullptr && place.old->content == place.wanted->content) return false;
     if (volume_.content(path) == place.wanted->content) return true;
-    if (!place.is_folder()) out_.changed_data.push_back(path);
+    if (!place.is_folder() && !is_in_runtime_cache(path)) out_.changed_data.push_back(path);
     return false;
   }
 
@@ -312,9 +320,8 @@ class SeedSorter {
 
   void sort_lacking(const std::string& path, const SeedPlace& place) {
     if (is_data(path, place)) {
+      // Not changed data: the advice to replace the volume would delete the only copy.
       keep(path, place);
-      if (!place.is_folder() && has_checkout(old_note(path), seed_.checkout))
-        out_.changed_data.push_back(path);
     } else if (place.is_folder()) {
       lacking_folders_.push_back(path);
     } else if (is_removed_by_owner(path, place)) {

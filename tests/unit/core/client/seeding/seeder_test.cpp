@@ -460,7 +460,7 @@ TEST_CASE("data moves in once, and no later seed changes it", "[volume]") {
   volume.files.erase("./data/sent");
   const TextByPath later{{"./data/a", "2"}, {"./data/new", "2"}, {"./data/sent", "2"}, {"./page", "2"}};
   const auto plan = laptop.up(volume, later);
-  CHECK(plan.changed_data == SeedPaths{"./data/a", "./data/b", "./data/new", "./data/sent"});
+  CHECK(plan.changed_data == SeedPaths{"./data/a", "./data/new", "./data/sent"});
   CHECK(plan.data == SeedPaths{"./data/a", "./data/new", "./data/sent"});
   SECTION("from a checkout that lacks it") {
     CHECK(SeedingCheckout{"clone000"}.up(volume, {{"./page", "2"}}).kept.empty());
@@ -508,6 +508,18 @@ TEST_CASE("ignored files are source where no task has written", "[volume]") {
   CHECK(texts_in(volume.files) == wanted);
   CHECK_FALSE(laptop.up(volume, {}).changes_source);
   CHECK(texts_in(volume.files) == wanted);
+}
+
+TEST_CASE("a runtime's cache does not turn dependencies into data", "[volume]") {
+  CrashingVolume volume(1);
+  const SeedingCheckout laptop{"laptop00", {{"./venv", SeedTrait::kIgnored}}};
+  laptop.up(volume, {{"./venv/a.py", "1"}, {"./venv/__pycache__/a.pyc", "1"}});
+  volume.files["./venv/__pycache__/a.pyc"].data = "service";
+  volume.files["./venv/__pycache__/b.pyc"].data = "service";
+  CHECK(laptop.up(volume, {{"./venv/a.py", "2"}, {"./venv/__pycache__/a.pyc", "2"}}).changed_data.empty());
+  CHECK(texts_in(volume.files) == TextByPath{{"./venv/a.py", "2"},
+                                             {"./venv/__pycache__/a.pyc", "service"},
+                                             {"./venv/__pycache__/b.pyc", "service"}});
 }
 
 TEST_CASE("a file with a journal beside it is data, unless its owner says otherwise", "[volume]") {
