@@ -18,6 +18,7 @@
 #include "core/features/compose/decisions/arrival.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/update.h"
+#include "core/features/compose/job/volume_transfer.h"
 #include "core/features/compose/job_notes.h"
 
 namespace cli::compose {
@@ -247,6 +248,9 @@ class Proposal {
     if (registered_) TRY(keep_doubtful_orphans(*registered_, kept_orphans_, next_));
     if (running_) start_groups(*running_, selected_, next_.job);
     if (guards) TRY(project::confirm_shared_routes(call_, registered_, next_.job, how_.questions));
+    if (registered_)
+      TRY(how_.questions.confirm(call_, core::compose::left_folder_warnings(*registered_, next_.job),
+                                 "Go on without that data?"));
     return core::ok_status();
   }
 

@@ -40,6 +40,15 @@ Status check_takers(const model::Job& running, const model::TaskGroup& giver, co
   return ok_status();
 }
 
+// The volume that the task of that name mounts there. Empty if there is none.
+std::string volume_at(const model::Job& job, const std::string& service, const std::string& destination) {
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& mount : task.volume_mounts)
+        if (task.name == service && mount.destination == destination) return mount.volume;
+  return "";
+}
+
 }  // namespace
 
 Status check_volume_transfers(const model::Job& running, const model::Job& next) {
@@ -59,6 +68,24 @@ Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orph
     if (const auto count = model::stopped_count(group); count > 0) group.count = count;
   for (const auto& [volume, request] : orphan.volumes) TRY(check_takers(resumed, orphan, volume, next));
   return ok_status();
+}
+
+std::vector<std::string> left_folder_warnings(const model::Job& registered, const model::Job& next) {
+  std::vector<std::string> out;
+  for (const auto& group : registered.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& mount : task.volume_mounts) {
+        if (mount.read_only || !looks_like_folder_volume(registered.id.text, mount.volume)) continue;
+        const auto other = volume_at(next, task.name, mount.destination);
+        if (other.empty() || other == mount.volume) continue;
+        out.push_back(fmt::format(
+            "{}:{} changes from the volume {} to {}. What the service has written stays in the old one. To "
+            "go "
+            "on with that data, mount the folder under its old name, or copy it with 'nomad volume export' "
+            "and 'nomad volume import'",
+            task.name, mount.destination, mount.volume, other));
+      }
+  return out;
 }
 
 }  // namespace core::compose

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Finds an update that takes a volume from one service and gives it to another.
+// Finds an update that takes a volume from a service, and gives it to another or to none.
 #pragma once
 
 #include "core/model/job/job.h"
@@ -14,5 +14,9 @@ Status check_volume_transfers(const model::Job& running, const model::Job& next)
 // The same check for an orphan that is kept. A new writer of its volume is probably the same service,
 // renamed.
 Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orphan, const model::Job& next);
+
+// A warning for each mount at which another volume takes the place of a project folder's, as after a rename
+// of the folder. Under Docker Compose the data would have gone with the folder.
+std::vector<std::string> left_folder_warnings(const model::Job& registered, const model::Job& next);
 
 }  // namespace core::compose

@@ -92,6 +92,8 @@ def fresh_checkout(results: Results) -> None:
     done = shop.run('up')
     results.check(done.returncode == 0 and 'only once' not in done.stderr, f'up after the replacement: {done}')
     results.equal("the owner's data", inside(shop, 'app', data), 'link new orders photos settings mine mine ine')
+    locally('mv data var; sed -i s,./data:,./var:, compose.yaml')
+    results.check('shop_dir_data to shop_dir_var' in shop.run('up', '--dry-run').stderr, 'no warning of a renamed folder')
 
 
 def folders_of_05(results: Results) -> None:

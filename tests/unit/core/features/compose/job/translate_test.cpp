@@ -324,6 +324,20 @@ TEST_CASE("a volume does not go to another service while its writer runs on", "[
              Contains("'nomad compose down db'"));
 }
 
+TEST_CASE("a renamed folder does not leave its data behind unannounced", "[compose][job]") {
+  const auto warnings = [](const std::string& before, const std::string& after) {
+    const auto job = [](const std::string& mount) {
+      return Shop().made("\n  db: {image: db, volumes: [" + mount + "]}\nvolumes: {rows: {}}").job;
+    };
+    return compose::left_folder_warnings(job(before), job(after));
+  };
+  CHECK_THAT(warnings("./data:/rows", "./var:/rows").at(0),
+             Contains("db:/rows changes from the volume shop_dir_data to shop_dir_var"));
+  CHECK(warnings("./data:/rows", "rows:/rows").size() == 1);
+  CHECK(warnings("./data:/rows", "./data:/rows").empty());
+  CHECK(warnings("./data:/rows", "./data:/other").empty());
+}
+
 TEST_CASE("a renamed service does not leave the node that has its files", "[compose][job]") {
   Shop shop;
   for (int i = 0; i < 2; ++i)
