@@ -52,6 +52,19 @@ core::Status confirm_unsaved(const Call& call, const Stack& stack, const Names& 
   return core::ok_status();
 }
 
+// A stopped instance starts with the job's latest version, whichever it had.
+core::Status warn_of_failed_update(const Call& call, const Stack& stack, const Names& services) {
+  TRY(const auto now, progress_of(call, *stack.job));
+  for (const auto& group : now.job.groups)
+    if (const auto version = now.surviving_version(group);
+        version && core::compose::has_service(group, services))
+      print_warnings(call,
+                     {fmt::format("the last update has failed, and {} still runs version {}. 'start' will "
+                                  "give it the failed one; 'nomad job revert {} {}' starts the old one",
+                                  group.name, *version, stack.name, *version)});
+  return core::ok_status();
+}
+
 // The order of restarts, dependencies first. Adds the services that depend on `wanted` with `restart: true`.
 std::vector<std::string> restart_order(const Call& call, const Stack& stack, Names wanted) {
   if (!stack.files) return {wanted.begin(), wanted.end()};
@@ -121,6 +134,7 @@ core::Result<int> start_named(const Call& call, const Stack& stack, const Names&
 
 core::Result<int> stop_named(const Call& call, const Stack& stack, const Names& services) {
   TRY(confirm_unsaved(call, stack, services));
+  TRY(warn_of_failed_update(call, stack, services));
   TRY(stop_services(call, *stack.job, services));
   TRY(pause_schedules(call, stack, services));
   TRY(await_end(call, stack.name, services));
@@ -164,6 +178,7 @@ core::Result<int> kill_named(const Call& call, const Stack& stack, const Names& 
   const bool stops = word == "9" || word == "kill" || word == "sigkill";
   signal = stops ? "SIGKILL" : word.starts_with("sig") ? signal : "SIG" + signal;
   if (stops) TRY(confirm_unsaved(call, stack, services));
+  if (stops) TRY(warn_of_failed_update(call, stack, services));
   if (!stops) warn_of_edited_files(call, stack, services);
   TRY(auto containers, containers_of(call, stack.name));
   TRY(const auto schedules, schedules_of(call, stack, services));

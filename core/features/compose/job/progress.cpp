@@ -79,6 +79,16 @@ const model::Allocation* Progress::failed_instance(const model::TaskGroup& group
   return nullptr;
 }
 
+std::optional<std::uint64_t> Progress::surviving_version(const model::TaskGroup& group) const {
+  std::optional<std::uint64_t> out;
+  if (!deployment || deployment->status != model::DeploymentStatus::failed) return out;
+  for (const auto& alloc : allocs)
+    if (alloc.task_group == group.name && alloc.client_status == ClientStatus::running && !alloc.terminal() &&
+        alloc.job_version < out.value_or(job.version))
+      out = alloc.job_version;
+  return out;
+}
+
 bool Progress::is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const {
   return !std::ranges::all_of(instances(group), has_exited) &&
          std::ranges::any_of(job.groups, [&](const model::TaskGroup& other) {

@@ -31,6 +31,8 @@ struct Progress {
   std::optional<std::string> down_node(const model::TaskGroup& group) const;
   // An allocation of any version that has failed, and still holds its place. Null if there is none.
   const model::Allocation* failed_instance(const model::TaskGroup& group) const;
+  // The oldest version that still runs in the group because the update has failed.
+  std::optional<std::uint64_t> surviving_version(const model::TaskGroup& group) const;
 
  private:
   bool holds_place(const model::Allocation& alloc, const model::TaskGroup& group) const;

@@ -133,3 +133,15 @@ TEST_CASE("compose run tells its command's own end from one that the cluster has
   alloc.client_status = model::ClientStatus::lost;
   CHECK(compose::why_cut_short(alloc) == "the node is lost");
 }
+
+TEST_CASE("an old version survives only a failed update", "[compose][job]") {
+  Starting now;
+  now.job.version = 5;
+  now.run("web").job_version = 4;
+  now.run("web").job_version = 3;
+  now.run("db").job_version = 5;
+  CHECK_FALSE(now.surviving_version(now.job.groups[0]).has_value());
+  now.deployment->status = model::DeploymentStatus::failed;
+  CHECK(now.surviving_version(now.job.groups[0]).value_or(0) == 3);
+  CHECK_FALSE(now.surviving_version(now.job.groups[1]).has_value());
+}
