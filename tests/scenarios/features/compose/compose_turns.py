@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 """Services that are replaced one at a time, an `up` that cannot succeed, and its dry run."""
+import itertools
 from typing import Any
 
 from features.compose.compose_commands import Shop
@@ -30,7 +31,7 @@ def in_turn(results: Results, shop: Shop) -> None:
     members('two')
     shop.out('up')
     good = newest(shop)
-    for earlier, later in zip(MEMBERS, MEMBERS[1:]):
+    for earlier, later in itertools.pairwise(MEMBERS):
         results.check(good[earlier]['DeploymentStatus']['ModifyIndex'] < good[later]['CreateIndex'], f'{later} has not waited for {earlier}')
     members('bad')
     results.equal('up with a bad edition', shop.run('up').returncode, 1)
