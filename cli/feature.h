@@ -13,6 +13,7 @@
 
 #include "cli/commands.h"
 #include "cli/spec.h"
+#include "core/base/ordinal.h"
 
 namespace core::jobspec {
 struct AttachmentSource;
