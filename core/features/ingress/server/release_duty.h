@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/log.h"
 #include "core/features/ingress/release/instances.h"
 #include "core/features/ingress/release/judge.h"
 #include "core/leader/agenda.h"

@@ -311,10 +311,11 @@ class Pull {
     auto content = content_below(request_.reference, architecture(), get);
     if (!content.ok()) {
       TRY(check_export_size(to, 0, 0, request_.export_bytes_max));
-      TRY(from_any(0, [&](std::size_t source) -> Status {
+      const auto fetch_manifest = [&](std::size_t source) -> Status {
         TRY(resolve(request_.sources[source_ = source], ""));
         return core::ok_status();
-      }));
+      };
+      TRY(from_any(0, fetch_manifest));
       content = content_below(request_.reference, architecture(), get);
     }
     if (!content.ok()) return content.error();
@@ -325,10 +326,11 @@ class Pull {
           ::link((request_.stock + name).c_str(), path.c_str()) == 0)
         continue;
       TRY(check_export_size(to, 0, layer.size, request_.export_bytes_max));
-      TRY(from_any(source_, [&](std::size_t source) -> Status {
+      const auto fetch_layer = [&](std::size_t source) -> Status {
         TRY(download({"", layer.digest, layer.size}, source, path));
         return core::ok_status();
-      }));
+      };
+      TRY(from_any(source_, fetch_layer));
     }
     return core::to_compact_json(*content);
   }
