@@ -32,6 +32,39 @@ std::vector<std::string> scopes_of(const model::Allocation& asker) {
   return out;
 }
 
+// Since release 0.6, the job of a Compose project has a link that notes the level of its command.
+bool predates_project_scopes(const model::Job& job) {
+  return !job.ui || std::ranges::count(job.ui->links, "compose_level", &model::JobUi::Link::label) == 0;
+}
+
+// Whether another project of the namespace has the same name in the same segment. `key` is
+// "p/NAMESPACE/PROJECT/SEGMENT/NAME".
+bool has_namesake(const Catalogue& catalogue, const std::string& key) {
+  const auto& addresses = catalogue.addresses();
+  const auto projects = key.substr(0, key.find('/', model::kProjectScopes.size()) + 1);
+  const auto rest = key.substr(key.find('/', projects.size()));
+  for (auto at = addresses.lower_bound(projects); at != addresses.end() && at->first.starts_with(projects);) {
+    const auto project = at->first.substr(0, at->first.find('/', projects.size()));
+    if (project + rest != key && addresses.contains(project + rest)) return true;
+    at = addresses.upper_bound(project + "/\x7f");
+  }
+  return false;
+}
+
+// An upgrade changes no address. So a project of an earlier release resolves its own name in the shared
+// segment, as long as that leads to no other project.
+std::string lookup_key(const Catalogue& catalogue, const model::Allocation& asker, const std::string& scope,
+                       std::string_view name) {
+  auto key = model::name_key(scope, name);
+  if (!scope.starts_with(model::kProjectScopes) || !predates_project_scopes(*asker.job) ||
+      !catalogue.addresses().contains(key) || has_namesake(catalogue, key))
+    return key;
+  for (const auto& segment : model::cluster_network_of(asker)->segments)
+    if (model::project_scope(*asker.job, segment) == scope)
+      return model::name_key(model::segment_scope(asker.job_key(), segment), name);
+  return key;
+}
+
 // An address may be given again before the servers have heard of its last holder's end.
 std::vector<const Catalogue::Member*> current_members(const Catalogue& catalogue, const LocalGroups& local,
                                                       const model::Ipv4Range& subnet) {
@@ -143,7 +176,7 @@ std::optional<Ipv4> resolve(const Catalogue& catalogue, const model::Allocation&
                             std::string_view name) {
   if (!model::is_cluster_name(name)) return std::nullopt;
   const auto find = [&](const std::string& scope, std::string_view label) -> std::optional<Ipv4> {
-    const auto found = catalogue.addresses().find(model::name_key(scope, label));
+    const auto found = catalogue.addresses().find(lookup_key(catalogue, asker, scope, label));
     return found == catalogue.addresses().end() ? std::nullopt : std::optional(found->second);
   };
   for (const auto& scope : scopes_of(asker))

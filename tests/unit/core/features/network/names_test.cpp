@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Names in the cluster network, from the servers' directory to a node's rules.
 #include "core/features/network/client/names/names.h"
+#include "core/features/compose/job_notes.h"
 
 #include <catch2/catch.hpp>
 
@@ -294,6 +295,33 @@ TEST_CASE("a project's own names win over those of other projects in a shared se
   s.follow();
   CHECK(s.backends(app, name) == std::vector{cluster_ip("10.224.2.4")});
   CHECK(s.backends(outsider, name).value().size() == (shares_db ? 2 : 1));
+}
+
+TEST_CASE("a project of an earlier release keeps a name's address until another project has that name",
+          "[names]") {
+  const auto project = [](const std::string& id, const std::vector<std::string>& groups,
+                          core::FeatureLevel level) {
+    return named_job("default", id, groups, [&](cm::Job& job) {
+      job.meta[cm::kProjectMeta] = id;
+      core::compose::note_level(job, level);
+      for (auto& group : job.groups) group.networks[0].segments.push_back({"edge", true, false, {}});
+    });
+  };
+  NamesScene s;
+  const auto level = GENERATE(core::kLevel5, core::kLevel6);
+  const auto shop = project("shop", {"app", "db"}, level), blog = project("blog", {"web"}, level),
+             wiki = project("wiki", {"db"}, level);
+  for (const auto& job : {shop, blog}) s.run(job);
+  const auto app = s.start_here(shop, "app", "10.224.1.2"),
+             outsider = s.start_here(blog, "web", "10.224.1.3");
+  s.start(shop, "db", "10.224.2.3");
+  s.follow();
+  CHECK((s.resolve(app, "db").value() == s.resolve(outsider, "db").value()) == (level == core::kLevel5));
+
+  s.run(wiki);
+  s.start(wiki, "db", "10.224.2.2");
+  s.follow();
+  CHECK(s.backends(app, "db") == std::vector{cluster_ip("10.224.2.3")});
 }
 
 TEST_CASE("a restarted agent has the same rules without a server", "[names]") {
