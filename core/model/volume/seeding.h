@@ -121,7 +121,7 @@ struct SeedPlan {
   // The rest is set only for a seed with a checkout, and not by nodes before kLevel6.
   bool knows_data = false;
   std::vector<std::string> data = {};          // the seed's files that are data, and do not move in
-  std::vector<std::string> changed_data = {};  // data that the checkout has changed, added or removed
+  std::vector<std::string> changed_data = {};  // data that the checkout has changed or added
   std::vector<std::string> moving_in = {};     // the units of data that the volume gets for the first time
   std::vector<std::string> kept = {};          // source that stays although the seed lacks it
   std::vector<std::string> revisions = {};     // the current ones, see SeededRevision
