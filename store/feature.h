@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include <string>
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -15,6 +16,12 @@ struct ApplyRow {
   Status (*apply)(std::any& event, Draft&, Applied&);  // may move from the event
 };
 
+// An SQL view that exists from kLevel6 on.
+struct View {
+  std::string_view name;
+  std::string (*select)();
+};
+
 struct Feature {
   std::string_view name;
   std::span<const ApplyRow> events = {};
@@ -22,6 +29,7 @@ struct Feature {
   void (*on_job_version)(const model::Job&, Draft&) = nullptr;
   // Called before a drain is stored. An error refuses the event, and must leave the draft unchanged.
   Status (*on_drain)(const model::NodeDrainChanged&, Draft&) = nullptr;
+  std::span<const View> views = {};
 };
 
 // Defined in store/features/list.cpp.

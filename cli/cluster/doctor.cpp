@@ -163,6 +163,21 @@ class Examination {
   // What a loss would cost is no fault, so it stays out of the exit code.
   void tell_loss(std::string text) { findings_.push_back({"loss", Verdict::ok, std::move(text)}); }
 
+  // Unlike other losses, these are what an owner who has set up the protection does not expect.
+  void warn_of_surprises(const NodeStub& node, const core::server::JobLoss& loss) {
+    const auto job = "job " + loss.job.id.text;
+    if (!loss.fenced.empty())
+      findings_.push_back(
+          {"standby", Verdict::warning,
+           job + " stops when " + node.name + " is lost, which has its standby and a needed server",
+           "run three servers: nomad cluster ticket -server"});
+    if (loss.mixes_moments)
+      findings_.push_back(
+          {"volumes", Verdict::warning,
+           "the volumes of " + job + " on " + node.name + " would come back from different moments",
+           "if they must fit together, mount them all in one service, and give one a standby"});
+  }
+
   void ask_losses() {
     if (!simulates_)
       return tell_loss("not checked for so many nodes; for one: nomad simulate -remove-node NAME");
@@ -176,6 +191,7 @@ class Examination {
       if (answer->omitted > 0) lines.emplace_back("jobs or volumes that the token may not read are affected");
       if (lines.empty()) lines.emplace_back("no service stops, and no host volume is lost");
       for (const auto& line : lines) tell_loss("without " + node.name + ": " + line);
+      for (const auto& job : answer->losses->jobs) warn_of_surprises(node, job);
     }
   }
 

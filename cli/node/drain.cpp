@@ -193,7 +193,9 @@ core::Result<int> eligibility(Call& call) {
   constexpr auto kFailing = "Error updating scheduling eligibility";
   TRY(const auto id, call.node(kFailing));
   const std::string wanted = enable ? "eligible" : "ineligible";
-  TRY(call.put(kFailing, "/v1/node/" + path_id(id) + "/eligibility", "{\"Eligibility\":\"" + wanted + "\"}"));
+  TRY(const auto reply,
+      call.put(kFailing, "/v1/node/" + path_id(id) + "/eligibility", "{\"Eligibility\":\"" + wanted + "\"}"));
+  show_reply_warnings(call, reply);
   call.say("Node \"" + id + "\" scheduling eligibility set: " + wanted + " for scheduling");
   return 0;
 }

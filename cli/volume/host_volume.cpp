@@ -111,6 +111,11 @@ capability {
 #   every    = "10s"
 #   failover = true
 # }
+
+# Earlier moments, for `nomad volume restore -at`.
+# snapshots {
+#   keep = "48h"
+# }
 )";
 
 core::Result<int> make_host_volume(const Call& call, core::model::DynamicHostVolume volume, bool registers) {
@@ -196,6 +201,8 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
                                              core::format_duration(standby->policy.max_age) + " old"
                                        : "by `nomad volume failover`");
   }
+  if (volume.snapshots)
+    lines.emplace_back("Snapshots", "kept for " + core::format_duration(volume.snapshots->keep));
   if (!volume.move.empty()) lines.emplace_back("Move", volume.move);
   if (!volume.hold.empty()) lines.emplace_back("Held", "it " + volume.hold);
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);

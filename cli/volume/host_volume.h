@@ -38,6 +38,7 @@ struct HostVolumeStub {
   bool lost = false;
   std::string awaits = {};  // what must happen before that is known
   std::optional<ShownStandby> standby = {};
+  std::optional<core::model::SnapshotPolicy> snapshots = {};
   std::string created_by = {};
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -53,6 +54,7 @@ struct HostVolumeStub {
     visit("Lost", &HostVolumeStub::lost);
     visit("Awaits", &HostVolumeStub::awaits);
     visit("StandbyStatus", &HostVolumeStub::standby);
+    visit("Snapshots", &HostVolumeStub::snapshots);
     visit("CreatedByJob", &HostVolumeStub::created_by);
   }
 

@@ -51,6 +51,7 @@ void read_host_volume(BodyReader& in, core::model::DynamicHostVolume& out) {
   core::jobspec::read_constraints(in, out.constraints);
   core::jobspec::read_backup(in, out.backup);
   core::jobspec::read_standby(in, out.standby);
+  core::jobspec::read_snapshots(in, out.snapshots);
   in.map("parameters", out.parameters);
 }
 

@@ -96,9 +96,12 @@ enum class CauseKind : std::uint8_t {
   route_closed,
   route_unserved,
   server_overloaded,
-  route_shared
+  route_shared,
+  // of volumes
+  backup_shrunken,
+  snapshots_missing
 };
-constexpr std::array<std::string_view, 63> words(CauseKind) {
+constexpr std::array<std::string_view, 65> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -162,9 +165,11 @@ constexpr std::array<std::string_view, 63> words(CauseKind) {
           "route_closed",
           "route_unserved",
           "server_overloaded",
-          "route_shared"};
+          "route_shared",
+          "backup_shrunken",
+          "snapshots_missing"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::route_shared) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::snapshots_missing) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {

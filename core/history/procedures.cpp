@@ -34,6 +34,8 @@ std::string change_of_volume(const model::DynamicHostVolume* was, const model::D
   if (was == nullptr) return "created";
   if (was->backup != now->backup) return now->backup ? "backup block set" : "backup block removed";
   if (was->standby != now->standby) return now->standby ? "standby block set" : "standby block removed";
+  if (was->snapshots != now->snapshots)
+    return now->snapshots ? "snapshots block set" : "snapshots block removed";
   return now->state == model::DynamicHostVolumeState::deleting && was->state != now->state
              ? "deletion requested"
              : "";

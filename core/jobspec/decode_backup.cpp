@@ -45,4 +45,12 @@ void read_standby(hcl::BodyReader& in, std::optional<model::StandbyPolicy>& out)
   });
 }
 
+void read_snapshots(hcl::BodyReader& in, std::optional<model::SnapshotPolicy>& out) {
+  in.block("snapshots", [&](hcl::BodyReader& block) {
+    auto& policy = out.emplace();
+    block.attribute("keep", policy.keep);
+    block.attribute("every", policy.every);
+  });
+}
+
 }  // namespace core::jobspec

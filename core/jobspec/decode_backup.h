@@ -6,6 +6,7 @@
 
 #include "core/hcl/reader.h"
 #include "core/model/job/resources/backup_policy.h"
+#include "core/model/job/resources/snapshot_policy.h"
 #include "core/model/job/resources/standby_policy.h"
 
 namespace core::jobspec {
@@ -13,5 +14,6 @@ namespace core::jobspec {
 // Reads the block `backup` of `in`, if it has one.
 void read_backup(hcl::BodyReader& in, std::optional<model::BackupPolicy>& out);
 void read_standby(hcl::BodyReader& in, std::optional<model::StandbyPolicy>& out);
+void read_snapshots(hcl::BodyReader& in, std::optional<model::SnapshotPolicy>& out);
 
 }  // namespace core::jobspec

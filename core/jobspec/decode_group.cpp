@@ -34,6 +34,7 @@ void read_volume(const Label& label, BodyReader& in, model::Volume& out) {
     block.map("parameters", create.parameters);
     read_backup(block, create.backup);
     read_standby(block, create.standby);
+    read_snapshots(block, create.snapshots);
   });
   in.block("mount_options", [&](BodyReader& block) {
     ApiObject options(block);

@@ -80,15 +80,21 @@ struct FeatureTable {
   Status (*check_job)(const model::JobRegistered&, const model::StateView&) = nullptr;
   // The last step of a registration. `as_written`: the job is no revert and no scaling of a stored version.
   Status (*complete_job)(model::Job&, bool as_written, const model::StateView&, Answer&) = nullptr;
+  // Warns of what depends on the servers that the cluster has.
+  void (*warn_of_job)(const model::Job&, const Setting&, Answer&) = nullptr;
   // May refuse a complete registration because of what is running now. Dry runs do not call it.
   Status (*admit_job)(const model::JobRegistered&, const model::StateView&) = nullptr;
   void (*complete_drain)(model::NodeDrainChanged&, Setting&, Answer&) = nullptr;
   void (*warn_of_purge)(const NodeId&, const model::StateView&, Answer&) = nullptr;
+  // The node is about to take no new work, by a drain or by its eligibility.
+  void (*warn_of_ineligible)(const NodeId&, const model::StateView&, Answer&) = nullptr;
   // Removes what is not credible from a node's report about an allocation.
   void (*check_report)(model::TaskStates&, const model::Allocation&, const model::StateView&) = nullptr;
   void (*describe_volume)(JsonMembers&, const model::DynamicHostVolume&, const model::StateView&) = nullptr;
   // A text that changes whenever the node has to fetch the list of its images again.
   std::string (*stamp_images)(const model::StateView&, const NodeId&) = nullptr;
+  // Adds allocations of other nodes that this node prepares to take over. It may fetch their images.
+  void (*add_arriving)(const model::StateView&, const NodeId&, std::vector<model::AllocPtr>&) = nullptr;
 
   // ---- dry runs ----
 
@@ -98,6 +104,8 @@ struct FeatureTable {
                                  const model::TaskGroup&) = nullptr;
   // Whether the leader would give the volume up once its node is gone.
   bool (*gives_up_volume)(const model::StateView&, const model::DynamicHostVolume&) = nullptr;
+  // The node on which the leader would put a copy in the volume's place once its node is gone. Empty if none.
+  NodeId (*takes_over_volume)(const model::StateView&, const model::DynamicHostVolume&) = nullptr;
   // Corrects and completes what the loss of these nodes would cost.
   void (*add_losses)(const model::StateView& before, const model::StateView& after, const std::set<NodeId>&,
                      Losses&) = nullptr;

@@ -285,7 +285,8 @@ Setting setting(State& s) {
           .versions_kept = s.config.versions_kept,
           .submission_bytes_max = s.config.submission_bytes_max,
           .token_lifetimes = s.config.token_lifetimes,
-          .proposals = &s.proposals};
+          .proposals = &s.proposals,
+          .servers = &s.levels.configuration()};
 }
 
 void on_requested(State& s, Requested input, Output& out) {

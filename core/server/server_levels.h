@@ -18,6 +18,7 @@ class ServerLevels {
   ServerLevels(const ServerId& self, raft::Configuration configuration);
 
   void use(raft::Configuration configuration);
+  const raft::Configuration& configuration() const { return configuration_; }
   void add(ServerAnnounced announced);
   // The level in force in the state: no server below it is admitted, so none has to be asked.
   void set_in_force(FeatureLevel level) { in_force_ = level; }

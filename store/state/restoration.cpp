@@ -15,6 +15,7 @@
 #include "core/server/cluster/member_names.h"
 #include "core/server/cluster/takeover.h"
 #include "core/server/feature_table.h"
+#include "store/feature.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -61,7 +62,11 @@ Result<std::shared_ptr<const model::StateView>> check_restorable(Connection& ima
   if (page != kPageBytes)
     return Error{Errc::corrupt, "its pages are not of " + std::to_string(kPageBytes) + " bytes"};
   TRY(migrate(image));
-  TRY(image.execute("DROP VIEW IF EXISTS procedures"));  // it comes back with the feature level
+  // These views come back with the feature level.
+  TRY(image.execute("DROP VIEW IF EXISTS procedures"));
+  for (const auto* feature : features())
+    for (const auto& view : feature->views)
+      TRY(image.execute("DROP VIEW IF EXISTS " + std::string(view.name)));
   TRY(check_schema(image));
   model::Cluster cluster;
   Books books;

@@ -143,6 +143,10 @@ volume "data" {
       every    = "10s"
       failover = true
     }
+    snapshots {
+      keep  = "48h"
+      every = "10s"
+    }
   }
 }
 )"};
@@ -428,6 +432,11 @@ std::span<const BlockText> group_blocks() {
        {{"every", "`\"10s\"`", "The time between two copies."},
         {"failover", "`false`", "The servers switch to the copy when the volume's node is down."},
         {"max_age", "`\"5m\"`", "They do not if the copy is older than this."}}},
+      {"snapshots",
+       "Keeps [earlier moments](../guides/snapshots.md) of the volume that the `create` block makes.",
+       kStandbyExample,
+       {{"keep", "`\"24h\"`", "How far they go back."},
+        {"every", "`\"10s\"`", "The time between the newest ones."}}},
       {"mount_options",
        "How the storage plugin mounts a CSI volume.",
        kVolumeExample,

@@ -123,6 +123,7 @@ Status validate(const DynamicHostVolume& volume, bool registers) {
       return invalid("a volume cannot have the constraint " + constraint.operand);
   if (volume.backup) TRY(validate(*volume.backup, false));
   if (volume.standby) TRY(validate_standby(volume));
+  if (volume.snapshots) TRY(validate_snapshots(volume));
   if (volume.capacity_min < 0 || volume.capacity_max < 0) return invalid("a capacity cannot be negative");
   if (volume.capacity_max > 0 && volume.capacity_min > volume.capacity_max)
     return invalid("capacity_max (" + std::to_string(volume.capacity_max) +
@@ -150,6 +151,7 @@ DynamicHostVolume volume_to_create(const Job& job, const Volume& request, std::s
   volume.parameters = request.create->parameters;
   volume.backup = request.create->backup;
   volume.standby = request.create->standby;
+  volume.snapshots = request.create->snapshots;
   volume.pinned = request.create->pinned;
   volume.created_by = job.parent_id.empty() ? job.id : JobId{job.parent_id};
   for (const auto mode : kHostAccessModes)

@@ -73,6 +73,7 @@ struct DynamicHostVolume {
   std::optional<VolumeOrigin> origin = {};  // while an adoption is pending
   bool purge = false;                       // while it is being deleted: it does not go to the trash
   std::optional<StandbyPolicy> standby = {};
+  std::optional<SnapshotPolicy> snapshots = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &DynamicHostVolume::id);
@@ -103,6 +104,7 @@ struct DynamicHostVolume {
     visit("Origin", &DynamicHostVolume::origin, kLevel5);
     visit("Purge", &DynamicHostVolume::purge, kLevel5);
     visit("Standby", &DynamicHostVolume::standby, kLevel5);
+    visit("Snapshots", &DynamicHostVolume::snapshots, kLevel6);
   }
 
   bool is_held() const { return hold != VolumeHold::none; }

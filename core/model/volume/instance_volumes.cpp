@@ -52,7 +52,7 @@ void resolve_plain_volume_names(Job& job, const StateView& view) {
 
 bool may_be_unwritten(const DynamicHostVolume& volume) {
   return volume.is_mkdir() && !volume.created_by.empty() && volume.generation.id.empty() && !volume.filled &&
-         !volume.pinned && !volume.backup && !volume.standby;
+         !volume.pinned && !volume.backup && !volume.standby && !volume.snapshots;
 }
 
 bool put_unwritten(Index epoch, const std::set<std::string>& ids, Node& node) {

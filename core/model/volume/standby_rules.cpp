@@ -2,7 +2,9 @@
 #include "core/model/volume/standby_rules.h"
 
 #include "core/base/limits.h"
+#include "core/base/limits/snapshots.h"
 #include "core/base/limits/standby.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace core::model {
 
@@ -29,6 +31,22 @@ std::string unfit_for_standby(const DynamicHostVolume& volume) {
 std::string unfit_for_standby(const Node& node) {
   const auto said = node.attributes.find(kStandbyAttribute).value_or("its agent is older than release 0.5");
   return said == "true" ? "" : "no storage for a standby: " + std::string(said);
+}
+
+Status validate_snapshots(const DynamicHostVolume& volume) {
+  const auto& policy = *volume.snapshots;
+  if (policy.keep < limits::kSnapshotsKeepMin || policy.keep > limits::kSnapshotsKeepMax)
+    return invalid("snapshots: keep must be from 1m to 720h");
+  if (policy.every < limits::kStandbyEveryMin || policy.every > policy.keep)
+    return invalid("snapshots: every must be at least 1s, and no longer than keep");
+  if (volume.is_mkdir()) return ok_status();
+  return invalid("snapshots: volume " + quoted(volume.name) + " is not of the plugin mkdir");
+}
+
+std::string unfit_for_snapshots(const Node& node) {
+  const auto said = node_level(node) < kLevel6 ? "its agent is older than release 0.6"
+                                               : node.attributes.find(kStandbyAttribute).value_or("no pool");
+  return said == "true" ? "" : "no storage for snapshots: " + std::string(said);
 }
 
 }  // namespace core::model

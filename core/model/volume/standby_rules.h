@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the `standby` block requires of a volume and of its node.
+// What the blocks `standby` and `snapshots` require of a volume and of its node.
 #pragma once
 
 #include <string>
@@ -13,8 +13,12 @@ inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.stan
 
 // REQUIRES: the volume has a `standby` block.
 Status validate_standby(const DynamicHostVolume& volume);
+// REQUIRES: the volume has a `snapshots` block.
+Status validate_snapshots(const DynamicHostVolume& volume);
 // Each returns why there can be no standby; empty if there can.
 std::string unfit_for_standby(const DynamicHostVolume& volume);
 std::string unfit_for_standby(const Node& node);
+// Why the node can keep no snapshots; empty if it can.
+std::string unfit_for_snapshots(const Node& node);
 
 }  // namespace core::model

@@ -133,6 +133,8 @@ std::string OwnVolumeNeeds::refusal(const model::Node& node) const {
     if (!node.attributes.find("plugins.host_volume." + plugin + ".version"))
       return "missing host volume plugin " + plugin;
     if (auto why = request->create->standby ? model::unfit_for_standby(node) : ""; !why.empty()) return why;
+    if (auto why = request->create->snapshots ? model::unfit_for_snapshots(node) : ""; !why.empty())
+      return why;
     if (node.host_volumes.contains(name)) return "another host volume has the name " + name;
     if (!own_.on_each_node && cannot_start_networks(node, own_.groups))
       return "the node's firewall rules cannot be applied, so it gets no new host volume";

@@ -11,6 +11,7 @@
 #include "core/base/uuid_order.h"
 #include "core/model/access/acl.h"
 #include "core/model/job/job_records.h"
+#include "core/raft/types.h"
 #include "core/server/commands/command.h"
 
 namespace core::server {
@@ -28,7 +29,8 @@ struct Setting {
   std::size_t versions_kept = 0;  // Config::versions_kept
   std::size_t submission_bytes_max = limits::kSubmissionBytesMax;
   model::TokenLifetimes token_lifetimes = {};
-  const Proposals* proposals = nullptr;  // what `view` does not have yet
+  const Proposals* proposals = nullptr;          // what `view` does not have yet
+  const raft::Configuration* servers = nullptr;  // null in a dry run
 };
 
 struct Write {

@@ -140,6 +140,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
     answer.warnings = unused_limits(job);
   TRY(check_hooks(&Feature::server, &FeatureTable::complete_job, job, !command.reverts && !event.scaling,
                   s.view, answer));
+  call_hooks(&Feature::server, &FeatureTable::warn_of_job, job, s, answer);
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);

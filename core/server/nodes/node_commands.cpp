@@ -217,6 +217,8 @@ Result<Prepared> prepare(const DrainNode& command, Setting& s) {
   Answer answer;
   answer.eval_ids = ids(event.evals);
   call_hooks(&Feature::server, &FeatureTable::complete_drain, event, s, answer);
+  if (event.drain)
+    call_hooks(&Feature::server, &FeatureTable::warn_of_ineligible, event.node, s.view, answer);
   return Prepared(Write{std::move(event), std::move(answer)});
 }
 
@@ -249,7 +251,11 @@ Result<Prepared> prepare(const SetEligibility& command, Setting& s) {
   then.eligibility = command.eligibility;
   if (arrives_when_eligible(then, s) && !node->takes_work())
     event.evals = make_arrival_evals(then, node->modify_index, s);
-  return write(std::move(event));
+  auto prepared = write(std::move(event));
+  if (command.eligibility != model::Eligibility::eligible)
+    call_hooks(&Feature::server, &FeatureTable::warn_of_ineligible, command.node, s.view,
+               std::get<Write>(prepared).answer);
+  return prepared;
 }
 
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s) {

@@ -48,6 +48,12 @@ std::string JobLoss::text() const {
   if (!interrupted.empty())
     out += fmt::format("{} lacks {} until another node takes over", stopped.empty() ? "" : ", and",
                        fmt::join(interrupted, ", "));
+  const auto* also = stopped.empty() && interrupted.empty() ? "" : ", and";
+  if (!fenced.empty())
+    out += fmt::format("{} loses {}, since neither a standby nor the servers would renew its lease", also,
+                       fmt::join(fenced, ", "));
+  if (mixes_moments)
+    out += fmt::format("{} gets its volumes back from different moments", fenced.empty() ? also : ", and");
   return out;
 }
 

@@ -17,12 +17,16 @@ struct JobLoss {
   model::JobKey job = {};
   std::vector<std::string> urls = {};
   std::vector<std::string> interrupted = {}, stopped = {};  // groups that start elsewhere; that cannot
+  std::vector<std::string> fenced = {};  // groups on other nodes that are killed, because their lease ends
+  bool mixes_moments = false;            // its volumes would come back from different moments
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &JobLoss::job);
     visit("URLs", &JobLoss::urls);
     visit("Interrupted", &JobLoss::interrupted);
     visit("Stopped", &JobLoss::stopped);
+    visit("Fenced", &JobLoss::fenced);
+    visit("MixesMoments", &JobLoss::mixes_moments);
   }
   std::string text() const;
 };

@@ -172,6 +172,19 @@ class Simulation {
     return Unit{};
   }
 
+  // Puts the volumes of the removed nodes where the leader would put them. Call it after all removals.
+  void take_over_volumes() {
+    model::each_dynamic_host_volume(before_, [&](const model::DynamicHostVolume& volume, const auto&) {
+      if (!removed_.contains(volume.node)) return;
+      each_table(&Feature::server, [&](const FeatureTable& table) {
+        const auto heir = table.takes_over_volume != nullptr
+                              ? copy_.view().node(table.takes_over_volume(before_, volume))
+                              : nullptr;
+        if (heir) put_volume_on(*heir, volume);
+      });
+    });
+  }
+
   Status add(const SimulatedNodes& wanted) {
     TRY(const auto like, wanted.like.empty() ? most_frequent(before_) : find_node(before_, wanted.like));
     if (wanted.count > limits::kSimulatedNodesMax - std::min(added_, limits::kSimulatedNodesMax))
@@ -267,6 +280,16 @@ class Simulation {
     gaps_[key] = decision.eval;
     if (!decision.eval.placed_all()) open_.emplace(key, model::trigger::kQueuedAllocs);
     return !decision.plan.placements.empty() || !decision.plan.stops.empty();
+  }
+
+  void put_volume_on(model::Node node, model::DynamicHostVolume volume) {
+    const auto& offered = before_.node(volume.node)->host_volumes;
+    const auto found = offered.find(volume.name);
+    if (found == offered.end()) return;
+    node.host_volumes.insert(*found);
+    volume.node = node.id;
+    copy_.put({model::NodeChanged{std::make_shared<const model::Node>(std::move(node))},
+               model::RecordChanged{std::make_shared<const model::Record>(model::to_record(volume))}});
   }
 
   void apply(const model::Plan& plan) {
@@ -379,6 +402,7 @@ Result<Simulated> simulate(const StateView& view, Simulate request) {
   for (const auto& nodes : request.add) TRY(simulation.add(nodes));
   for (const auto& node : request.drain) TRY(simulation.drain(node));
   for (const auto& node : request.remove) TRY(simulation.remove(node));
+  simulation.take_over_volumes();
   for (const auto& job : request.stop) TRY(simulation.stop(job));
   for (auto& job : request.jobs) TRY(simulation.run_job(std::move(job), request.region));
   return simulation.run();

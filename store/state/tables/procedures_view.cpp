@@ -4,21 +4,11 @@
 #include <fmt/format.h>
 
 #include "core/procedures/procedure.h"
+#include "store/state/tables/record_text.h"
 
 namespace store::state {
 
 namespace {
-
-// SQLite 3.40 refuses JSON functions in the views of an untrusted schema, so the records are read as text.
-std::string text_after(const std::string& text, std::string_view start) {
-  return fmt::format("substr({0}, nullif(instr({0}, '{1}'), 0) + {2})", text, start, start.size());
-}
-
-// The first member of that name; NULL if there is none.
-std::string string_member(const std::string& text, std::string_view name) {
-  return fmt::format(R"(substr({0}, 1, instr({0}, '"') - 1))",
-                     text_after(text, fmt::format(R"("{}":")", name)));
-}
 
 // `part` is the text of the record from the procedure's own members on.
 struct ProcedureSource {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // record: objects that operators set by name.
+#include <fmt/format.h>
 #include "core/model/settings/cluster_level.h"
 #include "core/server/stored_records.h"
+#include "store/feature.h"
 #include "store/state/tables/procedures_view.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -16,6 +18,10 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
   if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5) {
     TRY(add_procedures_view(rows.db()));
     const bool is_level5 = model::stored_level(mark.now) == core::kLevel5;
+    for (const auto* feature : features())
+      for (const auto& view : is_level5 ? std::span<const View>() : feature->views)
+        TRY(rows.db().execute(
+            fmt::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view.name, view.select())));
     TRY(rows.db().set_user_version(is_level5 ? kLevel5SchemaVersion : kLevel6SchemaVersion));
   }
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),

@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/feature.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/server/placing.h"
 #include "core/model/job/large_attachment.h"
 #include "core/model/node/advertised.h"
+#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -25,9 +27,15 @@ std::vector<const model::TaskGroup*> groups_to_fetch_for(const model::Allocation
   return out;
 }
 
+std::vector<model::AllocPtr> allocs_for(const model::StateView& view, const NodeId& node) {
+  auto out = view.pick_on(node, model::holds_room);
+  call_hooks(&Feature::server, &FeatureTable::add_arriving, view, node, out);
+  return out;
+}
+
 std::set<model::ImageKey> images_used_on(const model::StateView& view, const NodeId& node) {
   std::set<model::ImageKey> out;
-  for (const auto& alloc : view.pick_on(node, model::holds_room))
+  for (const auto& alloc : allocs_for(view, node))
     for (const auto* group : groups_to_fetch_for(*alloc, view))
       for (const auto& task : group->tasks) {
         if (!task.pushed_image.empty()) out.insert({alloc->ns, task.pushed_image});
@@ -55,7 +63,7 @@ std::map<std::string, model::ImageKey> kept_images_of(const model::StateView& vi
 
 // A node fetches a kept image only after a pull has failed, so it is not among the node's listed images.
 bool may_run_image(const model::StateView& view, const NodeId& node, const model::ImageKey& key) {
-  for (const auto& alloc : view.pick_on(node, model::holds_room))
+  for (const auto& alloc : allocs_for(view, node))
     for (const auto& [name, kept] : kept_images_of(view, *alloc))
       if (kept == key) return true;
   return images_used_on(view, node).contains(key);

@@ -19,6 +19,7 @@
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/job/resources/backup_policy.h"
+#include "core/model/job/resources/snapshot_policy.h"
 #include "core/model/job/resources/standby_policy.h"
 
 namespace core::model {
@@ -29,6 +30,7 @@ struct VolumeCreation {
   bool pinned = false;  // the job uses paths of the volume's node, so the volume is never moved
   std::optional<BackupPolicy> backup = {};
   std::optional<StandbyPolicy> standby = {};
+  std::optional<SnapshotPolicy> snapshots = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("PluginID", &VolumeCreation::plugin_id);
@@ -36,6 +38,7 @@ struct VolumeCreation {
     visit("Pinned", &VolumeCreation::pinned);
     visit("Backup", &VolumeCreation::backup, kOmittedIfUnused);
     visit("Standby", &VolumeCreation::standby, kLevel5, kOmittedIfUnused);
+    visit("Snapshots", &VolumeCreation::snapshots, kLevel6, kOmittedIfUnused);
   }
 };
 
