@@ -2,6 +2,8 @@
 // A node's Btrfs pool in memory, beside its MemoryVolumeDisk.
 #pragma once
 
+#include <algorithm>
+#include "core/features/volumes/client/snapshots/round.h"
 #include "core/features/volumes/client/standby/pool.h"
 #include "tests/support/volume_disk.h"
 
@@ -67,6 +69,44 @@ class MemoryPool : public core::client::standby::Pool {
 
   MemoryVolumeDisk& disk_;
   std::map<std::string, MemoryVolumeDisk::Data> arriving_;
+};
+
+class MemorySnapshots : public core::client::snapshots::Store {
+ public:
+  std::map<std::string, core::client::snapshots::Series> series;  // by the volume's id
+  std::map<std::pair<std::string, core::WallTime>, MemoryVolumeDisk::Data> data;
+  bool is_short = false;
+
+  MemorySnapshots(MemoryVolumeDisk& disk, MemoryPool& pool) : disk_(disk), pool_(pool) {}
+
+  core::Result<std::vector<core::client::snapshots::Series>> all_series() override {
+    std::vector<core::client::snapshots::Series> out;
+    for (const auto& [id, one] : series) out.push_back(one);
+    return out;
+  }
+  core::Status take(const core::model::DynamicHostVolume& volume, core::Index epoch,
+                    const core::model::VolumeSnapshot& snapshot, const std::string& pairing) override {
+    if (disk_.fails()) return core::Error{core::Errc::io, "the pool fails"};
+    auto& own = series[volume.id];
+    own.volume = volume;
+    own.epoch = epoch;
+    own.snapshots.push_back(snapshot);
+    std::ranges::sort(own.snapshots, {}, [](const auto& one) { return one.time.at; });
+    data[{volume.id, snapshot.time.at}] =
+        pairing.empty() ? disk_.directories.at(volume.id) : pool_.received.at(pairing).data.at(volume.id);
+    return core::ok_status();
+  }
+  core::Status erase_snapshot(const std::string& id, core::WallTime time) override {
+    data.erase({id, time});
+    std::erase_if(series.at(id).snapshots, [&](const auto& one) { return one.time.at == time; });
+    if (series.at(id).snapshots.empty()) series.erase(id);
+    return core::ok_status();
+  }
+  bool is_short_of_space() override { return is_short; }
+
+ private:
+  MemoryVolumeDisk& disk_;
+  MemoryPool& pool_;
 };
 
 }  // namespace test

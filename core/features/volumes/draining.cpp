@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/features/volumes/model/copies.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/volume_move.h"
 #include "core/leader/feature_table.h"
 #include "core/model/settings/epochs.h"
@@ -37,11 +38,15 @@ bool has_rival_copy(const model::StateView& view, const NodeId& node) {
          });
 }
 
+bool has_needed_copy(const model::StateView& view, const NodeId& node) {
+  return has_rival_copy(view, node) || !model::last_copies_on(view, node).empty();
+}
+
 }  // namespace
 
 extern const leader::FeatureTable kVolumesLeader{
     .add_to_drain = add_moves_to_drain,
-    .has_unsettled_data = has_rival_copy,
+    .has_unsettled_data = has_needed_copy,
 };
 
 }  // namespace core

@@ -3,6 +3,7 @@
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/model/event_volume_backups.h"
 #include "core/features/volumes/model/event_volume_moves.h"
+#include "core/features/volumes/model/inventory.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/model/feature_table.h"
 #include "core/model/volume/instance_volumes.h"
@@ -12,9 +13,10 @@ namespace {
 
 constexpr EventRow kVolumeEvents[] = {event_row<VolumeMoveStarted>(), event_row<VolumeMoveAdvanced>(),
                                       event_row<VolumeBackupsChanged>()};
-constexpr RecordRow kVolumeRecords[] = {record_row<VolumeBackups>(), record_row<VolumeMove>(),
-                                        record_row<NodeCopies>(), record_row<GivenUpVolume>(),
-                                        record_row<VolumeStandby>()};
+constexpr RecordRow kVolumeRecords[] = {record_row<VolumeBackups>(),   record_row<VolumeMove>(),
+                                        record_row<NodeCopies>(),      record_row<GivenUpVolume>(),
+                                        record_row<VolumeStandby>(),   record_row<NodeInventory>(),
+                                        record_row<VolumeDeployment>()};
 
 void walk_moves_of_drain(const Event& event, LevelWalk& walk) {
   const auto* drain = event.get_if<NodeDrainChanged>();

@@ -7,6 +7,7 @@
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/moves/volume_move_api.h"
+#include "core/features/volumes/snapshots/commands.h"
 
 namespace core::server {
 
@@ -17,5 +18,7 @@ inline ReportVolumeMove request_for(const model::MoveResult& result) { return {{
 inline ReportVolumeBackup request_for(const model::BackupReport& report) { return {{}, {}, report}; }
 inline ReportCopies request_for(const model::NodeCopies& copies) { return {{}, {}, copies}; }
 inline ReportStandby request_for(const model::StandbyReport& report) { return {{}, {}, report}; }
+
+inline ReportInventory request_for(const model::NodeInventory& inventory) { return {{}, {}, inventory}; }
 
 }  // namespace core::server

@@ -25,7 +25,7 @@ constexpr Stage kBackupStages[] = {
     kFailed};
 constexpr Stage kRestoreStages[] = {
     {"listing", "Reading the repository", "fetching failed", 30min, kCancelable},
-    {"fetching", "Fetching the backup", "stopping feeding failed", 24h, kCancelable},
+    {"fetching", "Fetching the backup", "stopping feeding done failed", 24h, kCancelable},
     {"stopping", "Stopping the allocations that use the volume", "switching failed", 10min, kCancelable},
     {"switching", "Switching to the restored data", "placing done failed", 1h},
     {"placing", "Offering the volume on its new node", "feeding done failed", 5min},
@@ -59,6 +59,8 @@ Procedure of_run(const model::VolumeBackups& all) {
   auto out = about_backups(all, run.id, run.restores(), run.backup.id);
   if (!run.restores() && run.stage == model::BackupStage::listing)
     out.title = "listing of the backups of volume " + quoted(all.name);
+  if (run.extracts)
+    out.title = "copy of backup " + run.backup.id.substr(0, 8) + " of volume " + quoted(all.name);
   out.stage = to_word(run.stage);
   out.since = run.changed.at.set() ? run.changed : run.started;
   out.error = run.trouble;

@@ -14,12 +14,16 @@
 #include "core/features/volumes/host_volumes/description.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/host_volumes/losses.h"
+#include "core/features/volumes/model/covered_mounts.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/features/volumes/model/standby_blocks.h"
 #include "core/features/volumes/moves/advancing.h"
 #include "core/features/volumes/moves/volume_move_api.h"
+#include "core/features/volumes/snapshots/commands.h"
+#include "core/features/volumes/snapshots/deployments.h"
 #include "core/features/volumes/standby/failover.h"
+#include "core/features/volumes/standby/leases.h"
 #include "core/features/volumes/standby/planner.h"
 #include "core/features/volumes/standby/problems.h"
 #include "core/model/settings/cluster_level.h"
@@ -34,10 +38,11 @@ constexpr CommandRow kVolumesCommands[] = {
     command_row<CancelVolumeMove>(), command_row<DrainWithVolumes>(),   command_row<ReportVolumeMove>(),
     command_row<ChangeHostVolume>(), command_row<ReportHostVolume>(),   command_row<ReportCopies>(),
     command_row<AdoptCopy>(),        command_row<UndeleteVolume>(),     command_row<EraseTrash>(),
-    command_row<FailOverVolume>(),   command_row<ReportStandby>()};
+    command_row<FailOverVolume>(),   command_row<ReportStandby>(),      command_row<ReportInventory>()};
 constexpr RpcRequest kVolumeRequests[] = {request_row<FetchOrders>(), request_row<FetchBackupOrders>()};
 constexpr Duty kVolumeDuties[] = {FeatureDuty<Adopter>::duty(), FeatureDuty<VolumeFailover>::duty(),
-                                  FeatureDuty<StandbyPlanner>::duty(), FeatureDuty<BackupSchedule>::duty()};
+                                  FeatureDuty<StandbyPlanner>::duty(), FeatureDuty<BackupSchedule>::duty(),
+                                  FeatureDuty<DeploymentSnapshots>::duty()};
 
 void find_volume_problems(State& s, ProblemSource::Findings& out) {
   const auto add = [&](std::vector<health::Suspicion> found) {
@@ -49,6 +54,7 @@ void find_volume_problems(State& s, ProblemSource::Findings& out) {
   if (model::cluster_level(*s.view) < kLevel5) return;
   add(copy_problems(*s.view));
   add(standby_problems(*s.view, s.wall));
+  add(snapshot_problems(*s.view));
 }
 
 constexpr ProblemSource kVolumeProblems[] = {{leader::ProblemTracker::Part::volumes, find_volume_problems}};
@@ -68,6 +74,7 @@ constexpr ProcedureSteps kVolumeProcedures[] = {
     {procedures::Kind::failover, next_in_failover, cancel_failover}};
 
 Status check_volume_blocks(const model::JobRegistered& event, const model::StateView& view) {
+  TRY(model::check_snapshot_blocks(event.job, view));
   return model::check_standby_blocks(event.job, view);
 }
 
@@ -75,7 +82,7 @@ Status warn_of_volume_blocks(model::Job& job, bool /*as_written*/, const model::
                              Answer& answer) {
   for (auto& warning : model::unused_backup_blocks(job, view)) answer.warnings.push_back(std::move(warning));
   for (auto& warning : model::ended_standbys(job, view)) answer.warnings.push_back(std::move(warning));
-  for (auto& warning : model::graces_beyond_lease(job, view)) answer.warnings.push_back(std::move(warning));
+  for (auto& warning : model::paths_left_out(job, view)) answer.warnings.push_back(std::move(warning));
   return ok_status();
 }
 
@@ -92,6 +99,7 @@ void add_order_watches(const model::Change& change, const Topics& watched, std::
   if (const auto* backups = model::contents_of<model::VolumeBackups>(*record))
     std::ranges::for_each(backups->nodes, add);
   if (const auto* copies = model::contents_of<model::NodeCopies>(*record)) add(copies->node);
+  if (const auto* deployment = model::contents_of<model::VolumeDeployment>(*record)) add(deployment->node);
   if (record->kind == model::RecordKind::host_volume)
     add(model::volume_or_failed<model::DynamicHostVolume>(*record).node);
   if (const auto* standby = model::contents_of<model::VolumeStandby>(*record)) {
@@ -121,7 +129,8 @@ void follow_volumes(State& s, const model::Change& change) {
   const auto* changed = change.fact.get_if<model::NodeChanged>();
   const bool of_copies = record != nullptr && concerns_copies(*record);
   if (of_copies) unblock_escaped(s, change.index);
-  if (of_copies || (changed != nullptr && is_down_after_stop(*s.view, *changed->node)))
+  const bool of_inventory = record != nullptr && model::contents_of<model::NodeInventory>(*record) != nullptr;
+  if (of_copies || of_inventory || (changed != nullptr && is_down_after_stop(*s.view, *changed->node)))
     s.duties->problems.look_at(leader::ProblemTracker::Part::volumes, s.now + kChangesGathered);
 }
 
@@ -134,10 +143,14 @@ extern const FeatureTable kVolumesTable{.commands = kVolumesCommands,
                                         .procedures = kVolumeProcedures,
                                         .check_job = check_volume_blocks,
                                         .complete_job = warn_of_volume_blocks,
-                                        .complete_drain = move_instance_volumes,
+                                        .warn_of_job = warn_of_dependence,
+                                        .complete_drain = move_volumes_of_drain,
+                                        .warn_of_ineligible = warn_of_ineligible_standby,
                                         .describe_volume = describe_volume,
+                                        .add_arriving = add_moving_allocs,
                                         .remedy_for_plan = advise_move,
                                         .gives_up_volume = health::is_unwritten_volume,
+                                        .takes_over_volume = heir_of_volume,
                                         .add_losses = add_volume_losses,
                                         .add_watch_keys = add_order_watches,
                                         .react = follow_volumes};

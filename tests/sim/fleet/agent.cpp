@@ -65,6 +65,7 @@ void Agent::feed(const cc::Input& input) {
   for (; !inputs_.empty(); inputs_.pop_front()) step(inputs_.front());
   wake();
   launch_allowed();
+  process_.in({}, [this] { volumes_.standbys().tell_users(); });
 }
 
 // A clone that takes the node of a silent machine cannot be told from that machine after a reboot.

@@ -72,6 +72,7 @@ struct Machine {
   std::map<core::AllocId, std::map<std::string, std::string>> mounted;  // the ids of host volumes, by name
   core::client::volumes::Names closed;                                  // to the clients of their tasks
   test::MemoryPool pool{volumes};
+  test::MemorySnapshots snapshots{volumes, pool};
   core::client::standby::LeasedVolumes leased_volumes;  // as Primary and Replica have saved them
   std::vector<core::model::StandbyOrder> standby_orders;
   struct Workplace {

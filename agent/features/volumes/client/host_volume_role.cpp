@@ -13,7 +13,10 @@ HostVolumeRole::HostVolumeRole(net::uv::Loop& loop, const VolumePlaces& places, 
     : log_(logger.named("host_volumes")),
       standby_lease_(standby_lease),
       tools_{loop, link, std::make_shared<VolumeDisk>(places, std::move(state), log_)},
-      transfers_(std::make_shared<transfer::NodeEnd>(tools_.disk, places.volumes)) {}
+      transfers_(std::make_shared<transfer::NodeEnd>(tools_.disk, places.volumes)),
+      stager_(std::make_shared<transfer::Stager>(tools_.disk)) {
+  tools_.on_trashed = [this] { report_trash(); };
+}
 
 void HostVolumeRole::prepare(core::model::Node& node) {
   auto attributes = node.attributes.to_map();
@@ -38,7 +41,11 @@ void HostVolumeRole::prepare(core::model::Node& node) {
 void HostVolumeRole::serve(NodeDriver& node, Outlets outlets) {
   node_ = &node;
   outlets_ = std::move(outlets);
-  primary_.emplace(tools_, node, standby_lease_, log_);
+  snapshots_.emplace(tools_, node, [this] {
+    if (primary_) primary_->gate().look();
+  });
+  primary_.emplace(tools_, node, standby_lease_, std::bind_front(&SnapshotRole::may_start, &*snapshots_),
+                   log_);
   replicas_.emplace(
       tools_, node, [this] { syncer_->tell(Syncer::Imported{}); }, log_);
   moves_.emplace(tools_, node, *replicas_, log_);
@@ -94,6 +101,20 @@ void HostVolumeRole::serve_transfer(transfer::NodeEnd::Request request, core::By
       });
 }
 
+void HostVolumeRole::serve_staging(transfer::Stager::Request request,
+                                   net::uv::Done<transfer::Stager::Staged> done) {
+  request.node = node_->node().id;
+  request.orders = orders_ ? orders_ : std::make_shared<const core::model::NodeOrders>();
+  request.in_use = core::client::volumes::names_in_use(node_->runners())
+                       .contains({request.permitted.ns, request.permitted.name});
+  tools_.worker.submit(
+      [stager = stager_, request, now = tools_.loop.wall()] { return stager->answer(request, now); },
+      [this, done = std::move(done)](core::Result<transfer::Stager::Staged> answer) {
+        if (!answer.ok() || !answer->entry.empty()) report_trash();
+        done(std::move(answer));
+      });
+}
+
 void HostVolumeRole::close_users() {
   auto users = core::client::volumes::users_of(awaiting_dumps_, node_->runners());
   const auto before = std::exchange(closed_, users);
@@ -129,8 +150,9 @@ MakeStep HostVolumeRole::step() {
 
 MakeStep HostVolumeRole::standby_step() {
   return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
-    return primary_ ? primary_->gate().await(spec.id, [done = outlets.done] { done(std::nullopt); })
-                    : nullptr;
+    if (!primary_) return nullptr;
+    snapshots_->on_starting(spec.id);
+    return primary_->gate().await(spec.id, [done = outlets.done] { done(std::nullopt); });
   };
 }
 
@@ -144,10 +166,12 @@ void HostVolumeRole::carry_out(Syncer::Output& out) {
   if (out.reported) node_->tell_soon(*out.reported);
   for (const auto& call : out.calls.started) start(call.id, call.request);
   if (!out.orders) return;
+  orders_ = out.orders;
   awaiting_dumps_ = core::client::volumes::awaiting_dumps(*out.orders);
   close_users();
   primary_->follow(out.orders);
   replicas_->follow(out.orders);
+  snapshots_->follow(out.orders);
   moves_->follow(out.orders->moves);
   outlets_.backups(*out.orders);
 }
@@ -156,9 +180,10 @@ void HostVolumeRole::start(core::CallId call, const Syncer::Request& request) {
   if (const auto* pass = std::get_if<core::client::volumes::Pass>(&request))
     tools_.worker.submit(
         [disk = tools_.disk, pass = *pass, in_use = core::client::volumes::names_in_use(node_->runners()),
-         transfers = transfers_, now = tools_.loop.wall()] {
+         transfers = transfers_, stager = stager_, now = tools_.loop.wall()] {
           disk->mount_pool();
           transfers->tidy(now);
+          stager->tidy(now);
           return reconcile(*disk, pass, in_use, now);
         },
         syncer_->reply_to<Syncer::Replied>(call));

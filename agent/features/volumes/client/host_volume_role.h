@@ -12,7 +12,9 @@
 #include "agent/client/task_start.h"
 #include "agent/features/volumes/client/move_role.h"
 #include "agent/features/volumes/client/primary_role.h"
+#include "agent/features/volumes/client/snapshot_role.h"
 #include "agent/features/volumes/client/transfer/node_end.h"
+#include "agent/features/volumes/client/transfer/stager.h"
 #include "agent/features/volumes/client/watch_role.h"
 #include "core/features/volumes/client/syncer.h"
 
@@ -41,6 +43,8 @@ class HostVolumeRole {
   void announce_stop(std::function<void()> done);
   // Answers a request of `volume import` or `export`. REQUIRES: serve() was called.
   void serve_transfer(transfer::NodeEnd::Request request, core::Bytes body, net::uv::Done<core::Bytes> done);
+  // The same for `volume restore -at` and its relatives.
+  void serve_staging(transfer::Stager::Request request, net::uv::Done<transfer::Stager::Staged> done);
   VolumeTools& tools() { return tools_; }
   // After VolumeDisk::add_to_trash().
   void report_trash() { syncer_->tell(Syncer::Imported{}); }
@@ -57,11 +61,14 @@ class HostVolumeRole {
   core::Duration standby_lease_;
   VolumeTools tools_;
   std::shared_ptr<transfer::NodeEnd> transfers_;  // only used on the worker
+  std::shared_ptr<transfer::Stager> stager_;      // likewise
+  core::client::volumes::Orders orders_;
   NodeDriver* node_ = nullptr;
   Outlets outlets_;
   core::client::volumes::Names awaiting_dumps_;
   std::set<std::string> closed_;
   std::optional<net::uv::StepDriver<Syncer>> syncer_;
+  std::optional<SnapshotRole> snapshots_;
   std::optional<PrimaryRole> primary_;
   std::optional<ReplicaRole> replicas_;
   std::optional<MoveRole> moves_;

@@ -12,6 +12,9 @@ MoveRole::MoveRole(VolumeTools& tools, NodeDriver& node, ReplicaRole& replicas, 
 
 void MoveRole::follow(const std::vector<core::model::MoveOrder>& orders) {
   mover_.tell(Mover::Listed{orders});
+  std::erase_if(images_, [&](const auto& held) {
+    return std::ranges::none_of(orders, [&](const auto& order) { return order.move.id == held.first; });
+  });
   auto ended = std::exchange(copies_, {});
   for (const auto& order : orders)
     for (const auto& volume : order.move.volumes)
@@ -27,6 +30,31 @@ void MoveRole::carry_out(Mover::Output& out) {
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { carry_out(call.id, request); }, call.request);
   for (const auto call : out.calls.cancelled) passes_.erase(call);
+}
+
+void MoveRole::carry_out(core::CallId call, const Mover::FetchImages& fetch) {
+  const auto left = std::make_shared<int>(1);
+  const auto one_done = [this, call, left](const std::optional<SetupFailure>&) {
+    if (--*left == 0) mover_.tell_soon(Mover::Replied{call, {core::Unit{}}});
+  };
+  auto& held = images_[fetch.order.move.id];
+  for (const auto& moving : fetch.order.allocs) {
+    auto alloc =
+        core::from_json<core::model::Allocation>(moving.alloc.text, {.bytes = moving.alloc.text.size()});
+    auto job = core::from_json<core::model::Job>(moving.job.text, {.bytes = moving.job.text.size()});
+    if (!alloc.ok() || !job.ok()) continue;
+    alloc->job = std::make_shared<const core::model::Job>(std::move(*job));
+    const auto whole = std::make_shared<const core::model::Allocation>(std::move(*alloc));
+    const auto* group = whole->job->group(whole->task_group);
+    if (group == nullptr) continue;
+    for (const auto& task : group->tasks)
+      if (auto step = node_.hold_image(
+              whole, task.name, {.tell = [](const std::string&, const std::string&) {}, .done = one_done})) {
+        ++*left;
+        held.push_back(std::move(step));
+      }
+  }
+  one_done(std::nullopt);
 }
 
 void MoveRole::carry_out(core::CallId call, const Mover::Prepare& prepare) {

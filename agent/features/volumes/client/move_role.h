@@ -29,6 +29,7 @@ class MoveRole {
  private:
   using Mover = core::client::VolumeMover;
   void carry_out(Mover::Output& out);
+  void carry_out(core::CallId call, const Mover::FetchImages& fetch);
   void carry_out(core::CallId call, const Mover::Prepare& prepare);
   void carry_out(core::CallId call, const Mover::Copy& pass);
   void carry_out(core::CallId call, const Mover::Seal& seal);
@@ -38,6 +39,7 @@ class MoveRole {
 
   VolumeTools& tools_;
   NodeDriver& node_;
+  std::map<std::string, std::vector<std::unique_ptr<SetupStep>>> images_;  // that are held, by the move's id
   ReplicaRole& replicas_;
   std::set<std::string> copies_;  // ids of those that may be under way
   std::map<std::string, std::shared_ptr<copy::TreeReceiver>> receivers_;  // by id

@@ -21,13 +21,21 @@ PrimaryRole::Primary::Output PrimaryRole::OnBootClock::step(const Input& input, 
 }
 
 PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration lease,
+                         std::function<bool(const core::model::Allocation&)> may_start,
                          const core::Logger& logger)
     : tools_(tools),
       node_(node),
-      gate_([this](const core::client::TaskId& task) {
+      gate_([this, may_start = std::move(may_start)](const core::client::TaskId& task) {
         const auto alloc = node_.alloc(task.alloc);
-        return !alloc || storage_.machine().may_start(*alloc);
+        return !alloc || (storage_.machine().may_start(*alloc) && primary_.machine().may_start(*alloc) &&
+                          may_start(*alloc));
       }),
+      shutdown_(tools.loop, node.node().id.text,
+                [this, logger] {
+                  LOG(logger, info, "the machine shuts down: handing volumes over to their standbys");
+                  tell_users();
+                  primary_.tell(Primary::ShuttingDown{});
+                }),
       grower_(tools.loop, {.name = "pool"}),
       primary_(
           tools.loop, [this](Primary::Output& out) { carry_out(out); }, node.node().id,
@@ -39,7 +47,8 @@ PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration le
   node.copy_source()->serve_standby = [this](const auto& pairing, auto body, const auto& done) {
     if (const auto begun = answer(pairing, body, done); !begun.ok()) done(begun.error());
   };
-  node.follow_allocs([this](const core::AllocId&, const core::client::AllocRunner*) { tell_users(); });
+  node.follow_allocs(
+      [this](const core::AllocId&, const core::client::AllocRunner* changed) { tell_users(changed); });
   primary_.tell(Primary::Wake{});
   tell_users();
   storage_.tell(Storage::Wake{});
@@ -53,12 +62,20 @@ void PrimaryRole::follow(const core::client::volumes::Orders& orders) {
 
 void PrimaryRole::announce_stop(std::function<void()> done) {
   on_announced_ = std::move(done);
+  tell_users();
   primary_.tell(Primary::Stopping{});
 }
 
-void PrimaryRole::tell_users() {
-  if (primary_.machine().has_volumes())
-    primary_.tell(Primary::InUse{core::client::volumes::names_in_use(node_.runners())});
+PrimaryRole::Primary::InUse PrimaryRole::users(const core::client::AllocRunner* changed) const {
+  const auto names = primary_.machine().names();
+  return {core::client::standby::users_by_volume(names, node_.runners(),
+                                                 std::bind_front(&PrimaryRole::is_active, this)),
+          changed != nullptr ? core::client::standby::used_by(*changed->alloc(), names)
+                             : core::client::volumes::Names()};
+}
+
+void PrimaryRole::tell_users(const core::client::AllocRunner* changed) {
+  if (primary_.machine().has_volumes()) primary_.tell(users(changed));
 }
 
 void PrimaryRole::carry_out(Primary::Output& out) {
@@ -72,6 +89,11 @@ void PrimaryRole::carry_out(Primary::Output& out) {
     else
       tools_.fetch<core::model::NodeOrders>(core::server::FetchOrders{}, reply, kLeaseAnswerTime);
   }
+  for (auto& restart : out.restarts) node_.tell_soon(std::move(restart));
+  if (out.wants_users) primary_.tell_soon(users());
+  shutdown_.set_wanted(!primary_.machine().names().empty());
+  if (out.handed_over) shutdown_.release();
+  if (out.wants_users) gate_.look();
   if (out.may_stop && on_announced_) std::exchange(on_announced_, nullptr)();
 }
 
@@ -86,9 +108,6 @@ void PrimaryRole::start(core::CallId call, const Storage::Request& request) {
   const auto on_disk = [&](auto job) {
     tools_.worker.submit([disk = tools_.disk, job] { return job(*disk); }, reply);
   };
-  const auto is_active = [&](const core::client::TaskId& task) {
-    return node_.has_task(task) && !gate_.holds(task);
-  };
   std::visit(
       core::Overloaded{
           [&](const Storage::Look& look) {
@@ -100,8 +119,8 @@ void PrimaryRole::start(core::CallId call, const Storage::Request& request) {
             on_disk([part](VolumeDisk& disk) { return disk.pool().copy_in(part); });
           },
           [&](const Storage::FindUsers& find) {
-            reply(core::Result<Storage::Users>(
-                core::client::standby::find_users(find.volumes, node_.runners(), is_active)));
+            reply(core::Result<Storage::Users>(core::client::standby::find_users(
+                find.volumes, node_.runners(), std::bind_front(&PrimaryRole::is_active, this))));
           },
           [&](const Storage::Switch& asked) {
             on_disk([asked, now = tools_.loop.wall()](VolumeDisk& disk) {

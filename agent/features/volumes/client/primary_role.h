@@ -7,6 +7,7 @@
 #include <string>
 
 #include "agent/client/node_driver.h"
+#include "agent/features/volumes/client/shutdown_file.h"
 #include "agent/features/volumes/client/standby_wire.h"
 #include "agent/features/volumes/client/volume_tools.h"
 #include "core/features/volumes/client/standby/storage.h"
@@ -16,8 +17,9 @@ namespace agent::client {
 
 class PrimaryRole {
  public:
-  // Both must outlive the role. Blocking. `lease`: see Primary.
-  PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration lease, const core::Logger& logger);
+  // Both must outlive the role. Blocking. `lease`: see Primary. `may_start`: a further condition for gate().
+  PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration lease,
+              std::function<bool(const core::model::Allocation&)> may_start, const core::Logger& logger);
 
   void follow(const core::client::volumes::Orders& orders);
   // Calls `done` once the agent may stop. See Primary::Stopping.
@@ -34,7 +36,11 @@ class PrimaryRole {
     Output step(const Input& input, core::client::Now now);
   };
 
-  void tell_users();
+  bool is_active(const core::client::TaskId& task) const {
+    return node_.has_task(task) && !gate_.holds(task);
+  }
+  Primary::InUse users(const core::client::AllocRunner* changed = nullptr) const;
+  void tell_users(const core::client::AllocRunner* changed = nullptr);
   void carry_out(Primary::Output& out);
   void carry_out(Storage::Output& out);
   void start(core::CallId call, const Storage::Request& request);
@@ -45,6 +51,7 @@ class PrimaryRole {
   NodeDriver& node_;
   LaunchGate gate_;
   std::function<void()> on_announced_;
+  ShutdownFile shutdown_;
   net::uv::LazyWorker grower_;
   net::uv::StepDriver<OnBootClock> primary_;
   net::uv::StepDriver<Storage> storage_;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "agent/features/volumes/client/pool/pool.h"
+#include "agent/features/volumes/client/pool/snapshot_store.h"
 #include "agent/features/volumes/client/volume_plugins.h"
 #include "core/features/volumes/client/disk.h"
 
@@ -22,6 +23,7 @@ class VolumeDisk : public core::client::volumes::Disk {
   const VolumePlugins& plugins() const { return plugins_; }
   bool has_files() const;
   pool::BtrfsPool& pool() { return pool_; }
+  pool::SnapshotStore& snapshots() { return snapshots_; }
   void mount_pool() const;  // if there is one
   // Files of the step functions of core/features/volumes/client/standby. One that is missing is read as an
   // empty list.
@@ -50,6 +52,10 @@ class VolumeDisk : public core::client::volumes::Disk {
   // Makes an entry of what `fill` writes into an open directory. One other thread may call this at any time.
   core::Status add_to_trash(core::model::TrashEntry entry,
                             const std::function<core::Status(int)>& fill) const;
+  // Makes an entry of a complete directory on the file system of the volumes, which is renamed.
+  core::Status shelve(core::model::TrashEntry entry, const std::string& directory) const;
+  // Stores the entry again, with the size that it has now.
+  core::Status measure_again(const core::model::TrashEntry& entry) const;
 
  private:
   core::Status move_to_trash(core::model::TrashEntry entry) override;
@@ -69,6 +75,7 @@ class VolumeDisk : public core::client::volumes::Disk {
   std::string volumes_, state_, hidden_;
   core::Logger log_;
   pool::BtrfsPool pool_{volumes_, std::bind_front(&VolumeDisk::list_in_trash, this)};
+  pool::SnapshotStore snapshots_{pool_};
 };
 
 }  // namespace agent::client

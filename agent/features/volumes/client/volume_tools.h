@@ -19,6 +19,7 @@ struct VolumeTools {
   net::uv::Loop& loop;
   ServerLink& link;
   std::shared_ptr<VolumeDisk> disk;
+  std::function<void()> on_trashed = {};  // has the trash reported again
   // All that changes a volume runs here, in order: so a cancelled copy has ended before its volume is
   // offered.
   net::uv::LazyWorker worker{loop, {.name = "volumes"}};

@@ -92,12 +92,10 @@ core::Status VolumeDisk::move_to_trash(core::model::TrashEntry entry) {
   return sync_directory(volumes_);
 }
 
-// Unlike elsewhere, the directory is put in place before its JSON file, since trash() removes a file that has
-// no directory.
 core::Status VolumeDisk::add_to_trash(core::model::TrashEntry entry,
                                       const std::function<core::Status(int)>& fill) const {
   TRY(make_folder("/trash"));
-  const auto path = hidden_ + "/trash/" + entry.id, partial = hidden_ + "/superseded";
+  const auto partial = hidden_ + "/superseded";
   TRY(paths::remove_tree(partial));
   TRY(posix::make_directories(partial, 0755));
   TRY(const auto directory, posix::open_directory(partial));
@@ -105,8 +103,22 @@ core::Status VolumeDisk::add_to_trash(core::model::TrashEntry entry,
     (void)paths::remove_tree(partial);
     return filled;
   }
-  if (::syncfs(directory.number()) != 0) return posix::failure("sync " + partial);
-  TRY(rename_directory(partial, path));
+  return shelve(std::move(entry), partial);
+}
+
+core::Status VolumeDisk::measure_again(const core::model::TrashEntry& entry) const {
+  TRY(list_in_trash(entry, hidden_ + "/trash/" + entry.id));
+  return core::ok_status();
+}
+
+// Unlike elsewhere, the directory is put in place before its JSON file, since trash() removes a file that has
+// no directory.
+core::Status VolumeDisk::shelve(core::model::TrashEntry entry, const std::string& directory) const {
+  TRY(make_folder("/trash"));
+  const auto path = hidden_ + "/trash/" + entry.id;
+  TRY(const auto opened, posix::open_directory(directory));
+  if (::syncfs(opened.number()) != 0) return posix::failure("sync " + directory);
+  TRY(rename_directory(directory, path));
   entry.volume.host_path = volumes_ + "/" + entry.volume.id;
   TRY(list_in_trash(entry, path));
   LOG(log_, info, "files moved to the trash", {"volume", entry.volume.name}, {"path", path});

@@ -24,6 +24,16 @@ struct RestoreVolumeBody {
     visit("Node", &RestoreVolumeBody::node);
   }
 };
+struct ExtractBackupBody {
+  std::string backup;
+  core::model::CopyTarget target;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("BackupID", &ExtractBackupBody::backup);
+    visit("Target", &ExtractBackupBody::target);
+  }
+};
+
 struct RefreshBackupsBody {
   std::string password;
   std::string node;
@@ -126,6 +136,20 @@ core::Status restore_volume(const Call& call) {
   command.backup = body.backup;
   command.node = body.node;
   begin_backup_run(call, command);
+  return core::ok_status();
+}
+
+// The copy may get another name, so the asker needs the right to read the volume's files, as for an export.
+core::Status extract_volume_backup(const Call& call) {
+  TRY(const auto body, body_as<ExtractBackupBody>(call));
+  auto command = backup_command(call, cs::BackupOperation::extract);
+  command.backup = body.backup;
+  command.extracts = body.target;
+  with_volume_backups(call, [call, command](const auto& backups, const auto&) {
+    if (!call.asker().free() && !call.asker().identity->rights.volume(backups.name, true))
+      return call.fail(permission_denied(call.asker(), "a rule for the host volume"));
+    begin_backup_run(call, command);
+  });
   return core::ok_status();
 }
 

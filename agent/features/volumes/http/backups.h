@@ -15,4 +15,6 @@ void cancel_volume_backup(const Call& call);
 core::Status refresh_volume_backups(const Call& call);
 core::Status restore_volume(const Call& call);
 
+core::Status extract_volume_backup(const Call& call);
+
 }  // namespace agent::http

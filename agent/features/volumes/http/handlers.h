@@ -14,6 +14,7 @@ core::Status delete_host_volume(const Call& call);
 void list_volume_claims(const Call& call);
 void delete_volume_claim(const Call& call);
 // trash.cpp
+void list_volume_copies(const Call& call);
 void list_trash(const Call& call);
 void erase_trash_entry(const Call& call);
 core::Status undelete_volume(const Call& call);

@@ -44,6 +44,7 @@ struct WantedVolume : model::DynamicHostVolume {
     visit("HostPath", &WantedVolume::host_path);
     visit("Backup", &WantedVolume::backup);
     visit("Standby", &WantedVolume::standby);
+    visit("Snapshots", &WantedVolume::snapshots);
   }
 };
 struct WantedBody {

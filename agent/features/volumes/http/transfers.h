@@ -9,4 +9,8 @@ namespace agent::http {
 core::Status import_host_volume(const Call& call);
 core::Status export_host_volume(const Call& call);
 
+core::Status export_trash_entry(const Call& call);
+core::Status stage_volume_copy(const Call& call);
+core::Status restore_volume_path(const Call& call);
+
 }  // namespace agent::http

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// The trash of host volumes, and the adoption of a copy. The answers do not wait for the node.
+// The copies and the trash of host volumes, and the adoption of a copy. The answers do not wait for the node.
 #include "core/features/volumes/copies/trash.h"
 
 #include "agent/features/volumes/http/handlers.h"
 #include "agent/http/request_body.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/model/copy_list.h"
 
 namespace agent::http {
 
@@ -56,6 +57,16 @@ core::Status adopt_volume_copy(const Call& call) {
   TRY(const auto request, body_as<AdoptRequest>(call));
   submit_about_copies(call, cs::AdoptCopy{call.ns(), call.id(), request.node});
   return core::ok_status();
+}
+
+void list_volume_copies(const Call& call) {
+  call.api().gateway.current_state([call](const auto& view) {
+    if (!view.ok()) return call.fail(view.error());
+    const auto volume = core::model::find_dynamic_host_volume(**view, call.ns(), call.id());
+    if (!volume) return call.fail(404, "volume not found");
+    const auto copies = core::model::copies_of(**view, *volume);
+    call.ok(copies.empty() ? "[]" : core::to_json(copies));
+  });
 }
 
 }  // namespace agent::http

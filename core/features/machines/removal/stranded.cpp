@@ -6,6 +6,7 @@
 
 #include "core/features/ingress/jobs.h"
 #include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/orders.h"
 #include "core/features/volumes/model/standby.h"
@@ -95,7 +96,7 @@ void add_rival_copies(const model::StateView& view, const NodeId& node, std::vec
 
 void add_standbys(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
   view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
-    if (standby.node != node || !standby.has_copy()) return;
+    if (standby.node != node || !model::copied_part(standby).has_copy()) return;
     const auto primary = view.node(standby.primary);
     const auto& first = standby.members.at(0);
     const auto text = "this machine has the standby of " + standby.label();
@@ -106,6 +107,15 @@ void add_standbys(const model::StateView& view, const NodeId& node, std::vector<
                    text + ", which may be the last copy; `" +
                        model::volume_command("failover", standby.ns, first.id) + "` makes it the volume"});
   });
+}
+
+// Adds the other copies on the node that are the best of a volume without its node.
+void add_last_copies(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
+  for (const auto& [volume, copy] : model::last_copies_on(view, node))
+    if (copy.kind != model::CopyKind::standby && volume->node != node)
+      out.push_back({StrandedKind::host_volume, volume->ns, volume->name,
+                     "the newest copy of volume " + quoted(volume->name) + " is " + copy.name + "; `" +
+                         copy.command + "` makes it the volume"});
 }
 
 // Adds the backups and the trash on the node. They need no force: the volumes themselves are elsewhere, or
@@ -194,6 +204,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
   add_host_volumes(view, id, std::move(writers), moving, out);
   add_rival_copies(view, id, out);
   add_standbys(view, id, out);
+  add_last_copies(view, id, out);
   add_earlier_data(view, id, out);
   std::ranges::stable_sort(out, {}, &Stranded::kind);
   return out;

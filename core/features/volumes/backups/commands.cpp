@@ -4,6 +4,7 @@
 
 #include "core/base/text/utf8.h"
 #include "core/features/volumes/backups/restoring.h"
+#include "core/features/volumes/model/covered_mounts.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/procedures/locks.h"
@@ -132,6 +133,10 @@ void on_stage_done(model::BackupReport report, BackupStep& step, const Setting& 
     case BackupStage::keeping:
       return on_kept(std::move(report), step);
     case BackupStage::fetching:
+      if (step.run().extracts) {
+        step.run().replaced = std::move(report.replaced);
+        return step.drop("");
+      }
       if (step.run().backup.kind == model::BackupKind::dump && !step.run().elsewhere())
         return step.begin_feeding();
       return void(step.stop_users());
@@ -169,13 +174,23 @@ Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s) {
     TRY(answer.warnings, begin_restore(command, step, s));
     return Prepared(Write{std::move(step).take(), std::move(answer)});
   }
+  if (command.operation == BackupOperation::extract) {
+    TRY(model::validate(command.extracts));
+    TRY(begin_extraction(command, step, s));
+    return Prepared(Write{std::move(step).take(), Answer{}});
+  }
   const bool saves = command.operation != BackupOperation::list;
   if (saves) TRY(check_may_save(step, s.view));
   TRY(const auto node, saves ? Result<NodeId>(volume.node) : listing_node(command.node, volume, s.view));
   if (const auto why = unfit_for_backups(s.view, node); !why.empty()) return backup_refused(why);
   step.begin(command.run, saves ? BackupStage::saving : BackupStage::listing, node, false);
   step.run().takes_over = command.operation == BackupOperation::take_over;
-  return Prepared(Write{std::move(step).take(), Answer{}});
+  Answer answer;
+  if (saves)
+    for (const auto& alloc : step.users())
+      if (alloc->job && answer.warnings.empty())
+        answer.warnings = model::paths_left_out(*alloc->job, s.view, volume.name);
+  return Prepared(Write{std::move(step).take(), std::move(answer)});
 }
 
 Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {

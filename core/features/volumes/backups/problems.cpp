@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/shrunken_backups.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 
@@ -19,7 +21,29 @@ WallTime missing_from(const model::VolumeBackups& backups) {
   return std::max(backups.saved.at, backups.since.at) + every + std::clamp<Duration>(every, 1min, 6h);
 }
 
-std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups& backups, WallTime now) {
+// A new volume's first backup may precede its first write. An owner who has emptied a volume on purpose makes
+// a few more backups, after which the smaller size counts as the normal one.
+std::string why_data_may_lack(const model::VolumeBackups& all, const model::StateView& view) {
+  constexpr std::ptrdiff_t kBackupsUntilNormal = 3;
+  auto own = all.backups;
+  std::erase_if(own, [&](const model::VolumeBackup& one) { return one.volume != all.volume; });
+  if (own.empty()) return "";
+  if (const auto shrink = model::shrink_before(all, own.front()); shrink && shrink->drastic) {
+    const auto since = std::ranges::find(own, shrink->larger.id, &model::VolumeBackup::id) - own.begin();
+    if (since <= kBackupsUntilNormal || own.front().bytes == 0) return shrink->text();
+  }
+  const auto volume = model::find_dynamic_host_volume(view, all.ns, all.volume);
+  if (!volume || own.size() < 2 || own[0].bytes > 0 || own[1].bytes > 0) return "";
+  const auto ran_then = [&](const model::AllocPtr& alloc) {
+    return alloc->client_status == model::ClientStatus::running && alloc->create_time < own[0].time.at;
+  };
+  return std::ranges::any_of(model::volume_users(view, *volume), ran_then)
+             ? "the last backups are empty, although a task that mounts the volume runs"
+             : "";
+}
+
+std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups& backups,
+                                                     const model::StateView& view, WallTime now) {
   using enum health::CauseKind;
   const auto found = [&](health::CauseKind cause, const char* what, std::string detail, const char* command,
                          health::Severity severity = health::Severity::critical) {
@@ -37,7 +61,7 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
         .remedy = std::string(command) + (usual ? " " : " -namespace " + backups.ns + " ") +
                   backups.volume.substr(0, 8)};
   };
-  const bool restoring = backups.run && backups.run->restores();
+  const bool restoring = backups.run && backups.run->restores() && !backups.run->extracts;
   if (restoring && !backups.run->trouble.empty())
     return found(backup_failed, "its restore is stuck", backups.run->trouble,
                  "Remove the cause; the node keeps trying. Or name another node to: nomad volume restore");
@@ -65,6 +89,11 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
                  backups.saved.at.set() ? "the newest backup is from " + format_rfc3339(backups.saved.at)
                                         : std::string("there is no backup yet"),
                  "See what holds them up: nomad volume backups");
+  if (auto why = why_data_may_lack(backups, view); !why.empty() && model::cluster_level(view) >= kLevel6)
+    return found(backup_shrunken, "its backups may lack its data", std::move(why),
+                 "Check the path that its service writes to, and `command`. If the data is right, the next "
+                 "backups end this: nomad volume backup",
+                 health::Severity::warning);
   if (backups.tidy_error.empty()) return std::nullopt;
   return found(backup_failed, "old backups are not removed", backups.tidy_error,
                "Remove the cause, and try again: nomad volume backup", health::Severity::warning);
@@ -77,7 +106,7 @@ BackupProblems volume_backup_problems(const model::StateView& view, WallTime now
   view.each_record(model::RecordKind::volume_backups, [&](const model::RecordPtr& record) {
     const auto* backups = model::contents_of<model::VolumeBackups>(*record);
     if (backups == nullptr || (model::is_trial(view) && !backups->incomplete && !backups->torn)) return;
-    if (auto problem = volume_backup_problem(*backups, now)) out.found.push_back({std::move(*problem)});
+    if (auto problem = volume_backup_problem(*backups, view, now)) out.found.push_back({std::move(*problem)});
     if (const auto from = missing_from(*backups); from > now) out.next = std::min(out.next, from - now);
   });
   return out;

@@ -6,6 +6,7 @@
 
 #include "core/base/text/size.h"
 #include "core/features/network/model/cluster_network.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/shrunken_backups.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/features/volumes/model/standby.h"
@@ -206,29 +207,32 @@ bool has_lost_copy(const model::DynamicHostVolume& volume, const model::StateVie
          std::min(model::cluster_level(view), model::node_level(*node)) >= kLevel5;
 }
 
-// After the loss of a node or its disk, the newest backup is not the newest data. A standby that is down may
-// be lost too, so it only causes a warning.
-Result<std::vector<std::string>> check_no_newer_standby(const model::DynamicHostVolume& volume,
-                                                        const model::VolumeBackups& all,
-                                                        const model::StateView& view) {
+// After the loss of a node or its disk, the newest backup need not be the newest data. A copy on a node that
+// is down may be lost too, so it only causes a warning.
+Result<std::vector<std::string>> check_no_newer_copy(const model::DynamicHostVolume& volume,
+                                                     const model::VolumeBackups& all,
+                                                     const model::StateView& view) {
+  std::vector<std::string> warnings;
   const auto node = view.node(volume.node);
-  const auto* standby =
-      !node || node->away() || has_lost_copy(volume, view) ? model::standby_of(view, volume) : nullptr;
-  const auto holder = standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
-  if (!holder || all.torn || all.incomplete ||
-      (!standby->status.current && standby->status.time.at < all.saved.at))
-    return std::vector<std::string>();
-  if (holder->away())
-    return std::vector{"the standby of volume " + quoted(volume.name) + " on node " + holder->name +
-                       ", which is down, may have newer data than its backups"};
-  return restore_refused("the standby of volume " + quoted(volume.name) +
-                         " has newer data than its backups: run `" +
-                         model::volume_command("failover", volume.ns, volume.id) + "`, or name a backup");
+  if ((node && !node->away() && !has_lost_copy(volume, view)) || all.torn || all.incomplete) return warnings;
+  for (const auto& copy : model::spare_copies_of(view, volume)) {
+    if (copy.kind == model::CopyKind::backup || copy.replaced) break;
+    const auto which =
+        (copy.kind == model::CopyKind::standby ? "the standby of volume " : "the copy of volume ") +
+        quoted(volume.name);
+    if (!view.node(copy.node)->away())
+      return restore_refused(which + " has newer data than its backups: run `" + copy.command +
+                             "`, or name a backup");
+    if (warnings.empty())
+      warnings.push_back(which + " on node " + copy.place +
+                         ", which is down, may have newer data than its backups");
+  }
+  return warnings;
 }
 
 // The warnings for a restore that names no backup.
 Result<std::vector<std::string>> check_newest(BackupStep& step, const Setting& s) {
-  TRY(auto warnings, check_no_newer_standby(step.volume(), step.backups(), s.view));
+  TRY(auto warnings, check_no_newer_copy(step.volume(), step.backups(), s.view));
   if (const auto newest = backup_named(step, "", s.now); newest.ok())
     if (const auto shrink = model::shrink_before(step.backups(), *newest)) warnings.push_back(shrink->text());
   return warnings;
@@ -294,6 +298,22 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
                                 "declares are closed until the dump is loaded"
                               : "the node has no firewall, so clients can connect before the dump is loaded");
   return warnings;
+}
+
+// The run is the first stage of a restore, with another end: the node puts what it has fetched into its
+// trash.
+Status begin_extraction(const RunVolumeBackup& command, BackupStep& step, const Setting& s) {
+  const auto& volume = step.volume();
+  TRY(auto backup, backup_named(step, command.backup, s.now));
+  VolumeHomes homes(s.view, volume);
+  TRY(const auto node, unfit_for_backups(s.view, volume.node).empty() ? volume.node : homes.choose());
+  if (std::min(model::cluster_level(s.view), model::node_level(*s.view.node(node))) < kLevel6)
+    return restore_refused("all servers and the volume's node must have release " + release_of(kLevel6) +
+                           " first");
+  step.begin(command.run, BackupStage::fetching, node, false);
+  step.run().backup = std::move(backup);
+  step.run().extracts = command.extracts;
+  return ok_status();
 }
 
 void choose_backup(model::BackupReport listing, BackupStep& step, const Setting& s) {

@@ -18,4 +18,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
 // The restore's node has listed the repository.
 void choose_backup(model::BackupReport listing, BackupStep& step, const Setting& s);
 
+// Begins a run that copies a backup into the trash of a node, and leaves the volume as it is.
+Status begin_extraction(const RunVolumeBackup& command, BackupStep& step, const Setting& s);
+
 }  // namespace core::server

@@ -37,6 +37,7 @@ model::DynamicHostVolume following_its_job(model::DynamicHostVolume volume, cons
   volume.created_by = job->id;
   if (!volume.backup || !volume.backup->by_operator) volume.backup = creation->backup;
   volume.standby = creation->standby;
+  volume.snapshots = creation->snapshots;
   return volume;
 }
 
@@ -112,9 +113,9 @@ BackupSchedule::Next BackupSchedule::look_at(const std::string& name, Setting& s
   if (const auto* volume =
           volume_record ? model::contents_of<model::DynamicHostVolume>(*volume_record) : nullptr;
       volume != nullptr && volume->state == DynamicHostVolumeState::ready)
-    if (auto wanted = following_its_job(*volume, s.view); wanted.backup != volume->backup ||
-                                                          wanted.standby != volume->standby ||
-                                                          wanted.created_by != volume->created_by) {
+    if (auto wanted = following_its_job(*volume, s.view);
+        wanted.backup != volume->backup || wanted.standby != volume->standby ||
+        wanted.snapshots != volume->snapshots || wanted.created_by != volume->created_by) {
       if (backups != nullptr) plain.backups = *backups;
       if (backups != nullptr && !wanted.backup && model::cluster_level(s.view) >= kLevel5)
         plain.backups->ended = true;

@@ -20,10 +20,11 @@ enum class BackupOperation {
   restore,
   cancel,
   take_over,  // a backup that accepts the repository as it is
-  forget      // confirms that the backups have ended
+  forget,     // confirms that the backups have ended
+  extract     // copies a backup into the trash
 };
-constexpr std::array<std::string_view, 6> words(BackupOperation) {
-  return {"list", "backup", "restore", "cancel", "take-over", "forget"};
+constexpr std::array<std::string_view, 7> words(BackupOperation) {
+  return {"list", "backup", "restore", "cancel", "take-over", "forget", "extract"};
 }
 
 inline constexpr const char* kAnyNode = "*";
@@ -39,6 +40,7 @@ struct RunVolumeBackup {
   std::string run;          // its id, a new UUID
   std::string backup = {};  // restore: the beginning of its id; empty: the newest
   std::string node = {};    // list, restore: a name, the beginning of an id, or kAnyNode; empty: the volume's
+  model::CopyTarget extracts = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Wish", &RunVolumeBackup::operation);
@@ -47,6 +49,7 @@ struct RunVolumeBackup {
     visit("RunID", &RunVolumeBackup::run);
     visit("BackupID", &RunVolumeBackup::backup);
     visit("Node", &RunVolumeBackup::node);
+    visit("Extracts", &RunVolumeBackup::extracts);
   }
 };
 

@@ -24,6 +24,7 @@ struct TransferRequest {
   NodeId node = {};
   std::optional<model::DynamicHostVolume> offered = {};
   bool in_use = false;
+  std::string entry = {};  // export: of the trash, instead of the volume
 };
 
 // Checks that the transfer may continue. It is called for each request, since a task may start or a procedure

@@ -65,6 +65,8 @@ void VolumeMover::go_on(Entry& entry) {
   if (const auto* telling = std::get_if<Telling>(&entry.state))
     return waits_.call(move.id, Tell{telling->result});
   if (std::holds_alternative<Idle>(entry.state)) {
+    if (!entry.fetched_images && !entry.order.allocs.empty())
+      return waits_.call(move.id, FetchImages{entry.order});
     const auto working = std::ranges::count_if(
         moves_, [](const auto& one) { return std::holds_alternative<Working>(one.second.state); });
     if (move.stage != MoveStage::finishing && working >= kMovesCopyingAtOnce)
@@ -83,6 +85,10 @@ void VolumeMover::on(const Replied& in) {
   const auto id = waits_.take_caller(in.call);
   if (!id) return;
   auto& entry = moves_.at(*id);
+  if (std::holds_alternative<Idle>(entry.state)) {
+    entry.fetched_images = true;
+    return go_on(entry);
+  }
   if (auto* working = std::get_if<Working>(&entry.state))
     return in.result.ok() ? on_worked(entry, *working, in) : on_failed(entry, in.result.error());
   // If the report of a verified copy fails, the last pass is repeated and not just the report: the source may

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The step function for a node's work in moves of host volumes (core/features/volumes/model/volume_move.h).
 //
-//   copying:    for each volume Prepare, Copy; again until a pass no longer pays; Tell
+//   copying:    FetchImages; for each volume Prepare, Copy; again until a pass no longer pays; Tell
 //   finishing:  for each volume Prepare, Copy with `last`, Seal; Tell
 //   undoing, cleaning: for each volume Discard; Tell
 //
@@ -39,6 +39,11 @@ class VolumeMover {
   struct Sent {
     std::uint64_t bytes = 0;
   };
+  // Holds the images of the order's allocations until the move has ended. Answered by Unit, also if a pull
+  // has failed: the start on the target tries again.
+  struct FetchImages {
+    model::MoveOrder order;
+  };
   // These three are answered by Unit.
   struct Seal {
     model::VolumeMove move;
@@ -51,7 +56,7 @@ class VolumeMover {
   struct Tell {
     model::MoveResult result;
   };
-  using Request = std::variant<Prepare, Copy, Seal, Discard, Tell>;
+  using Request = std::variant<FetchImages, Prepare, Copy, Seal, Discard, Tell>;
   using Replied = Reply<std::variant<model::MovedVolume, Sent, Unit>>;
 
   // All moves of the node that have not ended, as the leader has them.
@@ -86,6 +91,7 @@ class VolumeMover {
     model::MoveOrder order;
     std::variant<Idle, Working, Telling> state = Idle{};
     std::vector<model::MovedVolume> made = {};  // those of the move's volumes that are prepared, in order
+    bool fetched_images = false;
     unsigned passes = 0;
     std::uint64_t bytes = 0, bytes_of_last_pass = 0;
     bool through_servers = false;

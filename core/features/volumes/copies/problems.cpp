@@ -5,6 +5,7 @@
 
 #include "core/features/volumes/copies/failover.h"
 #include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/standby.h"
 
 namespace core::server {
@@ -70,16 +71,17 @@ std::optional<health::Suspicion> problem_of_given_up(const model::GivenUpVolume&
   return std::nullopt;
 }
 
-// The part of a remedy that names the volume's standby or backups.
+// The part of a remedy that names the volume's newest other copy.
 std::string use_of_spare_copy(const model::DynamicHostVolume& volume, const model::StateView& view) {
-  const auto run = [&](const char* verb) {
-    return "run `" + model::volume_command(verb, volume.ns, volume.id) + "`, ";
-  };
-  const auto* standby = model::standby_of(view, volume);
-  const auto holder = standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
-  if (holder && !holder->away()) return "or " + run("failover");
-  return (holder ? "or bring back its standby on " + holder->name + " and " + run("failover") : "") +
-         (volume.backup ? "or " + run("restore") : "");
+  const auto restore =
+      volume.backup ? "or run `" + model::volume_command("restore", volume.ns, volume.id) + "`, " : "";
+  const auto copies = model::spare_copies_of(view, volume);
+  if (copies.empty() || copies.front().kind == model::CopyKind::backup) return restore;
+  const auto& copy = copies.front();
+  const auto run = "run `" + copy.command + "`, ";
+  if (!view.node(copy.node)->away()) return "or " + run;
+  return "or bring back its " + (copy.kind == model::CopyKind::standby ? std::string("standby") : "copy") +
+         " on " + copy.place + " and " + run + restore;
 }
 
 health::Problem problem_of_copies(const Survey& survey, const model::StateView& view) {

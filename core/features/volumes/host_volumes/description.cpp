@@ -2,6 +2,7 @@
 #include "core/features/volumes/host_volumes/description.h"
 
 #include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/features/volumes/model/volume_move.h"
 #include "core/model/settings/restore_roll.h"
@@ -45,7 +46,7 @@ void add_standby_status(JsonMembers& out, const model::DynamicHostVolume& volume
       .add("Description", model::standby_text(view, *standby))
       .add("Policy", standby->policy)
       .add("Volumes", standby->members);
-  if (standby->has_copy() && view.node(standby->node)) status.add("HasCopy", true);
+  if (standby->has_copy_of(volume.id) && view.node(standby->node)) status.add("HasCopy", true);
   if (usable && !standby->status.current) status.add("CopyTime", standby->status.time);
   if (standby->failover) status.add("LastFailover", *standby->failover);
 }
@@ -55,7 +56,10 @@ void add_standby_status(JsonMembers& out, const model::DynamicHostVolume& volume
 void describe_volume(JsonMembers& out, const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto* backups = view.get<model::VolumeBackups>(volume.ns + "/" + volume.id);
   if (backups != nullptr && backups->saved.at.set()) out.add("NewestBackup", backups->saved);
+  if (volume.snapshots) out.add("Snapshots", *volume.snapshots);
   add_loss(out, volume, view);
+  if (const auto node = view.node(volume.node); !node || node->away())
+    if (const auto copy = health::newest_copy(view, volume)) out.add("NewestCopy", *copy);
   add_standby_status(out, volume, view);
 }
 

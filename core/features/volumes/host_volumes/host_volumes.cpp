@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/features/volumes/model/standby_blocks.h"
+#include "core/features/volumes/snapshots/commands.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/own_volumes.h"
@@ -50,6 +51,8 @@ std::string unfit(const DynamicHostVolume& volume, const std::vector<sched::Pred
     return "not in node pool " + quoted(volume.node_pool);
   if (!node.attributes.find("plugins.host_volume." + volume.plugin_id + ".version"))
     return "without the plugin " + quoted(volume.plugin_id);
+  if (const auto why = volume.snapshots ? model::unfit_for_snapshots(node) : ""; !why.empty())
+    return "with " + why;
   if (const auto why = volume.standby ? model::unfit_for_standby(node) : ""; !why.empty())
     return "with " + why;
   for (const auto& rule : rules)
@@ -186,21 +189,23 @@ Result<Prepared> change(DynamicHostVolume wanted, Setting& s) {
                                      quoted(stored.created_by.text) + ": change it there"};
   next.backup = std::move(wanted.backup);
   TRY(next.standby, model::changed_standby(stored, wanted.standby, s.view));
+  TRY(next.snapshots, model::changed_snapshots(stored, wanted.snapshots, s.view));
   if (!wanted.capabilities.empty()) next.capabilities = std::move(wanted.capabilities);
   set_default_capability(next);
   TRY(model::validate(next, next.plugin_id.empty()));
   next.state = DynamicHostVolumeState::pending;
   next.failure.clear();
   next.before = {to_json(stored)};
-  const bool ends_backups = stored.backup && !next.backup && stored.created_by.empty();
-  const bool ends_standby = stored.standby && !next.standby;
+  std::vector<std::string> warnings;
+  const auto which = " of volume " + quoted(stored.name);
+  if (stored.backup && !next.backup && stored.created_by.empty())
+    warnings.push_back("the backups" + which + " end: the file has no backup block");
+  if (stored.standby && !next.standby)
+    warnings.push_back("the standby" + which + " ends: the file has no standby block");
+  if (stored.snapshots && !next.snapshots)
+    warnings.push_back("the snapshots" + which + " end: the file has no snapshots block");
   auto prepared = write_volume(std::move(next), record->modify_index);
-  if (ends_backups)
-    std::get<Write>(prepared).answer.warnings = {"the backups of volume " + quoted(stored.name) +
-                                                 " end: the file has no backup block"};
-  if (ends_standby)
-    std::get<Write>(prepared).answer.warnings.push_back("the standby of volume " + quoted(stored.name) +
-                                                        " ends: the file has no standby block");
+  std::get<Write>(prepared).answer.warnings = std::move(warnings);
   return prepared;
 }
 
@@ -270,6 +275,7 @@ model::NodeOrders orders_for(const model::StateView& view, const NodeId& node) {
   add_move_orders(view, node, out);
   add_copy_orders(view, node, out);
   add_standby_orders(view, node, out);
+  add_snapshot_orders(view, node, out);
   out.stamp += model::backup_stamp(view, node);
   return out;
 }

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "core/base/text/ascii.h"
 #include "core/model/stored_record.h"
 
 namespace core {
@@ -30,6 +31,20 @@ std::string as_repository_part(std::string_view name) {
 
 std::string repository_name(std::string_view ns, std::string_view volume_name) {
   return as_repository_part(ns) + "/" + as_repository_part(volume_name);
+}
+
+Status validate(const CopyTarget& target) {
+  if (!target.path.empty())
+    for (const auto part : ascii::split(target.path, '/'))
+      if (part.empty() || part == "." || part == ".." || part.find('\0') != part.npos)
+        return invalid("the path " + quoted(target.path) +
+                       " must begin in the volume, as uploads/logo.png does");
+  if (target.name.empty()) return ok_status();
+  Volume request;
+  request.create.emplace();
+  auto volume = volume_to_create({}, request, target.name);
+  volume.id = "00000000-0000-0000-0000-000000000000";
+  return validate(volume, false);
 }
 
 DynamicHostVolume restored_volume(DynamicHostVolume volume, const BackupRun& run) {
@@ -123,7 +138,9 @@ Record to_record(const VolumeBackups& backups) {
 std::optional<BackupRun> running_restore(const StateView& view, const DynamicHostVolume& volume) {
   const auto record = view.record(volume_backups_key(volume.ns, volume.id));
   const auto* backups = record ? contents_of<VolumeBackups>(*record) : nullptr;
-  return backups != nullptr && backups->run && backups->run->restores() ? backups->run : std::nullopt;
+  return backups != nullptr && backups->run && backups->run->restores() && !backups->run->extracts
+             ? backups->run
+             : std::nullopt;
 }
 
 }  // namespace core::model

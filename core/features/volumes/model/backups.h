@@ -62,6 +62,21 @@ constexpr std::array<std::string_view, 9> words(BackupStage) {
           "stopping", "switching", "placing", "feeding"};
 }
 
+// What a copy of a volume's data becomes in the trash, from where it can be undeleted or exported.
+struct CopyTarget {
+  std::string name = {};  // of a new volume; empty: it is for the volume itself
+  JobId job = {};         // DynamicHostVolume::created_by of that
+  std::string path = {};  // only this file or folder, at the top of the entry
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &CopyTarget::name);
+    visit("JobID", &CopyTarget::job);
+    visit("Path", &CopyTarget::path);
+  }
+};
+// Refuses a path that is not relative and plain, and a name that no volume can have.
+Status validate(const CopyTarget& target);
+
 struct BackupRun {
   std::string id = {};
   BackupStage stage = BackupStage::listing;
@@ -82,6 +97,7 @@ struct BackupRun {
   bool chooses = false;                       // a restore that takes the newest backup from its listing
   bool anew = false;        // the node has lost its copy, so a dump is restored as on another node
   bool takes_over = false;  // an operator accepts the repository as it is
+  std::optional<CopyTarget> extracts = {};  // it ends after `fetching`, and leaves the volume as it is
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &BackupRun::id);
@@ -102,9 +118,10 @@ struct BackupRun {
     visit("Chooses", &BackupRun::chooses, kLevel5);
     visit("Anew", &BackupRun::anew, kLevel5);
     visit("TakesOver", &BackupRun::takes_over, kLevel5);
+    visit("Extracts", &BackupRun::extracts, kLevel6, kOmittedIfUnused);
   }
   bool restores() const { return chooses || stage >= BackupStage::fetching; }
-  bool elsewhere() const { return node != from || anew; }
+  bool elsewhere() const { return node != from || anew || extracts; }
   bool is_nodes_turn() const { return stage != BackupStage::stopping && stage != BackupStage::placing; }
 };
 
@@ -112,7 +129,7 @@ struct BackupRun {
 struct BackupOutcome {
   std::string run = {}, error = {}, backup = {};
   // Where the data is that a restore has replaced: "NODE:PATH". If the new node had an earlier copy, " and
-  // NODE:PATH" follows.
+  // NODE:PATH" follows. After an extraction, the id of the entry of the trash.
   std::string replaced = {};
   bool restored = false;  // the run was a restore
   Timestamp time = {};

@@ -91,7 +91,8 @@ struct TrashEntry {
   Timestamp time = {}, expires = {};  // `expires` is unset if the entry never expires
   std::string path = {};
   std::uint64_t bytes = 0;
-  std::string error = {};  // why a partly erased entry cannot be erased completely
+  std::string error = {};    // why a partly erased entry cannot be erased completely
+  std::string copy_of = {};  // the name of the volume from whose data a restore or an export has made it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &TrashEntry::id);
@@ -102,6 +103,7 @@ struct TrashEntry {
     visit("Path", &TrashEntry::path);
     visit("Bytes", &TrashEntry::bytes);
     visit("Error", &TrashEntry::error);
+    visit("CopyOf", &TrashEntry::copy_of, kOmittedIfUnused);
   }
 };
 

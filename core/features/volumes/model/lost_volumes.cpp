@@ -9,7 +9,7 @@
 
 #include "core/base/limits/lost_machines.h"
 #include "core/features/volumes/model/backups.h"
-#include "core/features/volumes/model/shrunken_backups.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/model/settings/epochs.h"
@@ -25,44 +25,15 @@ const model::VolumeBackups* backups_of(const model::StateView& view, const model
   return view.get<model::VolumeBackups>(model::volume_backups_key(volume.ns, volume.id).name);
 }
 
-std::optional<SpareCopy> newest_backup(const model::StateView& view, const model::DynamicHostVolume& volume) {
-  const auto* all = backups_of(view, volume);
-  if (all == nullptr) return std::nullopt;
-  // As a restore chooses.
-  auto newest = std::ranges::find_if(
-      all->backups, [&](const auto& one) { return one.volume == volume.id && one.bytes > 0; });
-  if (newest == all->backups.end())
-    newest = std::ranges::find(all->backups, volume.id, &model::VolumeBackup::volume);
-  if (newest == all->backups.end()) return std::nullopt;
-  SpareCopy out{"backup " + newest->id.substr(0, 8), newest->time, kRestoreLost};
-  if (all->policy.to.starts_with('/') && (all->seen_on.empty() || all->seen_on == volume.node))
-    out.doubt = "lost with the node, unless other machines have its directory";
-  if (const auto shrink = model::shrink_before(*all, *newest)) {
-    out.doubt = shrink->text() + (out.doubt.empty() ? "" : "; " + out.doubt);
-    if (shrink->drastic)
-      out.command = model::volume_command("restore", volume.ns, volume.id) + " BACKUP NODE";
-  }
-  return out;
-}
+SpareCopy as_spare(const model::VolumeCopy& copy) { return {copy.name, copy.time, copy.command, copy.doubt}; }
 
-// Null unless the standby has a copy.
-model::NodePtr standby_holder(const model::StateView& view, const model::VolumeStandby* standby) {
-  return standby != nullptr && standby->has_copy() ? view.node(standby->node) : nullptr;
-}
-
-// A standby that was current stays so in the servers' state while its node is down.
-bool is_newer_than_standby(const SpareCopy& backup, const model::StandbyStatus& status,
-                           const model::Node& holder) {
-  if (!status.current) return backup.time.at > status.time.at;
-  return holder.away() && backup.time.at > holder.status_updated_at;
-}
-
-// A sentence about what is left if the standby's node stays down.
-std::string without_standby(const model::StateView& view, const model::DynamicHostVolume& volume,
-                            const model::Node& holder) {
-  const auto lost = "If " + holder.name + " is lost too, ";
-  if (const auto backup = newest_backup(view, volume))
-    return lost + "there is " + backup->text() + ", which `" + backup->command + "` brings back. ";
+// A sentence about what is left if the node of the first copy stays down.
+std::string without_first(const std::vector<model::VolumeCopy>& copies,
+                          const model::DynamicHostVolume& volume) {
+  const auto lost = "If " + copies.front().place + " is lost too, ";
+  for (const auto& other : copies)
+    if (other.node != copies.front().node)
+      return lost + "there is " + as_spare(other).text() + ", which `" + other.command + "` brings back. ";
   if (volume.backup) return lost + "`" + kRestoreLost + "` looks for a backup. ";
   return lost + "remove it from the cluster, and ask again. ";
 }
@@ -73,14 +44,11 @@ std::pair<std::string, std::string> way_out(const model::StateView& view,
   const auto node = view.node(volume.node);
   const auto where =
       fmt::format("Volume {} is on {}", volume.name, node ? "node " + node->name : "a node that is gone");
-  if (const auto copy = newest_copy(view, volume)) {
-    auto text = where + ", and its newest copy is " + copy->text() + ". ";
-    const auto* standby = model::standby_of(view, volume);
-    if (const auto holder = standby_holder(view, standby); holder && holder->away())
-      if (const auto backup = newest_backup(view, volume);
-          !backup || !is_newer_than_standby(*backup, standby->status, *holder))
-        text += without_standby(view, volume, *holder);
-    return {std::move(text), copy->command};
+  if (const auto copies = model::spare_copies_of(view, volume); !copies.empty()) {
+    auto text = where + ", and its newest copy is " + as_spare(copies.front()).text() + ". ";
+    if (const auto holder = view.node(copies.front().node); holder && holder->away())
+      text += without_first(copies, volume);
+    return {std::move(text), copies.front().command};
   }
   // Restored servers do not know the latest backups.
   if (volume.backup || backups_of(view, volume) != nullptr)
@@ -92,18 +60,8 @@ std::pair<std::string, std::string> way_out(const model::StateView& view,
 }  // namespace
 
 std::optional<SpareCopy> newest_copy(const model::StateView& view, const model::DynamicHostVolume& volume) {
-  auto backup = newest_backup(view, volume);
-  const auto* standby = model::standby_of(view, volume);
-  const auto holder = standby_holder(view, standby);
-  if (!holder || (backup && is_newer_than_standby(*backup, standby->status, *holder))) return backup;
-  SpareCopy out{"the snapshot of its standby on " + holder->name, standby->status.time,
-                model::volume_command("failover", volume.ns, standby->members.at(0).id)};
-  if (holder->away()) out.doubt = "that node is down: bring " + holder->name + " back first";
-  if (!standby->status.current) return out;
-  if (!holder->away())
-    out.name += ", at most " + format_duration(model::current_within(standby->policy)) + " old";
-  out.time = {};
-  return out;
+  const auto copies = model::spare_copies_of(view, volume);
+  return copies.empty() ? std::nullopt : std::optional(as_spare(copies.front()));
 }
 
 bool is_unwritten_volume(const model::StateView& view, const model::DynamicHostVolume& volume) {

@@ -12,6 +12,7 @@
 
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/copies.h"
+#include "core/features/volumes/model/inventory.h"
 #include "core/features/volumes/model/standby.h"
 #include "core/features/volumes/model/volume_move.h"
 
@@ -47,6 +48,11 @@ struct NodeOrders {
   std::vector<std::string> erasing = {};   // NodeCopies::erasing
   std::vector<std::string> unfilled = {};  // ids; see VolumeBackups::unfilled
   std::vector<StandbyOrder> standbys = {};
+  // The rest is from kLevel6 on.
+  bool has_inventory = false;                      // the servers take a NodeInventory
+  std::vector<VolumeDeployment> deployments = {};  // of its volumes
+  std::vector<JobKey> awaiting = {};      // the jobs whose new tasks wait for such a snapshot, on any node
+  std::vector<std::string> deleted = {};  // the volumes of its inventory that are gone, also from the trash
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Stamp", &NodeOrders::stamp);
@@ -63,6 +69,10 @@ struct NodeOrders {
     visit("Erasing", &NodeOrders::erasing);
     visit("Unfilled", &NodeOrders::unfilled);
     visit("Standbys", &NodeOrders::standbys);
+    visit("HasInventory", &NodeOrders::has_inventory);
+    visit("Deployments", &NodeOrders::deployments);
+    visit("Awaiting", &NodeOrders::awaiting);
+    visit("Deleted", &NodeOrders::deleted);
   }
 
   // Null if it is not listed.
@@ -81,6 +91,7 @@ struct VolumeResult {
   std::int64_t capacity = 0;
 };
 
-using OrderReport = std::variant<VolumeResult, MoveResult, BackupReport, NodeCopies, StandbyReport>;
+using OrderReport =
+    std::variant<VolumeResult, MoveResult, BackupReport, NodeCopies, StandbyReport, NodeInventory>;
 
 }  // namespace core::model

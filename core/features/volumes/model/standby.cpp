@@ -20,6 +20,11 @@ bool VolumeStandby::has_volume(std::string_view volume_id) const {
   return std::ranges::count(members, volume_id, &StandbyMember::id) > 0;
 }
 
+bool VolumeStandby::has_copy_of(std::string_view volume_id) const {
+  const auto member = std::ranges::find(members, volume_id, &StandbyMember::id);
+  return !node.empty() && member != members.end() && has_all(status.copied, {*member});
+}
+
 std::string VolumeStandby::label() const {
   std::string names;
   for (const auto& member : members) names += (names.empty() ? "" : ", ") + core::quoted(member.name);
@@ -44,6 +49,26 @@ bool is_usable(const StateView& view, const VolumeStandby& standby) {
   return node && !node->away() && standby.has_copy();
 }
 
+VolumeStandby copied_part(VolumeStandby standby) {
+  if (!standby.node.empty() && !standby.status.copied.empty()) {
+    auto copied = standby.members;
+    std::erase_if(copied, [&](const StandbyMember& member) { return !standby.has_copy_of(member.id); });
+    if (!copied.empty()) standby.members = std::move(copied);
+  }
+  return standby;
+}
+
+bool is_awaited(const StateView& view, const VolumeStandby& standby) {
+  bool found = false;
+  view.each_job([&](const JobPtr& job) {
+    if (job->ns != standby.ns || job->stop || (job->ends() && job->status == JobStatus::dead)) return;
+    for (const auto& group : job->groups)
+      for (const auto& member : standby.members)
+        found |= group.count.value_or(1) > 0 && asks_for_volume(group, member.name);
+  });
+  return found;
+}
+
 const VolumeStandby* usable_standby(const StateView& view, const DynamicHostVolume& volume) {
   const auto* standby = standby_of(view, volume);
   return standby != nullptr && is_usable(view, *standby) ? standby : nullptr;
@@ -56,7 +81,10 @@ std::string standby_text(const StateView& view, const VolumeStandby& standby) {
   const auto place = "on node " + node->name;
   if (node->away()) return place + ", which is down";
   const auto trouble = status.error.empty() ? "" : ": " + status.error;
-  if (!standby.has_copy()) return place + ", which has no copy yet" + trouble;
+  if (const auto part = copied_part(standby); !standby.has_copy())
+    return place +
+           (part.has_copy() ? ", which has only " + part.label() + " so far" : ", which has no copy yet") +
+           trouble;
   if (!status.current) return place + ", with the copy of " + format_rfc3339(status.time.at) + trouble;
   return place + ", with a copy that is at most " + format_duration(current_within(standby.policy)) + " old" +
          (standby.obstacle.empty() ? "" : ", but " + standby.obstacle);

@@ -118,6 +118,15 @@ struct VolumeStandby {
   // The run of the primary's agent that was stopped while the copy may have lacked writes. No failover begins
   // by itself until a later run has cleared this.
   std::string stopped_agent = {};
+  // The primary's tasks need no lease, because the servers have no majority without its machine. `waiver` is
+  // the id of that decision. It stays until the primary has confirmed that its tasks have leases again, and
+  // no failover passes `fencing` before that.
+  bool waived = false;
+  std::string waiver = {};
+  bool depends_on_standby =
+      false;  // the servers have no majority without its machine, so no lease outlasts it
+  std::map<std::string, SnapshotPolicy> snapshots =
+      {};  // by the ids of the members; the standby keeps them too
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeStandby::id);
@@ -135,11 +144,17 @@ struct VolumeStandby {
     visit("Suspended", &VolumeStandby::suspended);
     visit("LastFailover", &VolumeStandby::failover);
     visit("StoppedAgent", &VolumeStandby::stopped_agent, kLevel6);
+    visit("Waived", &VolumeStandby::waived, kLevel6);
+    visit("WaiverID", &VolumeStandby::waiver, kLevel6);
+    visit("DependsOnStandby", &VolumeStandby::depends_on_standby, kLevel6);
+    visit("Snapshots", &VolumeStandby::snapshots, kLevel6);
   }
 
   bool is_fenced() const { return failover && failover->stage < FailoverStage::done; }
   bool is_in(FailoverStage stage) const { return failover && failover->stage == stage; }
   bool has_copy() const { return !node.empty() && has_all(status.copied, members); }
+  // Also true while another member is first copied.
+  bool has_copy_of(std::string_view volume_id) const;
   bool has_volume(std::string_view volume_id) const;
   // `volume "a"`, or `volumes "a", "b"`.
   std::string label() const;
@@ -160,7 +175,7 @@ struct StandbyOrder {
   }
 };
 
-// The primary sends only `pairing` and the last two members.
+// The primary sends only `pairing` and the members from `stopped_agent` on.
 struct StandbyReport {
   std::string id = {}, pairing = {};
   StandbyStatus status = {};       // without its time
@@ -169,6 +184,8 @@ struct StandbyReport {
   TrashIds entries = {};           // empty if the promotion has failed
   std::string stopped_agent = {};  // see VolumeStandby
   bool resumed = false;            // a later run of that agent sends copies again
+  std::string ended_waiver = {};   // its tasks have leases again
+  bool shuts_down = false;         // its machine does, and it waits for the volumes to move
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &StandbyReport::id);
@@ -179,6 +196,8 @@ struct StandbyReport {
     visit("Entries", &StandbyReport::entries);
     visit("StoppedAgent", &StandbyReport::stopped_agent, kLevel6);
     visit("Resumed", &StandbyReport::resumed, kLevel6);
+    visit("EndedWaiverID", &StandbyReport::ended_waiver, kLevel6);
+    visit("ShutsDown", &StandbyReport::shuts_down, kLevel6);
   }
 };
 
@@ -191,6 +210,10 @@ const VolumeStandby* standby_of(const StateView& view, const DynamicHostVolume& 
 // Like standby_of(), but null unless the standby's node is up and has a copy.
 const VolumeStandby* usable_standby(const StateView& view, const DynamicHostVolume& volume);
 bool is_usable(const StateView& view, const VolumeStandby& standby);
+// The standby without the members that it has no copy of, which are those that could fail over now.
+VolumeStandby copied_part(VolumeStandby standby);
+// Whether a job that is not stopped asks for one of the volumes.
+bool is_awaited(const StateView& view, const VolumeStandby& standby);
 // One line for people: "on node b, with a copy that is at most 30s old".
 std::string standby_text(const StateView& view, const VolumeStandby& standby);
 

@@ -11,9 +11,6 @@
 namespace core::model {
 namespace {
 
-// What is left of the longest lease when the agent has stopped: the last extension is some seconds old.
-constexpr Duration kGraceWithinLease = limits::kStandbyLease - 5s;
-
 Error no_standby_for(const DynamicHostVolume& volume, const std::string& why) {
   return {Errc::rejected, "volume " + quoted(volume.name) + " cannot get a standby: " + why};
 }
@@ -24,6 +21,17 @@ Status check_may_get_standby(const DynamicHostVolume& volume, const StateView& v
   const auto node = view.node(volume.node);
   const auto why = node ? unfit_for_standby(*node) : "";
   return why.empty() ? ok_status() : no_standby_for(volume, "its node " + node->name + " has " + why);
+}
+
+Error no_snapshots_for(const DynamicHostVolume& volume, const std::string& why) {
+  return {Errc::rejected, "volume " + quoted(volume.name) + " cannot get snapshots: " + why};
+}
+
+Status check_may_get_snapshots(const DynamicHostVolume& volume, const StateView& view) {
+  if (!volume.is_mkdir()) return no_snapshots_for(volume, "it is not of the plugin mkdir");
+  const auto node = view.node(volume.node);
+  const auto why = node ? unfit_for_snapshots(*node) : "";
+  return why.empty() ? ok_status() : no_snapshots_for(volume, "its node " + node->name + " has " + why);
 }
 
 template <class Visit>
@@ -53,51 +61,7 @@ Status check_can_fail_over(const Job& job, const TaskGroup& group, const Volume&
   return status;
 }
 
-// The groups that use a volume with a standby. All other volumes of such a group get one too.
-std::set<const TaskGroup*> leased_groups(const Job& job, const StateView& view) {
-  std::set<std::string> sources;
-  each_creation(job, [&](const TaskGroup&, const Volume& request) {
-    if (request.create->standby) sources.insert(request.source);
-  });
-  view.each<VolumeStandby>([&](const VolumeStandby& standby) {
-    for (const auto& member : standby.members)
-      if (const auto volume =
-              standby.ns == job.ns ? find_dynamic_host_volume(view, job.ns, member.id) : std::nullopt;
-          volume && (creation_of(job, volume->name) == nullptr || !follows_job(*volume, job, view)))
-        sources.insert(volume->name);
-  });
-  std::set<const TaskGroup*> out;
-  for (bool grown = !sources.empty(); std::exchange(grown, false);)
-    for (const auto& group : job.groups) {
-      const auto uses = [&](const std::string& name) {
-        return asks_for_volume(group, name) || asks_for_volume(group, name + "[0]");
-      };
-      if (out.contains(&group) || std::ranges::none_of(sources, uses)) continue;
-      grown = out.insert(&group).second;
-      for (const auto& [label, request] : group.volumes)
-        if (asks_for_host(request)) sources.insert(request.source);
-    }
-  return out;
-}
-
 }  // namespace
-
-std::vector<std::string> graces_beyond_lease(const Job& job, const StateView& view) {
-  std::vector<std::string> out;
-  std::optional<std::set<const TaskGroup*>> leased;
-  for (const auto& group : job.groups)
-    for (const auto& task : group.tasks) {
-      if (job.stop || group.volumes.empty() || task.kill_timeout <= kGraceWithinLease) continue;
-      if (!leased) leased = leased_groups(job, view);
-      if (leased->contains(&group))
-        out.push_back("At a shutdown of its machine, task " + quoted(task.name) + " gets about " +
-                      format_duration(kGraceWithinLease) + " at most of its " +
-                      (properties_of(job).has_long_grace_period ? "stop_grace_period" : "kill_timeout") +
-                      " of " + format_duration(task.kill_timeout) +
-                      ", because the lease of a volume with a standby ends then.");
-    }
-  return out;
-}
 
 Status check_standby_blocks(const Job& job, const StateView& view) {
   auto status = ok_status();
@@ -128,10 +92,15 @@ std::vector<std::string> ended_standbys(const Job& job, const StateView& view) {
   each_creation(job, [&](const TaskGroup&, const Volume&) { creates = true; });
   if (!creates) return out;
   view.each<DynamicHostVolume>([&](const DynamicHostVolume& volume) {
-    const auto* creation = volume.standby && volume.ns == job.ns ? creation_of(job, volume.name) : nullptr;
-    if (creation != nullptr && !creation->standby && follows_job(volume, job, view))
+    const bool matters = (volume.standby || volume.snapshots) && volume.ns == job.ns;
+    const auto* creation = matters ? creation_of(job, volume.name) : nullptr;
+    if (creation == nullptr || !follows_job(volume, job, view)) return;
+    if (volume.standby && !creation->standby)
       out.push_back("The standby of volume " + quoted(volume.name) +
                     " ends: this version of the job has no standby block for it.");
+    if (volume.snapshots && !creation->snapshots)
+      out.push_back("The snapshots of volume " + quoted(volume.name) +
+                    " end: this version of the job has no snapshots block for it.");
   });
   return out;
 }
@@ -146,6 +115,35 @@ Result<std::optional<StandbyPolicy>> changed_standby(const DynamicHostVolume& st
                                      quoted(job->id.text) + ": change it there"};
   }
   if (wanted) TRY(check_may_get_standby(stored, view));
+  return wanted;
+}
+
+Status check_snapshot_blocks(const Job& job, const StateView& view) {
+  bool any = false;
+  each_creation(
+      job, [&](const TaskGroup&, const Volume& request) { any |= request.create->snapshots.has_value(); });
+  auto status = ok_status();
+  if (!any) return status;
+  view.each<DynamicHostVolume>([&](const DynamicHostVolume& volume) {
+    const auto* creation = volume.ns == job.ns && status.ok() ? creation_of(job, volume.name) : nullptr;
+    if (creation == nullptr || !creation->snapshots || volume.snapshots) return;
+    if (follows_job(volume, job, view))
+      status = check_may_get_snapshots(volume, view);
+    else if (!job.ends())
+      status = no_snapshots_for(volume, "this job has not created it");
+  });
+  return status;
+}
+
+Result<std::optional<SnapshotPolicy>> changed_snapshots(const DynamicHostVolume& stored,
+                                                        const std::optional<SnapshotPolicy>& wanted,
+                                                        const StateView& view) {
+  const auto job = view.job({stored.ns, stored.created_by});
+  if (job && creation_of(*job, stored.name) != nullptr) {
+    if (!wanted || wanted == stored.snapshots) return stored.snapshots;
+    return no_snapshots_for(stored, "it follows job " + quoted(job->id.text) + ", so put the block there");
+  }
+  if (wanted && !stored.snapshots) TRY(check_may_get_snapshots(stored, view));
   return wanted;
 }
 

@@ -74,15 +74,27 @@ struct VolumeMove {
   std::string label() const;
 };
 
+// The JSON of an allocation and of its job.
+struct MovingAlloc {
+  json::Raw alloc = {}, job = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Allocation", &MovingAlloc::alloc);
+    visit("Job", &MovingAlloc::job);
+  }
+};
+
 // The order for the source or the target of a move.
 struct MoveOrder {
   VolumeMove move;
   std::string address = {}, token = {};  // of the source's agent; only the target gets them
+  std::vector<MovingAlloc> allocs = {};  // in `copying`: the target fetches their images
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Move", &MoveOrder::move);
     visit("Address", &MoveOrder::address);
     visit("Token", &MoveOrder::token);
+    visit("Allocations", &MoveOrder::allocs);
   }
 };
 

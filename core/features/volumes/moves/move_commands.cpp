@@ -81,6 +81,16 @@ void add_move_orders(const model::StateView& view, const NodeId& node, model::No
     order.address = (speaks_https(*source) ? "https://" : "") + source->http_addr;
     order.token = data_token(source->secret_id, AllocId{move.id});
     out.stamp += order.address + " ";
+    if (move.stage != MoveStage::copying) return;
+    for (const auto& alloc : users_of_move(view, move))
+      if (alloc->job) order.allocs.push_back({{to_compact_json(*alloc)}, {to_compact_json(*alloc->job)}});
+  });
+}
+
+void add_moving_allocs(const model::StateView& view, const NodeId& node, std::vector<model::AllocPtr>& out) {
+  model::each_volume_move(view, [&](const model::VolumeMove& move, Index) {
+    if (move.target != node || !move.before_switch()) return;
+    for (auto& alloc : users_of_move(view, move)) out.push_back(std::move(alloc));
   });
 }
 
@@ -105,9 +115,9 @@ Result<Prepared> prepare(const CancelVolumeMove& command, Setting& s) {
   return Prepared(Write{advance_move(*move, MoveStage::undoing, s, "it was canceled"), Answer{}});
 }
 
-void move_instance_volumes(model::NodeDrainChanged& event, Setting& s, Answer& answer) {
+void move_volumes_of_drain(model::NodeDrainChanged& event, Setting& s, Answer& answer) {
   if (!event.drain) return;
-  const auto plan = plan_instance_moves(s.view, event.node, s.rng);
+  const auto plan = plan_drain_moves(s.view, event.node, s.rng);
   for (const auto& text : plan.blocking) answer.warnings.push_back("cannot move " + text);
   add_moves(plan.moves, event, s, answer);
 }

@@ -89,6 +89,18 @@ class MovePlanner {
     return load;
   }
 
+  void reserve_for(const model::VolumeStandby& standby) {
+    if (standby.node.empty() || !standby.obstacle.empty()) return;
+    VolumeMove move;
+    move.ns = standby.ns;
+    move.source = source_->id;
+    move.target = standby.node;
+    for (const auto& member : standby.members)
+      if (const auto found = here_.find(member.name); found != here_.end())
+        move.volumes.push_back(found->second);
+    promise(move);
+  }
+
   // Errc::rejected if the volumes cannot leave their node, wherever to.
   Status check_source(const MoveLoad& load) const {
     if (!load.refusal.empty()) return unmovable(load.refusal);
@@ -236,6 +248,8 @@ class MovePlanner {
         return "it lacks the plugin " + quoted(plugin);
       if (const auto why = volume.standby ? model::unfit_for_standby(node) : ""; !why.empty())
         return "it has " + why;
+      if (const auto why = volume.snapshots ? model::unfit_for_snapshots(node) : ""; !why.empty())
+        return "it has " + why;
       if (leftovers_.contains({node.id, volume.id}))
         return "it has yet to delete an earlier copy of " + quoted(volume.name);
       if (node.host_volumes.contains(volume.name) || names_[node.id].contains(volume.name))
@@ -341,7 +355,7 @@ bool is_of_instances(const MoveLoad& load, const model::StateView& view) {
          });
 }
 
-NodeMoves plan_moves_off(const model::StateView& view, const NodeId& node, Rng& rng, bool only_of_instances) {
+NodeMoves plan_moves_off(const model::StateView& view, const NodeId& node, Rng& rng, bool for_plain_drain) {
   NodeMoves out;
   bool any = false;
   model::each_dynamic_host_volume(
@@ -355,7 +369,10 @@ NodeMoves plan_moves_off(const model::StateView& view, const NodeId& node, Rng& 
         !volume.host_path.empty() && volume.state != model::DynamicHostVolumeState::deleting;
     if (!has_data || !volume.move.empty() || planned.contains(volume.id)) continue;
     const auto load = planner.load_of(volume);
-    if (only_of_instances && !is_of_instances(load, view)) continue;
+    const auto* standby = for_plain_drain ? model::standby_of(view, volume) : nullptr;
+    if (for_plain_drain && !is_of_instances(load, view) &&
+        (standby == nullptr || !hands_over(*standby, view)))
+      continue;
     const bool of_node = !load.users.empty() && std::ranges::all_of(load.users, [](const VolumeUser& user) {
       return user.job->everywhere(*user.group);
     });
@@ -387,7 +404,12 @@ NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng&
   return plan_moves_off(view, node, rng, false);
 }
 
-NodeMoves plan_instance_moves(const model::StateView& view, const NodeId& node, Rng& rng) {
+bool hands_over(const model::VolumeStandby& standby, const model::StateView& view) {
+  return standby.policy.failover && !standby.is_fenced() && model::is_usable(view, standby) &&
+         model::is_awaited(view, standby);
+}
+
+NodeMoves plan_drain_moves(const model::StateView& view, const NodeId& node, Rng& rng) {
   return plan_moves_off(view, node, rng, true);
 }
 
@@ -417,9 +439,10 @@ std::vector<std::vector<DynamicHostVolume>> replaceable_volumes(
 }
 
 StandbyPlan plan_standby(const model::StateView& view, std::vector<DynamicHostVolume> volumes,
-                         const NodeId& present, Rng& rng) {
+                         const NodeId& present, Rng& rng, std::span<const model::VolumeStandby> earlier) {
   const auto source = view.node(volumes.at(0).node);
   MovePlanner planner(view, source, rng);
+  for (const auto& standby : earlier) planner.reserve_for(standby);
   const auto load = planner.load_of(std::move(volumes));
   StandbyPlan out{.volumes = load.move.volumes, .obstacle = load.refusal};
   for (const auto& volume : out.volumes)

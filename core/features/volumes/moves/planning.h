@@ -7,7 +7,9 @@
 #include <string>
 #include <vector>
 
+#include <span>
 #include "core/base/rng.h"
+#include "core/features/volumes/model/standby.h"
 #include "core/features/volumes/model/volume_move.h"
 
 namespace core::server {
@@ -25,9 +27,11 @@ struct NodeMoves {
 };
 // The moves that take all volumes off a node.
 NodeMoves plan_node_moves(const model::StateView& view, const NodeId& node, Rng& rng);
-// Like plan_node_moves(), but only for the volumes of instances (core/model/volume/instance_volumes.h), and
-// only if no group uses them together with other volumes.
-NodeMoves plan_instance_moves(const model::StateView& view, const NodeId& node, Rng& rng);
+// Whether the volumes move to their standby when their node is drained or shut down.
+bool hands_over(const model::VolumeStandby& standby, const model::StateView& view);
+// Like plan_node_moves(), but only for those volumes, and for the volumes of instances
+// (core/model/volume/instance_volumes.h) that no group uses together with other volumes.
+NodeMoves plan_drain_moves(const model::StateView& view, const NodeId& node, Rng& rng);
 // The sets of such volumes that are all `dispensable`, and whose running jobs another node could take.
 std::vector<std::vector<model::DynamicHostVolume>> replaceable_volumes(
     const model::StateView& view, const NodeId& node,
@@ -39,10 +43,11 @@ struct StandbyPlan {
   NodeId node = {};                               // a node that could take the volumes; may be empty
   std::string obstacle = {};                      // why the present standby could not, or why there is none
 };
-// Chooses a standby among the nodes to which the volumes could move, preferring `present`. REQUIRES: the
-// volumes are on one node, which exists.
+// Chooses a standby among the nodes to which the volumes could move, preferring `present`. The jobs of the
+// `earlier` standbys of the same node get their room first. REQUIRES: the volumes are on one node, which
+// exists.
 StandbyPlan plan_standby(const model::StateView& view, std::vector<model::DynamicHostVolume> volumes,
-                         const NodeId& present, Rng& rng);
+                         const NodeId& present, Rng& rng, std::span<const model::VolumeStandby> earlier = {});
 
 // Whether a move that has begun is still right: jobs and nodes may have changed while it copied.
 Status check_move_fits(const model::StateView& view, const model::VolumeMove& move, Rng& rng);

@@ -84,6 +84,9 @@ Result<Prepared> prepare(ReportVolumeMove&& command, Setting& s);
 bool names_unknown_order(const ReportVolumeMove& command, const model::StateView& view);
 
 // Every drain takes along the volumes that belong to one instance.
-void move_instance_volumes(model::NodeDrainChanged& event, Setting& s, Answer& answer);
+void move_volumes_of_drain(model::NodeDrainChanged& event, Setting& s, Answer& answer);
+
+// For FeatureTable::add_arriving.
+void add_moving_allocs(const model::StateView& view, const NodeId& node, std::vector<model::AllocPtr>& out);
 
 }  // namespace core::server

@@ -2,8 +2,11 @@
 // The orders and reports about standbys, and an operator's request for a failover.
 #include <algorithm>
 
+#include "core/base/id.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
+#include "core/features/volumes/moves/planning.h"
+#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/features/volumes/standby/failover.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -42,21 +45,33 @@ void note_stopped_agent(model::VolumeStandby& standby, const model::StandbyRepor
     standby.stopped_agent = report.stopped_agent.substr(0, kAgentIdBytes);
 }
 
-// The primary's agent stops, or has resumed after such a stop.
-Prepared prepare_report_of_primary(const model::StandbyReport& report, const NodeId& node,
-                                   const model::StateView& view) {
+// Moves the volumes to their standby. The primary's agent waits for that, so their jobs lose no write.
+Result<Prepared> hand_over(const model::VolumeStandby& standby, Setting& s) {
+  const auto volume = model::find_dynamic_host_volume(s.view, standby.ns, standby.members.at(0).id);
+  if (!volume || !volume->move.empty() || volume->node != standby.primary) return Prepared(Answer{});
+  if (!hands_over(standby, s.view)) return Error{Errc::rejected, "the volumes wait for their machine"};
+  return prepare(MoveVolume{volume->ns, volume->id, make_uuid(s.rng), standby.node}, s);
+}
+
+// The primary's agent stops, has resumed after such a stop, has ended a waiver, or its machine shuts down.
+Result<Prepared> prepare_report_of_primary(const model::StandbyReport& report, const NodeId& node,
+                                           Setting& s) {
+  const auto& view = s.view;
   const model::VolumeStandby* stored = nullptr;
   view.each<model::VolumeStandby>([&](const model::VolumeStandby& one) {
     if (one.primary == node && one.pairing == report.pairing) stored = &one;
   });
-  if (stored == nullptr || stored->is_in(model::FailoverStage::switching)) return Answer{};
+  if (stored == nullptr || stored->is_in(model::FailoverStage::switching)) return Prepared(Answer{});
+  if (report.shuts_down) return hand_over(*stored, s);
   auto standby = *stored;
+  if (!standby.waived && standby.waiver == report.ended_waiver) standby.waiver.clear();
   if (!report.resumed)
     note_stopped_agent(standby, report, view);
   else if (standby.stopped_agent == report.stopped_agent)
     standby.stopped_agent.clear();
-  if (standby.stopped_agent == stored->stopped_agent) return Answer{};
-  return Write{storing_standby(standby, view), Answer{}};
+  if (standby.stopped_agent == stored->stopped_agent && standby.waiver == stored->waiver)
+    return Prepared(Answer{});
+  return Prepared(Write{storing_standby(standby, view), Answer{}});
 }
 
 }  // namespace
@@ -88,17 +103,31 @@ Result<Prepared> prepare(const FailOverVolume& command, Setting& s) {
     return Error{Errc::rejected, "volume " + quoted(volume->name) + " has no standby block"};
   if (command.cancel) return cancel_failover(*stored, command.id, s);
   TRY(procedures::check_unlocked(s.view, {{volume->id}}));
-  if (const auto possible = check_failover(*stored, s.view); !possible.ok())
+  // Members that are still being copied for the first time stay where they are.
+  auto standby = stored->has_copy_of(volume->id) ? model::copied_part(*stored) : *stored;
+  if (const auto possible = check_failover(standby, s.view); !possible.ok())
     return within("volume " + quoted(volume->name) + " cannot fail over", possible.error());
+  const auto primary = s.view.node(standby.primary);
+  if (!standby.waiver.empty() && (!primary || primary->away())) {
+    if (!command.force)
+      return Error{Errc::rejected,
+                   "the tasks of volume " + quoted(volume->name) +
+                       " have no lease, so they may still run: switch its machine off, and add -force"};
+    standby.waiver.clear();
+  }
   if (stored->status.epoch != model::Epochs::of(s.view).current() && !command.force)
     return Error{
         Errc::rejected,
         "the cluster's state was restored since the standby's last copy, so the volume may be in use "
         "on a machine that the servers do not reach: switch off all machines that are down, and add -force"};
-  auto standby = *stored;
   begin_failover(standby, command.id, false, s);
   Answer answer;
-  if (const auto primary = s.view.node(standby.primary); primary && !primary->away())
+  for (const auto& member : stored->members)
+    if (!standby.has_volume(member.id))
+      answer.warnings.push_back(
+          "the standby has no copy of volume " + quoted(member.name) +
+          " yet, so that stays behind, and the groups that use it wait; see `nomad why`");
+  if (primary && !primary->away())
     answer.warnings.push_back(
         "node " + primary->name + " is not down. Its tasks are killed when their lease ends; `" +
         model::volume_command("move", volume->ns, volume->id) + "` would stop them in good order");
@@ -113,7 +142,7 @@ Result<Prepared> prepare(const FailOverVolume& command, Setting& s) {
 Result<Prepared> prepare(ReportStandby&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
   auto& report = command.report;
-  if (report.id.empty()) return prepare_report_of_primary(report, node->id, s.view);
+  if (report.id.empty()) return prepare_report_of_primary(report, node->id, s);
   const auto* stored = s.view.get<model::VolumeStandby>(report.id);
   if (stored == nullptr || stored->pairing != report.pairing ||
       stored->is_in(model::FailoverStage::switching))

@@ -94,7 +94,8 @@ std::optional<model::Event> next_failover_event(VolumeStandby standby, Turn& tur
   };
   if (auto why = why_to_give_up(standby, s.view); !why.empty())
     return entering(FailoverStage::failed, std::move(why));
-  if (standby.is_in(FailoverStage::fencing) && turn.in_stage >= limits::kServersLease + model::kLeaseMargin)
+  if (standby.is_in(FailoverStage::fencing) && standby.waiver.empty() &&
+      std::min(turn.lasts("leased"), turn.in_stage) >= limits::kServersLease + model::kLeaseMargin)
     return entering(FailoverStage::promoting);
   if (!standby.is_in(FailoverStage::switching)) return std::nullopt;
   auto adopting = next_adoption(standby, s);
@@ -122,12 +123,14 @@ std::string why_not_automatic(const VolumeStandby& standby, const model::StateVi
   if (!standby.policy.failover) return "a standby block lacks failover = true";
   if (!standby.stopped_agent.empty()) return agent_was_stopped(standby);
   if (standby.suspended) return "the last failover was canceled, or has failed on the standby";
+  if (!standby.waiver.empty()) return "its tasks have no lease, so they may still run";
   if (const auto possible = check_failover(standby, view); !possible.ok()) return possible.error().detail;
   if (standby.status.epoch != model::Epochs::of(view).current())
     return "the cluster's state was restored since the last copy";
   if (const auto node = view.node(standby.node); !node->takes_work())
     return "node " + node->name + " is not eligible";
   if (!standby.obstacle.empty()) return "its jobs could not run on the standby: " + standby.obstacle;
+  if (!model::is_awaited(view, standby)) return "no job waits for it";
   return standby.status.current ? "" : too_old(standby, now);
 }
 
@@ -138,6 +141,7 @@ bool is_failover_due(const VolumeStandby& standby, const Setting& s) {
 void begin_failover(VolumeStandby& standby, std::string id, bool automatic, const Setting& s) {
   ASSERT(!standby.is_fenced() && standby.has_copy());
   const auto primary = s.view.node(standby.primary);
+  standby.waived = false;
   standby.failover = {.id = std::move(id),
                       .started = {s.now},
                       .changed = {s.now},
@@ -180,6 +184,8 @@ void pair_with(VolumeStandby& standby, const NodeId& node, Rng& rng) {
   standby.obstacle.clear();
   standby.status = {};
   standby.stopped_agent.clear();
+  standby.waived = standby.depends_on_standby = false;
+  standby.waiver.clear();
 }
 
 void add_condition(model::RecordsChanged& event, const model::RecordKey& key, const model::StateView& view) {

@@ -5,6 +5,7 @@
 
 #include "core/features/volumes/moves/planning.h"
 #include "core/features/volumes/standby/failover.h"
+#include "core/features/volumes/standby/leases.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
@@ -22,8 +23,10 @@ void set_members(model::VolumeStandby& standby, std::vector<model::DynamicHostVo
   std::stable_partition(volumes.begin(), volumes.end(), asks_for_standby);
   auto& policy = standby.policy = *volumes.at(0).standby;
   standby.members.clear();
+  standby.snapshots.clear();
   for (const auto& volume : volumes) {
     standby.members.push_back(model::member_for(volume));
+    if (volume.snapshots) standby.snapshots[volume.id] = *volume.snapshots;
     if (!volume.standby) continue;
     policy.every = std::min(policy.every, volume.standby->every);
     policy.max_age = std::min(policy.max_age, volume.standby->max_age);
@@ -87,6 +90,7 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
     if (volume->standby) sets.push_back({.ns = volume->ns, .members = {{id}}, .primary = node});
 
   model::RecordsChanged event;
+  std::vector<model::VolumeStandby> earlier;  // they would fail over at the same time, and need room too
   for (const auto& before : sets) {
     Volumes volumes;
     for (const auto& member : before.members)
@@ -97,8 +101,10 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
       unfit_since_.erase(before.pairing);
       continue;
     }
-    auto after = planned(before, std::move(volumes), s, now);
+    auto after = planned(before, std::move(volumes), earlier, s, now);
+    earlier.push_back(after);
     for (const auto& member : after.members) left.erase(member.id);
+    settle_lease(after, s);
     if (is_failover_due(after, s)) begin_failover(after, make_uuid(s.rng), true, s);
     if (to_json(after) != to_json(before)) add_standby(event, after, s.view);
     agenda.look_by(node, now + (after.status.current ? kStandbyCheckInterval : kLaggingCheckInterval));
@@ -108,19 +114,20 @@ model::RecordsChanged StandbyPlanner::look_at(const NodeId& node, Setting& s, In
 
 // Returns the record with its members and its standby node brought up to date. The standby is not replaced
 // while the primary is down, since it may have the only copy.
-model::VolumeStandby StandbyPlanner::planned(model::VolumeStandby standby, Volumes volumes, Setting& s,
+model::VolumeStandby StandbyPlanner::planned(model::VolumeStandby standby, Volumes volumes,
+                                             std::span<const model::VolumeStandby> earlier, Setting& s,
                                              Instant now) {
   const auto primary = s.view.node(standby.primary);
   const bool moving = std::ranges::any_of(volumes, [](const auto& one) { return !one.move.empty(); });
   if (standby.id.empty()) standby.id = make_uuid(s.rng);
   if (!primary || primary->away() || moving) {
     if (primary && !moving && !standby.obstacle.empty() && s.view.node(standby.node))
-      standby.obstacle = plan_standby(s.view, volumes, standby.node, s.rng).obstacle;
+      standby.obstacle = plan_standby(s.view, volumes, standby.node, s.rng, earlier).obstacle;
     set_members(standby, std::move(volumes));
     return standby;
   }
   if (!standby.node.empty() && !s.view.node(standby.node)) pair_with(standby, {}, s.rng);
-  auto plan = plan_standby(s.view, std::move(volumes), standby.node, s.rng);
+  auto plan = plan_standby(s.view, std::move(volumes), standby.node, s.rng, earlier);
   set_members(standby, std::move(plan.volumes));
   standby.address = (speaks_https(*primary) ? "https://" : "") + primary->http_addr;
   standby.pooled = plan.possible;

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include <span>
 #include "core/features/volumes/model/standby.h"
 #include "core/leader/agenda.h"
 #include "core/model/log/change.h"
@@ -26,7 +27,8 @@ class StandbyPlanner {
  private:
   using Volumes = std::vector<model::DynamicHostVolume>;
   model::RecordsChanged look_at(const NodeId& node, Setting& s, Instant now);
-  model::VolumeStandby planned(model::VolumeStandby standby, Volumes volumes, Setting& s, Instant now);
+  model::VolumeStandby planned(model::VolumeStandby standby, Volumes volumes,
+                               std::span<const model::VolumeStandby> earlier, Setting& s, Instant now);
 
   std::map<std::string, Instant> unfit_since_;  // by pairing
 };

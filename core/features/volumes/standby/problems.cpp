@@ -37,13 +37,15 @@ std::optional<health::Suspicion> trouble_of_standby(const model::VolumeStandby& 
   };
   const auto primary = view.node(standby.primary), node = view.node(standby.node);
   const bool usable = model::is_usable(view, standby);
-  if (const auto why = usable && (!primary || primary->away()) ? why_not_automatic(standby, view, now) : "";
+  const bool has_some = model::is_usable(view, model::copied_part(standby));
+  if (const auto why = has_some && (!primary || primary->away()) ? why_not_automatic(standby, view, now) : "";
       !why.empty()) {
-    auto problem = found(standby_lagging, "its node is down, and it has not failed over",
-                         "Bring the node back, or give up any writes since that copy: " +
-                             model::volume_command("failover", standby.ns, standby.members.at(0).id))
-                       .problem;
-    problem.severity = health::Severity::critical;
+    auto problem =
+        found(standby_lagging, "its node is down, and it has not failed over",
+              "Bring the node back, or give up any writes since that copy: " +
+                  model::volume_command("failover", standby.ns, model::copied_part(standby).members.at(0).id))
+            .problem;
+    if (model::is_awaited(view, standby)) problem.severity = health::Severity::critical;
     problem.detail += ". No failover begins by itself: " + why;
     return health::Suspicion{std::move(problem)};
   }

@@ -66,6 +66,26 @@ void VolumeIo::carry_out(const Watch::Output& out) {
   if (core::model::put_unwritten(out.epoch, out.unwritten, machine_.node)) machine_.agent->change_node();
 }
 
+// Sizes and times of directories are not simulated.
+void VolumeIo::carry_out(const Snapshotter::Output& out) {
+  namespace snapshots = core::client::snapshots;
+  for (const auto& call : out.calls.started) {
+    const auto reply = snapshotter_.reply_to<Snapshotter::Replied>(call.id);
+    if (const auto* inventory = std::get_if<core::model::NodeInventory>(&call.request))
+      tools_.report(*inventory, reply);
+    else
+      tools_.process.in({}, [this, reply, request = call.request] {
+        if (const auto* round = std::get_if<snapshots::Round>(&request))
+          reply(run_round(machine_.volumes, machine_.pool, machine_.snapshots, *round,
+                          machine_.fleet.world.wall()));
+        else if (const auto* find = std::get_if<Snapshotter::FindStrays>(&request))
+          reply(snapshots::find_strays(machine_.volumes, *find->orders));
+        else
+          reply(core::Result<Snapshotter::Measured>(Snapshotter::Measured{}));
+      });
+  }
+}
+
 void VolumeIo::carry_out(const Syncer::Output& out) {
   if (out.offers) watch_.tell(Watch::Offered{*out.offers, syncer_.machine().epoch()});
   if (out.offers && volumes::put_offers(*out.offers, machine_.node)) machine_.agent->change_node();
@@ -75,6 +95,7 @@ void VolumeIo::carry_out(const Syncer::Output& out) {
   if (!out.orders) return;
   machine_.closed = volumes::awaiting_dumps(*out.orders);
   standbys_.follow(out.orders);
+  snapshotter_.tell(out.orders);
   mover_.tell(Mover::Listed{out.orders->moves});
   backups_.follow(*out.orders);
 }
@@ -112,13 +133,14 @@ void VolumeIo::carry_out(const Mover::Output& out) {
     const auto with_copies = [&](auto how, const auto& asked) {
       tools_.on_worker([=, this] { reply((tools_.copies().*how)(asked.move, asked.volume)); });
     };
-    std::visit(
-        core::Overloaded{[&](const Mover::Prepare& asked) { with_copies(&volumes::Copies::prepare, asked); },
-                         [&](const Mover::Seal& asked) { with_copies(&volumes::Copies::seal, asked); },
-                         [&](const Mover::Discard& asked) { with_copies(&volumes::Copies::discard, asked); },
-                         [&](const Mover::Copy& pass) { copy(call.id, pass); },
-                         [&](const Mover::Tell& tell) { tools_.report(tell.result, reply); }},
-        call.request);
+    std::visit(core::Overloaded{
+                   [&](const Mover::FetchImages&) { tools_.on_worker([=] { reply(core::ok_status()); }); },
+                   [&](const Mover::Prepare& asked) { with_copies(&volumes::Copies::prepare, asked); },
+                   [&](const Mover::Seal& asked) { with_copies(&volumes::Copies::seal, asked); },
+                   [&](const Mover::Discard& asked) { with_copies(&volumes::Copies::discard, asked); },
+                   [&](const Mover::Copy& pass) { copy(call.id, pass); },
+                   [&](const Mover::Tell& tell) { tools_.report(tell.result, reply); }},
+               call.request);
   }
   for (const auto call : out.calls.cancelled) passes_.erase(call);
 }

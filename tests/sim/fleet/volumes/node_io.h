@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out the calls of an agent's Syncer, VolumeMover and WriteWatch. It decides nothing.
+// Carries out the calls of an agent's Syncer, VolumeMover, WriteWatch and Snapshotter. It decides nothing.
 #pragma once
 
+#include "core/features/volumes/client/snapshots/snapshotter.h"
 #include "core/features/volumes/client/syncer.h"
 #include "core/features/volumes/client/volume_mover.h"
 #include "core/features/volumes/client/write_watch.h"
@@ -23,11 +24,13 @@ class VolumeIo {
   using Syncer = core::client::volumes::Syncer;
   using Mover = core::client::VolumeMover;
   using Watch = core::client::volumes::WriteWatch;
+  using Snapshotter = core::client::snapshots::Snapshotter;
 
   void carry_out(const Syncer::Output& out);
   void start(core::CallId call, const Syncer::Request& request);
   void carry_out(const Mover::Output& out);
   void carry_out(const Watch::Output& out);
+  void carry_out(const Snapshotter::Output& out);
   void copy(core::CallId call, const Mover::Copy& pass);
   core::Result<Store> read_source(const Mover::Copy& pass) const;
 
@@ -40,6 +43,10 @@ class VolumeIo {
   client::Stepper<core::client::volumes::WriteWatch> watch_{
       machine_.fleet.world,
       [this](Watch::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); }};
+  client::Stepper<Snapshotter> snapshotter_{
+      machine_.fleet.world,
+      [this](Snapshotter::Output& out) { tools_.process.when_awake([this, out] { carry_out(out); }); },
+      machine_.node.id};
   BackupIo backups_{tools_};
   StandbyIo standbys_{tools_, [this] { syncer_.tell(Syncer::Imported{}); }};
 };

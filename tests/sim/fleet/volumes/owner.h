@@ -8,6 +8,7 @@
 
 #include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/copies/survey.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/procedures/procedure.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
@@ -70,6 +71,14 @@ class VolumeOwner {
   bool on_failed_over(const Volume& volume);
   std::string check_standbys() const;
 
+  // owner_copies.cpp
+  void shut_down(Machine& machine, core::Rng& rng);
+  void check_nothing_given_up(const Volume& volume, const core::model::VolumeStandby& standby) const;
+  void restore_snapshot(const Volume& volume, core::Rng& rng);
+  Store data_of(const Volume& volume, const core::model::VolumeCopy& copy) const;
+  std::string check_advice(const Volume& volume) const;
+  std::string check_snapshots(const Volume& volume) const;
+
   Fleet& fleet_;
   Mishaps& mishaps_;
   Operator& operator_;
@@ -86,6 +95,8 @@ class VolumeOwner {
   std::set<std::string> adopted_;                  // each a volume and its generation
   std::map<std::string, core::Instant> choosing_;  // by name: when the owner has last asked for other data
   std::map<core::model::RecordKey, int> unsettled_;  // for so many looks
+  std::map<core::NodeId, std::pair<std::uint64_t, std::uint64_t>>
+      announced_;  // the agents and restores until then
 };
 
 }  // namespace sim::fleet

@@ -175,6 +175,8 @@ std::string VolumeOwner::check_converged() const {
     for (const auto& machine : fleet_.machines)
       if (machine->node.id != volume.node && machine->volumes.directories.contains(volume.id))
         return "I27: " + machine->name + " still has a copy of volume " + volume.name;
+    if (auto breach = check_snapshots(volume); !breach.empty()) return breach;
+    if (auto breach = check_advice(volume); !breach.empty()) return breach;
     if (auto breach = volume.name == kBackedVolume ? check_backups(volume) : ""; !breach.empty())
       return breach;
   }

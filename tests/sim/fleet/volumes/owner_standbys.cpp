@@ -13,6 +13,8 @@ void VolumeOwner::add_standby(core::model::Job& job, const std::string& volume) 
   auto& volumes = job.groups.back().volumes;
   if (volumes.contains(volume) && !(fleet_.troubled && rng.chance(100)))
     volumes.at(volume).create->standby = {.every = 3s, .failover = rng.chance(800)};
+  if (volumes.contains(volume) && fleet_.observed.level() >= core::kLevel6 && rng.chance(500))
+    volumes.at(volume).create->snapshots = {.keep = 2min, .every = 5s};
 }
 
 // The primary keeps its tasks, and loses everybody, only the servers, or only its standby.
@@ -23,6 +25,8 @@ void VolumeOwner::strike_standby(core::Rng& rng) {
   const auto volume = volumes[rng.below(volumes.size())];
   auto& machine = *fleet_.machine_of(volume.node);
   if (machine.busy || machine.kept_off || !machine.agent) return;
+  if (rng.chance(300)) return shut_down(machine, rng);
+  if (volume.snapshots && rng.chance(300)) return restore_snapshot(volume, rng);
   const auto kind = rng.below(4);
   fleet_.world.say(machine.name + ", the primary of " + volume.name + ", has the fault " +
                    std::to_string(kind));
@@ -46,6 +50,7 @@ bool VolumeOwner::on_failed_over(const Volume& volume) {
   if (const auto& old = *fleet_.machine_of(standby->primary);
       old.node.id != volume.node && old.runs_on(volume.id))
     fleet_.world.fail("I19: volume " + volume.name + " fails over while a task has it on " + old.name);
+  check_nothing_given_up(volume, *standby);
   fleet_.volumes.fence(volume);
   return true;
 }

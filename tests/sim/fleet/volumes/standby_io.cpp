@@ -10,6 +10,7 @@ using namespace std::chrono_literals;
 namespace standby = core::client::standby;
 
 constexpr core::Duration kPingMost = 100ms, kLatePingMost = 20s, kPullMost = 2s;
+constexpr core::Duration kAnnouncedWithin = 4s;  // the agent then stops anyway
 
 }  // namespace
 
@@ -28,8 +29,22 @@ StandbyIo::StandbyIo(VolumeTools& tools, std::function<void()> on_trashed)
 
 void StandbyIo::follow(const core::client::volumes::Orders& orders) {
   primary_.tell(orders);
+  tell_users();
   storage_.tell(orders);
   replica_.tell(orders);
+}
+
+void StandbyIo::tell_users() {
+  if (!primary_.machine().has_volumes()) return;
+  auto& agent = *machine_.agent;
+  primary_.tell(Primary::InUse{standby::users_by_volume(primary_.machine().names(), agent.client().allocs(),
+                                                        std::bind_front(&Agent::is_active, &agent))});
+}
+
+void StandbyIo::shut_down(std::function<void(bool)> done) {
+  on_stopped_ = std::move(done);
+  tell_users();
+  primary_.tell(Primary::ShuttingDown{});
 }
 
 bool StandbyIo::pass(core::CallId call, const core::model::VolumeMove& move, Done<core::Unit> done) {
@@ -40,6 +55,14 @@ bool StandbyIo::pass(core::CallId call, const core::model::VolumeMove& move, Don
 
 void StandbyIo::carry_out(const Primary::Output& out) {
   if (out.leases) machine_.agent->feed(*out.leases);
+  for (const auto& restart : out.restarts) machine_.agent->feed(restart);
+  if (out.wants_users) tools_.process.in({}, [this] { tell_users(); });
+  if (out.handed_over && on_stopped_ && !stopping_since_) {
+    stopping_since_ = world_.now();
+    tools_.process.in({}, [this] { tell_users(), primary_.tell(Primary::Stopping{}); });
+  }
+  if (out.may_stop && on_stopped_)
+    std::exchange(on_stopped_, nullptr)(world_.now() - *stopping_since_ < kAnnouncedWithin);
   for (const auto& call : out.calls.started) {
     const auto reply = primary_.reply_to<Primary::Replied>(call.id);
     if (const auto* save = std::get_if<Primary::Save>(&call.request))
@@ -128,6 +151,7 @@ void StandbyIo::ping(core::CallId call, const Replica::Ping& request) {
                       const auto& pairing = request.order.standby.pairing;
                       if (request.extends)
                         (*other)->primary_.tell(Primary::Extended{pairing, *request.extends});
+                      if (request.copied) (*other)->primary_.tell(Primary::Copied{pairing, *request.copied});
                       done((*other)->primary_.machine().stamp_for(pairing, world_.now()));
                     });
 }

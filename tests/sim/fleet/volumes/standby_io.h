@@ -13,7 +13,14 @@ class StandbyIo {
   StandbyIo(VolumeTools& tools, std::function<void()> on_trashed);
 
   void follow(const core::client::volumes::Orders& orders);
-  bool may_start(const core::model::Allocation& alloc) const { return storage_.machine().may_start(alloc); }
+  bool may_start(const core::model::Allocation& alloc) const {
+    return storage_.machine().may_start(alloc) && primary_.machine().may_start(alloc);
+  }
+  void tell_users();
+  void report_trash() const { on_trashed_(); }
+  // As nomad-handover.service and then the stop of the agent. `done` learns whether the stop was announced in
+  // time, and must not end the agent before it returns.
+  void shut_down(std::function<void(bool announced)> done);
   // As ReplicaRole::pass().
   bool pass(core::CallId call, const core::model::VolumeMove& move, Done<core::Unit> done);
 
@@ -38,6 +45,8 @@ class StandbyIo {
   Machine& machine_;
   World& world_;
   std::function<void()> on_trashed_;
+  std::function<void(bool)> on_stopped_;
+  std::optional<core::Instant> stopping_since_;
   std::set<core::CallId> pulls_;  // that are not cancelled
   std::map<core::CallId, Done<core::Unit>> passes_;
   client::Stepper<core::client::standby::Primary> primary_;

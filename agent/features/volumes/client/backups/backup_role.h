@@ -61,6 +61,7 @@ class BackupRole {
   core::Status save_files(core::CallId call, const Work& work, const Reply& reply);
   core::Status save_dump(core::CallId call, const Work& work, const Reply& reply);
   core::Status fetch(core::CallId call, const Work& work, const Reply& reply);
+  core::Status shelve(const Work& work, const Reply& reply);
   core::Status exchange(const Work& work, const Reply& reply);
   core::Status feed(core::CallId call, const Work& work, const Reply& reply);
   paths::Place place_of(const Work& work) const;

@@ -5,6 +5,7 @@
 #include "agent/client/posix.h"
 #include "agent/features/volumes/client/backups/backup_role.h"
 #include "agent/features/volumes/client/backups/task_streams.h"
+#include "core/features/volumes/client/snapshots/staging.h"
 
 namespace agent::client {
 namespace {
@@ -159,6 +160,25 @@ core::Status BackupRole::fetch(core::CallId call, const Work& work, const Reply&
   return core::ok_status();
 }
 
+core::Status BackupRole::shelve(const Work& work, const Reply& reply) {
+  using core::client::backups::Switched;
+  const auto& order = *work.order;
+  const auto entry = core::client::snapshots::staged_entry(
+      {order.volume, order.run.backup.time}, *order.run.extracts, order.run.node, order.run.id, loop_.wall());
+  const auto job = [files = files_of(work), entry, disk = tools_.disk]() -> core::Result<Switched> {
+    if (!core::client::snapshots::find_entry(*disk, {entry.volume.ns, entry.copy_of}, entry.id).ok()) {
+      TRY(const auto directory, files.extracted());
+      TRY(disk->shelve(entry, directory));
+    }
+    return Switched{"", entry.id};
+  };
+  tools_.worker.submit(job, lifetime_.guard([this, reply](core::Result<Switched> done) {
+    done.ok() ? reply(BackupResponse(std::move(*done))) : reply(done.error());
+    tools_.on_trashed();
+  }));
+  return core::ok_status();
+}
+
 core::Status BackupRole::exchange(const Work& work, const Reply& reply) {
   return on_worker(disk_, reply,
                    [files = files_of(work), order = work.order, disk = tools_.disk, now = loop_.wall()] {
@@ -251,6 +271,8 @@ core::Status BackupRole::start(core::CallId call, const Work& work, const Reply&
       return on_worker(disk_, reply, [files = files_of(work)] { return files.seal(); });
     case Step::discard:
       return on_worker(disk_, reply, [files = files_of(work)] { return files.discard(); });
+    case Step::shelve:
+      return shelve(work, reply);
     case Step::exchange:
       return exchange(work, reply);
     case Step::feed:

@@ -89,6 +89,14 @@ core::Result<paths::Descriptor> restored_directory(int work, const std::string& 
   return paths::find_directory(fetched.number(), names.front());
 }
 
+core::Status check_restored(int work, const core::model::BackupRun& run) {
+  const auto restored = restored_directory(work, "fetching");
+  if (run.extracts && !run.extracts->path.empty() &&
+      (!restored.ok() || !has_entry(restored->number(), run.extracts->path)))
+    return core::Error{core::Errc::not_found, "the backup has no " + core::quoted(run.extracts->path)};
+  return restored.ok() ? core::ok_status() : restored.error();
+}
+
 core::Status bring_in(int volume, int work) {
   TRY(const auto restored, restored_directory(work, "fetched"));
   struct stat info {};
@@ -160,7 +168,7 @@ core::Status RestoreFiles::seal() const {
     return posix::failure("stat what was fetched");
   if (is_dump() && static_cast<std::uint64_t>(info.st_size) != order_->run.backup.bytes)
     return core::Error{core::Errc::corrupt, "the fetched dump does not have the size that was saved"};
-  if (!is_dump()) TRY(restored_directory(work.number(), "fetching"));
+  if (!is_dump()) TRY(check_restored(work.number(), order_->run));
   TRY(sync_files_of(work.number()));
   TRY(rename_entry(work.number(), "fetching", work.number(), is_dump() ? "dump" : "fetched"));
   return sync_files_of(work.number());
@@ -181,6 +189,20 @@ bool RestoreFiles::replaces_directory() const {
                        !pool::target_of(volumes_, order_->volume.id);
   return is_dump() ||
          (!begun && (order_->run.elsewhere() || (order_->volume.is_mkdir() && !is_link && !is_in_volume())));
+}
+
+core::Result<std::string> RestoreFiles::extracted() const {
+  TRY(const auto work, workplace(false));
+  const auto& path = order_->run.extracts->path;
+  if (is_dump() && !path.empty() && path != "dump")
+    return core::Error{core::Errc::not_found, "the backup is a dump, whose only file is named \"dump\""};
+  TRY(const auto top, is_dump() ? workplace(false) : restored_directory(work.number(), "fetched"));
+  if (!is_dump() && path.empty()) return paths::real_path(top.number());
+  const auto [above, name] = paths::split_last(is_dump() ? "dump" : path);
+  TRY(const auto parent, paths::find_directory(top.number(), above));
+  TRY(const auto part, paths::make_directory(work.number(), "part", {.mode = 0755, .uid = {}, .gid = {}}));
+  if (!has_entry(part.number(), name)) TRY(rename_entry(parent.number(), name, part.number(), name));
+  return paths::real_path(part.number());
 }
 
 core::Status RestoreFiles::rename_to(const std::string& path) const {

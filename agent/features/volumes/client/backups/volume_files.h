@@ -39,6 +39,8 @@ class RestoreFiles {
   // Whether the volume gets a new directory, by rename_to(). Otherwise exchange() replaces its entries.
   bool replaces_directory() const;
   core::Status rename_to(const std::string& path) const;
+  // For an extraction: the path of a directory with what was asked for. A dump is the file "dump" in it.
+  core::Result<std::string> extracted() const;
   core::Result<core::client::backups::Switched> exchange() const;
   // Works once.
   core::Result<paths::Descriptor> take_dump() const;

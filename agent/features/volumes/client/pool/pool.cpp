@@ -63,38 +63,20 @@ core::Status BtrfsPool::begin_arrival(const Members& members, const std::string&
   TRY(const auto all, paths::tree_size({volumes_ + "/" + volume, ""}, [] { return true; }));
   TRY(const auto there, paths::tree_size({path_of(partial.in_pool()), ""}, [] { return true; }));
   TRY(make_room(volumes_, all.bytes - std::min(all.bytes, there.bytes)));
-  arrivals_[volume] = std::make_unique<Arrival>(path_of(partial.in_pool()), net::secure::random_uuid());
-  arrivals_[volume]->subvolume = partial.subvolume;
+  arrivals_[volume] = {std::make_unique<LocalCopy>(paths::Place{volumes_ + "/" + volume, ""},
+                                                   paths::Place{path_of(partial.in_pool()), ""}),
+                       partial.subvolume};
   return core::ok_status();
 }
 
-// Runs the sender and the receiver of the copy protocol of moves locally, one message for each call.
 core::Result<bool> BtrfsPool::copy_in(const core::client::standby::CopyIn& part) {
   if (part.begins && !part.last) TRY(begin_arrival(part.members, part.volume));
   if (!arrivals_.contains(part.volume)) return core::Error{core::Errc::conflict, "the copy was given up"};
-  auto& arrival = *arrivals_.at(part.volume);
-  auto& wanted = arrival.wanted;
-  const auto ask = [&](copy::Request request) {
-    request.last = part.last;
-    return arrival.sender.answer(request, {copy::Tree{{volumes_ + "/" + part.volume, ""}}});
-  };
-  if (part.begins) {
-    TRY(arrival.receiver.begin());
-    wanted = {{}, copy::Position{}};
-  }
-  if (!wanted.reads.empty()) {
-    TRY(const auto data, ask({.kind = copy::Request::Kind::read, .ranges = wanted.reads.front()}));
-    TRY(arrival.receiver.write(wanted.reads.front(), data));
-    wanted.reads.erase(wanted.reads.begin());
-  } else if (wanted.next) {
-    TRY(const auto batch, ask({.kind = copy::Request::Kind::scan, .at = *wanted.next}));
-    TRY(wanted, arrival.receiver.take(batch));
-  } else {
-    TRY(arrival.receiver.finish(part.last));
-    arrival.verified = part.last;
-    return true;
-  }
-  return false;
+  auto& arrival = arrivals_.at(part.volume);
+  if (part.begins) TRY(arrival.copy->begin(part.last));
+  TRY(const bool complete, arrival.copy->advance());
+  if (complete) arrival.verified = part.last;
+  return complete;
 }
 
 // The link comes before its target, so that no directory is ever without one.
@@ -111,13 +93,20 @@ core::Result<paths::Descriptor> BtrfsPool::link_in_trash(const core::model::Tras
   return trash;
 }
 
+core::Status BtrfsPool::make_entry_beside(const Target& volume, const core::model::TrashEntry& entry) const {
+  TRY(const auto subvolume, paths::open_root(path_of(volume.subvolume)));
+  TRY(link_in_trash(entry, {volume.subvolume, entry.id}, ""));
+  TRY(paths::make_directory(subvolume.number(), entry.id, {.mode = 0755, .uid = {}, .gid = {}}));
+  return commit(subvolume.number());
+}
+
 // After a crash before the exchange, the trash has the copy, and the volume is as it was.
 core::Status BtrfsPool::switch_in(core::model::TrashEntry old) {
   const auto& volume = old.volume.id;
   const auto arrival = arrivals_.extract(volume);
-  if (!arrival || !arrival.mapped()->verified)
+  if (!arrival || !arrival.mapped().verified)
     return core::Error{core::Errc::conflict, "the copy was given up"};
-  const Target target{arrival.mapped()->subvolume, old.id};
+  const Target target{arrival.mapped().subvolume, old.id};
   TRY(const auto subvolume, paths::open_root(path_of(target.subvolume)));
   TRY(const auto folder, paths::open_root(volumes_));
   TRY(const auto trash, link_in_trash(old, target, volumes_ + "/" + volume));

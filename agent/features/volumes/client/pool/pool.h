@@ -8,8 +8,7 @@
 #include <set>
 #include <string>
 
-#include "agent/client/copy/tree_receiver.h"
-#include "agent/client/copy/tree_sender.h"
+#include "agent/features/volumes/client/local_copy.h"
 #include "agent/features/volumes/client/pool/btrfs.h"
 #include "agent/features/volumes/client/pool/links.h"
 #include "core/features/volumes/client/standby/pool.h"
@@ -73,15 +72,21 @@ class BtrfsPool final : public core::client::standby::Pool {
   core::Status clone_to_trash(const std::string& pairing,
                               std::vector<core::model::TrashEntry> entries) override;
   core::Status erase_copy(const std::string& pairing) override;
+  // Where the standby's copy has the volume.
+  core::Result<Target> received_target(const std::string& pairing, const std::string& volume) const;
+  // Makes entries of the trash from one writable snapshot of the subvolume, whose path is relative to the
+  // pool. `directories`: that of each entry.
+  core::Status clone_subvolume(const std::string& subvolume,
+                               const std::vector<core::model::TrashEntry>& entries,
+                               const std::vector<std::string>& directories);
+  // Makes an empty entry of the trash in the volume's subvolume, so that files can be exchanged between the
+  // two.
+  core::Status make_entry_beside(const Target& volume, const core::model::TrashEntry& entry) const;
 
  private:
   // The copy of a volume that moves in.
   struct Arrival {
-    Arrival(const std::string& path, const std::string& secret)
-        : sender(secret), receiver({{path, ""}}, secret) {}
-    copy::TreeSender sender;
-    copy::TreeReceiver receiver;
-    copy::TreeReceiver::Wanted wanted;
+    std::unique_ptr<LocalCopy> copy;
     std::string subvolume;
     bool verified = false;
   };
@@ -102,8 +107,8 @@ class BtrfsPool final : public core::client::standby::Pool {
 
   std::string volumes_;
   ListInTrash list_in_trash_;
-  std::map<std::string, std::unique_ptr<Arrival>> arrivals_;  // by the volume's id
-  std::map<std::string, Transfer> transfers_;                 // by pairing
+  std::map<std::string, Arrival> arrivals_;    // by the volume's id
+  std::map<std::string, Transfer> transfers_;  // by pairing
 };
 
 // Names in the pool.

@@ -15,7 +15,7 @@
 namespace agent::client::pool {
 namespace {
 
-constexpr const char* kClone = "clone";
+constexpr const char *kClonesFolder = "clones", *kClone = "clone";
 constexpr std::size_t kReceiptBytes = 16 << 20;
 
 std::string folder_of(const char* kind, const std::string& pairing) { return kind + ("/" + pairing); }
@@ -137,24 +137,46 @@ core::Status BtrfsPool::finish_receiving(const std::string& pairing, const Snaps
   return paths::sync_directory(all.number(), kReceivedFolder);
 }
 
-// The snapshot also contains the primary's trash entries in that subvolume. They are removed from the clone.
+core::Result<Target> BtrfsPool::received_target(const std::string& pairing, const std::string& volume) const {
+  TRY(const auto snapshot, received(pairing));
+  TRY(const auto folder, paths::open_root(path_of(folder_of(kReceivedFolder, pairing))));
+  TRY(check_snapshot_in(folder.number(), snapshot));
+  if (std::ranges::count(snapshot.members, volume, &core::model::StandbyMember::id) == 0)
+    return core::Error{core::Errc::not_found, "the standby has no copy of the volume"};
+  return Target{folder_of(kReceivedFolder, pairing) + "/" + snapshot.name, snapshot.directories.at(volume)};
+}
+
 core::Status BtrfsPool::clone_to_trash(const std::string& pairing,
                                        std::vector<core::model::TrashEntry> entries) {
   TRY(end_receiving(pairing));
-  TRY(const auto snapshot, received(pairing));
+  Target source;
+  std::vector<std::string> directories;
+  for (const auto& entry : entries) {
+    TRY(source, received_target(pairing, entry.volume.id));
+    directories.push_back(source.directory);
+  }
+  return clone_subvolume(source.subvolume, entries, directories);
+}
+
+// The snapshot also contains the other volumes and trash entries of that subvolume. They are removed from the
+// clone.
+core::Status BtrfsPool::clone_subvolume(const std::string& subvolume,
+                                        const std::vector<core::model::TrashEntry>& entries,
+                                        const std::vector<std::string>& directories) {
   TRY(const auto pool, open_pool(volumes_, false));
-  TRY(const auto folder, paths::find_directory(pool.number(), folder_of(kReceivedFolder, pairing)));
-  TRY(check_snapshot_in(folder.number(), snapshot));
-  TRY(const auto source, paths::find_directory(folder.number(), snapshot.name));
+  TRY(const auto folder, paths::make_directory(pool.number(), kClonesFolder, kRootOnly));
+  TRY(remove_snapshots(folder.number(), kClone));
+  TRY(const auto source, paths::find_directory(pool.number(), subvolume));
   TRY(make_snapshot(source.number(), folder.number(), kClone, false));
   TRY(const auto clone, paths::find_directory(folder.number(), kClone));
   TRY(paths::set_owner(clone.number(), {.mode = 0711, .uid = 0, .gid = 0}, kClone));
   const auto live = kLivePrefix + net::secure::random_uuid();
   auto others = paths::list(clone.number());
-  for (const auto& entry : entries) {
-    const auto& directory = snapshot.directories.at(entry.volume.id);
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    const auto& directory = directories.at(i);
     std::erase(others, directory);
-    TRY(link_in_trash(entry, {live, directory}, paths::through(clone.number()) + "/" + directory));
+    TRY(paths::find_directory(clone.number(), directory));
+    TRY(link_in_trash(entries[i], {live, directory}, paths::through(clone.number()) + "/" + directory));
   }
   for (const auto& name : others) TRY(paths::remove_tree(clone.number(), name));
   if (::renameat(folder.number(), kClone, pool.number(), live.c_str()) != 0)

@@ -10,6 +10,7 @@
 #include "agent/client/posix.h"
 #include "agent/features/volumes/client/volume_plugins.h"
 #include "core/base/limits/volume_transfers.h"
+#include "core/features/volumes/client/snapshots/staging.h"
 #include "net/secure/keys.h"
 
 namespace agent::client::transfer {
@@ -27,7 +28,14 @@ NodeEnd::NodeEnd(std::shared_ptr<core::client::volumes::Disk> disk, std::string 
 core::Result<core::Bytes> NodeEnd::answer(const Request& request, const paths::Place& place,
                                           core::ByteView body, core::WallTime now) {
   TRY(const auto message, decode_message(body));
-  TRY(check_transfer(*disk_, request));
+  auto source = place;
+  if (request.entry.empty()) {
+    TRY(check_transfer(*disk_, request));
+  } else {
+    TRY(const auto entry,
+        core::client::snapshots::find_entry(*disk_, {request.ns, request.name}, request.entry));
+    source = {entry.path, ""};
+  }
   // A volume has one import at a time, and any number of exports.
   const auto key = core::to_hex(core::digest(
       {request.ns, "\n", request.name, request.imports ? "" : "\n", request.imports ? "" : message.secret}));
@@ -43,7 +51,7 @@ core::Result<core::Bytes> NodeEnd::answer(const Request& request, const paths::P
     return core::Error{core::Errc::conflict,
                        "the node has restarted, or another transfer has taken the place of this one"};
   attempt->second.used = now;
-  auto done = carry_out(request, place, key, message, now);
+  auto done = carry_out(request, source, key, message, now);
   if (!done.ok() || message.step == Step::finish) attempts_.erase(key);
   // An import that has filled the disk is removed at once, so that the node's tasks can write again.
   if (!done.ok() && done.error().code == core::Errc::no_space) (void)paths::remove_tree(imports_ + key);
@@ -120,7 +128,8 @@ core::Result<core::Bytes> NodeEnd::finish_import(Attempt& attempt, const Request
 
 core::Result<core::Bytes> NodeEnd::give(Attempt& attempt, const Request& request, const copy::Tree& tree,
                                         const Message& message) {
-  const auto present = request.offered->id + request.offered->generation.id;
+  const auto present =
+      request.entry.empty() ? request.offered->id + request.offered->generation.id : request.entry;
   if (message.step == Step::begin) {
     attempt.exported = present;
     attempt.sender.emplace(attempt.secret);

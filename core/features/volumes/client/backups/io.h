@@ -75,6 +75,7 @@ enum class Step {
   fetch,       // the run's backup
   seal,        // makes what was fetched durable, and Workplace::State::fetched
   discard,     // what was fetched in part
+  shelve,      // Switched, whose `replaced` is the entry of the trash that has what was fetched
   exchange,    // Switched. Errc::rejected: the volume is as it was; other errors: it may not be.
   feed         // the dump to restore_command in Work::tasks
 };

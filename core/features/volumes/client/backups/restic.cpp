@@ -92,6 +92,11 @@ std::string as_pattern(const std::string& name) {
   return out;
 }
 
+// restic takes a pattern. For a path that it would misread, the whole backup is fetched.
+bool is_plain_pattern(const std::string& path) {
+  return !path.empty() && path.find_first_of("*?[]\\!$") == path.npos && path.back() != ' ';
+}
+
 }  // namespace
 
 Result<model::BackupPlace> place_at_endpoint(const std::string& to, std::string_view endpoint) {
@@ -152,6 +157,8 @@ std::vector<std::string> restic_arguments(const Work& work, const ResticPaths& p
       if (backup.kind == model::BackupKind::dump) return {"dump", "--no-lock", "--", backup.id, "/dump"};
       add({"restore", "--no-lock", "--verify", "--target", paths.target});
       if (paths.sparse) add({"--sparse"});
+      if (const auto& extracts = work.order->run.extracts; extracts && is_plain_pattern(extracts->path))
+        add({"--include", "/*/" + extracts->path});
       add({"--", backup.id});
       return words;
     case Step::mark:

@@ -8,7 +8,7 @@
 //                sync, first_pass, hold, (find_users, pause or stop)..., touch, last_pass
 //   keeping    mark, list
 //   tidying    forget
-//   fetching   look, open, fetch, seal
+//   fetching   look, open, fetch, seal, [shelve]
 //   switching  find_users..., look, [open, fetch, seal], exchange
 //   feeding    look, find_users..., feed
 #include <algorithm>
@@ -27,6 +27,7 @@ constexpr Duration kStoppedPollInterval = 100ms, kFeedPollInterval = 500ms, kUse
 // How long a task without passing checks must have run before it is fed a dump. A database does not accept
 // connections at once, and its checks may fail just because its data is missing.
 constexpr Duration kReadyWithoutChecks = 10s, kReadyDespiteChecks = 1min;
+constexpr Duration kDumpWaitsForHealth = 5min;
 // The kernel's file times lag behind the clock by a tick.
 constexpr Duration kFileTimeSlack = 100ms;
 
@@ -189,7 +190,13 @@ void BackupRunner::on_users(Run& run, const Users& users) {
   if (order.run.stage == BackupStage::feeding) return feed_when_ready(run, users);
   if (order.policy().command.empty()) return quiesce(run, users);
   const auto user = command_task(users, order.policy());
-  user.ok() ? ask(run, Step::dump, {.tasks = {user->task}}) : fail(run, user.error().detail);
+  if (!user.ok()) return fail(run, user.error().detail);
+  // A database that is still starting refuses the dump, or gives one of its temporary server.
+  if (user->checks != User::Checks::failing) return ask(run, Step::dump, {.tasks = {user->task}});
+  if (now_.at - run.progressed < kDumpWaitsForHealth)
+    return ask_later(run, Step::find_users, kFeedPollInterval);
+  fail(run, "task " + quoted(user->task.task) + " has not been healthy for " +
+                format_duration(kDumpWaitsForHealth) + ", so no dump was made");
 }
 
 // A task that cannot be paused is stopped. The freezer of cgroups v1 misses a process that is just calling
@@ -252,6 +259,7 @@ void BackupRunner::on_workplace(Run& run, Workplace workplace) {
     limits_.set(ordered.id, now_.at + limits::kRestoreTaskWaitMax);
     return ask(run, Step::find_users);
   }
+  if (workplace.state != empty && ordered.extracts) return ask(run, Step::shelve);
   if (workplace.state != empty)
     return ordered.stage == BackupStage::switching ? ask(run, Step::exchange) : report(run, {});
   run.fetches_later = workplace.in_volume && ordered.stage == BackupStage::fetching;
@@ -278,6 +286,7 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
           !left.empty() ||
           (step == Step::unlock && !policy.command.empty()))  // a failed dump leaves data to prune
         return ask(run, Step::forget, {.snapshots = std::move(left)});
+      run.progressed = now_.at;
       if (!policy.command.empty()) return ask(run, Step::find_users);
       return policy.quiesce == model::Quiesce::stop ? save_in_place(run) : ask(run, Step::snapshot);
     case Step::snapshot:
@@ -305,9 +314,11 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
     case Step::fetch:
       return ask(run, Step::seal);
     case Step::seal:
+      if (run.order->run.extracts) return ask(run, Step::shelve);
       return run.order->run.stage == BackupStage::switching ? ask(run, Step::exchange) : report(run, {});
     case Step::discard:
       return fail(run, run.failure);
+    case Step::shelve:
     case Step::exchange: {
       const auto done = reply.as<Switched>().value();
       return report(run, {.host_path = done.host_path, .replaced = done.replaced});

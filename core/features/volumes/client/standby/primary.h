@@ -4,7 +4,9 @@
 // The standby extends a lease by returning a Stamp. While it is silent, the servers are asked instead. Each
 // lease counts from a moment before it was granted, so a late message extends nothing.
 //
-// It also announces the orderly stop of the agent, so that no automatic failover gives up writes for it.
+// It also asks the standby for a copy when a volume's last task has ended, hands the volumes over at a
+// shutdown, and announces the orderly stop of the agent, so that no automatic failover gives up writes for
+// it.
 #pragma once
 
 #include <map>
@@ -17,6 +19,7 @@
 #include "core/base/calls.h"
 #include "core/client/io.h"
 #include "core/features/volumes/client/reconcile.h"
+#include "core/features/volumes/client/standby/hand_over.h"
 #include "core/features/volumes/client/standby/pool.h"
 
 namespace core::client::standby {
@@ -29,12 +32,14 @@ struct Stamp {
   // The lease that the agent takes when this stamp is returned. Agents of 0.5 send none, and take the
   // longest.
   Duration lease = limits::kStandbyLease;
+  bool wants_copy = false;  // the last task of a volume has ended since the standby's copy
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Agent", &Stamp::agent);
     visit("SinceBoot", &Stamp::since_boot);
     visit("Stopping", &Stamp::stopping);
     visit("Lease", &Stamp::lease);
+    visit("WantsCopy", &Stamp::wants_copy);
   }
 };
 
@@ -44,11 +49,13 @@ struct LeasedVolume {
   std::string ns = {};
   model::StandbyMember member = {};
   std::string pairing = {};  // empty: the volume has left, and nothing extends its lease
+  bool waived = false;       // see model::VolumeStandby
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &LeasedVolume::ns);
     visit("Volume", &LeasedVolume::member);
     visit("PairingID", &LeasedVolume::pairing);
+    visit("Waived", &LeasedVolume::waived);
   }
   friend bool operator==(const LeasedVolume&, const LeasedVolume&) = default;
 };
@@ -78,19 +85,25 @@ class Primary {
     std::string pairing;
     Stamp stamp;
   };
-  // The result of volumes::names_in_use(). Needed after orders and changes of allocations, if has_volumes().
+  // The result of users_by_volume() for names(). Needed after orders, after each change of an allocation, and
+  // for Output::wants_users.
   struct InUse {
-    volumes::Names names;
+    UsersByVolume users;
+    volumes::Names changed = {};  // those of that allocation, whose task may have come and gone
   };
+  // The machine shuts down, and waits for Output::handed_over.
+  struct ShuttingDown {};
   // The agent wants to stop, and waits for Output::may_stop.
   struct Stopping {};
-  using Input = std::variant<volumes::Orders, Extended, Copied, InUse, Stopping, Replied, Woke>;
+  using Input = std::variant<volumes::Orders, Extended, Copied, InUse, ShuttingDown, Stopping, Replied, Woke>;
   using Wake = Woke;
 
   struct Output {
     std::optional<VolumeLeases> leases;  // for the Client, before source_of() is called again
     Calls<Request> calls;
     bool may_stop = false;
+    std::vector<RestartAsked> restarts = {};  // may_start() then holds these tasks
+    bool wants_users = false, handed_over = false;
   };
 
   // `agent` differs for each run. Step it once before the Client starts a task.
@@ -103,13 +116,16 @@ class Primary {
   std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
 
   bool has_volumes() const { return !volumes_.empty(); }
+  volumes::Names names() const;  // of those that have a standby
+  // For StartStep::standby. Ask again after each step.
+  bool may_start(const model::Allocation& alloc) const;
   // stamp_for() and source_of() return Errc::busy if this node does not know the pairing.
   Result<Stamp> stamp_for(const std::string& pairing, Instant since_boot) const;
   // The volumes of a snapshot. No standby has a copy before their tasks are bound by its lease.
   Result<Members> source_of(const std::string& pairing) const;
 
  private:
-  enum class Work { save, ask, report, stop };
+  enum class Work { save, ask, report, stop, hand_over };
   struct Held {
     Instant ends = {};
     Instant ask_from = {};  // the standby counts as silent from then on
@@ -124,11 +140,17 @@ class Primary {
   void on(const Extended& in);
   void on(const Copied& in);
   void on(const InUse& in);
+  void on(const ShuttingDown&);
   void on(const Stopping&);
   void on(const Replied& in);
   void on(const Woke&);
   void extend(const std::string& pairing, Held by);
   void ask_if_due();
+  void end_if_deposed(const model::NodeOrders& orders);
+  void end_waivers();
+  VolumeLeases leases() const;
+  HandOver::Facts facts() const;
+  bool lacks_last_writes(const std::string& pairing) const;
   bool has_every_write(const std::string& pairing) const;
   std::optional<model::StandbyReport> next_report() const;
 
@@ -139,9 +161,16 @@ class Primary {
   LeasedVolumes volumes_, saving_, saved_;
   std::map<std::string, Held> held_;             // by the volume's id
   std::set<std::string> fenced_;                 // pairings that fail over, and so have had their first copy
-  std::map<std::string, Instant> idle_since_;    // by id: the volumes that no allocation has
+  std::map<std::string, Instant> idle_since_;    // by id: the volumes that no task has
   std::map<std::string, Instant> copied_after_;  // by pairing
   std::optional<Stop> stop_;
+  std::map<std::string, Instant> pinged_;              // by pairing
+  std::map<std::string, std::string> ending_waivers_;  // by pairing
+  volumes::Orders orders_;
+  UsersByVolume users_;
+  std::optional<HandOver> hand_over_;
+  Instant servers_heard_;
+  bool wants_users_ = false;
   std::optional<model::StandbyReport> resumed_;  // clears the stop of an earlier agent
   model::StandbyReport reporting_;
   Instant asked_;

@@ -194,6 +194,8 @@ void Replica::on_pinged(Entry& entry, const Result<Stamp>& stamp) {
                                                                   : kStandbyRetryDelay));
   if (stamp.ok()) {
     if (is_new_agent || !in_contact(entry)) entry.work_due = now_.at;
+    if (stamp->wants_copy && entry.error.empty() && !waits_.in_call(key_of(entry, Lane::work)))
+      entry.work_due = std::min(entry.work_due, std::max(now_.at, entry.pulled + kStandbyRetryDelay));
     if (is_new_agent && entry.stamp) entry.through_servers = false;
     entry.stamp = *stamp;
     entry.heard = now_.at;
@@ -254,6 +256,10 @@ void Replica::on_pulled(Entry& entry, const Result<Copy>& copy) {
   if (copy.ok()) {
     entry.copy = *copy;
     entry.copied = entry.pulling;
+    entry.pulled = now_.at;
+    // A primary that shuts down waits for this news.
+    if (entry.pulling && entry.pulling->wants_copy && !waits_.in_call(key_of(entry, Lane::ping)))
+      waits_.clear(key_of(entry, Lane::ping));
     entry.error.clear();
     entry.retry.reset();
     entry.bad_streams = 0;

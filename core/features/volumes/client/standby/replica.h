@@ -2,8 +2,9 @@
 // The step function of a node that is the standby of volumes. Only the standby calls; the primary answers.
 //
 //   Ping, every two seconds: gets a Stamp, and returns the last one, which extends the lease
-//   Pull, at each `every`:   has a snapshot taken, and receives its difference to the last
-//   a failover:              no more extensions ─> Save ─> the last one runs out ─> Pull ─> Promote ─> report
+//   Pull, at each `every`, and when a Stamp wants it: has a snapshot taken, and receives its difference to
+//   the last a failover:              no more extensions ─> Save ─> the last one runs out ─> Pull ─> Promote
+//   ─> report
 #pragma once
 
 #include <map>
@@ -103,7 +104,7 @@ class Replica {
     std::optional<Stamp> pulling = {},
                          copied = {};  // the last stamps before the present pull, and before `copy`
     std::string stopped_agent = {};    // see model::VolumeStandby
-    Instant created = {}, work_due = {}, details_due = {};
+    Instant created = {}, work_due = {}, details_due = {}, pulled = {};
     WallTime reported_copy = {};
     bool through_servers = false, promoting = false;
     std::string error = {};

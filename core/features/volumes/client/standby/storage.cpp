@@ -48,6 +48,27 @@ volumes::Names unplanned_volumes(const model::NodeOrders& orders, const NodeId& 
   return out;
 }
 
+// The standbys, and a set of its own for each other volume that has snapshots.
+std::vector<model::VolumeStandby> pooled_sets(const model::NodeOrders& orders, const NodeId& self,
+                                              const volumes::Names& unplanned) {
+  std::vector<model::VolumeStandby> out;
+  for (const auto& order : orders.standbys) out.push_back(order.standby);
+  for (const auto& listed : orders.volumes) {
+    const auto& volume = listed.volume;
+    const auto has_it = [&](const auto& set) {
+      return set.primary == self && set.pooled && set.has_volume(volume.id);
+    };
+    if (volume.snapshots && volume.state != model::DynamicHostVolumeState::failed &&
+        !unplanned.contains({volume.ns, volume.name}) && std::ranges::none_of(out, has_it))
+      out.push_back({.id = volume.id,
+                     .ns = volume.ns,
+                     .members = {model::member_for(volume)},
+                     .primary = self,
+                     .pooled = true});
+  }
+  return out;
+}
+
 }  // namespace
 
 Storage::Users find_users(const volumes::Names& names, const volumes::Runners& runners,
@@ -64,6 +85,21 @@ Storage::Users find_users(const volumes::Names& names, const volumes::Runners& r
   return out;
 }
 
+UsersByVolume users_by_volume(const volumes::Names& names, const volumes::Runners& runners,
+                              const std::function<bool(const TaskId&)>& is_active) {
+  UsersByVolume out;
+  for (const auto& name : names)
+    if (auto users = find_users({name}, runners, is_active); !users.empty()) out[name] = std::move(users);
+  return out;
+}
+
+volumes::Names used_by(const model::Allocation& alloc, volumes::Names names) {
+  std::erase_if(names, [&](const auto& name) {
+    return name.first != alloc.ns || model::host_volume_request(alloc, name.second) == nullptr;
+  });
+  return names;
+}
+
 Storage::Output Storage::step(const Input& input, Now now) {
   now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
@@ -78,9 +114,7 @@ bool Storage::may_start(const model::Allocation& alloc) const {
     if (entry.stage == Stage::copying ? now_ - entry.began < kStartHoldTime : entry.stage < Stage::done)
       held.merge(names_in(entry.standby));
   for (const auto& [call, standby] : switches_) held.merge(names_in(standby));
-  return std::ranges::none_of(held, [&](const auto& name) {
-    return name.first == alloc.ns && model::host_volume_request(alloc, name.second) != nullptr;
-  });
+  return !uses_any(alloc, std::move(held));
 }
 
 Status Storage::fault_of(const std::string& pairing) const {
@@ -107,10 +141,12 @@ std::optional<model::VolumeStandby> Storage::movable(model::VolumeStandby standb
 void Storage::on(const volumes::Orders& orders) {
   orders_ = orders;
   unplanned_ = unplanned_volumes(*orders, self_);
-  if (!orders->standbys.empty()) has_pool_ = grows_ = true;
+  const auto sets = pooled_sets(*orders, self_, unplanned_);
+  needs_pool_ = !sets.empty();
+  if (needs_pool_) has_pool_ = grows_ = true;
   auto before = std::exchange(entries_, {});
-  for (const auto& order : orders->standbys) {
-    const auto standby = movable(order.standby);
+  for (const auto& set : sets) {
+    const auto standby = movable(set);
     if (!standby) continue;
     auto old = before.extract(standby->id);
     if (old && old.mapped().standby.members == standby->members)
@@ -170,7 +206,7 @@ void Storage::on(const Replied& in) {
       id = entry->first;
   if (!id) return;
   if (*id == kGrowth) {
-    grows_ = !in.result.ok() || in.as<bool>().value() || (orders_ && !orders_->standbys.empty());
+    grows_ = !in.result.ok() || in.as<bool>().value() || needs_pool_;
     return waits_.until(kGrowth, now_ + kGrowthCheckInterval);
   }
   auto& entry = entries_.at(*id);
@@ -205,8 +241,8 @@ void Storage::on_users(Entry& entry, const Users& users) {
   if (users.empty()) return enter(entry, Stage::finishing);
   for (const auto& user : users)
     if (user.started && entry.stopped.emplace(user.task, *user.started).second)
-      restarts_.push_back(
-          {user.task.alloc, user.task.task, "Its volumes move into the storage for a standby"});
+      restarts_.push_back({user.task.alloc, user.task.task,
+                           "Its volumes move into the storage for a standby or for snapshots"});
   waits_.until(entry.standby.id, now_ + kStoragePollInterval);
 }
 

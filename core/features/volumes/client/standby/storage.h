@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The step function that moves the volumes of each standby into one subvolume of this node's pool: when they
-// get a standby, and again after a restore, an import or a move has given one a plain directory.
+// get a standby, and again after a restore, an import or a move has given one a plain directory. A volume
+// that only has snapshots is a set of its own.
 //
 //   looking ─> copying ─> stopping ─> finishing ─> switching ─> done
 //
@@ -100,7 +101,7 @@ class Storage {
 
   NodeId self_;
   Logger log_;
-  bool has_pool_, grows_;
+  bool has_pool_, grows_, needs_pool_ = false;
   Instant now_;
   volumes::Orders orders_;
   volumes::Names unplanned_;                         // the servers are about to give them a standby
@@ -115,5 +116,16 @@ class Storage {
 // For Storage::FindUsers. `is_active`: whether the task is a User.
 Storage::Users find_users(const volumes::Names& names, const volumes::Runners& runners,
                           const std::function<bool(const TaskId&)>& is_active);
+
+// The same for each of the volumes. Those without users are left out.
+using UsersByVolume = std::map<volumes::Names::value_type, Storage::Users>;
+UsersByVolume users_by_volume(const volumes::Names& names, const volumes::Runners& runners,
+                              const std::function<bool(const TaskId&)>& is_active);
+
+// Those of the volumes that the allocation asks for.
+volumes::Names used_by(const model::Allocation& alloc, volumes::Names names);
+inline bool uses_any(const model::Allocation& alloc, volumes::Names names) {
+  return !used_by(alloc, std::move(names)).empty();
+}
 
 }  // namespace core::client::standby

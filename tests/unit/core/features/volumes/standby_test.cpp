@@ -20,7 +20,8 @@ struct PairedNode {
   Instant now{1h};
   std::map<CallId, typename Machine::Request> open;
   std::optional<client::VolumeLeases::Term> term;
-  bool may_stop = false;
+  bool may_stop = false, handed_over = false;
+  std::size_t restarts = 0;
 
   PairedNode() {
     standby = {.ns = "default",
@@ -34,6 +35,8 @@ struct PairedNode {
     for (const auto& call : out.calls.started) open.emplace(call.id, call.request);
     for (const auto call : out.calls.cancelled) open.erase(call);
     may_stop = out.may_stop;
+    if constexpr (std::is_same_v<Machine, Primary>)
+      handed_over = out.handed_over, restarts += out.restarts.size();
     if constexpr (std::is_same_v<Machine, Primary>)
       if (out.leases)
         term =
@@ -63,7 +66,9 @@ struct PairedPrimary : PairedNode<Primary> {
   // These two: a second later.
   void use(bool used) {
     pass(1s);
-    tell(used ? Primary::InUse{{{standby.ns, standby.members[0].name}}} : Primary::InUse{});
+    Primary::InUse in_use;
+    if (used) in_use.users[{standby.ns, standby.members[0].name}] = {{{{"alloc"}, "db"}, WallTime{1}}};
+    tell(in_use);
   }
   void copy() { pass(1s), tell(Primary::Copied{standby.pairing, stamp()}); }
 };
@@ -116,7 +121,7 @@ TEST_CASE("a node asks the servers each second once its standby is silent, with 
   const auto asks = [&] { return node.answer<Primary::AskServers>(node.orders).has_value(); };
   REQUIRE(asks());
   node.extend(node.stamp());
-  node.pass(8s - 1ms);
+  node.pass(5s - 1ms);
   CHECK_FALSE(asks());
   node.pass(1ms);
   CHECK(asks());
@@ -299,6 +304,103 @@ TEST_CASE("a former standby keeps its copy if that may be needed", "[client][sta
   if (!replaced) node.orders.standbys.clear();
   node.follow();
   CHECK(node.answer<Replica::Drop>().value().keep == (!answers || !current || replaced));
+}
+
+TEST_CASE("a node wants a copy after the last task of a volume has ended", "[client][standby]") {
+  PairedPrimary node;
+  node.use(true);
+  node.copy();
+  CHECK_FALSE(node.stamp().wants_copy);
+  node.use(false);
+  CHECK(node.stamp().wants_copy);
+  node.copy();
+  CHECK_FALSE(node.stamp().wants_copy);
+  node.pass(1s);
+  node.tell(Primary::InUse{.changed = node.machine->names()});
+  CHECK(node.stamp().wants_copy);
+}
+
+TEST_CASE("a standby pulls before its time if the primary wants a copy", "[client][standby]") {
+  PairedReplica node;
+  node.standby.policy.every = 1h;
+  node.follow();
+  node.answer<Replica::Save>();
+  node.extends();
+  const auto pulls = [&] { return node.answer<Replica::Pull>(Copy{node.standby.members}).has_value(); };
+  REQUIRE(pulls());
+  node.extends();
+  CHECK_FALSE(pulls());
+  node.extends({.agent = "agent", .wants_copy = true});
+  CHECK(pulls());
+}
+
+TEST_CASE("at a shutdown the tasks stop first, and the last copy follows", "[client][standby]") {
+  PairedPrimary node;
+  node.use(true);
+  node.extend(node.stamp());
+  node.tell(Primary::ShuttingDown{});
+  node.use(true);
+  node.use(true);
+  CHECK(node.restarts == 1);
+  node.copy();
+  node.extend(node.stamp());
+  node.use(false);
+  CHECK_FALSE(node.handed_over);
+  SECTION("the standby answers") { node.copy(); }
+  SECTION("it has gone too") { node.pass(8s); }
+  CHECK(node.handed_over);
+}
+
+TEST_CASE("at a shutdown a volume with failover moves before its tasks are stopped", "[client][standby]") {
+  PairedPrimary node;
+  node.standby.policy.failover = true;
+  node.follow();
+  node.use(true);
+  node.extend(node.stamp());
+  node.tell(Primary::ShuttingDown{});
+  REQUIRE(node.answer<model::StandbyReport>().value().shuts_down);
+  auto& move = node.orders.moves.emplace_back().move;
+  move.source = node.standby.primary;
+  move.target = node.standby.node;
+  node.follow();
+  const bool servers_answer = GENERATE(true, false);
+  for (int second = 0; second < 20; ++second) {
+    node.use(true);
+    node.extend(node.stamp());
+    if (servers_answer) node.answer<Primary::AskServers>(node.orders);
+  }
+  CHECK(node.restarts == (servers_answer ? 0 : 1));
+}
+
+TEST_CASE("a waived lease is confirmed as ended only once the tasks have one, and that is stored",
+          "[client][standby]") {
+  PairedPrimary node;
+  node.answer<Primary::Save>();
+  node.standby.waived = true;
+  node.standby.waiver = "waiver";
+  node.follow();
+  node.answer<Primary::Save>();
+  CHECK_FALSE(node.term);
+  node.standby.waived = false;
+  node.follow();
+  CHECK_FALSE(node.term);
+  CHECK_FALSE(node.answer<model::StandbyReport>());
+  node.extend(node.stamp());
+  CHECK(node.term.value().ends == node.now + limits::kStandbyLease);
+  CHECK_FALSE(node.answer<model::StandbyReport>());
+  node.answer<Primary::Save>();
+  CHECK(node.answer<model::StandbyReport>().value().ended_waiver == "waiver");
+}
+
+TEST_CASE("a node whose clock stood still ends its lease when it learns that the volume has left",
+          "[client][standby]") {
+  PairedPrimary node;
+  node.extend(node.stamp());
+  auto later = model::NodeOrders{.epoch = GENERATE(Index{}, Index{9})};
+  const auto lease = later.epoch == node.orders.epoch ? node.now : node.now + limits::kStandbyLease;
+  SECTION("from its orders") { node.tell(std::make_shared<const model::NodeOrders>(later)); }
+  SECTION("from its request for a lease") { REQUIRE(node.answer<Primary::AskServers>(later)); }
+  CHECK(node.term.value().ends == lease);
 }
 
 TEST_CASE("the image file grows ahead of its use, and leaves room on its disk", "[client][standby]") {

@@ -4,10 +4,15 @@
 
 #include "core/features/machines/removal/stranded.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/model/copies.h"
+#include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/standby_blocks.h"
+#include "core/features/volumes/standby/failover.h"
+#include "core/features/volumes/standby/leases.h"
 #include "core/features/volumes/standby/planner.h"
 #include "core/features/volumes/standby/problems.h"
+#include "core/model/node/advertised.h"
 #include "core/server/queries/simulation.h"
 #include "tests/unit/store/features/volumes/moving_shop.h"
 
@@ -235,7 +240,7 @@ TEST_CASE("a standby that is down is still named as the copy of a lost volume", 
 
   const auto backup_after = [&](Duration time) {
     VolumeBackups all{.ns = "default", .volume = s.volume("a").id};
-    all.backups = {{.id = "0123456789", .time = {s.fed.feed.time() + time}, .volume = all.volume}};
+    all.backups = {{.id = "0123456789", .time = {s.fed.feed.time() + time}, .bytes = 1, .volume = all.volume}};
     s.fed.done(RecordsChanged{.only_if = {}, .records = {to_record(all)}, .removed = {}});
   };
   backup_after(-1h);
@@ -257,22 +262,82 @@ TEST_CASE("the loss of a standby loses data only if the volume's node is down", 
   CHECK(lost().at(0).text({}) == "volume a loses all data: it has no copy");
 }
 
-TEST_CASE("a grace period that outlasts a volume's lease causes a warning", "[volumes][standby]") {
+TEST_CASE("a volume that no job waits for does not fail over by itself", "[volumes][standby]") {
   StandbyShop s;
-  const auto warnings = [&] { return graces_beyond_lease(s.job, s.fed.view()); };
-  auto& grace = s.group(GENERATE("db", "cache")).tasks.at(0).kill_timeout;
-  grace = 25s;
-  CHECK(warnings().empty());
-  grace = 2min;
-  REQUIRE(warnings().size() == 1);
-  auto setting = s.setting();
-  const auto registered = server::prepare(server::RegisterJob{.job = s.job}, setting);
-  CHECK_THAT(std::get<server::Write>(registered.value()).answer.warnings.at(0),
-             Catch::Contains("25s at most of its kill_timeout of 2m"));
-  s.set_block(std::nullopt);
-  CHECK(warnings().empty());
-  s.job.id = JobId{"another user of the volumes"};
-  CHECK(warnings().size() == 1);
+  s.job.stop = true;
+  s.fed.done(JobRegistered{.job = s.job});
+  s.lose_primary();
+  CHECK_FALSE(s.standby().failover);
+  CHECK_THAT(s.problems(), Catch::Contains("no job waits for it"));
+}
+
+TEST_CASE("a standby's copy stays usable while another member is first copied", "[volumes][standby]") {
+  StandbyShop s;
+  const auto whole = s.standby();
+  const auto holder = s.fed.view().node(whole.node);
+  REQUIRE(s.ask(server::ReportStandby{
+              holder->id, holder->secret_id, {whole.id, whole.pairing, {.copied = {whole.members.at(0)}}}}) ==
+          "");
+  s.set_status(whole.primary, NodeStatus::down);
+  CHECK(spare_copies_of(s.fed.view(), s.volume("a")).at(0).kind == CopyKind::standby);
+  CHECK(spare_copies_of(s.fed.view(), s.volume("b")).empty());
+  REQUIRE(s.fail_over() == "");
+  CHECK(s.standby().label() == R"(volume "a")");
+}
+
+TEST_CASE("the lease is waived only where the servers have no majority without the primary",
+          "[volumes][standby]") {
+  StandbyShop s;
+  const auto first = s.standby();
+  for (const auto& id : {first.primary, first.node}) {
+    auto changed = *s.fed.view().node(id);
+    auto attributes = changed.attributes.to_map();
+    attributes[std::string(kServerAttribute)] = "server of " + id.text;
+    attributes[std::string(kLevelAttribute)] = to_string(kLevel6);
+    changed.attributes = StringMap(attributes);
+    s.fed.done(NodeRegistered{.node = changed, .evals = {}});
+  }
+  auto standby = first;
+  const auto settle = [&](const std::vector<NodeId>& voters) {
+    raft::Configuration servers;
+    for (const auto& id : voters) servers.put({.id = ServerId{"server of " + id.text}, .voter = true});
+    auto setting = s.setting();
+    setting.servers = &servers;
+    server::settle_lease(standby, setting);
+    return std::pair(standby.waived, standby.depends_on_standby);
+  };
+  const NodeId third{"third"};
+  CHECK(settle({third}) == std::pair(false, false));
+  CHECK(settle({first.node}) == std::pair(false, true));
+  CHECK(settle({first.primary}) == std::pair(true, false));
+  CHECK(settle({first.primary, first.node}) == std::pair(true, false));
+  CHECK(settle({first.primary, first.node, third}) == std::pair(false, false));
+
+  s.fed.done(server::storing_standby(standby, s.fed.view()));
+  s.lose_primary();
+  CHECK_FALSE(s.standby().failover);
+  CHECK_THAT(s.fail_over(), Catch::Contains("have no lease, so they may still run"));
+}
+
+TEST_CASE("the advice names the directory on a machine that has joined again, unless the standby is newer",
+          "[volumes][standby]") {
+  StandbyShop s(StandbyPolicy{});
+  const auto volume = s.volume("a");
+  s.lose_primary(10min);
+  NodeId rejoined;
+  for (std::uint64_t n = 1; n <= 3; ++n)
+    if (s.node(n) != volume.node && s.node(n) != s.standby().node) rejoined = s.node(n);
+  const auto age = GENERATE(as<Duration>(), 1min, 1h);
+  s.fed.done(RecordsChanged{
+      .only_if = {},
+      .records = {to_record(NodeCopies{.node = rejoined, .copies = {{.volume = volume}}}),
+                  to_record(NodeInventory{
+                      rejoined, {{volume.id, volume.ns, volume.name, 1, {s.fed.feed.time() + -age}}}})},
+      .removed = {}});
+  const bool is_newest = age < 10min;
+  CHECK_THAT(health::newest_copy(s.fed.view(), volume).value().command,
+             Catch::Contains(is_newest ? "volume adopt" : "volume failover"));
+  CHECK(last_copies_on(s.fed.view(), rejoined).size() == (is_newest ? 1 : 0));
 }
 
 TEST_CASE("a standby block that would have no effect is refused", "[volumes][standby]") {

@@ -54,7 +54,7 @@ std::vector<std::string> first_column(store::Connection& db, const std::string& 
 TEST_CASE("every table, view and column is documented, and nothing that is not there", "[state][docs]") {
   Reading r;
   r.scene.done(core::model::RecordsChanged{
-      .only_if = {}, .records = {core::model::level_record(core::kLevel5)}, .removed = {}});
+      .only_if = {}, .records = {core::model::level_record(core::kLevel6)}, .removed = {}});
   const auto document = read_document();
   std::set<std::string> names;
   for (const auto& name : first_column(r.reader,
@@ -69,7 +69,7 @@ TEST_CASE("every table, view and column is documented, and nothing that is not t
       CHECK(section->second.find("`" + column + "`") != std::string::npos);
     }
   }
-  CHECK(names.size() == 37);
+  CHECK(names.size() == 38);
   for (const auto& [name, text] : document.sections)
     if (!name.empty() && name[0] != '#') CHECK(names.count(name) == 1);
 }

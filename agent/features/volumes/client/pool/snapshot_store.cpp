@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/features/volumes/client/pool/snapshot_store.h"
+
+#include <fcntl.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <map>
+
+#include "agent/client/paths/mounts.h"
+#include "agent/features/volumes/client/pool/btrfs.h"
+#include "agent/features/volumes/client/pool/mount.h"
+
+namespace agent::client::pool {
+namespace {
+
+constexpr const char *kSnapshotsFolder = "snapshots", *kSeriesFile = "series.json";
+constexpr std::size_t kSeriesBytes = 4 << 20;
+
+struct SeriesFile {
+  core::model::DynamicHostVolume volume = {};
+  core::Index epoch = {};
+  std::vector<core::model::VolumeSnapshot> marked = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Volume", &SeriesFile::volume);
+    visit("Epoch", &SeriesFile::epoch);
+    visit("Marked", &SeriesFile::marked);
+  }
+};
+
+std::string folder_of_series(const std::string& volume_id) { return kSnapshotsFolder + ("/" + volume_id); }
+
+core::Result<SeriesFile> read_series(int folder) {
+  TRY(const auto file, paths::open_file(folder, kSeriesFile, O_RDONLY));
+  TRY(const auto text, paths::read_all(file.number(), kSeriesBytes, kSeriesFile));
+  return core::from_json<SeriesFile>(text);
+}
+
+// The names of the subvolumes, by their times.
+std::map<core::WallTime, std::string> snapshots_in(int folder) {
+  std::map<core::WallTime, std::string> out;
+  for (const auto& name : paths::list(folder))
+    if (const auto ns = core::parse_integer<std::int64_t>(name.substr(0, name.find('_'))))
+      out[core::WallTime{*ns}] = name;
+  return out;
+}
+
+}  // namespace
+
+// A folder without a readable record is left alone.
+core::Result<std::vector<core::client::snapshots::Series>> SnapshotStore::all_series() {
+  std::vector<core::client::snapshots::Series> out;
+  if (!has_pool(pool_.volumes())) return out;
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  const auto all = paths::find_directory(pool.number(), kSnapshotsFolder);
+  if (!all.ok()) return out;
+  for (const auto& id : paths::list(all->number())) {
+    TRY(const auto folder, paths::find_directory(all->number(), id));
+    auto file = read_series(folder.number());
+    if (!file.ok()) continue;
+    core::client::snapshots::Series series{std::move(file->volume), file->epoch};
+    for (const auto& [time, name] : snapshots_in(folder.number())) {
+      const auto mark = std::ranges::find(file->marked, time, [](const auto& one) { return one.time.at; });
+      series.snapshots.push_back({{time}, mark == file->marked.end() ? std::nullopt : mark->before});
+    }
+    if (!series.snapshots.empty()) out.push_back(std::move(series));
+  }
+  return out;
+}
+
+// The record comes first, so that no snapshot is without one.
+core::Status SnapshotStore::take(const core::model::DynamicHostVolume& volume, core::Index epoch,
+                                 const core::model::VolumeSnapshot& snapshot, const std::string& pairing) {
+  const auto own = target_of(pool_.volumes(), volume.id);
+  if (pairing.empty() && !own) return core::Error{core::Errc::busy, "the volume is not in the Btrfs pool"};
+  TRY(const auto source, pairing.empty() ? *own : pool_.received_target(pairing, volume.id));
+  TRY(make_room(pool_.volumes()));
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  TRY(const auto folder, paths::make_directory(pool.number(), folder_of_series(volume.id), kRootOnly));
+  const auto stored = read_series(folder.number());
+  const auto before = stored.ok() ? *stored : SeriesFile{};
+  SeriesFile next{volume, epoch, before.marked};
+  const auto present = snapshots_in(folder.number());
+  std::erase_if(next.marked, [&](const auto& one) { return !present.contains(one.time.at); });
+  if (snapshot.before) next.marked.push_back(snapshot);
+  if (const auto text = core::to_json(next); text != core::to_json(before))
+    TRY(paths::replace_file(folder.number(), kSeriesFile, text, {}, true));
+  TRY(const auto subvolume, paths::find_directory(pool.number(), source.subvolume));
+  return make_snapshot(subvolume.number(), folder.number(),
+                       std::to_string(snapshot.time.at.ns) + "_" + source.directory, true);
+}
+
+core::Status SnapshotStore::erase_snapshot(const std::string& volume_id, core::WallTime time) {
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  TRY(const auto all, paths::find_directory(pool.number(), kSnapshotsFolder));
+  TRY(const auto folder, paths::find_directory(all.number(), volume_id));
+  const auto present = snapshots_in(folder.number());
+  if (!present.contains(time)) return core::ok_status();
+  return present.size() == 1 ? remove_snapshots(all.number(), volume_id)
+                             : remove_snapshots(folder.number(), present.at(time));
+}
+
+core::Result<Target> SnapshotStore::target_of_snapshot(const std::string& volume_id,
+                                                       core::WallTime time) const {
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  TRY(const auto folder, paths::find_directory(pool.number(), folder_of_series(volume_id)));
+  const auto present = snapshots_in(folder.number());
+  if (!present.contains(time)) return core::Error{core::Errc::not_found, "that snapshot has been erased"};
+  const auto& name = present.at(time);
+  return Target{folder_of_series(volume_id) + "/" + name, name.substr(name.find('_') + 1)};
+}
+
+// An image file has free space of its own, and can grow into that of the disk. A subvolume shares the disk's.
+bool SnapshotStore::is_short_of_space() {
+  struct statvfs disk {
+  }, inside{};
+  const auto folder = paths::open_root(pool_.volumes());
+  if (!folder.ok() || ::statvfs(pool_.volumes().c_str(), &disk) != 0) return false;
+  auto free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
+  if (paths::is_mount_point(folder->number(), kPoolFolder) &&
+      ::statvfs((pool_.volumes() + "/" + kPoolFolder).c_str(), &inside) == 0)
+    free += std::uint64_t{inside.f_bavail} * inside.f_frsize;
+  return core::client::snapshots::is_short(free, std::uint64_t{disk.f_blocks} * disk.f_frsize);
+}
+
+}  // namespace agent::client::pool
