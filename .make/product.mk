@@ -71,7 +71,8 @@ $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 
 PAUSE := $(OUT)/agent/client/drivers/docker/pause_program.o
 PACKAGED := $(OUT)/agent/package/packaged.o
-$(PACKAGED): agent/package/nomad.service agent/package/nomad-tasks.service agent/package/config/nomad.hcl
+$(PACKAGED): agent/package/nomad.service agent/package/nomad-tasks.service \
+  agent/package/nomad-handover.service agent/package/config/nomad.hcl
 $(OUT)/libagent.a: $(PAUSE) $(PACKAGED)
 $(PAUSE) $(PACKAGED): $(OUT)/%.o: %.S | $(DEPS)
 	@mkdir -p $(@D)

@@ -120,8 +120,9 @@ core::server::AgentFacts machine_facts();
 // The text of nomad.service, with @BIN@, @SYSCONF@ and @DOC@ to fill in, and of the package's nomad.hcl.
 std::string_view packaged_unit();
 std::string_view packaged_configuration();
-// The text of nomad-tasks.service.
+// The texts of nomad-tasks.service and nomad-handover.service.
 std::string_view packaged_tasks_unit();
+std::string_view packaged_handover_unit();
 
 // Renders an address template with the addresses of this host.
 core::Result<std::string> render_addresses(const std::string& text);

@@ -25,6 +25,7 @@ check "it succeeds" put
 check "the program runs" "$to/bin/nomad" version
 check "the unit starts that program" grep -q '^ExecStart=/usr/local/bin/nomad agent' "$to/lib/systemd/system/nomad.service"
 check "the unit for shutdowns is there" test -s "$to/lib/systemd/system/nomad-tasks.service"
+check "the unit for standbys is there" test -s "$to/lib/systemd/system/nomad-handover.service"
 check "Podman's containers wait for it" grep -qx Before=nomad-tasks.service "$to/lib/systemd/system/libpod-.scope.d/nomad.conf"
 check "no folder is left unnamed" lacks -E '@(BIN|SYSCONF|DOC)@' "$to/lib" "$to/share/man"
 for page in man1/nomad.1 man8/nomad-agent.8; do check "$page is a manual page" grep -q '^\.Dt' "$to/share/man/$page"; done

@@ -26,6 +26,7 @@ fill() {
 
 put 755 "$binary" "$to/bin/nomad"
 fill "$here/nomad.service" "$to/lib/systemd/system/nomad.service"
+put 644 "$here/nomad-handover.service" "$to/lib/systemd/system/nomad-handover.service"
 put 644 "$here/nomad-tasks.service" "$to/lib/systemd/system/nomad-tasks.service"
 put 644 "$here/podman-scopes.conf" "$to/lib/systemd/system/libpod-.scope.d/nomad.conf"
 put 644 "$here/completions/nomad.bash" "$to/share/bash-completion/completions/nomad"

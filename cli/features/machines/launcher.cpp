@@ -30,6 +30,7 @@ constexpr std::size_t kLastLines = 8;
 constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
 constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
 constexpr const char* kTasksUnitPath = "/etc/systemd/system/nomad-tasks.service";
+constexpr const char* kHandoverUnitPath = "/etc/systemd/system/nomad-handover.service";
 constexpr const char* kScopesPath = "/etc/systemd/system/libpod-.scope.d/nomad.conf";
 constexpr const char* kScopesText = "[Unit]\nBefore=nomad-tasks.service\n";  // see podman-scopes.conf
 constexpr const char* kDropInPath = "/etc/systemd/system/nomad.service.d/cluster.conf";
@@ -141,6 +142,8 @@ class Service final : public Launcher {
     if (unit.find("LoadState=not-found") != std::string::npos) {
       TRY(write_whole(kUnitPath, std::string(kOwnUnitMark) + unit_text(command), 0644));
       TRY(write_whole(kTasksUnitPath, std::string(kOwnUnitMark).append(agent::packaged_tasks_unit()), 0644));
+      TRY(write_whole(kHandoverUnitPath, std::string(kOwnUnitMark).append(agent::packaged_handover_unit()),
+                      0644));
       TRY(write_drop_in(kScopesPath, kScopesText));
     } else if (unit.find("argv[]=" + command + " ;") == std::string::npos) {
       TRY(write_drop_in(kDropInPath, "[Service]\nExecStart=\nExecStart=" + command + "\n"));
@@ -157,9 +160,9 @@ class Service final : public Launcher {
   }
   void undo() override {
     (void)run_program({"systemctl", "disable", "--now", "nomad"});
-    (void)run_program({"systemctl", "stop", "nomad-tasks"});
+    (void)run_program({"systemctl", "stop", "nomad-tasks", "nomad-handover"});
     (void)run_program({"systemctl", "reset-failed", "nomad"});
-    for (const char* path : {kUnitPath, kTasksUnitPath, kScopesPath, kDropInPath})
+    for (const char* path : {kUnitPath, kTasksUnitPath, kHandoverUnitPath, kScopesPath, kDropInPath})
       if (const auto text = read_file(path); text.ok() && text->starts_with(kOwnUnitMark)) ::unlink(path);
     for (const char* path : {kScopesPath, kDropInPath})
       ::rmdir(std::filesystem::path(path).parent_path().c_str());
