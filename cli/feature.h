@@ -73,6 +73,10 @@ struct Feature {
   // Prints what the feature has found out about a version of the job, once `job run` has followed its
   // deployment to the end.
   void (*after_deployment)(const Call& call, const core::model::Job& job, core::Index version) = nullptr;
+  // For `job revert -with-data`: prepares the data that the version had, before anything is changed. The
+  // result puts it in place, and is null if the user has declined. Only the first is called.
+  core::Result<std::function<core::Status()>> (*prepare_data)(const Call& call, const std::string& job,
+                                                              std::uint64_t version) = nullptr;
   DrainFollower (*follow_drain)(const std::string& node) = nullptr;
   // May print warnings about the snapshot that is about to be restored.
   void (*before_restore)(const Call& call, const std::string& path) = nullptr;

@@ -3,6 +3,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/feature.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 
@@ -43,15 +44,27 @@ core::Result<std::uint64_t> last_stable_version(const Call& call, const std::str
   return core::Error{core::Errc::not_found, "The job has no earlier version that is stable"};
 }
 
+core::Result<std::function<core::Status()>> data_of(const Call& call, const std::string& id,
+                                                    std::uint64_t version) {
+  if (!call.has("with-data")) return std::function(core::ok_status);
+  for (const auto prepare : feature_hooks(&Feature::prepare_data)) return prepare(call, id, version);
+  return call.misused("this program keeps no data of jobs");
+}
+
+// The old version is registered first. Otherwise the new one would start on the old data, and migrate it
+// again.
 core::Result<int> revert_job(Call& call) {
   if (call.words.size() < 2 && !call.has("now"))
     return call.misused("Name a version, or give -now for the last stable one");
   TRY(const auto id, call.resolve("Error retrieving job versions", kJobs));
   TRY(const auto version,
       call.words.size() < 2 ? last_stable_version(call, id) : version_named(call, id, call.word(1)));
+  TRY(const auto restore_data, data_of(call, id, version));
+  if (!restore_data) return 1;
   TRY(const auto reply, call.put("Error reverting job", "/v1/job/" + path_id(id) + "/revert",
                                  "{\"JobID\":" + core::to_json(id) + ",\"JobVersion\":" +
                                      std::to_string(version) + (call.has("now") ? ",\"Now\":true}" : "}")));
+  TRY(restore_data());
   return followed(call, "Error reverting job", reply);
 }
 
@@ -119,7 +132,9 @@ Commands job_change_commands() {
         {"job", "[version or tag]"},
         {flag("now",
               "Revert without canaries. The version must be stable. Default: the last stable version."),
-         detach, kVerbose, unused("consul-token", "secret", "the agent's own token is used"),
+         flag("with-data", "Also take its volumes back to their snapshots from before the next version."),
+         flag("yes", "With -with-data: do not ask."), detach, kVerbose,
+         unused("consul-token", "secret", "the agent's own token is used"),
          unused("vault-token", "secret", "the agent's own token is used")},
         "Reverts a job: registers an earlier version as the newest version, and follows the evaluation. "
         "'nomad job "

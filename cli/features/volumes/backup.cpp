@@ -8,6 +8,9 @@
 #include "cli/common/job_file.h"
 #include "cli/common/progress.h"
 #include "cli/common/warnings.h"
+#include "cli/features/volumes/backup.h"
+#include "cli/features/volumes/copies.h"
+#include "cli/features/volumes/restore.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
 #include "core/base/text/ascii.h"
@@ -64,10 +67,8 @@ class BackupsOf {
  public:
   BackupsOf(const Call& call, HostVolumeStub volume) : call_(call), volume_(std::move(volume)) {}
   static core::Result<BackupsOf> named(const Call& call) {
-    TRY(auto volume, host_volume_named(call, call.word(0)));
-    if (!volume)
-      return core::Error{core::Errc::not_found, "No host volume " + core::quoted(call.word(0)) + " found"};
-    return BackupsOf(call, std::move(*volume));
+    TRY(auto volume, existing_volume(call, call.word(0)));
+    return BackupsOf(call, std::move(volume));
   }
   const std::string& name() const { return volume_.name; }
 
@@ -301,7 +302,10 @@ core::Result<std::vector<HostVolumeStub>> lost_volumes(const Call& call) {
   return lost;
 }
 
-std::string way_out_without_backups(const HostVolumeStub& volume) {
+std::string way_out_without_backups(const Call& call, const HostVolumeStub& volume) {
+  if (const auto copy = newest_spare_copy(call, volume);
+      copy && copy->command.find(" failover ") == std::string::npos)
+    return "it has no backups, and its newest copy is " + copy->text() + ". Run: " + copy->command;
   const auto failover = core::model::volume_command("failover", volume.ns, volume.id);
   const auto standby = volume.standby.value_or(ShownStandby{.state = "missing"});
   const auto text = "it has no backups" + (volume.standby ? "; its standby is " + standby.description : "");
@@ -324,7 +328,7 @@ core::Result<int> restore_lost(const Call& call) {
   for (const auto& stub : lost) {
     const BackupsOf volume(call, stub);
     if (!stub.has_backups && !volume.read().ok()) {
-      fail(stub.name, way_out_without_backups(stub));
+      fail(stub.name, way_out_without_backups(call, stub));
       continue;
     }
     core::json::Writer body;
@@ -339,10 +343,12 @@ core::Result<int> restore_lost(const Call& call) {
 }
 
 core::Result<int> restore_backup(Call& call) {
-  if (call.has("lost") && (!call.words.empty() || call.has("backup") || call.has("cancel")))
+  if (call.has("lost") &&
+      (!call.words.empty() || call.has("backup") || call.has("cancel") || names_a_copy(call)))
     return call.misused("-lost takes no volume and no backup");
   if (call.has("lost")) return restore_lost(call);
   if (call.words.empty()) return call.misused("Name a volume, or use -lost");
+  if (names_a_copy(call)) return restore_copy(call);
   TRY(const auto volume, BackupsOf::named(call));
   if (call.has("cancel")) return cancel_run(call, volume);
   TRY(auto all, volume.read());
@@ -382,6 +388,25 @@ core::Result<int> print_backup_password(Call& call) {
 
 }  // namespace
 
+core::Result<std::string> extract_backup(const Call& call, const HostVolumeStub& volume,
+                                         const std::string& backup, const core::model::CopyTarget& target) {
+  constexpr std::string_view kFailing = "Error reading the backup";
+  const BackupsOf backups(call, volume);
+  core::json::Writer body;
+  core::JsonMembers(body).add("BackupID", backup).add("Target", target);
+  TRY(const auto run, backups.begin(kFailing, "/backups/extract", body.take()));
+  TRY(const auto outcome, backups.follow(kFailing, run, true));
+  return outcome.replaced;
+}
+
+core::Status restore_backup_by_id(const Call& call, const HostVolumeStub& volume, const std::string& backup) {
+  const BackupsOf backups(call, volume);
+  core::json::Writer body;
+  core::JsonMembers(body).add("BackupID", backup).add("Node", std::string(core::server::kAnyNode));
+  TRY(const auto run, backups.begin(kRestoreFailing, "/restore", body.take()));
+  return follow_restore(call, backups, run);
+}
+
 Commands volume_backup_commands() {
   constexpr auto kDetach = flag("detach", "Do not wait for the end.");
   constexpr auto kCancel = flag("cancel", "End the backup or restore that is under way.");
@@ -394,7 +419,7 @@ Commands volume_backup_commands() {
                 "The repository is the `to` of the backup block, followed by /NAMESPACE/NAME. For S3, set "
                 "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."};
   password.asks = Asks::no_agent;
-  return {
+  Commands all{
       {{"volume backup",
         "Backs up a host volume now",
         {"volume"},
@@ -414,20 +439,29 @@ Commands volume_backup_commands() {
          kJson, kTemplate}},
        list_backups},
       {{"volume restore",
-        "Restores a backup of a host volume",
+        "Takes a host volume back to a backup or to an earlier moment",
         {"[volume]", "[backup]", "[node]"},
-        {option("backup", "id", "The backup; by default the newest."),
+        {kAtOption, kCopyOption,
+         option("into", "volume", "Make this new volume of the copy, and leave the volume as it is."),
+         kPathOption, flag("live", "With -path: also while tasks use the volume."),
+         option("backup", "id", "The backup; by default the newest."),
          option("node", "node", "The node that gets the volume; by default the one that has it."),
          flag("lost",
               "Restore the volumes of all nodes that are down or gone, on nodes that can run their jobs."),
          kDetach, kCancel, kVerbose},
-        "Fetches the whole backup first. Files then take the place of the volume's, while its jobs are "
+        "With -at or -copy it takes any copy that `volume copies` lists, and the present data goes to the "
+        "trash. Otherwise it fetches the whole backup first. Files then take the place of the volume's, "
+        "while its jobs are "
         "stopped; "
         "the replaced files stay on the node. A dump is fed to restore_command in the running task. The "
         "backups of "
         "a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
        restore_backup},
       {std::move(password), print_backup_password}};
+  std::ranges::find(all, "volume restore", [](const Command& one) {
+    return one.spec.name;
+  })->spec.flags_may_follow = true;
+  return all;
 }
 
 }  // namespace cli

@@ -3,6 +3,7 @@
 #include "cli/commands.h"
 #include "cli/common/follower.h"
 #include "cli/common/warnings.h"
+#include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/trash.h"
 #include "cli/volume/host_volume.h"
 #include "core/features/volumes/model/standby.h"
@@ -56,24 +57,22 @@ core::Status show_failed_over(const Call& call, const HostVolumeStub& before) {
 }
 
 core::Result<int> fail_over_volume(Call& call) {
-  TRY(const auto volume, host_volume_named(call, call.word(0)));
-  if (!volume)
-    return core::Error{core::Errc::not_found, "No host volume " + core::quoted(call.word(0)) + " found"};
-  TRY(const auto id, failover_to_follow(call, *volume));
-  if (volume->standby) call.say("The standby is " + volume->standby->description);
+  TRY(const auto volume, existing_volume(call, call.word(0)));
+  TRY(const auto id, failover_to_follow(call, volume));
+  if (volume.standby) call.say("The standby is " + volume.standby->description);
   call.say("Until it has switched, this stops the failover: " +
-           core::procedures::command_for("cancel", {.id = id, .ns = volume->ns}));
+           core::procedures::command_for("cancel", {.id = id, .ns = volume.ns}));
   if (call.has("detach")) return 0;
   const auto read = [&] {
     return call.read<Procedure>("The servers go on with the failover, but this command cannot follow it",
-                                "/v1/procedure/" + path_id(id), {{"namespace", volume->ns}});
+                                "/v1/procedure/" + path_id(id), {{"namespace", volume.ns}});
   };
   TRY(const auto last, follow_procedure(call, read, [&](const Procedure& now) {
         return show_stage(call, now), core::ok_status();
       }));
   if (!last.succeeded())
     return core::Error{core::Errc::rejected, "The " + last.title + " has failed: " + last.error};
-  TRY(show_failed_over(call, *volume));
+  TRY(show_failed_over(call, volume));
   return 0;
 }
 
@@ -85,7 +84,9 @@ Commands volume_failover_commands() {
         "Switches a host volume to its standby",
         {"volume"},
         {flag("detach", "Do not wait for the failover to end."),
-         flag("force", "After a restore of the servers: confirm that the machines that are down are off.")},
+         flag(
+             "force",
+             "Where the servers cannot end the old tasks: confirm that the machines that are down are off.")},
         "Makes the standby's copy the volume, and says how old that copy is. Later writes are not in it. "
         "The old tasks lose their lease first, which takes up to 35 seconds. Volumes that a group uses "
         "together fail over together. While the volume's node works, use `volume move` instead."},

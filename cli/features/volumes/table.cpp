@@ -2,9 +2,11 @@
 // What the feature `volumes` adds to cli.
 #include "cli/feature.h"
 #include "cli/features/volumes/move.h"
+#include "cli/features/volumes/restore.h"
 
 namespace cli {
 
+Commands volume_copies_commands();
 Commands volume_move_commands();
 Commands volume_transfer_commands();
 Commands volume_trash_commands();
@@ -13,9 +15,9 @@ Commands volume_backup_commands();
 
 namespace {
 
-constexpr CommandList kVolumesCommands[] = {volume_move_commands, volume_transfer_commands,
-                                            volume_trash_commands, volume_failover_commands,
-                                            volume_backup_commands};
+constexpr CommandList kVolumesCommands[] = {volume_move_commands,   volume_transfer_commands,
+                                            volume_trash_commands,  volume_failover_commands,
+                                            volume_backup_commands, volume_copies_commands};
 
 DrainFollower follow_moves(const std::string& node) {
   return [moves = MovesOffNode(node)](const Call& call) mutable {
@@ -29,6 +31,7 @@ DrainFollower follow_moves(const std::string& node) {
 extern const Feature kVolumesFeature{
     .name = "volumes",
     .commands = kVolumesCommands,
+    .prepare_data = prepare_data_of_version,
     .follow_drain = follow_moves,
 };
 

@@ -13,6 +13,7 @@
 
 #include "agent/features/volumes/volume_transfer.h"
 #include "cli/features/images/builder.h"
+#include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/docker.h"
 #include "cli/features/volumes/trash.h"
 #include "cli/volume/host_volume.h"
@@ -127,14 +128,14 @@ class VolumeTransfer {
     if (imports)
       parameters_.emplace_back("job", call_.has("job") ? call_.text("job") : project_in(call_.word(0)));
     ends.live = call_.has("live");
-    ends.show = [this](const agent::TransferProgress& now) { show(now); };
-    ends.ask = [this, imports](core::Bytes body) {
-      const auto size = body.size();
-      std::istringstream stream(std::move(body));
-      return call_.api.upload(imports ? "/v1/client/volume/import" : "/v1/client/volume/export", size, stream,
-                              parameters_);
-    };
+    ask_at(imports ? "/v1/client/volume/import" : "/v1/client/volume/export");
     return core::ok_status();
+  }
+
+  void connect(const HostVolumeStub& volume, const StagedCopy& staged) {
+    node = staged.node;
+    parameters_ = {{"node_id", node}, {"name", volume.name}, {"entry", staged.entry}};
+    ask_at("/v1/client/volume/export-entry");
   }
 
   core::Error failure(std::string_view what, core::Error error) {
@@ -166,6 +167,15 @@ class VolumeTransfer {
   agent::TransferProgress progress;
 
  private:
+  void ask_at(const char* route) {
+    ends.show = [this](const agent::TransferProgress& now) { show(now); };
+    ends.ask = [this, route](core::Bytes body) {
+      const auto size = body.size();
+      std::istringstream stream(std::move(body));
+      return call_.api.upload(route, size, stream, parameters_);
+    };
+  }
+
   void show(const agent::TransferProgress& now) {
     progress = now;
     const bool terminal = call_.context.columns > 0;
@@ -274,7 +284,7 @@ core::Result<int> import_volume(Call& call) {
   if (!imported.ok()) return transfer.failure(failing, imported.error());
   const auto summary = transfer.summary(!call.has("setuid"));
   const std::string inside = call.api.names_namespace() ? " -namespace " + call.api.name_space() : "";
-  if (auto taken = undelete_new_entry(call, imported->entry, imported->replaces); !taken.ok())
+  if (auto taken = undelete_new_entries(call, {imported->entry}, imported->replaces); !taken.ok())
     return core::Error{
         taken.error().code,
         fmt::format("{}\nAll data has arrived. To make it the volume: nomad volume undelete{} {}{}",
@@ -357,13 +367,15 @@ core::Status export_to_docker(const Call& call, const std::string& volume, agent
   return core::ok_status();
 }
 
-core::Status export_to_path(const Call& call, bool as_archive, const agent::Transfer& ends) {
+// `only`: the one file or folder of the source, which becomes the target; empty: the source itself does.
+core::Status export_to_path(const Call& call, bool as_archive, const std::string& only,
+                            const agent::Transfer& ends) {
   std::error_code problem;
   auto target = std::filesystem::weakly_canonical(std::filesystem::absolute(call.word(1), problem), problem);
   if (problem) return core::Error{core::Errc::io, problem.message()};
   if (!target.has_filename()) target = target.parent_path();
   if (std::filesystem::exists(target, problem) &&
-      (as_archive || !std::filesystem::is_directory(target, problem) ||
+      (as_archive || !only.empty() || !std::filesystem::is_directory(target, problem) ||
        !std::filesystem::is_empty(target, problem)))
     return core::Error{core::Errc::conflict, "it exists already, and is not overwritten"};
   PartialExport partial(target.string());
@@ -376,35 +388,49 @@ core::Status export_to_path(const Call& call, bool as_archive, const agent::Tran
     TRY(agent::export_folder(data, call.has("setuid"), ends));
   }
   // A folder replaces only an empty one.
-  if (as_archive && std::filesystem::exists(target, problem))
+  if ((as_archive || !only.empty()) && std::filesystem::exists(target, problem))
     return core::Error{core::Errc::conflict, "it was created meanwhile"};
-  if (::rename(data.c_str(), target.c_str()) != 0 || ::syncfs(partial.number()) != 0)
+  if (::rename((only.empty() ? data : data + "/" + only).c_str(), target.c_str()) != 0 ||
+      ::syncfs(partial.number()) != 0)
     return file_failure("move " + data);
   return core::ok_status();
 }
 
 core::Result<int> export_volume(Call& call) {
-  const auto target = call.word(1), failing = "Error exporting to " + target;
+  const auto target = call.word(1), failing = "Error exporting to " + target, path = typed_path(call);
   TRY(const auto volume, docker_volume_in(target));
   if (target == "-") return call.misused("it cannot write to standard output; name a folder or a .tar file");
   for (const auto* ending : {".gz", ".tgz", ".bz2", ".xz", ".zst", ".zip"})
-    if (volume.empty() && target.ends_with(ending))
+    if (volume.empty() && target.ends_with(ending) && !path.ends_with(ending))
       return call.misused("an archive ends with .tar; compress it afterwards");
-  const bool as_archive = target.ends_with(".tar");
+  const bool as_archive = target.ends_with(".tar") && !path.ends_with(".tar");
+  const auto only = as_archive ? "" : path.substr(path.rfind('/') + 1);
   VolumeTransfer transfer(call);
-  auto done = transfer.connect(false);
+  std::optional<StagedCopy> staged;
+  if (call.given("at") || call.given("copy") || call.given("path")) {
+    if (call.has("node"))
+      return call.misused("-at, -copy and -path take no -node; name one of several volumes by its ID");
+    TRY(const auto source, existing_volume(call, call.word(0)));
+    TRY(const auto chosen, choose_copy(call, source));
+    TRY(staged, stage_copy(call, source, chosen, {.path = path}));
+    transfer.connect(source, *staged);
+  }
+  auto done = staged ? core::ok_status() : transfer.connect(false);
   if (done.ok())
-    done = volume.empty() ? export_to_path(call, as_archive, transfer.ends)
+    done = volume.empty() ? export_to_path(call, as_archive, only, transfer.ends)
                           : export_to_docker(call, volume, transfer.ends);
+  if (staged) discard_staged(call, *staged);
   if (!done.ok()) return transfer.failure(failing, done.error());
   const auto summary = transfer.summary(volume.empty() && !as_archive && !call.has("setuid"));
-  return call.say("Exported volume " + core::quoted(call.word(0)) + " to " + target + ": " + summary), 0;
+  return call.say("Exported " + (path.empty() ? "" : path + " of ") + "volume " + core::quoted(call.word(0)) +
+                  (staged ? " from " + staged->from : "") + " to " + target + ": " + summary),
+         0;
 }
 
 }  // namespace
 
 Commands volume_transfer_commands() {
-  return {
+  Commands all{
       {{"volume import",
         "Copies a folder, an archive or a volume of Docker into a host volume",
         {"volume", "source"},
@@ -424,7 +450,7 @@ Commands volume_transfer_commands() {
       {{"volume export",
         "Copies a host volume into a folder, an archive or a volume of Docker",
         {"volume", "target"},
-        {option("node", "node", "Which of several volumes is meant."),
+        {kAtOption, kCopyOption, kPathOption, option("node", "node", "Which of several volumes is meant."),
          flag("live", "Also while tasks use the volume."),
          flag("setuid",
               "Keep the set-user-id and set-group-id bits and the capabilities of files in a folder, too.")},
@@ -432,6 +458,8 @@ Commands volume_transfer_commands() {
         "After an "
         "interruption, the same command continues."},
        export_volume}};
+  all.back().spec.flags_may_follow = true;
+  return all;
 }
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 
 #include "cli/commands.h"
 #include "cli/common/progress.h"
+#include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/trash.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
@@ -60,10 +61,13 @@ core::Status await_node(const Call& call, const char* hint, IsDone is_done) {
   });
 }
 
-core::Status undelete_entry(const Call& call, const ListedTrash& entry, bool replace) {
-  TRY(call.put("Error undeleting the volume", "/v1/volumes/trash/" + path_id(entry.id) + "/undelete", "",
-               {{"namespace", entry.volume.ns}, {"replace", replace ? "true" : "false"}}));
-  return await_volume(call, entry.volume.name, entry.volume.node.text);
+// All are asked for first, so that no task starts on a part of them.
+core::Status undelete_entries(const Call& call, const std::vector<ListedTrash>& entries, bool replace) {
+  for (const auto& entry : entries)
+    TRY(call.put("Error undeleting the volume", "/v1/volumes/trash/" + path_id(entry.id) + "/undelete", "",
+                 {{"namespace", entry.volume.ns}, {"replace", replace ? "true" : "false"}}));
+  for (const auto& entry : entries) TRY(await_volume(call, entry.volume.name, entry.volume.node.text));
+  return core::ok_status();
 }
 
 core::Result<int> empty_trash(const Call& call, std::vector<ListedTrash> entries) {
@@ -118,7 +122,7 @@ core::Result<int> undelete_volume(Call& call) {
     return core::Error{core::Errc::conflict, core::quoted(call.word(0)) +
                                                  " names several entries; give the ID of one:\n" +
                                                  trash_table(call, entries)};
-  TRY(undelete_entry(call, entry, call.has("replace")));
+  TRY(undelete_entries(call, {entry}, call.has("replace")));
   return call.say("Volume " + core::quoted(entry.volume.name) + " is back on " + entry.node_name +
                   ", with the data of entry " + call.id(entry.id)),
          0;
@@ -126,16 +130,14 @@ core::Result<int> undelete_volume(Call& call) {
 
 core::Result<int> adopt_copy(Call& call) {
   constexpr std::string_view kFailing = "Error adopting the copy";
-  TRY(const auto volume, host_volume_named(call, call.word(0)));
-  if (!volume)
-    return core::Error{core::Errc::not_found, "No host volume " + core::quoted(call.word(0)) + " found"};
+  TRY(const auto volume, existing_volume(call, call.word(0)));
   TRY(const auto node, call.resolve(kFailing, kNodes, call.word(1)));
   core::json::Writer w;
   core::JsonMembers(w).add("NodeID", node);
-  TRY(call.put(kFailing, "/v1/volume/host/" + path_id(volume->id) + "/adopt", w.take(),
-               {{"namespace", volume->ns}}));
-  TRY(await_volume(call, volume->name, node));
-  return call.say("Volume " + core::quoted(volume->name) + " has the data on " + call.word(1) +
+  TRY(call.put(kFailing, "/v1/volume/host/" + path_id(volume.id) + "/adopt", w.take(),
+               {{"namespace", volume.ns}}));
+  TRY(await_volume(call, volume.name, node));
+  return call.say("Volume " + core::quoted(volume.name) + " has the data on " + call.word(1) +
                   ". What only its other copies have is not in it; their nodes keep them."),
          0;
 }
@@ -151,14 +153,22 @@ core::Status await_volume(const Call& call, const std::string& name, const std::
   });
 }
 
-core::Status undelete_new_entry(const Call& call, const std::string& id, bool replace) {
+core::Result<ListedTrash> await_entry(const Call& call, const std::string& id) {
   std::optional<ListedTrash> entry;
   TRY(await_node(call, "`nomad volume trash` lists the entry once it has", [&]() -> core::Result<bool> {
     TRY(const auto all, call.read<std::vector<ListedTrash>>(kTrashFailing, "/v1/volumes/trash"));
     if (const auto found = std::ranges::find(all, id, &ListedTrash::id); found != all.end()) entry = *found;
     return entry.has_value();
   }));
-  return undelete_entry(call, *entry, replace);
+  return std::move(*entry);
+}
+
+core::Status undelete_new_entries(const Call& call, const std::vector<std::string>& ids, bool replace) {
+  std::vector<ListedTrash> entries;
+  for (const auto& id : ids) {
+    TRY(entries.emplace_back(), await_entry(call, id));
+  }
+  return undelete_entries(call, entries, replace);
 }
 
 Commands volume_trash_commands() {

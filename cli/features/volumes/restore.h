@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MPL-2.0
+// Restores from any copy of a host volume.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "cli/volume/host_volume.h"
+
+namespace cli {
+
+// Whether `volume restore` has -at, -copy, -into or -path.
+bool names_a_copy(const Call& call);
+core::Result<int> restore_copy(const Call& call);
+
+// Makes new volumes with the present data of others. All are copied before the first is created.
+struct VolumeClone {
+  HostVolumeStub source;
+  std::string name;
+};
+core::Status clone_volumes(const Call& call, const std::vector<VolumeClone>& clones, const std::string& job);
+
+// For Feature::prepare_data.
+core::Result<std::function<core::Status()>> prepare_data_of_version(const Call& call, const std::string& id,
+                                                                    std::uint64_t version);
+
+}  // namespace cli
