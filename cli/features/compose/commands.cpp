@@ -49,6 +49,8 @@ Command up_command() {
             flag("take-over",
                  "Replace and remove the project's services even if another repository, folder or file has "
                  "deployed them."),
+            option("data-from", "project",
+                   "Start on copies of that project's volumes, without its backups, schedules and domains."),
             option("attach", "service", "Then follow the output of this service; may be repeated."),
             flag("attach-dependencies", "Then follow the output of all services."),
             option("no-attach", "service", "Leave out the output of this service; may be repeated."),

@@ -6,6 +6,7 @@
 #include "cli/features/compose/dry_run.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
+#include "cli/features/compose/project/data_from.h"
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
 #include "cli/features/compose/project/ports.h"
@@ -16,6 +17,7 @@
 #include "cli/features/compose/up.h"
 #include "cli/job/plan_text.h"
 #include "core/features/compose/decisions/arrival.h"
+#include "core/features/compose/decisions/project_copy.h"
 #include "core/features/compose/job/kept_meta.h"
 #include "core/features/compose/job/update.h"
 #include "core/features/compose/job/volume_transfer.h"
@@ -135,6 +137,16 @@ class Proposal {
     return pinning_->confirm_losses(update_.services);
   }
 
+  core::Status copy_volumes() const {
+    if (how_.data_from.empty()) return core::ok_status();
+    if (registered_ && is_from_compose(*registered_) && !registered_->stop &&
+        core::compose::copied_project(*registered_).empty())
+      return core::Error{core::Errc::rejected, "Project " + core::quoted(project_.name) +
+                                                   " runs on its own data; -data-from starts a new project"};
+    TRY(check());
+    return project::copy_volumes(call_, how_.data_from, next_.job, how_.dry_run);
+  }
+
   // Prints the warnings that are not in `said`, and adds them to it.
   void warn(Names& said) const {
     auto all = next_.warnings;
@@ -229,6 +241,12 @@ class Proposal {
                                [](const auto& service) { return !service["build"].is_null(); });
   }
 
+  // A copy stays one in later commands, which need not repeat the flag.
+  std::string copied_project() const {
+    return how_.data_from.empty() && registered_ ? core::compose::copied_project(*registered_)
+                                                 : how_.data_from;
+  }
+
   core::Status guard_checkout() {
     TRY(auto guard, project::CheckoutGuard::read(call_, project_, registered_));
     const core::compose::JobChange change{&next_.job, how_.remove_orphans, !how_.keep_running};
@@ -240,6 +258,7 @@ class Proposal {
 
   core::Status translate() {
     TRY(next_, pinning_->translate());
+    if (const auto source = copied_project(); !source.empty()) TRY(project::make_copy(call_, source, next_));
     const bool guards = how_.checks_checkout && !guard_;
     if (guards) TRY(guard_checkout());
     if (registered_) core::compose::carry_notes(*registered_, next_.job);
@@ -287,6 +306,7 @@ class Proposal {
   bool renews() const { return how_.renew_volumes && !how_.dry_run; }
 
   core::Status prepare_schedules(ScheduleUpdate& schedules) const {
+    if (!copied_project().empty()) return core::ok_status();
     TRY(schedules.prepare(call_, project_, next_.job, update_.services,
                           renews() ? update_.recreated : Names()));
     if (!how_.keep_running || how_.dry_run) return core::ok_status();
@@ -367,6 +387,7 @@ core::Result<RolledOut> roll_out(Call& call, const core::compose::ReadOptions& o
     if (tries == 0) TRY(proposal.build());
     TRY(proposal.pin());
     proposal.warn(said);
+    if (tries == 0) TRY(proposal.copy_volumes());
     if (tries == 0) TRY(proposal.notice_docker_data());
     TRY(auto done, proposal.carry_out(*arrival));
     if (done) return std::move(*done);

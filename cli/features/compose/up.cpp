@@ -143,6 +143,7 @@ core::Result<int> up(Call& call) {
   how.remove_orphans = !call.given("remove-orphans") || call.has("remove-orphans");
   how.dry_run = how.foresees = call.has("dry-run");
   how.take_over = call.has("take-over");
+  how.data_from = call.text("data-from");
   how.questions = project::Questions(how.asks && !how.dry_run);
   if (how.dry_run && !call.has("no-build")) how.builds.what = project::Builds::Do::check;
   how.until_started = (call.has("detach") && !call.has("wait")) || attaches(call);

@@ -21,8 +21,9 @@ struct Rollout {
   bool renew_volumes = false;  // renew the anonymous volumes and the image volumes
   bool asks = false;           // ask for confirmation before files are lost
   bool quiet_pull = false, verbose = false;
-  Names warned = {};       // the warnings that the command has printed already
-  bool take_over = false;  // see CheckoutGuard
+  Names warned = {};           // the warnings that the command has printed already
+  bool take_over = false;      // see CheckoutGuard
+  std::string data_from = {};  // the project whose volumes are copied
   mutable project::Questions questions = {};
 
   // Whether only a line for each service is printed.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Translates `x-backup` and `x-standby`.
+// Translates `x-backup`, `x-standby` and `x-snapshots`.
 #include <algorithm>
 
 #include "core/features/compose/job/draft.h"
@@ -56,6 +56,22 @@ void draft_standby(Draft& draft, const Node& volume, Block& create) {
       draft.refuse(member, "must be true or false");
     }
   }
+}
+
+void draft_snapshots(Draft& draft, const Node& volume, Block& create) {
+  const auto* given = volume.find("x-snapshots");
+  if (given == nullptr) return;
+  auto& snapshots = create.add("snapshots");
+  const auto set = [&](const std::string& key, const Node& value) {
+    if (const auto time = parse_duration(value.text); time.ok() && *time > Duration::zero())
+      snapshots.time(key, *time);
+    else
+      draft.refuse(value, "must be a duration above zero, such as 48h");
+  };
+  if (!draft.take(*given).is_map()) return set("keep", *given);
+  for (const auto& member : given->children)
+    member.key == "keep" || member.key == "every" ? set(member.key, member)
+                                                  : draft.refuse(member, "is not one of keep and every");
 }
 
 }  // namespace core::compose::drafting

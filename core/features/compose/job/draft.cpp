@@ -44,9 +44,9 @@ bool is_written(std::string text, const Node& node) {
 // The extension of ours that `key` is probably a misspelling of, or empty. Unknown `x-` keys are ignored, so
 // a typing error would silently disable the extension.
 std::string_view misspelled_extension(std::string_view key) {
-  return key.starts_with("x-")
-             ? hcl::closest(key, {"x-ingress", "x-backup", "x-standby", "x-image-volumes", "x-schedule"})
-             : "";
+  return key.starts_with("x-") ? hcl::closest(key, {"x-ingress", "x-backup", "x-standby", "x-snapshots",
+                                                    "x-image-volumes", "x-schedule"})
+                               : "";
 }
 
 }  // namespace
@@ -115,7 +115,7 @@ void Draft::refuse_rest(const Node& node) {
     if (taken_.contains(&child)) continue;
     if (child.key == "x-ingress" || child.key == "x-image-volumes" || child.key == "x-schedule")
       refuse(child, "belongs directly in a service");
-    else if (child.key == "x-backup" || child.key == "x-standby")
+    else if (child.key == "x-backup" || child.key == "x-standby" || child.key == "x-snapshots")
       refuse(child, "belongs in a volume that the project creates, or in the mount of a project folder");
     else if (const auto meant = misspelled_extension(child.key); !meant.empty())
       refuse(child, "is not known; did you mean " + std::string(meant) + "?");

@@ -156,8 +156,9 @@ void draft_check_times(Draft& draft, Service& service);
 void draft_periodic(const Node& service, Block& job, TextMap& meta);
 // backups.cpp: adds an `x-backup`, which may be null, to the `create` block of a volume.
 void draft_backup(Draft& draft, const Node& asked, Block& create);
-// The same for the `x-standby` of a volume or a mount.
+// The same for the `x-standby` and `x-snapshots` of a volume or a mount.
 void draft_standby(Draft& draft, const Node& volume, Block& create);
+void draft_snapshots(Draft& draft, const Node& volume, Block& create);
 // folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
 std::string project_path(const Project& project, const Node& mount);
 // folders.cpp: reads `x-data`, and returns Translation::folders.

@@ -43,7 +43,8 @@ Folders::Folders(const Draft& draft, bool legacy) : draft_(draft), legacy_(legac
         const auto path = project_path(draft.project, mount);
         if (path.empty() || (one_off && one_off->own_paths.contains(path))) continue;
         uses_[path].written |= !mount["read_only"].is_true();
-        uses_[path].backed_up |= !mount["x-backup"].is_null() || !mount["x-standby"].is_null();
+        uses_[path].backed_up |=
+            !mount["x-backup"].is_null() || !mount["x-standby"].is_null() || !mount["x-snapshots"].is_null();
         if (!mount["x-data"].is_null())
           uses_[path].is_data = uses_[path].is_data.value_or(false) || mount["x-data"].text == "true";
       }

@@ -139,7 +139,7 @@ Result<Translation> translate(const Project& project, const Facts& facts) {
   auto folders = drafting::draft_folders(draft);
   for (const auto& [name, service] : services) draft.refuse_rest(service->node);
   // Top-level `x-` keys also hold YAML anchors, so these are only warnings.
-  for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-schedule"})
+  for (const auto* key : {"x-ingress", "x-backup", "x-standby", "x-snapshots", "x-schedule"})
     draft.warn(project.root[key], "has no effect here, but only where a service or a volume has it");
   if (!draft.refusals.empty()) return drafting::refusal(draft);
 

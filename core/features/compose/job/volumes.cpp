@@ -159,6 +159,7 @@ class Mounts {
         auto& created = create(*declared, "0755");
         draft_backup(draft_, volume["x-backup"], created);
         draft_standby(draft_, volume, created);
+        draft_snapshots(draft_, volume, created);
       }
       check_backup_task(entry, volume["x-backup"]);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
@@ -350,6 +351,7 @@ class Mounts {
         };
         if (is_first_with("x-backup")) draft_backup(draft_, mount["x-backup"], created);
         if (is_first_with("x-standby")) draft_standby(draft_, mount, created);
+        if (is_first_with("x-snapshots")) draft_snapshots(draft_, mount, created);
       });
     }
     mount_volume(entry, name, folders_.subpath_of(path, root), false);

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/features/compose/decisions/project_copy.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/text/ascii.h"
+#include "core/features/ingress/requested_routes.h"
+
+namespace core::compose {
+namespace {
+
+constexpr const char* kDataFromMeta = "compose_data_from";
+
+template <class Visit>
+void each_service(model::Job& job, Visit visit) {
+  for (auto& group : job.groups) {
+    for (auto& service : group.services) visit(group.name, service);
+    for (auto& task : group.tasks)
+      for (auto& service : task.services) visit(task.name, service);
+  }
+}
+
+// The hosts that the job's routes name, and its TCP ports.
+std::set<std::string> claims_of(const model::Job& job) {
+  std::set<std::string> out;
+  for (const auto& url : ingress::urls_of(job)) {
+    const auto rest = url.substr(url.find("//") + 2);
+    out.insert(ascii::lower(rest.substr(0, rest.find('/'))));
+  }
+  return out;
+}
+
+void remove_routes(model::Service& service) {
+  service.ingress.clear();
+  for (auto* tags : {&service.tags, &service.canary_tags})
+    std::erase_if(*tags, [](const std::string& tag) { return tag.starts_with("traefik."); });
+}
+
+std::set<std::string> claims_of_service(model::Job job, const std::string& name) {
+  each_service(job, [&](const std::string&, model::Service& other) {
+    if (other.name != name) remove_routes(other);
+  });
+  return claims_of(job);
+}
+
+}  // namespace
+
+std::string copied_project(const model::Job& job) {
+  const auto found = job.meta.find(kDataFromMeta);
+  return found == job.meta.end() ? "" : found->second;
+}
+
+std::vector<std::string> make_copy_of(const std::string& source, const model::Job* original,
+                                      model::Job& job) {
+  std::set<std::string> said;
+  job.meta[kDataFromMeta] = source;
+  for (auto& group : job.groups)
+    for (auto& [label, request] : group.volumes)
+      if (request.create && std::exchange(request.create->backup, std::nullopt))
+        said.insert("Volume " + request.source + " gets no backups, because the project is a copy of " +
+                    source + ".");
+  const auto taken = original != nullptr ? claims_of(*original) : std::set<std::string>();
+  each_service(job, [&](const std::string& name, model::Service& service) {
+    if (std::ranges::none_of(claims_of_service(job, service.name),
+                             [&](const std::string& claim) { return taken.contains(claim); }))
+      return;
+    remove_routes(service);
+    said.insert("Service " + name + " gets no visitors, because its domain belongs to " + source +
+                "; give it another.");
+  });
+  return {said.begin(), said.end()};
+}
+
+std::string name_of_copy(const std::string& volume, const std::string& source, const std::string& project) {
+  return volume.starts_with(source + "_") ? project + volume.substr(source.size()) : "";
+}
+
+}  // namespace core::compose

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MPL-2.0
+// A project that runs on copies of another's volumes: `compose up -data-from`.
+#pragma once
+
+#include <string>
+
+#include <vector>
+#include "core/model/job/job.h"
+
+namespace core::compose {
+
+// The project whose data this one began with; empty if none.
+std::string copied_project(const model::Job& job);
+
+// Notes `source` in the job, and removes what belongs to that project alone: backups, and the routes for its
+// domains. `original` is its job; null if that is gone. Returns a sentence for each removal.
+std::vector<std::string> make_copy_of(const std::string& source, const model::Job* original, model::Job& job);
+
+// The name that the copy of a volume has in `project`; empty if the volume is not named after `source`.
+std::string name_of_copy(const std::string& volume, const std::string& source, const std::string& project);
+
+}  // namespace core::compose
