@@ -44,16 +44,17 @@ try_on() {  # RELEASE CHECKS [PACKAGES]
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
   grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
 }
-for part in ${2:-package signals network}; do
+for part in ${2:-package signals standby network}; do
   case $part in
-    package) try_on bookworm checks.sh "$needed_by_old" ;;
+    package) try_on bookworm checks.sh "$needed_by_old btrfs-progs" ;;
     signals) try_on trixie signal_checks.sh ;;
+    standby) try_on bookworm standby_checks.sh "$needed_by_old btrfs-progs" ;;
     network)
       tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
       passed=$((passed + $(grep -c '^ok ' "$out")))
       failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
       ;;
-    *) fail "no part is called $part; there are package, signals and network" ;;
+    *) fail "no part is called $part; there are package, signals, standby and network" ;;
   esac
 done
 echo "$passed passed, $failed failed"

@@ -258,7 +258,8 @@ class Proposal {
 
   core::Status translate() {
     TRY(next_, pinning_->translate());
-    if (const auto source = copied_project(); !source.empty()) TRY(project::make_copy(call_, source, next_));
+    if (const auto source = copied_project(); !source.empty())
+      TRY(project::make_copy(call_, source, registered_, next_));
     const bool guards = how_.checks_checkout && !guard_;
     if (guards) TRY(guard_checkout());
     if (registered_) core::compose::carry_notes(*registered_, next_.job);

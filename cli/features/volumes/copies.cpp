@@ -151,9 +151,10 @@ core::Result<ChosenCopy> choose_copy(const Call& call, const HostVolumeStub& vol
                                                     " is down or gone; name another copy with -at or -copy"};
   }
   TRY(const auto at, typed_time(call));
+  // Replaced data in the trash may be much older than its time there.
   const auto found = std::ranges::find_if(copies, [&](const VolumeCopy& one) {
     return one.time.at.set() && one.time.at <= at && is_reachable(one) &&
-           !(one.kind == CopyKind::backup && one.replaced);
+           (one.kind == CopyKind::snapshot || !one.replaced);
   });
   if (found != copies.end()) return ChosenCopy{*found, node_answers ? std::optional(at) : std::nullopt};
   if (!node_answers || !volume.snapshots) return nothing_before(copies, volume, at);

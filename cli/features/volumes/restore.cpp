@@ -85,7 +85,7 @@ core::Result<int> restore_whole(const Call& call, const HostVolumeStub& volume, 
   call.out("Restored volume " + core::quoted(volume.name) + " from " + staged->from);
   TRY(const auto after, read_copies(call, volume));
   const auto is_new = [&](const VolumeCopy& one) {
-    return one.kind == CopyKind::trash && one.replaced &&
+    return one.kind == CopyKind::trash && one.note == core::to_word(core::model::TrashReason::replaced) &&
            std::ranges::count(before, one.id, &VolumeCopy::id) == 0;
   };
   if (const auto replaced = std::ranges::find_if(after, is_new); replaced != after.end())

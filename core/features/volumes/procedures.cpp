@@ -65,7 +65,7 @@ Procedure of_run(const model::VolumeBackups& all) {
   out.since = run.changed.at.set() ? run.changed : run.started;
   out.error = run.trouble;
   out.scheduled = run.scheduled;
-  if (run.restores()) out.locks = {{all.volume}, {all.volume, run.node}};
+  if (run.restores() && !run.extracts) out.locks = {{all.volume}, {all.volume, run.node}};
   return out;
 }
 

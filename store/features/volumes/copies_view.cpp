@@ -78,7 +78,8 @@ std::string volume_copies_view() {
       fmt::format("SELECT substr(owner, 37), 'snapshot', {}, substr(owner, 1, 36), NULL FROM snapshot WHERE "
                   "part IS NOT NULL",
                   time),
-      fmt::format("SELECT {}, 'trash', {}, owner, {} FROM entry WHERE part IS NOT NULL", id, time, bytes),
+      fmt::format(R"(SELECT {}, 'trash', {}, owner, {} FROM entry WHERE NOT instr(part, '"CopyOf":"'))", id,
+                  time, bytes),
       fmt::format("SELECT owner, 'backup', {}, NULL, {} FROM backup WHERE part IS NOT NULL", time, bytes)};
   return fmt::format(
       "WITH RECURSIVE {},\n  copy AS ({})\n"

@@ -9,12 +9,14 @@
 
 namespace cli::project {
 
-core::Status make_copy(const Call& call, const std::string& source, core::compose::Translation& next) {
+core::Status make_copy(const Call& call, const std::string& source,
+                       const std::optional<core::model::Job>& registered, core::compose::Translation& next) {
   if (source == next.job.id.text)
     return core::invalid("-data-from names this project itself; give the copy another name with -p");
   TRY(const auto original, registered_job(call, source));
-  for (auto& warning : core::compose::make_copy_of(source, original ? &*original : nullptr, next.job))
-    next.warnings.push_back(std::move(warning));
+  TRY(auto warnings, core::compose::make_copy_of(source, original ? &*original : nullptr,
+                                                 registered ? &*registered : nullptr, next.job));
+  for (auto& warning : warnings) next.warnings.push_back(std::move(warning));
   return core::ok_status();
 }
 

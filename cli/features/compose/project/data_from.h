@@ -11,7 +11,8 @@
 namespace cli::project {
 
 // Makes `next` the job of a copy of `source`, and adds the warnings for that.
-core::Status make_copy(const Call& call, const std::string& source, core::compose::Translation& next);
+core::Status make_copy(const Call& call, const std::string& source,
+                       const std::optional<core::model::Job>& registered, core::compose::Translation& next);
 
 // Copies those volumes of `source` that the job creates under its own name. A volume that exists stays as it
 // is.

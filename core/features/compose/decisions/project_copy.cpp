@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/format.h>
 #include "core/base/text/ascii.h"
 #include "core/features/ingress/requested_routes.h"
 
@@ -11,6 +12,7 @@ namespace core::compose {
 namespace {
 
 constexpr const char* kDataFromMeta = "compose_data_from";
+constexpr const char* kForeignHostsMeta = "compose_foreign_hosts";  // of the original, in case that goes
 
 template <class Visit>
 void each_service(model::Job& job, Visit visit) {
@@ -44,6 +46,18 @@ std::set<std::string> claims_of_service(model::Job job, const std::string& name)
   return claims_of(job);
 }
 
+Status check_no_shared_writes(const model::Job& original, const model::Job& job) {
+  for (const auto& group : job.groups)
+    for (const auto& [label, request] : group.volumes)
+      for (const auto& theirs : original.groups)
+        for (const auto& [other_label, other] : theirs.volumes)
+          if (!request.read_only && other.source == request.source)
+            return Error{Errc::rejected, "The project would write to volume " + quoted(request.source) +
+                                             " of " + original.id.text +
+                                             " itself, and not to a copy; remove its `name` or `external`"};
+  return ok_status();
+}
+
 }  // namespace
 
 std::string copied_project(const model::Job& job) {
@@ -51,8 +65,9 @@ std::string copied_project(const model::Job& job) {
   return found == job.meta.end() ? "" : found->second;
 }
 
-std::vector<std::string> make_copy_of(const std::string& source, const model::Job* original,
-                                      model::Job& job) {
+Result<std::vector<std::string>> make_copy_of(const std::string& source, const model::Job* original,
+                                              const model::Job* registered, model::Job& job) {
+  if (original != nullptr) TRY(check_no_shared_writes(*original, job));
   std::set<std::string> said;
   job.meta[kDataFromMeta] = source;
   for (auto& group : job.groups)
@@ -60,7 +75,12 @@ std::vector<std::string> make_copy_of(const std::string& source, const model::Jo
       if (request.create && std::exchange(request.create->backup, std::nullopt))
         said.insert("Volume " + request.source + " gets no backups, because the project is a copy of " +
                     source + ".");
-  const auto taken = original != nullptr ? claims_of(*original) : std::set<std::string>();
+  auto taken = original != nullptr ? claims_of(*original) : std::set<std::string>();
+  if (registered != nullptr && registered->meta.contains(kForeignHostsMeta))
+    for (const auto host : ascii::fields(registered->meta.at(kForeignHostsMeta), ",")) taken.emplace(host);
+  else if (original == nullptr)
+    taken = claims_of(job);
+  job.meta[kForeignHostsMeta] = fmt::format("{}", fmt::join(taken, ","));
   each_service(job, [&](const std::string& name, model::Service& service) {
     if (std::ranges::none_of(claims_of_service(job, service.name),
                              [&](const std::string& claim) { return taken.contains(claim); }))
@@ -69,7 +89,7 @@ std::vector<std::string> make_copy_of(const std::string& source, const model::Jo
     said.insert("Service " + name + " gets no visitors, because its domain belongs to " + source +
                 "; give it another.");
   });
-  return {said.begin(), said.end()};
+  return std::vector(said.begin(), said.end());
 }
 
 std::string name_of_copy(const std::string& volume, const std::string& source, const std::string& project) {

@@ -13,8 +13,10 @@ namespace core::compose {
 std::string copied_project(const model::Job& job);
 
 // Notes `source` in the job, and removes what belongs to that project alone: backups, and the routes for its
-// domains. `original` is its job; null if that is gone. Returns a sentence for each removal.
-std::vector<std::string> make_copy_of(const std::string& source, const model::Job* original, model::Job& job);
+// domains. Returns a sentence for each removal. `original` is its job, and `registered` the present version
+// of this one; either may be null. Errc::rejected if the job would write to a volume of the original.
+Result<std::vector<std::string>> make_copy_of(const std::string& source, const model::Job* original,
+                                              const model::Job* registered, model::Job& job);
 
 // The name that the copy of a volume has in `project`; empty if the volume is not named after `source`.
 std::string name_of_copy(const std::string& volume, const std::string& source, const std::string& project);

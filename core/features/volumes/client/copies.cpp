@@ -97,6 +97,7 @@ Status Copies::undelete(const VolumeMark& wanted, const std::string& id, bool in
   if (entry == entries.end() || entry->volume.ns != volume.ns || !entry->error.empty())
     return forbidden("the trash no longer has the entry " + id.substr(0, 8));
   TRY(const auto present, mark_of(volume));
+  if (present && present->volume.ns != volume.ns) return forbidden("its ID is that of another volume");
   TRY(const auto directory, disk_.look(volume));
   if (directory.exists) {
     if (present && present->has_writes() && !present->is_superseded_by(volume.generation))

@@ -88,7 +88,7 @@ class CopyLister {
         add_stray(*node, mark);
     for (const auto& entry : report.trash) {
       if (entry.volume.id != volume_.id || entry.volume.ns != volume_.ns || !entry.error.empty() ||
-          std::ranges::count(report.erasing, entry.id) > 0)
+          !entry.copy_of.empty() || std::ranges::count(report.erasing, entry.id) > 0)
         continue;
       auto& copy = add_on(*node, CopyKind::trash, "", "entry " + entry.id.substr(0, 8) + " of the trash");
       copy.id = entry.id;
@@ -96,7 +96,9 @@ class CopyLister {
       copy.bytes = entry.bytes;
       copy.note = to_word(entry.reason);
       copy.command = volume_command("undelete -replace", volume_.ns, entry.id);
-      copy.replaced = entry.reason == TrashReason::replaced;
+      copy.replaced = entry.reason == TrashReason::replaced || entry.reason == TrashReason::abandoned;
+      if (entry.reason == TrashReason::replaced && node->id == volume_.node)
+        restored_ = std::max(restored_, entry.time.at);
     }
   }
 
@@ -120,6 +122,7 @@ class CopyLister {
       copy.time = snapshot.time;
       copy.command = command("restore -copy " + copy.id.substr(0, 8));
       copy.before = snapshot.before;
+      copy.replaced = snapshot.time.at <= restored_;
       if (const auto& mark = snapshot.before)
         copy.note = fmt::format("before version {} of job {}", mark->version, mark->job.text);
     }
@@ -152,6 +155,7 @@ class CopyLister {
   const StateView& view_;
   const DynamicHostVolume& volume_;
   std::uint64_t bytes_ = 0;
+  WallTime restored_;  // when the volume last got other data on its node
   std::vector<VolumeCopy> out_;
 };
 
@@ -164,7 +168,9 @@ std::vector<VolumeCopy> copies_of(const StateView& view, const DynamicHostVolume
 // Data that a restore has replaced, and empty backups, are better than nothing, but come last.
 std::vector<VolumeCopy> spare_copies_of(const StateView& view, const DynamicHostVolume& volume) {
   auto out = copies_of(view, volume);
-  std::erase_if(out, [&](const VolumeCopy& one) { return one.node == volume.node; });
+  std::erase_if(out, [&](const VolumeCopy& one) {
+    return one.node == volume.node || (one.kind == CopyKind::backup && one.replaced);
+  });
   // The standby's newest snapshot is of its copy, and may seem newer only because the clocks differ.
   if (const auto standby = std::ranges::find(out, CopyKind::standby, &VolumeCopy::kind); standby != out.end())
     std::erase_if(out, [node = standby->node](const VolumeCopy& one) {

@@ -34,7 +34,7 @@ struct VolumeCopy {
   std::string note = {};     // "before version 4 of job shop"
   std::string command = {};  // makes it the volume if the volume's node is lost
   std::string doubt = {};    // why it may be of no use, such as a node that is down
-  bool replaced = false;     // it has what the volume had before a restore, so advice does not name it
+  bool replaced = false;     // it is from before a restore, or of one that was given up; advice names it last
   std::optional<DeploymentMark> before = {};
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -46,6 +46,7 @@ struct VolumeMove {
   std::uint64_t last_bytes = 0;  // sent while they were stopped
   Timestamp started, changed;
   std::optional<Index> epoch = {};  // in which the move began; if unset, it begins no new generation
+  bool at_shutdown = false;         // its source has asked for it, and goes off afterwards
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeMove::id);
@@ -63,6 +64,7 @@ struct VolumeMove {
     visit("Started", &VolumeMove::started);
     visit("Changed", &VolumeMove::changed);
     visit("Epoch", &VolumeMove::epoch, kLevel5, kOmittedIfUnused);
+    visit("AtShutdown", &VolumeMove::at_shutdown, kLevel6, kOmittedIfUnused);
   }
   bool active() const { return stage != MoveStage::done && stage != MoveStage::undone; }
   bool before_switch() const { return stage <= MoveStage::finishing; }

@@ -64,7 +64,8 @@ void add_snapshot_orders(const model::StateView& view, const NodeId& node, model
   });
   if (const auto* inventory = view.get<model::NodeInventory>(node.text))
     for (const auto& stored : inventory->volumes)
-      if (!stored.snapshots.empty() && !can_come_back(stored, view)) out.deleted.push_back(stored.id);
+      if (!stored.snapshots.empty() && !can_come_back(stored, view))
+        out.stamp += "deleted:" + out.deleted.emplace_back(stored.id) + " ";
 }
 
 std::vector<health::Suspicion> snapshot_problems(const model::StateView& view) {

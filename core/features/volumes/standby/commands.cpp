@@ -5,8 +5,8 @@
 #include "core/base/id.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
+#include "core/features/volumes/model/event_volume_moves.h"
 #include "core/features/volumes/moves/planning.h"
-#include "core/features/volumes/moves/volume_move_api.h"
 #include "core/features/volumes/standby/failover.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -50,7 +50,9 @@ Result<Prepared> hand_over(const model::VolumeStandby& standby, Setting& s) {
   const auto volume = model::find_dynamic_host_volume(s.view, standby.ns, standby.members.at(0).id);
   if (!volume || !volume->move.empty() || volume->node != standby.primary) return Prepared(Answer{});
   if (!hands_over(standby, s.view)) return Error{Errc::rejected, "the volumes wait for their machine"};
-  return prepare(MoveVolume{volume->ns, volume->id, make_uuid(s.rng), standby.node}, s);
+  TRY(auto move, plan_volume_move(s.view, *volume, standby.node, s.rng));
+  move.at_shutdown = model::cluster_level(s.view) >= kLevel6;
+  return Prepared(Write{model::VolumeMoveStarted{std::move(move)}, Answer{}});
 }
 
 // The primary's agent stops, has resumed after such a stop, has ended a waiver, or its machine shuts down.

@@ -6,6 +6,7 @@
 #include <map>
 #include "core/base/id.h"
 #include "core/features/volumes/model/backups.h"
+#include "core/features/volumes/model/volume_move.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
@@ -40,6 +41,16 @@ void settle_lease(model::VolumeStandby& standby, const Setting& s) {
   if (waived && !standby.waived) standby.waiver = make_uuid(s.rng);
   standby.waived = waived;
   standby.depends_on_standby = !waived && has_needed_server(s.view.node(standby.node), s);
+}
+
+bool leaves_with_servers(const NodeId& node, const Setting& s) {
+  constexpr Duration kShutdownEndsWithin = 3min;
+  bool found = false;
+  if (has_needed_server(s.view.node(node), s))
+    model::each_volume_move(s.view, [&](const model::VolumeMove& move, Index) {
+      found |= move.at_shutdown && move.source == node && s.now - move.changed.at < kShutdownEndsWithin;
+    });
+  return found;
 }
 
 void warn_of_dependence(const model::Job& job, const Setting& s, Answer& answer) {

@@ -11,6 +11,10 @@ namespace core::server {
 // Also sets VolumeStandby::depends_on_standby.
 void settle_lease(model::VolumeStandby& standby, const Setting& s);
 
+// True if the node has just handed volumes over for a shutdown, and the servers go with it. As their standby
+// it would give their tasks a lease that nothing renews.
+bool leaves_with_servers(const NodeId& node, const Setting& s);
+
 // For FeatureTable: a warning if the loss of a standby's machine would stop the job.
 void warn_of_dependence(const model::Job& job, const Setting& s, Answer& answer);
 

@@ -138,7 +138,8 @@ model::VolumeStandby StandbyPlanner::planned(model::VolumeStandby standby, Volum
     return standby;
   }
   const auto since = unfit_since_.try_emplace(standby.pairing, now).first;
-  if (plan.node.empty() || (standby.has_copy() && now - since->second < limits::kStandbyReplacedAfter))
+  if (plan.node.empty() || leaves_with_servers(plan.node, s) ||
+      (standby.has_copy() && now - since->second < limits::kStandbyReplacedAfter))
     return standby;
   unfit_since_.erase(since);
   pair_with(standby, plan.node, s.rng);

@@ -13,7 +13,7 @@ from features.compose.compose_commands import shop_on
 from features.volumes import standby
 from features.volumes.backups import back_up, block, fails
 from features.volumes.database import Refused, Session, mount
-from features.volumes.volume_copies import Writer, causes, lines, node_of
+from features.volumes.volume_copies import Writer, lines, node_of
 from features.volumes.volumes import SPECIFICATION, folder, homes, succeeds
 from harness import fleet, host, programs, registry
 from harness.fleet import Fleet, Member
@@ -139,7 +139,7 @@ def kinds(results: Results) -> None:
     fails(results, api, 'already', 'volume', 'restore', 'rows', '-into', 'from-trash')
 
     host.shell(f'cat /dev/zero >{standby.disk_of(first.name)}/filler || cat /dev/zero >{folder(api, "rows")}/filler || true')
-    host.until('a problem says that snapshots give way', lambda: 'snapshots_missing' in causes(api))
+    host.until('a problem says that snapshots give way', lambda: 'snapshots_missing' in [one['Cause'] for one in api.get('/v1/problems')])
 
 
 def project(release: int) -> str:
@@ -185,6 +185,7 @@ def shut_down(api: Member, node: Member) -> None:
     """Runs the command of nomad-handover.service as systemd would at a shutdown, and then ends the agent."""
     unit = (programs.ROOT / 'agent/package/nomad-handover.service').read_text().replace('\\\n', '').replace('$$', '$')
     command = next(line for line in unit.splitlines() if line.startswith('ExecStop=')).removeprefix('ExecStop=')
+    (host.WORK / 'bin').mkdir(exist_ok=True)
     host.write('bin/systemctl', '#!/bin/sh\n[ "$1" = is-active ] || echo stopping\n').chmod(0o755)
     host.shell(f'PATH={host.WORK}/bin:{os.environ["PATH"]}; ' + command.replace('standbys.*', f'standbys.{node_of(api, node)["ID"]}'))
     node.stop()
@@ -192,7 +193,6 @@ def shut_down(api: Member, node: Member) -> None:
 
 def shutdowns(results: Results) -> None:
     standby.small_disks('c0', 'c1')
-    (host.WORK / 'bin').mkdir(exist_ok=True)
     cluster = Fleet(1, 2, patient=True)
     api = cluster.api
 

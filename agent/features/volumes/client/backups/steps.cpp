@@ -163,8 +163,11 @@ core::Status BackupRole::fetch(core::CallId call, const Work& work, const Reply&
 core::Status BackupRole::shelve(const Work& work, const Reply& reply) {
   using core::client::backups::Switched;
   const auto& order = *work.order;
-  const auto entry = core::client::snapshots::staged_entry(
-      {order.volume, order.run.backup.time}, *order.run.extracts, order.run.node, order.run.id, loop_.wall());
+  auto target = *order.run.extracts;
+  if (order.run.backup.kind == core::model::BackupKind::dump)
+    target.path = "dump";  // it can never be the volume
+  const auto entry = core::client::snapshots::staged_entry({order.volume, order.run.backup.time}, target,
+                                                           order.run.node, order.run.id, loop_.wall());
   const auto job = [files = files_of(work), entry, disk = tools_.disk]() -> core::Result<Switched> {
     if (!core::client::snapshots::find_entry(*disk, {entry.volume.ns, entry.copy_of}, entry.id).ok()) {
       TRY(const auto directory, files.extracted());

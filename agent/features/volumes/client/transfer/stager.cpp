@@ -116,7 +116,8 @@ core::Result<Stager::Attempt> Stager::begin_restore(const Request& request, core
   if (body.target.path.empty()) return core::invalid("Target.Path is missing");
   TRY(const auto volume, volume_to_change(request));
   TRY(const auto staged, snapshots::find_entry(*disk_, request.permitted, body.entry));
-  Attempt out{core::client::volumes::superseded_entry(volume.ns, volume.name, request.node, body.id, now),
+  Attempt out{core::client::volumes::superseded_entry(volume.ns, volume.name, request.node,
+                                                      snapshots::staged_id(volume, body.id), now),
               staged.time};
   out.entry.copy_of = volume.name;
   out.entry.volume.host_path = volumes_ + "/" + out.entry.volume.id;

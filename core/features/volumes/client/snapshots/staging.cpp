@@ -86,11 +86,19 @@ Result<Source> find_source(volumes::Disk& disk, standby::Pool& pool, Store& stor
   return source;
 }
 
+std::string staged_id(const model::DynamicHostVolume& source, const std::string& attempt) {
+  auto out = to_hex(digest({source.ns, "\n", source.id, "\n", attempt}));
+  for (const std::size_t at : {8, 13, 18, 23}) out.insert(at, "-");
+  ASSERT(is_uuid(out));
+  return out;
+}
+
 // A whole copy for the volume itself keeps its id, so that an undeletion replaces that volume on whichever
 // node it is. It gets a generation that no copy has, so that nothing takes it for one of them. A part never
 // has the volume's name.
 model::TrashEntry staged_entry(const Source& source, const model::CopyTarget& target, const NodeId& node,
-                               const std::string& id, WallTime now) {
+                               const std::string& attempt, WallTime now) {
+  const auto id = staged_id(source.volume, attempt);
   const bool is_for_itself = target.name.empty() && target.path.empty();
   auto volume = source.volume;
   if (is_for_itself) {

@@ -62,8 +62,11 @@ Result<Source> find_source(volumes::Disk& disk, standby::Pool& pool, Store& stor
                            const StageRequest& request, WallTime now);
 Result<model::TrashEntry> find_entry(volumes::Disk& disk, const Permitted& permitted, const std::string& id);
 
-// `id`: the same UUID gives the same entry.
+// The UUID of a volume or a generation that an attempt makes. A caller that could choose it could name
+// another's volume.
+std::string staged_id(const model::DynamicHostVolume& source, const std::string& attempt);
+// The same attempt gives the same entry.
 model::TrashEntry staged_entry(const Source& source, const model::CopyTarget& target, const NodeId& node,
-                               const std::string& id, WallTime now);
+                               const std::string& attempt, WallTime now);
 
 }  // namespace core::client::snapshots

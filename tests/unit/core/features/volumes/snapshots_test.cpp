@@ -158,6 +158,13 @@ TEST_CASE("a new version's task waits while the servers await its snapshot, for 
   CHECK(hold.may_start(alloc) == (!is_awaited || is_late));
 }
 
+TEST_CASE("a caller cannot choose the id of the volume that its copy becomes", "[volumes][snapshots]") {
+  const auto victim = test::dynamic_host_volume(2);
+  const auto entry =
+      staged_entry({test::dynamic_host_volume(1), {}}, {.name = "new"}, victim.node, victim.id, {});
+  CHECK(entry.volume.id != victim.id);
+}
+
 TEST_CASE("a copy is staged only for the volume that the caller may read", "[volumes][snapshots]") {
   SnapshottingNode node;
   StageRequest request{test::uuid(5),

@@ -240,7 +240,8 @@ TEST_CASE("a standby that is down is still named as the copy of a lost volume", 
 
   const auto backup_after = [&](Duration time) {
     VolumeBackups all{.ns = "default", .volume = s.volume("a").id};
-    all.backups = {{.id = "0123456789", .time = {s.fed.feed.time() + time}, .bytes = 1, .volume = all.volume}};
+    all.backups = {
+        {.id = "0123456789", .time = {s.fed.feed.time() + time}, .bytes = 1, .volume = all.volume}};
     s.fed.done(RecordsChanged{.only_if = {}, .records = {to_record(all)}, .removed = {}});
   };
   backup_after(-1h);
