@@ -156,13 +156,14 @@ void Agent::carry_out(const cc::StartTask& order) {
 }
 
 void Agent::start_when_stored(const cc::StartTask& order) {
-  if (starts_.contains(order.task) && !volumes_.standbys().may_start(*order.alloc)) {
+  if (starts_.contains(order.task) && !volumes_.may_start(*order.alloc)) {
     held_starts_.insert(order.task);
     return process_.in(kStartMost, [this, order] { start_when_stored(order); });
   }
   held_starts_.erase(order.task);
   process_.in(process_.rng().jitter(kStartMost), [this, order] {
     if (starts_.erase(order.task) == 0) return;
+    volumes_.check_start(order);
     launches_.insert_or_assign(order.task, order);
     launch_allowed();
   });

@@ -51,6 +51,7 @@ Machine::Machine(Fleet& in, std::size_t number)
                   .attribute(core::model::kLevelAttribute, to_string(core::kOwnLevel))
                   .attribute("plugins.host_volume.mkdir.version", "1")
                   .attribute(core::model::kStandbyAttribute, "true")
+                  .attribute(core::model::kSnapshotsAttribute, "true")
                   .attribute("network.modes", "bridge")
                   .driver(in.has_containers ? "docker" : "exec")
                   .build()) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/volumes/node_io.h"
 
+#include <algorithm>
+#include "core/base/limits/snapshots.h"
 #include "core/features/volumes/backups/orders.h"
 #include "core/features/volumes/client/users.h"
 #include "core/model/volume/instance_volumes.h"
@@ -45,6 +47,10 @@ VolumeIo::VolumeIo(Machine& machine, AgentProcess& process, Link& link, Link::Te
 }
 
 void VolumeIo::before_start(const core::client::StartTask& order) {
+  if (!machine_.launched.contains(order.task.alloc)) {
+    first_starts_[order.task.alloc] = machine_.fleet.world.now();
+    hold_.tell(StartHold::Starting{order.alloc});
+  }
   for (const auto& one : volumes::starts_on(machine_.volumes, syncer_.machine().offers(), *order.alloc,
                                             order.task.task, machine_.agent->client().allocs())) {
     watch_.tell(one);
@@ -64,6 +70,40 @@ void VolumeIo::carry_out(const Watch::Output& out) {
     watch_.reply_to<Watch::Replied>(call.id)(
         core::Result<Watch::Findings>(volumes::inspect_all(machine_.volumes, call.request)));
   if (core::model::put_unwritten(out.epoch, out.unwritten, machine_.node)) machine_.agent->change_node();
+}
+
+// A node may fail to take the snapshot, so the breach is one that it takes afterwards.
+void VolumeIo::check_start(const core::client::StartTask& order) const {
+  const auto began = first_starts_.find(order.task.alloc);
+  auto& fleet = machine_.fleet;
+  const auto& job = *order.alloc->job;
+  const auto has_block = [](const auto& group) {
+    return std::ranges::any_of(
+        group.volumes, [](const auto& one) { return one.second.create && one.second.create->snapshots; });
+  };
+  if (began == first_starts_.end() || machine_.launched.contains(order.task.alloc) ||
+      std::ranges::none_of(job.groups, has_block) ||
+      fleet.world.now() - began->second >= core::limits::kDeploymentSnapshotWait)
+    return;
+  fleet.world.after(10s, [&machine = machine_, id = job.id, created = job.create_index, version = job.version,
+                          started = fleet.world.wall(), restores = fleet.observed.restores(),
+                          name = label(*order.alloc)] {
+    for (const auto& [volume, series] : machine.snapshots.series)
+      for (const auto& one : series.snapshots)
+        if (const auto& mark = one.before; mark && mark->job == id && mark->created == created &&
+                                           mark->version == version && one.time.at > started + 1ms &&
+                                           restores == machine.fleet.observed.restores())
+          machine.fleet.world.fail("I34: " + name + " has started before the snapshot for its deployment");
+  });
+}
+
+void VolumeIo::carry_out(const StartHold::Output& out) {
+  for (const auto& call : out.calls.started)
+    tools_.link.read_current([this, reply = hold_.reply_to<StartHold::Replied>(call.id)](
+                                 const core::Result<std::shared_ptr<const Link::View>>& view) {
+      using Fetched = core::Result<core::model::NodeOrders>;
+      reply(view.ok() ? Fetched(core::server::orders_for(**view, machine_.node.id)) : Fetched(view.error()));
+    });
 }
 
 // Sizes and times of directories are not simulated.
@@ -96,6 +136,7 @@ void VolumeIo::carry_out(const Syncer::Output& out) {
   machine_.closed = volumes::awaiting_dumps(*out.orders);
   standbys_.follow(out.orders);
   snapshotter_.tell(out.orders);
+  hold_.tell(out.orders);
   mover_.tell(Mover::Listed{out.orders->moves});
   backups_.follow(*out.orders);
 }

@@ -21,10 +21,16 @@ void VolumeOwner::shut_down(Machine& machine, core::Rng& rng) {
         [&](const auto& one) { found |= one.primary == machine.node.id && one.is_fenced(); });
     return found;
   };
+  std::set<std::string> leased;  // the pairings that it had from the beginning
+  for (const auto& one : machine.leased_volumes) leased.insert(one.pairing);
   const auto switch_off = [=, this, &machine, agent = machine.agents,
                            absence = 20s + rng.jitter(80s)](bool announced) {
     if (machine.agents != agent || !machine.agent || machine.busy || machine.kept_off) return;
     if (announced && !is_failing_over()) announced_[machine.node.id] = {agent, fleet_.observed.restores()};
+    for (const auto& one : machine.leased_volumes)
+      if (!one.pairing.empty() && machine.runs_on(one.member.id) && leased.contains(one.pairing))
+        fleet_.world.fail("I32: " + machine.name + " has ended its hand-over while a task has " +
+                          one.member.name);
     machine.switch_off();
     machine.busy = machine.kept_off = true;
     fleet_.world.after(absence, [this, &machine] {
@@ -128,6 +134,13 @@ std::string VolumeOwner::check_advice(const Volume& volume) const {
 // The volume's node and its standby have recent snapshots, and none that is too old.
 std::string VolumeOwner::check_snapshots(const Volume& volume) const {
   if (!volume.snapshots) return "";
+  if (const auto job = state().job({volume.ns, volume.created_by});
+      job && core::model::creation_of(*job, volume.name) != nullptr) {
+    const auto* deployment = state().get<core::model::VolumeDeployment>(volume.id + "/" + job->id.text);
+    if (deployment == nullptr || deployment->mark.version != job->version ||
+        !core::model::is_followed(state(), *deployment))
+      return "the tasks of " + job->id.text + " would wait for a snapshot of " + volume.name;
+  }
   std::vector nodes{volume.node};
   if (const auto* standby = core::model::usable_standby(state(), volume)) nodes.push_back(standby->node);
   for (const auto& node : nodes) {

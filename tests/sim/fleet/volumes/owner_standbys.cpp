@@ -27,6 +27,8 @@ void VolumeOwner::strike_standby(core::Rng& rng) {
   if (machine.busy || machine.kept_off || !machine.agent) return;
   if (rng.chance(300)) return shut_down(machine, rng);
   if (volume.snapshots && rng.chance(300)) return restore_snapshot(volume, rng);
+  if (volume.snapshots && rng.chance(500))
+    return register_job(volume.name == kBackedVolume ? Service::backed : Service::shared);
   const auto kind = rng.below(4);
   fleet_.world.say(machine.name + ", the primary of " + volume.name + ", has the fault " +
                    std::to_string(kind));
