@@ -50,6 +50,8 @@ using KeyValues = std::vector<std::pair<std::string, std::string>>;
 // Called after each read of a draining node, to print progress. Returns whether data has been moving.
 using DrainFollower = std::function<bool(const Call&)>;
 
+using RestoreData = std::function<core::Status()>;
+
 // A null hook does nothing. Hooks run in the order of features(), unless the first one replaces the others.
 struct Feature {
   std::string_view name;
@@ -75,8 +77,8 @@ struct Feature {
   void (*after_deployment)(const Call& call, const core::model::Job& job, core::Index version) = nullptr;
   // For `job revert -with-data`: prepares the data that the version had, before anything is changed. The
   // result puts it in place, and is null if the user has declined. Only the first is called.
-  core::Result<std::function<core::Status()>> (*prepare_data)(const Call& call, const std::string& job,
-                                                              std::uint64_t version) = nullptr;
+  core::Result<RestoreData> (*prepare_data)(const Call& call, const std::string& job,
+                                            std::uint64_t version) = nullptr;
   DrainFollower (*follow_drain)(const std::string& node) = nullptr;
   // May print warnings about the snapshot that is about to be restored.
   void (*before_restore)(const Call& call, const std::string& path) = nullptr;

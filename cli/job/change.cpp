@@ -44,9 +44,8 @@ core::Result<std::uint64_t> last_stable_version(const Call& call, const std::str
   return core::Error{core::Errc::not_found, "The job has no earlier version that is stable"};
 }
 
-core::Result<std::function<core::Status()>> data_of(const Call& call, const std::string& id,
-                                                    std::uint64_t version) {
-  if (!call.has("with-data")) return std::function(core::ok_status);
+core::Result<RestoreData> data_of(const Call& call, const std::string& id, std::uint64_t version) {
+  if (!call.has("with-data")) return RestoreData(core::ok_status);
   for (const auto prepare : feature_hooks(&Feature::prepare_data)) return prepare(call, id, version);
   return call.misused("this program keeps no data of jobs");
 }

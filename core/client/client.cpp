@@ -458,8 +458,7 @@ requires requires(const TaskInput& in) { in.task.alloc; }
 void Client::on(const TaskInput& in, Now now, Output& out) {
   auto* runner = find(in.task.alloc);
   if (runner == nullptr) return;
-  if constexpr (std::is_same_v<TaskInput, TaskExited>)
-    if (in.result.interrupted) remark_on_lease(*runner, in.task, now, out);
+  if constexpr (std::is_same_v<TaskInput, TaskExited>) remark_on_lease(*runner, in, now, out);
   runner->on_task(in, now, out.save.then);
   touch(in.task.alloc);
 }

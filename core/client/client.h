@@ -87,7 +87,7 @@ class Client {
   template <class TaskInput>
   requires requires(const TaskInput& in) { in.task.alloc; }
   void on(const TaskInput& in, Now now, Output& out);
-  void remark_on_lease(AllocRunner& runner, const TaskId& task, Now now, Output& out);
+  void remark_on_lease(AllocRunner& runner, const TaskExited& in, Now now, Output& out);
 
   AllocRunner* find(const AllocId& id);
   void add(const model::AllocPtr& alloc, Now now, Output& out);

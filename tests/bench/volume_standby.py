@@ -71,7 +71,7 @@ def restore(disk: str) -> None:
     api = cluster.api
     node = next(one for one in cluster.clients if one.name == volumes.homes(api)['rows'])
     host.shell(f'head -c {RESTORED_GB}G /dev/zero | split -b 10M - {volumes.folder(api, "rows")}/filler; sync')
-    outages = [outage_of(lambda moment=snapshots.next_moment(node): volumes.succeeds(api, 'volume', 'restore', 'rows', '-at', moment)) for _ in range(ROUNDS)]
+    outages = [outage_of(lambda: volumes.succeeds(api, 'volume', 'restore', 'rows', '-at', snapshots.next_moment(node))) for _ in range(ROUNDS)]
     print(f'a restore of {RESTORED_GB} GB to a snapshot: no insert for {statistics.median(outages):.1f} s')
 
 

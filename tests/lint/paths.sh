@@ -12,14 +12,14 @@ trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside|inte
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session|shutdown_notes)|services/consul_tokens"
 trusted="$trusted|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
 in_features='network/client/(cluster_link|mesh/(mesh_role|tunnel_host|wireguard_userspace))'
-in_features="$in_features|volumes/client/(volume_[a-z]*|backups/(confined|pauses|repository))"
+in_features="$in_features|volumes/client/(volume_[a-z]*|shutdown_file|backups/(confined|pauses|repository))"
 
 # The hosts files and the blobs of pushed and kept images are in directories of the state that only the agent can change.
 trusted="$trusted|drivers/docker/images/(saved_archive|engine_export)|drivers/images/export"
 in_features="$in_features|network/client/names/(hosts_files|names_role)|images/client/blob_store"
 
-# Imports are collected in a directory that only the agent can enter.
-in_features="$in_features|volumes/client/transfer/node_end"
+# Imports and staged copies are collected in directories that only the agent can enter.
+in_features="$in_features|volumes/client/transfer/(node_end|stager)"
 
 # These use the store of images and containers' own directories, whose links they do not follow.
 trusted="$trusted|drivers/oci/images/(files|image_store|layer|layer_parents|order|process|registry|registry_sources)"

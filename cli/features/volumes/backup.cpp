@@ -456,11 +456,9 @@ Commands volume_backup_commands() {
         "the replaced files stay on the node. A dump is fed to restore_command in the running task. The "
         "backups of "
         "a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
-       restore_backup},
-      {std::move(password), print_backup_password}};
-  std::ranges::find(all, "volume restore", [](const Command& one) {
-    return one.spec.name;
-  })->spec.flags_may_follow = true;
+       restore_backup}};
+  all.back().spec.flags_may_follow = true;
+  all.push_back({std::move(password), print_backup_password});
   return all;
 }
 

@@ -36,6 +36,8 @@ core::Result<core::WallTime> typed_time(const Call& call) {
   TRY(const auto moment, api_moment(call.text("at"), call.context.now()));
   const auto time = core::parse_rfc3339(moment);
   if (!time.ok()) return call.misused("-at takes a time or a duration, such as 14:32 or 10m");
+  if (*time > call.context.now() + std::chrono::minutes(1))
+    return call.misused("-at names " + local_time(*time) + ", which is in the future");
   return time;
 }
 
@@ -153,7 +155,7 @@ core::Result<ChosenCopy> choose_copy(const Call& call, const HostVolumeStub& vol
   TRY(const auto at, typed_time(call));
   // Replaced data in the trash may be much older than its time there.
   const auto found = std::ranges::find_if(copies, [&](const VolumeCopy& one) {
-    return one.time.at.set() && one.time.at <= at && is_reachable(one) &&
+    return one.time.at.set() && std::max(one.time.at, one.until.at) <= at && is_reachable(one) &&
            (one.kind == CopyKind::snapshot || !one.replaced);
   });
   if (found != copies.end()) return ChosenCopy{*found, node_answers ? std::optional(at) : std::nullopt};
@@ -215,7 +217,8 @@ core::Result<StagedCopy> stage_listed(const Call& call, const HostVolumeStub& vo
     out.entry = staged.entry;
     out.time = staged.time.at;
   }
-  out.from = copy.name + " of " + local_time(out.time);
+  out.from = (copy.kind == CopyKind::snapshot ? "the snapshot on " + copy.place : copy.name) + " of " +
+             local_time(out.time);
   return out;
 }
 

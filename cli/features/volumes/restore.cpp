@@ -25,7 +25,7 @@ core::Result<int> restore_into(const Call& call, const HostVolumeStub& volume, c
                        "There is a volume " + core::quoted(name) + " already; -into makes a new one"};
   TRY(const auto staged, stage_copy(call, volume, chosen, {.name = name, .path = typed_path(call)}));
   TRY(undelete_new_entries(call, {staged.entry}, false));
-  return call.say("Made volume " + core::quoted(name) + " from " + staged.from), 0;
+  return call.say("Created volume " + core::quoted(name) + " from " + staged.from), 0;
 }
 
 core::Result<int> restore_path(const Call& call, const HostVolumeStub& volume, const ChosenCopy& chosen) {
@@ -41,7 +41,8 @@ core::Result<int> restore_path(const Call& call, const HostVolumeStub& volume, c
   discard_staged(call, staged);
   if (!replaced.ok()) return replaced.error();
   call.say("Restored " + target.path + " of volume " + core::quoted(volume.name) + " from " + staged.from +
-           ". What was there is in the trash for a week, as entry " + call.id(replaced->entry) + ".");
+           ". What was there is in the trash for a week, as entry " + call.id(replaced->entry) +
+           "; `nomad volume trash -verbose` prints its path.");
   return 0;
 }
 
@@ -142,8 +143,8 @@ core::Status clone_volumes(const Call& call, const std::vector<VolumeClone>& clo
   return undelete_new_entries(call, entries, false);
 }
 
-core::Result<std::function<core::Status()>> prepare_data_of_version(const Call& call, const std::string& id,
-                                                                    std::uint64_t version) {
+core::Result<RestoreData> prepare_data_of_version(const Call& call, const std::string& id,
+                                                  std::uint64_t version) {
   TRY(const auto job, call.read<core::model::Job>("Error querying job", "/v1/job/" + path_id(id)));
   TRY(const auto volumes, host_volumes(call, ""));
   std::vector<std::pair<HostVolumeStub, VolumeCopy>> chosen;
@@ -173,14 +174,14 @@ core::Result<std::function<core::Status()>> prepare_data_of_version(const Call& 
   plan.pop_back();
   call.out(plan);
   if (!call.has("yes") && unless_confirmed(call.context, "Revert the job and its data? [y/N]", "Cancelled"))
-    return std::function<core::Status()>();
+    return RestoreData();
   std::vector<std::string> entries;
   for (const auto& [volume, copy] : chosen) {
     TRY(const auto staged, stage_listed(call, volume, copy, {}));
     TRY(await_entry(call, staged.entry));
     entries.push_back(staged.entry);
   }
-  return std::function([&call, entries]() -> core::Status {
+  return RestoreData([&call, entries]() -> core::Status {
     const auto restored = undelete_new_entries(call, entries, true);
     if (restored.ok()) return restored;
     auto text = restored.error().detail + "\nThe job is reverted. This restores its data:";

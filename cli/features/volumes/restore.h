@@ -2,9 +2,9 @@
 // Restores from any copy of a host volume.
 #pragma once
 
-#include <functional>
 #include <string>
 
+#include "cli/feature.h"
 #include "cli/volume/host_volume.h"
 
 namespace cli {
@@ -21,7 +21,7 @@ struct VolumeClone {
 core::Status clone_volumes(const Call& call, const std::vector<VolumeClone>& clones, const std::string& job);
 
 // For Feature::prepare_data.
-core::Result<std::function<core::Status()>> prepare_data_of_version(const Call& call, const std::string& id,
-                                                                    std::uint64_t version);
+core::Result<RestoreData> prepare_data_of_version(const Call& call, const std::string& id,
+                                                  std::uint64_t version);
 
 }  // namespace cli

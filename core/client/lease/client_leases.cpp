@@ -76,14 +76,14 @@ std::optional<Lease> Client::lease(const TaskId& id) const {
 }
 
 // An agent that has just started does not know when the lease ended, nor whether a shutdown came first.
-void Client::remark_on_lease(AllocRunner& runner, const TaskId& task, Now now, Output& out) {
-  const auto term = volume_term(runner);
+void Client::remark_on_lease(AllocRunner& runner, const TaskExited& in, Now now, Output& out) {
+  const auto term = in.result.interrupted ? volume_term(runner) : std::nullopt;
   if (!term || (term->ends && *term->ends > now.since_boot())) return;
   const auto* text =
       term->over   ? "Stopped, because its volume has left this node"
       : term->ends ? "Stopped, because neither the standby nor the servers renewed the lease of its volume"
                    : "Stopped while the agent did not run, by a shutdown or by the end of its volume's lease";
-  runner.on_task(TaskRemark{task, "Lease Ended", text}, now, out.save.then);
+  runner.on_task(TaskRemark{in.task, "Lease Ended", text}, now, out.save.then);
 }
 
 void Client::on(const VolumeLeases& in, Now, Output& out) {

@@ -4,7 +4,6 @@
 #include "core/base/limits.h"
 #include "core/base/limits/snapshots.h"
 #include "core/base/limits/standby.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::model {
 
@@ -44,8 +43,7 @@ Status validate_snapshots(const DynamicHostVolume& volume) {
 }
 
 std::string unfit_for_snapshots(const Node& node) {
-  const auto said = node_level(node) < kLevel6 ? "its agent is older than release 0.6"
-                                               : node.attributes.find(kStandbyAttribute).value_or("no pool");
+  const auto said = node.attributes.find(kSnapshotsAttribute).value_or("its agent is older than release 0.6");
   return said == "true" ? "" : "no storage for snapshots: " + std::string(said);
 }
 

@@ -8,8 +8,9 @@
 
 namespace core::model {
 
-// An attribute of nodes: "true", or why the node has no Btrfs pool.
+// Attributes of nodes: "true", or why the node has no Btrfs pool.
 inline constexpr const char* kStandbyAttribute = "plugins.host_volume.mkdir.standby";
+inline constexpr const char* kSnapshotsAttribute = "plugins.host_volume.mkdir.snapshots";
 
 // REQUIRES: the volume has a `standby` block.
 Status validate_standby(const DynamicHostVolume& volume);

@@ -23,7 +23,8 @@ void HostVolumeRole::prepare(core::model::Node& node) {
   for (const auto& [plugin, version] : tools_.disk->plugins().versions(log_))
     attributes["plugins.host_volume." + plugin + ".version"] = version;
   const auto pools = pool::check_support(tools_.disk->pool().volumes());
-  attributes[core::model::kStandbyAttribute] = pools.ok() ? "true" : pools.error().detail;
+  for (const auto* name : {core::model::kStandbyAttribute, core::model::kSnapshotsAttribute})
+    attributes[name] = pools.ok() ? "true" : pools.error().detail;
   node.attributes = core::model::StringMap(attributes);
   tools_.disk->mount_pool();
   auto offers = core::client::volumes::first_offers(*tools_.disk, log_);

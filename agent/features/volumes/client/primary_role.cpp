@@ -30,12 +30,8 @@ PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration le
         return !alloc || (storage_.machine().may_start(*alloc) && primary_.machine().may_start(*alloc) &&
                           may_start(*alloc));
       }),
-      shutdown_(tools.loop, node.node().id.text,
-                [this, logger] {
-                  LOG(logger, info, "the machine shuts down: handing volumes over to their standbys");
-                  tell_users();
-                  primary_.tell(Primary::ShuttingDown{});
-                }),
+      shutdown_(node.node().id.text),
+      log_(logger),
       grower_(tools.loop, {.name = "pool"}),
       primary_(
           tools.loop, [this](Primary::Output& out) { carry_out(out); }, node.node().id,
@@ -92,6 +88,11 @@ void PrimaryRole::carry_out(Primary::Output& out) {
   for (auto& restart : out.restarts) node_.tell_soon(std::move(restart));
   if (out.wants_users) primary_.tell_soon(users());
   shutdown_.set_wanted(!primary_.machine().names().empty());
+  // Steps come with each ping of a standby, and else with each request for a lease.
+  if (shutdown_.take_request()) {
+    LOG(log_, info, "the machine shuts down: handing volumes over to their standbys");
+    primary_.tell_soon(Primary::ShuttingDown{});
+  }
   if (out.handed_over) shutdown_.release();
   if (out.wants_users) gate_.look();
   if (out.may_stop && on_announced_) std::exchange(on_announced_, nullptr)();

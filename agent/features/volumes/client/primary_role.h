@@ -52,6 +52,7 @@ class PrimaryRole {
   LaunchGate gate_;
   std::function<void()> on_announced_;
   ShutdownFile shutdown_;
+  core::Logger log_;
   net::uv::LazyWorker grower_;
   net::uv::StepDriver<OnBootClock> primary_;
   net::uv::StepDriver<Storage> storage_;

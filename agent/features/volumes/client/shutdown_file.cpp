@@ -3,22 +3,18 @@
 
 #include <unistd.h>
 
+#include <utility>
 #include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {
 
 constexpr const char* kShutdownFolder = "/run/nomad-tasks";
-constexpr auto kShutdownPollInterval = std::chrono::milliseconds(250);
 
 }  // namespace
 
-ShutdownFile::ShutdownFile(net::uv::Loop& loop, const std::string& node, std::function<void()> on_shutdown)
-    : loop_(loop),
-      offered_(kShutdownFolder + ("/standbys." + node)),
-      asked_(offered_ + ".shutdown"),
-      on_shutdown_(std::move(on_shutdown)),
-      timer_(loop, [this] { poll(); }) {}
+ShutdownFile::ShutdownFile(const std::string& node)
+    : offered_(kShutdownFolder + ("/standbys." + node)), asked_(offered_ + ".shutdown") {}
 
 ShutdownFile::~ShutdownFile() { set_wanted(false); }
 
@@ -29,15 +25,11 @@ void ShutdownFile::set_wanted(bool wanted) {
   if (!wanted) return void(::unlink(offered_.c_str()));
   (void)posix::make_directories(kShutdownFolder, 0700);
   (void)posix::replace_file(kShutdownFolder, offered_.substr(offered_.rfind('/') + 1), "", false);
-  timer_.arm(loop_.now());
 }
 
-// It also looks once after the file is no longer wanted, since the unit may have just renamed it.
-void ShutdownFile::poll() {
-  if (wanted_) timer_.arm(loop_.now() + kShutdownPollInterval);
-  if (shutting_down_ || ::access(asked_.c_str(), F_OK) != 0) return;
-  shutting_down_ = true;
-  on_shutdown_();
+bool ShutdownFile::take_request() {
+  if (shutting_down_ || ::access(asked_.c_str(), F_OK) != 0) return false;
+  return shutting_down_ = true;
 }
 
 void ShutdownFile::release() {

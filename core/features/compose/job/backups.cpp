@@ -74,4 +74,10 @@ void draft_snapshots(Draft& draft, const Node& volume, Block& create) {
                                                   : draft.refuse(member, "is not one of keep and every");
 }
 
+void draft_protections(Draft& draft, const Node& volume, Block& create) {
+  draft_backup(draft, volume["x-backup"], create);
+  draft_standby(draft, volume, create);
+  draft_snapshots(draft, volume, create);
+}
+
 }  // namespace core::compose::drafting

@@ -159,6 +159,8 @@ void draft_backup(Draft& draft, const Node& asked, Block& create);
 // The same for the `x-standby` and `x-snapshots` of a volume or a mount.
 void draft_standby(Draft& draft, const Node& volume, Block& create);
 void draft_snapshots(Draft& draft, const Node& volume, Block& create);
+// All three, for a volume.
+void draft_protections(Draft& draft, const Node& volume, Block& create);
 // folders.cpp: the path on the user's machine that an entry of `volumes` mounts; empty for other entries.
 std::string project_path(const Project& project, const Node& mount);
 // folders.cpp: reads `x-data`, and returns Translation::folders.

@@ -156,10 +156,7 @@ class Mounts {
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     } else {
       if (auto* declared = declare(name)) {
-        auto& created = create(*declared, "0755");
-        draft_backup(draft_, volume["x-backup"], created);
-        draft_standby(draft_, volume, created);
-        draft_snapshots(draft_, volume, created);
+        draft_protections(draft_, volume, create(*declared, "0755"));
       }
       check_backup_task(entry, volume["x-backup"]);
       mount_volume(entry, name, draft_.take(subpath).text, copies);

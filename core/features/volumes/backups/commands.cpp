@@ -202,6 +202,8 @@ Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {
   if (run.id != report.run || run.stage != report.stage || !run.is_nodes_turn()) return Prepared(Answer{});
   if (run.node != node->id) return Error{Errc::denied, "this node has no work in the run"};
   sanitize_report(report);
+  if (model::cluster_level(s.view) < kLevel6)
+    for (auto& one : report.snapshots) one.last_pass = {};
   if (!report.error.empty() && report.error == run.trouble) return Prepared(Answer{});
   if (auto why = why_run_is_over(*step, s.view); !why.empty())
     step->drop(why);

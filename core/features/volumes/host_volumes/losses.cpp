@@ -7,7 +7,6 @@
 #include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/standby.h"
-#include "core/features/volumes/standby/failover.h"
 
 namespace core::server {
 namespace {
@@ -76,13 +75,6 @@ void add_volume_losses(const model::StateView& view, const model::StateView& aft
       out.volumes.push_back({volume.ns, volume.name, health::newest_copy(after, volume), volume.pinned});
   });
   add_losses_of_standbys(view, after, nodes, out);
-}
-
-NodeId heir_of_volume(const model::StateView& view, const model::DynamicHostVolume& volume) {
-  const auto* standby = model::standby_of(view, volume);
-  return standby != nullptr && standby->status.current && why_not_automatic(*standby, view, {}).empty()
-             ? standby->node
-             : NodeId{};
 }
 
 }  // namespace core::server

@@ -12,7 +12,4 @@ namespace core::server {
 void add_volume_losses(const model::StateView& view, const model::StateView& after,
                        const std::set<NodeId>& nodes, Losses& out);
 
-// For FeatureTable::takes_over_volume.
-NodeId heir_of_volume(const model::StateView& view, const model::DynamicHostVolume& volume);
-
 }  // namespace core::server

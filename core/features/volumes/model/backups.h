@@ -34,6 +34,7 @@ struct VolumeBackup {
   std::uint64_t bytes = 0;
   std::string volume = {}, run = {};  // ids
   bool complete = false;              // false for first passes and for leftovers of failed runs
+  Timestamp last_pass = {};           // when restic began it, by the node's clock
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &VolumeBackup::id);
@@ -43,6 +44,7 @@ struct VolumeBackup {
     visit("VolumeID", &VolumeBackup::volume);
     visit("RunID", &VolumeBackup::run);
     visit("Complete", &VolumeBackup::complete);
+    visit("LastPass", &VolumeBackup::last_pass, kLevel6, kOmittedIfUnused);
   }
 };
 

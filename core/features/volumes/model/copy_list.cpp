@@ -125,6 +125,10 @@ class CopyLister {
       copy.replaced = snapshot.time.at <= restored_;
       if (const auto& mark = snapshot.before)
         copy.note = fmt::format("before version {} of job {}", mark->version, mark->job.text);
+      if (!copy.replaced) continue;
+      // Only the owner knows which of them the volume was taken back to.
+      copy.name += " from before the volume's last restore";
+      copy.command = command("restore -at TIME");
     }
   }
 
@@ -137,6 +141,7 @@ class CopyLister {
       auto& copy = out_.emplace_back(VolumeCopy{.id = backup.id,
                                                 .kind = CopyKind::backup,
                                                 .time = backup.time,
+                                                .until = backup.last_pass,
                                                 .place = all->policy.to,
                                                 .bytes = backup.bytes,
                                                 .name = "backup " + backup.id.substr(0, 8),

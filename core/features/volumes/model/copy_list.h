@@ -26,8 +26,9 @@ struct VolumeCopy {
   std::string id = {};
   CopyKind kind = CopyKind::live;
   Timestamp time =
-      {};            // later writes are not in it; unset: it is renewed all the time, or was never outdated
-  NodeId node = {};  // empty for a backup
+      {};  // later writes are not in it; unset: it is renewed all the time, or was never outdated
+  Timestamp until = {};      // of a backup, which takes its time: writes up to then may be in it
+  NodeId node = {};          // empty for a backup
   std::string place = {};    // the node's name, or the repository
   std::uint64_t bytes = 0;   // 0: unknown
   std::string name = {};     // for sentences: "backup 1a2b3c4d"
@@ -41,6 +42,7 @@ struct VolumeCopy {
     visit("ID", &VolumeCopy::id);
     visit("Kind", &VolumeCopy::kind);
     visit("Time", &VolumeCopy::time);
+    visit("Until", &VolumeCopy::until);
     visit("NodeID", &VolumeCopy::node);
     visit("Place", &VolumeCopy::place);
     visit("Bytes", &VolumeCopy::bytes);

@@ -206,4 +206,11 @@ model::RecordsChanged storing_standby(const VolumeStandby& standby, const model:
   return event;
 }
 
+NodeId heir_of_volume(const model::StateView& view, const model::DynamicHostVolume& volume) {
+  const auto* standby = model::standby_of(view, volume);
+  return standby != nullptr && standby->status.current && why_not_automatic(*standby, view, {}).empty()
+             ? standby->node
+             : NodeId{};
+}
+
 }  // namespace core::server

@@ -34,4 +34,7 @@ void add_standby(model::RecordsChanged& event, const model::VolumeStandby& stand
                  const model::StateView& view);
 model::RecordsChanged storing_standby(const model::VolumeStandby& standby, const model::StateView& view);
 
+// For FeatureTable::takes_over_volume.
+NodeId heir_of_volume(const model::StateView& view, const model::DynamicHostVolume& volume);
+
 }  // namespace core::server

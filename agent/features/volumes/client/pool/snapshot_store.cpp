@@ -117,10 +117,11 @@ bool SnapshotStore::is_short_of_space() {
   struct statvfs disk {
   }, inside{};
   const auto folder = paths::open_root(pool_.volumes());
-  if (!folder.ok() || ::statvfs(pool_.volumes().c_str(), &disk) != 0) return false;
+  if (!folder.ok() || ::fstatvfs(folder->number(), &disk) != 0) return false;
   auto free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
-  if (paths::is_mount_point(folder->number(), kPoolFolder) &&
-      ::statvfs((pool_.volumes() + "/" + kPoolFolder).c_str(), &inside) == 0)
+  const auto pool = paths::find_directory(folder->number(), kPoolFolder);
+  if (pool.ok() && paths::is_mount_point(folder->number(), kPoolFolder) &&
+      ::fstatvfs(pool->number(), &inside) == 0)
     free += std::uint64_t{inside.f_bavail} * inside.f_frsize;
   return core::client::snapshots::is_short(free, std::uint64_t{disk.f_blocks} * disk.f_frsize);
 }

@@ -74,7 +74,6 @@ core::Result<Stager::Attempt> Stager::begin(const Request& request, core::WallTi
                     : disk_->snapshots().target_of_snapshot(source.volume.id, source.time.at));
   }
   if (pooled && body.target.path.empty()) {
-    TRY(pool::make_room(volumes_));
     TRY(disk_->pool().clone_subvolume(pooled->subvolume, {out.entry}, {pooled->directory}));
     return out;
   }

@@ -14,11 +14,12 @@ constexpr std::int64_t kResticMissedFiles = 3, kResticWrongPassword = 12;  // th
 constexpr std::size_t kResticErrorBytes = 600;
 
 struct ListedSnapshot {
-  std::string id;
+  std::string id, time;
   std::vector<std::string> tags;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("id", &ListedSnapshot::id);
+    visit("time", &ListedSnapshot::time);
     visit("tags", &ListedSnapshot::tags);
   }
 };
@@ -190,7 +191,10 @@ Result<Response> restic_result(const Work& work, const ResticEnd& end) {
       {.bytes = end.output.size()});
   if (!listed.ok()) return within("the snapshots that restic lists", listed.error());
   Snapshots out;
-  for (const auto& one : *listed) out.push_back(tagged_backup(one));
+  for (const auto& one : *listed) {
+    out.push_back(tagged_backup(one));
+    if (const auto time = parse_rfc3339(one.time); time.ok()) out.back().last_pass = {*time};
+  }
   return Response(std::move(out));
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/base/limits/snapshots.h"
+#include "core/base/limits/standby.h"
 #include "core/features/volumes/client/snapshots/thinning.h"
 
 namespace core::client::snapshots {
@@ -125,7 +126,9 @@ Result<RoundResult> run_round(volumes::Disk& disk, standby::Pool& pool, Store& s
 }
 
 bool is_short(std::uint64_t free, std::uint64_t disk_size) {
-  return free < std::min<std::uint64_t>(limits::kSnapshotsFreeBytesMin, disk_size / 10);
+  // They must give way before the pool refuses a snapshot.
+  constexpr std::uint64_t kFloor = 2 * limits::kPoolFreeBytesMin + limits::kPoolDiskFreeBytesMin;
+  return free < std::clamp<std::uint64_t>(disk_size / 10, kFloor, limits::kSnapshotsFreeBytesMin);
 }
 
 }  // namespace core::client::snapshots
