@@ -33,9 +33,10 @@ std::string volume_route(const HostVolumeStub& volume) { return "/v1/volume/host
 bool is_reachable(const VolumeCopy& copy) { return copy.kind == CopyKind::backup || copy.doubt.empty(); }
 
 core::Result<core::WallTime> typed_time(const Call& call) {
-  TRY(const auto moment, api_moment(call.text("at"), call.context.now()));
-  const auto time = core::parse_rfc3339(moment);
-  if (!time.ok()) return call.misused("-at takes a time or a duration, such as 14:32 or 10m");
+  const auto moment = api_moment(call.text("at"), call.context.now());
+  const auto time = core::parse_rfc3339(moment.ok() ? *moment : "");
+  if (!time.ok())
+    return call.misused("-at takes a time or a duration, such as 14:32, \"2026-11-22 14:32\" or 10m");
   if (*time > call.context.now() + std::chrono::minutes(1))
     return call.misused("-at names " + local_time(*time) + ", which is in the future");
   return time;
@@ -122,7 +123,9 @@ core::Result<int> list_copies(Call& call) {
 
 core::Result<HostVolumeStub> existing_volume(const Call& call, const std::string& typed) {
   TRY(auto volume, host_volume_named(call, typed));
-  if (!volume) return core::Error{core::Errc::not_found, "No host volume " + core::quoted(typed) + " found"};
+  if (!volume)
+    return core::Error{core::Errc::not_found, "No host volume " + core::quoted(typed) +
+                                                  " found; `nomad volume trash` lists the deleted ones"};
   return std::move(*volume);
 }
 
@@ -158,9 +161,12 @@ core::Result<ChosenCopy> choose_copy(const Call& call, const HostVolumeStub& vol
     return one.time.at.set() && std::max(one.time.at, one.until.at) <= at && is_reachable(one) &&
            (one.kind == CopyKind::snapshot || !one.replaced);
   });
-  if (found != copies.end()) return ChosenCopy{*found, node_answers ? std::optional(at) : std::nullopt};
+  if (found != copies.end() && node_answers) return ChosenCopy{*found, at, volume.node_id};
+  if (found != copies.end() && found->kind == CopyKind::snapshot)
+    return ChosenCopy{*found, at, found->node.text};
+  if (found != copies.end()) return ChosenCopy{*found};
   if (!node_answers || !volume.snapshots) return nothing_before(copies, volume, at);
-  return ChosenCopy{{.doubt = nothing_before(copies, volume, at).detail}, at, false};
+  return ChosenCopy{{.doubt = nothing_before(copies, volume, at).detail}, at, volume.node_id, false};
 }
 
 core::Result<core::client::snapshots::Staged> ask_node_to_copy(
@@ -189,10 +195,10 @@ core::Result<std::optional<StagedCopy>> stage_recent_snapshot(const Call& call, 
     not_before = not_before +
                  -std::max<core::Duration>(std::chrono::seconds(30), (call.context.now() - not_before) / 6);
   const auto staged = ask_node_to_copy(
-      call, kStageRoute, volume, volume.node_id,
+      call, kStageRoute, volume, chosen.asked,
       {.kind = CopyKind::snapshot, .at = {*chosen.at}, .not_before = {not_before}, .target = target});
   if (staged.ok())
-    return std::optional(StagedCopy{staged->entry, volume.node_id,
+    return std::optional(StagedCopy{staged->entry, chosen.asked,
                                     "the snapshot of " + local_time(staged->time.at), staged->time.at});
   if (staged.error().code != core::Errc::not_found) return staged.error();
   if (!chosen.is_listed) return core::Error{core::Errc::not_found, chosen.copy.doubt};

@@ -27,9 +27,10 @@ std::optional<core::health::SpareCopy> newest_spare_copy(const Call& call, const
 
 struct ChosenCopy {
   core::model::VolumeCopy copy;
-  // For -at: the volume's node is asked first, since it may have a snapshot that the servers do not list yet.
+  // For -at: a node is asked first, since it may have a snapshot that the servers do not list yet.
   std::optional<core::WallTime> at = {};
-  bool is_listed = true;  // otherwise `copy` is only that question
+  std::string asked = {};  // the volume's node, or that of `copy` if the first is down
+  bool is_listed = true;   // otherwise `copy` is only that question
 };
 // The copy that -at, -copy or -backup names. Without these, the live one.
 core::Result<ChosenCopy> choose_copy(const Call& call, const HostVolumeStub& volume);
@@ -39,7 +40,7 @@ struct StagedCopy {
   std::string from = {};  // "a snapshot on node-1 of 2026-11-22 14:05:02"
   core::WallTime time = {};
 };
-// Unset if the volume's node has no snapshot for `chosen.at` that is as good as `chosen.copy`.
+// Unset if the node that is asked has no snapshot for `chosen.at` that is as good as `chosen.copy`.
 core::Result<std::optional<StagedCopy>> stage_recent_snapshot(const Call& call, const HostVolumeStub& volume,
                                                               const ChosenCopy& chosen,
                                                               const core::model::CopyTarget& target);

@@ -41,12 +41,24 @@ core::Result<std::string> failover_to_follow(const Call& call, const HostVolumeS
   return started.id;
 }
 
+core::Result<HostVolumeStub> read_volume_again(const Call& call, const HostVolumeStub& before) {
+  return call.read<HostVolumeStub>(kFailoverFailing, "/v1/volume/host/" + path_id(before.id),
+                                   {{"namespace", before.ns}});
+}
+
+bool has_left_its_node(const Call& call, const HostVolumeStub& before) {
+  const auto volume = read_volume_again(call, before);
+  return volume.ok() && volume->node_id != before.node_id;
+}
+
 core::Status show_failed_over(const Call& call, const HostVolumeStub& before) {
-  TRY(const auto volume, call.read<HostVolumeStub>(kFailoverFailing, "/v1/volume/host/" + path_id(before.id),
-                                                   {{"namespace", before.ns}}));
+  TRY(const auto volume, read_volume_again(call, before));
   TRY(await_volume(call, volume.name, volume.node_id));
   TRY(const auto failover, last_failover(volume));
-  if (!failover) return core::ok_status();
+  if (!failover)
+    return call.say("Volume " + core::quoted(volume.name) +
+                    " has the standby's copy. Any later writes are only on its old node."),
+           core::ok_status();
   const auto& last = *failover;
   call.say(
       "Volume " + core::quoted(volume.name) + " is on " + last.to + ", with the copy of " +
@@ -67,11 +79,13 @@ core::Result<int> fail_over_volume(Call& call) {
     return call.read<Procedure>("The servers go on with the failover, but this command cannot follow it",
                                 "/v1/procedure/" + path_id(id), {{"namespace", volume.ns}});
   };
-  TRY(const auto last, follow_procedure(call, read, [&](const Procedure& now) {
-        return show_stage(call, now), core::ok_status();
-      }));
-  if (!last.succeeded())
-    return core::Error{core::Errc::rejected, "The " + last.title + " has failed: " + last.error};
+  const auto last = follow_procedure(
+      call, read, [&](const Procedure& now) { return show_stage(call, now), core::ok_status(); });
+  // If some volumes have stayed behind, the standby's record ends with the failover, and the procedure too.
+  if (!last.ok() && (last.error().code != core::Errc::not_found || !has_left_its_node(call, volume)))
+    return last.error();
+  if (last.ok() && !last->succeeded())
+    return core::Error{core::Errc::rejected, "The " + last->title + " has failed: " + last->error};
   TRY(show_failed_over(call, volume));
   return 0;
 }

@@ -42,7 +42,7 @@ core::Result<int> restore_path(const Call& call, const HostVolumeStub& volume, c
   if (!replaced.ok()) return replaced.error();
   call.say("Restored " + target.path + " of volume " + core::quoted(volume.name) + " from " + staged.from +
            ". What was there is in the trash for a week, as entry " + call.id(replaced->entry) +
-           "; `nomad volume trash -verbose` prints its path.");
+           "; `nomad volume trash -verbose` prints the folder from which you can copy it back.");
   return 0;
 }
 
@@ -64,8 +64,9 @@ core::Status check_stays_together(const Call& call, const HostVolumeStub& volume
 }
 
 core::Result<int> restore_whole(const Call& call, const HostVolumeStub& volume, const ChosenCopy& chosen) {
-  TRY(auto staged, stage_recent_snapshot(call, volume, chosen, {}));
   const auto& copy = chosen.copy;
+  if (chosen.at && chosen.asked != volume.node_id) TRY(check_stays_together(call, volume, copy));
+  TRY(auto staged, stage_recent_snapshot(call, volume, chosen, {}));
   if (!staged && copy.kind == CopyKind::backup) {
     TRY(restore_backup_by_id(call, volume, copy.id));
     return 0;
@@ -97,16 +98,18 @@ core::Result<int> restore_whole(const Call& call, const HostVolumeStub& volume, 
   return 0;
 }
 
-// The snapshot from before the first version after `version`; if there are several, that on the volume's
-// node.
+// The snapshot from before the first version after `version`. If there are several, that on the volume's
+// node, or else one that can be read.
 const VolumeCopy* snapshot_after(const std::vector<VolumeCopy>& copies, const HostVolumeStub& volume,
                                  const core::model::Job& job, std::uint64_t version) {
+  const auto rank = [&](const VolumeCopy& one) {
+    return std::pair(one.doubt.empty(), one.node.text == volume.node_id);
+  };
   const VolumeCopy* out = nullptr;
   for (const auto& one : copies)
-    if (const auto& mark = one.before;
-        mark && mark->job == job.id && mark->created == job.create_index && mark->from <= version &&
-        version < mark->version && one.doubt.empty() &&
-        (out == nullptr || one.node.text == volume.node_id || out->node.text != volume.node_id))
+    if (const auto& mark = one.before; mark && mark->job == job.id && mark->created == job.create_index &&
+                                       mark->from <= version && version < mark->version &&
+                                       (out == nullptr || rank(one) >= rank(*out)))
       out = &one;
   return out;
 }
@@ -155,6 +158,14 @@ core::Result<RestoreData> prepare_data_of_version(const Call& call, const std::s
       continue;
     TRY(const auto copies, read_copies(call, volume));
     if (const auto* copy = snapshot_after(copies, volume, job, version)) {
+      if (!copy->doubt.empty())
+        return core::Error{
+            core::Errc::unavailable,
+            "Nothing was changed. The snapshot of volume " + core::quoted(volume.name) +
+                " from the end of version " + std::to_string(version) + " is on " + copy->place + ", but " +
+                copy->doubt + ". Or revert without -with-data, and run: " +
+                core::model::volume_command("restore -at " + core::format_rfc3339(copy->time.at), volume.ns,
+                                            volume.id)};
       TRY(check_stays_together(call, volume, *copy));
       chosen.emplace_back(volume, *copy);
       plan += "Volume " + core::quoted(volume.name) + " gives up the writes since " +
@@ -173,7 +184,8 @@ core::Result<RestoreData> prepare_data_of_version(const Call& call, const std::s
                        "No volume of job " + core::quoted(id) + " has snapshots, so nothing was changed"};
   plan.pop_back();
   call.out(plan);
-  if (!call.has("yes") && unless_confirmed(call.context, "Revert the job and its data? [y/N]", "Cancelled"))
+  if (!call.has("yes") &&
+      unless_confirmed(call.context, "Revert the job and its data? (-yes confirms this.)", "Cancelled"))
     return RestoreData();
   std::vector<std::string> entries;
   for (const auto& [volume, copy] : chosen) {
@@ -183,7 +195,11 @@ core::Result<RestoreData> prepare_data_of_version(const Call& call, const std::s
   }
   return RestoreData([&call, entries]() -> core::Status {
     const auto restored = undelete_new_entries(call, entries, true);
-    if (restored.ok()) return restored;
+    if (restored.ok())
+      return call.out(
+                 "Restored the data. `nomad volume trash` lists what it has replaced, and `nomad volume "
+                 "undelete -replace` brings that back."),
+             restored;
     auto text = restored.error().detail + "\nThe job is reverted. This restores its data:";
     for (const auto& entry : entries)
       text += "\n  " + core::model::volume_command("undelete -replace", call.api.name_space(), entry);

@@ -35,8 +35,10 @@ core::Status copy_volumes(const Call& call, const std::string& source, const cor
                                                    " itself, and no copy; remove its `name` or `external`"};
     const auto name = core::compose::name_of_copy(volume.name, source, job.id.text);
     if (name.empty() || core::model::creation_of(job, name) == nullptr) continue;
-    if (std::ranges::count(all, name, &HostVolumeStub::name) > 0)
-      call.say("==> Volume " + name + " exists, and keeps its data; `down -v` makes way for a new copy");
+    if (const auto own = std::ranges::find(all, name, &HostVolumeStub::name); own != all.end())
+      call.say("==> Volume " + name +
+               " exists, and keeps its data. After `down`, this makes way for a new copy: " +
+               core::model::volume_command("delete -type host", own->ns, own->id));
     else if (dry_run)
       call.say("==> Would copy volume " + volume.name + " to " + name);
     else

@@ -66,7 +66,7 @@ void draft_snapshots(Draft& draft, const Node& volume, Block& create) {
     if (const auto time = parse_duration(value.text); time.ok() && *time > Duration::zero())
       snapshots.time(key, *time);
     else
-      draft.refuse(value, "must be a duration above zero, such as 48h");
+      draft.refuse(value, "must be a duration above zero in s, m or h, such as 48h");
   };
   if (!draft.take(*given).is_map()) return set("keep", *given);
   for (const auto& member : given->children)

@@ -28,7 +28,7 @@ void VolumeOwner::shut_down(Machine& machine, core::Rng& rng) {
     if (machine.agents != agent || !machine.agent || machine.busy || machine.kept_off) return;
     if (announced && !is_failing_over()) announced_[machine.node.id] = {agent, fleet_.observed.restores()};
     for (const auto& one : machine.leased_volumes)
-      if (!one.pairing.empty() && machine.runs_on(one.member.id) && leased.contains(one.pairing))
+      if (announced && !one.pairing.empty() && machine.runs_on(one.member.id) && leased.contains(one.pairing))
         fleet_.world.fail("I32: " + machine.name + " has ended its hand-over while a task has " +
                           one.member.name);
     machine.switch_off();

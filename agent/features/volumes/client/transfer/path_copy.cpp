@@ -27,7 +27,7 @@ core::Result<std::unique_ptr<PathCopy>> PathCopy::begin(const std::string& from,
   const auto parent = paths::find_directory({from, above});
   struct stat info {};
   if (!parent.ok() || ::fstatat(parent->number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0)
-    return core::Error{core::Errc::rejected, "that copy has no " + core::quoted(path)};
+    return core::Error{core::Errc::invalid, "that copy has no " + core::quoted(path)};
   TRY(const auto target, paths::open_root(to));
   if (S_ISDIR(info.st_mode)) {
     TRY(paths::make_directory(target.number(), name, {.mode = 0700, .uid = {}, .gid = {}}));

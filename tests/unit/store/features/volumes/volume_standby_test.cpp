@@ -6,6 +6,7 @@
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/model/copy_list.h"
+#include "core/features/volumes/model/drained_volumes.h"
 #include "core/features/volumes/model/lost_volumes.h"
 #include "core/features/volumes/model/standby_blocks.h"
 #include "core/features/volumes/standby/failover.h"
@@ -217,6 +218,14 @@ TEST_CASE("a standby that is down is replaced, unless it may have the last copy"
   if (both_down) s.set_status(before.primary, NodeStatus::down);
   s.plan(120s);
   CHECK((s.standby().node == before.node) == both_down);
+}
+
+TEST_CASE("the advice for a volume on a node that takes no work names the volume", "[volumes][standby]") {
+  StandbyShop s(StandbyPolicy{});
+  const auto remedy = [&] { return health::drained_volumes_remedy(s.fed.view(), s.job, {&s.group("db")}); };
+  CHECK(remedy().empty());
+  s.fed.done(NodeEligibilityChanged{s.standby().primary, Eligibility::ineligible, {}});
+  CHECK_THAT(remedy(), Catch::Contains("nomad volume move") && Catch::Contains("node eligibility -enable"));
 }
 
 TEST_CASE("a standby that is down is still named as the copy of a lost volume", "[volumes][standby]") {
