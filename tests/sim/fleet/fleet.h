@@ -57,6 +57,7 @@ struct Fleet {
   Repository repository;
   bool troubled = false;        // disks and steps of backups fail now and then
   bool has_containers = false;  // a group of Service::named has an image from a registry
+  bool has_resets = false;      // machines with volumes are reset, and join again
   Disks disks;
   Authority authority{*this};
   std::vector<std::unique_ptr<Machine>> machines, clones;

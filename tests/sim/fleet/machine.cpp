@@ -79,6 +79,22 @@ std::unique_ptr<Machine> Machine::clone() const {
   return copy;
 }
 
+std::unique_ptr<Machine> Machine::after_reset(std::size_t number) const {
+  auto next = std::make_unique<Machine>(fleet, number);
+  next->volumes.directories = volumes.directories;
+  next->volumes.marked = volumes.marked;
+  next->volumes.trashed = volumes.trashed;
+  next->volumes.baselines = volumes.baselines;
+  next->volumes.pooled = volumes.pooled;
+  next->pool.received = pool.received;
+  next->snapshots.series = snapshots.series;
+  next->snapshots.data = snapshots.data;
+  next->leased_volumes = leased_volumes;
+  next->standby_orders = standby_orders;
+  next->workplaces = workplaces;
+  return next;
+}
+
 Machine::~Machine() = default;
 
 void Machine::start() {

@@ -33,6 +33,8 @@ struct Machine {
   ~Machine();
   // Another machine with a copy of this one's disk, switched off.
   std::unique_ptr<Machine> clone() const;
+  // This machine after `cluster reset`, switched off: another node, with all that is beside the host volumes.
+  std::unique_ptr<Machine> after_reset(std::size_t number) const;
 
   // Switches the machine on if need be, and starts an agent unless one runs.
   void start();
@@ -113,6 +115,7 @@ struct Machine {
   bool busy = false;               // the operator works on it
   bool kept_off = false;           // only the operator starts its agent
   bool is_lost = false;            // see Fleet::lost
+  Machine* successor = nullptr;    // what a reset has made of it
   // The number of restores when a procedure reported that the machine is not needed. A restore takes that
   // back.
   std::optional<std::uint64_t> retired_in;

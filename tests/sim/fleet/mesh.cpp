@@ -55,17 +55,19 @@ struct Mesh::Running {
 Mesh::Mesh(Fleet& fleet) : fleet_(fleet) {}
 Mesh::~Mesh() = default;
 
+void Mesh::add_site(Machine& machine) {
+  const auto number = std::to_string(sites_.size() + 1);
+  auto& host = sites_.empty()       ? hosts_.add(machine.node.id, {"198.51.100.1", "198.51.101.1"})
+               : sites_.size() == 2 ? hosts_.add(machine.node.id, {"192.168.0.2"}, "203.0.113.9")
+                                    : hosts_.add(machine.node.id, {"198.51.100." + number});
+  if (fleet_.world.rng().chance(500)) host.disk.subnet = kRequestedSubnet;
+  sites_.push_back(std::make_unique<Site>(Site{machine, host, 0, nullptr}));
+}
+
 void Mesh::set_up() {
   used_ = fleet_.world.rng().chance(500);
   if (!used_) return;
-  for (const auto& machine : fleet_.machines) {
-    const auto number = std::to_string(sites_.size() + 1);
-    auto& host = sites_.empty()       ? hosts_.add(machine->node.id, {"198.51.100.1", "198.51.101.1"})
-                 : sites_.size() == 2 ? hosts_.add(machine->node.id, {"192.168.0.2"}, "203.0.113.9")
-                                      : hosts_.add(machine->node.id, {"198.51.100." + number});
-    if (fleet_.world.rng().chance(500)) host.disk.subnet = kRequestedSubnet;
-    sites_.push_back(std::make_unique<Site>(Site{*machine, host, 0, nullptr}));
-  }
+  for (const auto& machine : fleet_.machines) add_site(*machine);
   hosts_.dead_addresses.insert("198.51.100.1");
   hosts_.narrow[Hosts::pair_of(hosts_.hosts[0], hosts_.hosts[1])] = kNarrowPath;
   for (const auto& server : fleet_.cluster.nodes())
@@ -182,6 +184,9 @@ void Mesh::look_at(Site& site) {
 
 void Mesh::look() {
   if (!used_) return;
+  for (const auto& machine : fleet_.machines)
+    if (std::ranges::none_of(sites_, [&](const auto& site) { return &site->machine == machine.get(); }))
+      add_site(*machine);
   if (std::exchange(restores_, fleet_.observed.restores()) != fleet_.observed.restores())
     restored_at_ = fleet_.world.now();
   if (fleet_.observed.level() >= core::kLevel4 &&

@@ -39,6 +39,7 @@ class Mesh {
     std::map<core::NodeId, int> unreported = {};  // likewise, a blocked peer that it does not name
   };
 
+  void add_site(Machine& machine);
   void follow(const Node& server, const core::server::Applied& applied);
   void look_at(Site& site);
   void carry_out(Site& site, core::client::mesh::Output& out);

@@ -22,6 +22,8 @@ class Operator {
   void restore(core::Rng& rng);
   // Removes the machine, unless too few would be left.
   void take_away(Machine& machine, core::Rng& rng);
+  // Resets the machine without removing it first, and joins it again. Not one with a server or with kVolume.
+  void reset(Machine& machine, core::Rng& rng);
   // Call every second: brings back the machines that no procedure keeps out, for example after a restore.
   void look();
   // A procedure that has not ended; empty if there is none.

@@ -20,6 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr core::Duration kOutOfServiceMost = 40s, kCloneLifeMost = 30s, kJoinAgain = 2s;
+constexpr std::size_t kResetsMost = 3;
 
 void drop_answer(const core::Result<Answer>&) {}
 
@@ -39,6 +40,23 @@ bool Operator::reserve(Machine& machine) {
 
 void Operator::take_away(Machine& machine, core::Rng& rng) {
   if (reserve(machine)) remove(machine, rng);
+}
+
+// The old node counts as a lost machine, whose disk shows what the volumes had.
+void Operator::reset(Machine& machine, core::Rng& rng) {
+  auto& all = fleet_.machines;
+  const auto place = std::ranges::find(all, &machine, &std::unique_ptr<Machine>::get);
+  if (place == all.end() || place - all.begin() < 2 || machine.server() != nullptr ||
+      fleet_.lost.size() >= kResetsMost || !reserve(machine))
+    return;
+  machine.kept_off = machine.is_lost = machine.has_lost_disk = true;
+  machine.switch_off();
+  auto next = machine.after_reset(all.size() + fleet_.lost.size() + 1);
+  fleet_.world.say("the operator resets " + machine.name + ", which becomes " + next->name);
+  next->busy = next->kept_off = true;
+  machine.successor = next.get();
+  fleet_.lost.push_back(std::exchange(*place, std::move(next)));
+  fleet_.world.after(rng.jitter(kOutOfServiceMost), [this, &machine] { join(*machine.successor); });
 }
 
 // Each attempt has a new ticket and a new key.

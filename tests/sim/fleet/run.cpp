@@ -56,6 +56,7 @@ class History {
         pair_(seed % 2 == 0 ? std::optional(pair_of(seed / 2)) : std::nullopt) {
     world_.set_talking(setup.talk);
     fleet_.has_containers = seed % 8 == 5;
+    fleet_.has_resets = seed % 8 == 7;
   }
 
   Outcome run(const std::vector<Strike>& strikes, core::Duration trouble) {
@@ -76,10 +77,10 @@ class History {
 
  private:
   void set_up() {
-    if (options_.servers > 1 && !pair_ && world_.rng().chance(700))
+    if (options_.servers > 1 && !pair_ && !fleet_.has_resets && world_.rng().chance(700))
       for (const auto& server : cluster_.nodes()) server->set_level(core::kLevel3);
     cluster_.start();
-    for (auto left = 3 + world_.rng().below(2); left > 0; --left)
+    for (auto left = fleet_.has_resets ? 4 : 3 + world_.rng().below(2); left > 0; --left)
       fleet_.machines.push_back(std::make_unique<Machine>(fleet_, fleet_.machines.size() + 1));
     operator_.set_up();
     keys_.set_up();

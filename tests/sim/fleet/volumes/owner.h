@@ -74,9 +74,12 @@ class VolumeOwner {
   // owner_copies.cpp
   void shut_down(Machine& machine, core::Rng& rng);
   void check_nothing_given_up(const Volume& volume, const core::model::VolumeStandby& standby) const;
-  void restore_snapshot(const Volume& volume, core::Rng& rng);
+  void restore_any_snapshot(const Volume& volume, core::Rng& rng);
+  void restore_snapshot(const Volume& volume, Machine& machine, core::Timestamp time);
   Store data_of(const Volume& volume, const core::model::VolumeCopy& copy) const;
   std::string check_advice(const Volume& volume) const;
+  void follow_advice(const Volume& volume);
+  void reset_last_machine();
   std::string check_snapshots(const Volume& volume) const;
 
   Fleet& fleet_;

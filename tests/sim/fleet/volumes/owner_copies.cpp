@@ -4,6 +4,7 @@
 
 #include "core/features/volumes/client/snapshots/staging.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/model/settings/epochs.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/volumes/owner.h"
 
@@ -62,14 +63,19 @@ void VolumeOwner::check_nothing_given_up(const Volume& volume,
                       " gives up writes");
 }
 
-// The entry is undeleted like any other, once the node has reported it.
-void VolumeOwner::restore_snapshot(const Volume& volume, core::Rng& rng) {
+void VolumeOwner::restore_any_snapshot(const Volume& volume, core::Rng& rng) {
   auto& machine = *fleet_.machine_of(volume.node);
-  const auto series = machine.snapshots.series.find(volume.id);
-  if (series == machine.snapshots.series.end() || !machine.answers()) return;
-  const auto time = series->second.snapshots[rng.below(series->second.snapshots.size())].time;
-  const auto entry = core::client::snapshots::staged_entry({series->second.volume, time}, {}, machine.node.id,
-                                                           core::make_uuid(rng), fleet_.world.wall());
+  if (const auto series = machine.snapshots.series.find(volume.id); series != machine.snapshots.series.end())
+    restore_snapshot(volume, machine,
+                     series->second.snapshots[rng.below(series->second.snapshots.size())].time);
+}
+
+// The entry is undeleted like any other, once the node has reported it.
+void VolumeOwner::restore_snapshot(const Volume& volume, Machine& machine, core::Timestamp time) {
+  if (!machine.snapshots.data.contains({volume.id, time.at}) || !machine.answers()) return;
+  const auto entry = core::client::snapshots::staged_entry(
+      {machine.snapshots.series.at(volume.id).volume, time}, {}, machine.node.id,
+      core::make_uuid(fleet_.world.rng()), fleet_.world.wall());
   machine.volumes.trashed[entry.id] = {entry, machine.snapshots.data.at({volume.id, time.at}), true};
   machine.agent->standbys().report_trash();
   fleet_.world.after(3s, [this, entry] {
@@ -114,6 +120,7 @@ std::string VolumeOwner::check_advice(const Volume& volume) const {
   std::ptrdiff_t best = 0;
   for (const auto& machine : fleet_.machines) {
     if (machine->node.id == volume.node || !state().node(machine->node.id)) continue;
+    for (const auto& [id, data] : machine->volumes.directories) best = std::max(best, kept_by(data));
     for (const auto& [id, entry] : machine->volumes.trashed) best = std::max(best, kept_by(entry.data));
     for (const auto& [pairing, received] : machine->pool.received)
       for (const auto& [id, data] : received.data) best = std::max(best, kept_by(data));
@@ -129,6 +136,43 @@ std::string VolumeOwner::check_advice(const Volume& volume) const {
              ? ""
              : "I33: the advice for " + volume.name + " is " + copies.front().name + ", which lacks " +
                    std::to_string(lost) + " writes that another copy has";
+}
+
+// The others have servers, or volumes that cannot move. It gets a volume first.
+void VolumeOwner::reset_last_machine() {
+  auto& machine = *fleet_.machines.back();
+  auto& rng = fleet_.world.rng();
+  auto volumes = all_volumes();
+  std::erase_if(volumes, [](const Volume& one) { return one.created_by.empty(); });
+  if (volumes.empty() || fleet_.observed.level() < core::kLevel6) return;
+  if (std::ranges::count(volumes, machine.node.id, &Volume::node) > 0) return operator_.reset(machine, rng);
+  act(Action::move, volumes[rng.below(volumes.size())], machine.node.id);
+}
+
+// For a volume whose machine was reset: once that has joined again, the owner does what `why` says.
+void VolumeOwner::follow_advice(const Volume& volume) {
+  const auto* machine = fleet_.machine_of(volume.node);
+  while (machine->successor != nullptr) machine = machine->successor;
+  if (const auto node = state().node(volume.node); (node && !node->away()) || !fleet_.world.rng().chance(200))
+    return;
+  if (machine->is_lost || !machine->volumes.directories.contains(volume.id)) return replace_lost(volume);
+  const auto* report = state().get<core::model::NodeCopies>(machine->node.id.text);
+  if (report == nullptr || report->epoch != core::model::Epochs::of(state()).current() ||
+      !state().node(machine->node.id))
+    return;
+  fleet_.require(check_advice(volume));
+  const auto copies = core::model::spare_copies_of(state(), volume);
+  if (copies.empty()) return replace_lost(volume);
+  const auto& copy = copies.front();
+  choosing_[volume.name] = fleet_.world.now();
+  if (copy.kind == CopyKind::standby) return act(Action::failover, volume, {});
+  if (copy.kind == CopyKind::backup)
+    return ask(core::server::BackupOperation::restore, volume, {core::server::kAnyNode});
+  if (copy.kind == CopyKind::trash)
+    return ask("undelete " + volume.name, core::server::UndeleteVolume{volume.ns, copy.id, true});
+  if (copy.kind == CopyKind::stray)
+    return ask("adopt " + copy.name, core::server::AdoptCopy{volume.ns, volume.id, copy.node});
+  restore_snapshot(volume, *fleet_.machine_of(copy.node), copy.time);
 }
 
 // The volume's node and its standby have recent snapshots, and none that is too old.

@@ -17,6 +17,12 @@ using core::server::BackupOperation;
 constexpr int kLooksBeforeRepair = 15;
 constexpr core::Duration kBackupAgeMost = 90s;
 
+// A node leaves such a directory alone, and the list of copies has it as a stray.
+bool is_from_before_reset(const Machine& machine, const std::string& volume) {
+  const auto mark = machine.volumes.marked.find(volume);
+  return mark != machine.volumes.marked.end() && mark->second.volume.node != machine.node.id;
+}
+
 }  // namespace
 
 void VolumeOwner::look() {
@@ -27,11 +33,15 @@ void VolumeOwner::look() {
         (unsettled_[key] = before[key] + 1) % kLooksBeforeRepair == 0)
       repair(survey);
   look_at_instances();
+  if (fleet_.has_resets && fleet_.troubled && fleet_.world.rng().chance(150)) reset_last_machine();
   go_on_deleting();
   keep_jobs();
   for (const auto& volume : all_volumes()) {
     if (const auto* all = backups_of(volume)) repair_backups(volume, *all);
-    if (fleet_.machine_of(volume.node)->is_lost && !state().node(volume.node)) replace_lost(volume);
+    if (const auto& machine = *fleet_.machine_of(volume.node); machine.successor != nullptr)
+      follow_advice(volume);
+    else if (machine.is_lost && !state().node(volume.node))
+      replace_lost(volume);
   }
 }
 
@@ -173,7 +183,8 @@ std::string VolumeOwner::check_converged() const {
   for (const auto& volume : all_volumes()) {
     if (!volume.move.empty() || volume.is_held()) return "I23: volume " + volume.name + " is still held";
     for (const auto& machine : fleet_.machines)
-      if (machine->node.id != volume.node && machine->volumes.directories.contains(volume.id))
+      if (machine->node.id != volume.node && machine->volumes.directories.contains(volume.id) &&
+          !is_from_before_reset(*machine, volume.id))
         return "I27: " + machine->name + " still has a copy of volume " + volume.name;
     if (auto breach = check_snapshots(volume); !breach.empty()) return breach;
     if (auto breach = check_advice(volume); !breach.empty()) return breach;

@@ -26,7 +26,7 @@ void VolumeOwner::strike_standby(core::Rng& rng) {
   auto& machine = *fleet_.machine_of(volume.node);
   if (machine.busy || machine.kept_off || !machine.agent) return;
   if (rng.chance(300)) return shut_down(machine, rng);
-  if (volume.snapshots && rng.chance(300)) return restore_snapshot(volume, rng);
+  if (volume.snapshots && rng.chance(300)) return restore_any_snapshot(volume, rng);
   if (volume.snapshots && rng.chance(500))
     return register_job(volume.name == kBackedVolume ? Service::backed : Service::shared);
   const auto kind = rng.below(4);
