@@ -58,7 +58,7 @@ core::Status start_maintenance(const Call& call) {
   TRY(check_guarded(call));
   TRY(const auto request, body_as<cm::Request>(call));
   with_maintenance_plan(call, request, [call, request](const cm::Plan& plan) {
-    if (!plan.refusal.empty()) return call.fail({core::Errc::rejected, plan.refusal});
+    if (!plan.refusal.empty()) return call.fail({core::Errc::conflict, plan.refusal});
     call.submit(cs::StartMaintenance{request}, [call](const core::Result<cs::Answer>& answer) {
       answer.ok() ? read_maintenance(call) : call.fail(answer.error());
     });
@@ -80,7 +80,7 @@ core::Status upload_program(const Call& call) {
     return core::invalid(
         "`bytes` must be the size of the file, at most 1 GiB, and `offset` the place of this piece in it");
   const auto& role = call.api().agent_roles->get<maintenance::MaintenanceRole>();
-  if (!role.is_allowed()) return core::Error{core::Errc::rejected, "this server has not allowed maintenance"};
+  if (!role.is_allowed()) return core::Error{core::Errc::conflict, "this server has not allowed maintenance"};
   const server::Uploads uploads(role.config().server.data_dir);
   return call.api().streams.worker.submit(
       [uploads, offset, total, digest = call.id(), bytes = call.request().body] {
