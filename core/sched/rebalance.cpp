@@ -102,8 +102,9 @@ class Rebalancing {
   // Allocations that were told to move and still run, or whose successors do not run yet.
   std::size_t moves_under_way() const {
     std::size_t out = 0;
-    const auto moves = [](const AllocPtr& alloc) {
-      return alloc && alloc->desired_transition.elsewhere.value_or(false);
+    const auto moves = [&](const AllocPtr& alloc) {
+      return alloc && alloc->desired_transition.elsewhere.value_or(false) &&
+             !has_failed_to_leave(view_, *alloc);
     };
     view_.each_job([&](const JobPtr& job) {
       if (job->type != model::JobType::service) return;
@@ -147,21 +148,24 @@ class Rebalancing {
     if (std::any_of(deployments.begin(), deployments.end(), [](const auto& d) { return d->active(); }))
       return known->second;
     const auto missing = group.migrate ? group.migrate->max_parallel : 1;
+    std::int64_t surging = 0;
     known->second = missing - group.count.value_or(1);
     for (const auto& alloc : view_.allocs_of(model::key(job))) {
       if (alloc->task_group != group.name || alloc->terminal()) continue;
       const bool moving = alloc->desired_transition.migrate.value_or(false) ||
                           (alloc->deployment_id->empty() && model::awaits_verdict(*alloc));
       if (alloc->client_status == ClientStatus::running && !moving) ++known->second;
+      if (alloc->desired_transition.surge.value_or(false) && !has_failed_to_leave(view_, *alloc)) ++surging;
     }
-    known->second = std::clamp<std::int64_t>(known->second, 0, missing);
+    known->second = std::max<std::int64_t>(std::min<std::int64_t>(known->second, missing) - surging, 0);
     return known->second;
   }
 
   // The group if the allocation may move.
   const model::TaskGroup* may_move(const model::Allocation& alloc) {
     if (alloc.terminal() || alloc.client_status != ClientStatus::running || alloc.is_canary()) return nullptr;
-    if (alloc.desired_transition.migrate.value_or(false)) return nullptr;
+    if (alloc.desired_transition.migrate.value_or(false) || alloc.desired_transition.surge.value_or(false))
+      return nullptr;
     const auto job = view_.job(alloc.job_key());
     if (!job || job->stop || job->type != model::JobType::service || !is_current(alloc, *job)) return nullptr;
     const auto* const group = job->group(alloc.task_group);
@@ -412,6 +416,16 @@ std::vector<Move> move_elsewhere(const model::StateView& view, const std::vector
                                  SelectOptions options, Rng& rng) {
   return allocs.empty() ? std::vector<Move>()
                         : Rebalancing(view, allocs.size(), options, rng).only_move(allocs);
+}
+
+bool has_failed_to_leave(const model::StateView& view, const model::Allocation& alloc) {
+  if (!alloc.desired_transition.surge.value_or(false)) return false;
+  model::AllocPtr last;
+  for (const auto& other : view.allocs_of(alloc.job_key()))
+    if (other->name == alloc.name && !other->is_canary() &&
+        other->create_index > (last ? *last : alloc).create_index)
+      last = other;
+  return last && last->is_unhealthy();
 }
 
 bool may_surge(const model::TaskGroup& group) {

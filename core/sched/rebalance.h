@@ -32,6 +32,8 @@ std::vector<Move> part_replicas(const model::StateView& view, std::size_t moves_
 std::vector<Move> move_elsewhere(const model::StateView& view, const std::vector<model::AllocPtr>& allocs,
                                  SelectOptions options, Rng& rng);
 
+// It was to surge, but its replacement was unhealthy, so the scheduler has kept it. It is not moved again.
+bool has_failed_to_leave(const model::StateView& view, const model::Allocation& alloc);
 // Whether an allocation of the group may run on until its replacement is healthy.
 bool may_surge(const model::TaskGroup& group);
 // Whether the allocation's group has several instances, which all run on its node, and may surge.
