@@ -69,10 +69,12 @@ struct Baseline {
   };
   std::vector<Job> jobs = {};
   std::vector<std::string> volumes = {};  // "NAMESPACE/ID" of those with a current standby
+  std::int64_t voters = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Jobs", &Baseline::jobs);
     visit("Volumes", &Baseline::volumes);
+    visit("Voters", &Baseline::voters);
   }
 };
 

@@ -57,6 +57,7 @@ NextStep Conductor::begin_turn(const std::vector<const Machine*>& machines, Step
     campaign_.current.push_back({status.id(), status.name, status.node, status.boot});
   }
   campaign_.baseline = baseline_of(view_, campaign_.current);
+  campaign_.baseline.voters = std::ranges::count(servers_, true, &ServerState::voter);
   return enter(step);
 }
 
@@ -95,7 +96,10 @@ std::optional<NextStep> Conductor::hand_over_leadership(const MachineStatus& mac
 
 const MachineStatus* Conductor::status_of(const Current& machine) const {
   const auto* found = view_.get<Machine>(machine.machine);
-  return found != nullptr && is_member(view_, servers_, found->status) ? &found->status : nullptr;
+  if (found == nullptr) return nullptr;
+  // Autopilot removes a server that is away for long, and adds it again when it is back.
+  return !found->status.server.empty() || is_member(view_, servers_, found->status) ? &found->status
+                                                                                    : nullptr;
 }
 
 }  // namespace core::maintenance

@@ -124,6 +124,9 @@ std::string check_servers(const Servers& servers) {
 
 std::string check_recovered(const model::StateView& view, const Servers& servers, const Campaign& campaign) {
   if (auto amiss = check_servers(servers); !amiss.empty()) return amiss;
+  if (const auto voters = std::ranges::count(servers, true, &ServerState::voter);
+      voters < campaign.baseline.voters)
+    return fmt::format("only {} of {} servers vote", voters, campaign.baseline.voters);
   for (const auto& machine : campaign.current)
     if (!machine.node.empty() && !is_ready(view, machine.node))
       return "node " + machine.name + " is not ready";

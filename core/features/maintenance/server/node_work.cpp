@@ -52,16 +52,6 @@ bool runs_elsewhere(const model::StateView& view, const model::Allocation& alloc
 
 }  // namespace
 
-bool has_failed_to_leave(const model::StateView& view, const model::Allocation& alloc) {
-  if (!alloc.desired_transition.surge.value_or(false)) return false;
-  model::AllocPtr last;
-  for (const auto& other : view.allocs_of(alloc.job_key()))
-    if (other->name == alloc.name && !other->is_canary() &&
-        other->create_index > (last ? *last : alloc).create_index)
-      last = other;
-  return last && last->is_unhealthy();
-}
-
 std::string service_name(const model::Allocation& alloc) {
   return alloc.job_id.text + "." + alloc.task_group;
 }
@@ -75,9 +65,7 @@ NodeWork work_on(const model::StateView& view, const NodeId& node, Rng& rng) {
     if (job && job->ends()) out.interrupted.push_back(alloc);
     if (group == nullptr) continue;
     services.push_back(alloc);
-    if (sched::may_surge(*group) && !alloc->is_canary() && is_routed(*job, *group) &&
-        !has_failed_to_leave(view, *alloc))
-      routed.push_back(alloc);
+    if (sched::may_surge(*group) && !alloc->is_canary() && is_routed(*job, *group)) routed.push_back(alloc);
   }
   const auto options = sched::options_of(model::scheduler_config(view, model::default_scheduler_config()));
   for (auto& move : sched::move_elsewhere(view, routed, options, rng))

@@ -20,9 +20,6 @@ struct NodeWork {
 };
 NodeWork work_on(const model::StateView& view, const NodeId& node, Rng& rng);
 
-// Its replacement was unhealthy, so the scheduler has kept it.
-bool has_failed_to_leave(const model::StateView& view, const model::Allocation& alloc);
-
 // "web" of job "shop" is "shop.web".
 std::string service_name(const model::Allocation& alloc);
 

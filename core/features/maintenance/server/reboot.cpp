@@ -15,7 +15,7 @@ namespace {
 
 bool is_leaving(const model::StateView& view, const model::Allocation& alloc) {
   return alloc.server_terminal() || alloc.desired_transition.migrate.value_or(false) ||
-         (alloc.desired_transition.surge.value_or(false) && !has_failed_to_leave(view, alloc));
+         (alloc.desired_transition.surge.value_or(false) && !sched::has_failed_to_leave(view, alloc));
 }
 
 // One that waits for a person could hold the reboot up for ever.
@@ -148,7 +148,6 @@ class Reboot final : Conductor {
     std::vector<model::AllocPtr> allocs;
     bool is_noted = true;
     for (const auto& move : sched::part_replicas(view_, limits::kRebalanceMovesMax, options, turn_.s.rng)) {
-      if (has_failed_to_leave(view_, *move.alloc)) continue;
       allocs.push_back(move.alloc);
       if (std::ranges::count(campaign_.baseline.jobs, move.alloc->job_key(), &Baseline::Job::job) > 0)
         continue;

@@ -6,10 +6,12 @@ import http.client
 import itertools
 import threading
 import time
+from collections.abc import Callable
 from typing import Any
 
 from features.ingress.https import served
 from features.machines import tutorial
+from features.machines.certificates import voters
 from features.maintenance.upgrades import WithOwnProgram, upgrade
 from features.network import tunnels
 from features.volumes import failover, standby
@@ -54,6 +56,7 @@ SHUTDOWN = """pkill -xf '.*nomad cluster .*-foreground.*'; while pgrep -f '[n]om
 
 class Host(failover.Host, WithOwnProgram):
     boots = 0
+    may_boot: Callable[[], bool] = staticmethod(lambda: True)
 
     def install(self) -> None:
         super().install()
@@ -68,6 +71,7 @@ class Host(failover.Host, WithOwnProgram):
                 self.write('shutdown', SHUTDOWN)
                 self.ok('sh shutdown')
                 self.power_off()
+                host.until(f'{self.name} may boot', self.may_boot)
                 self.boots += 1
                 self.boot()
 
@@ -144,6 +148,8 @@ def shop(results: Results) -> None:
     results.equal('the failed requests of the upgrade', readers.failed + writers.failed, [])
 
     results.check('nothing to reboot' in (said := laptop.ok('nomad cluster reboot -if-required')), said)
+    # A real reboot lasts so long that the server loses its vote, and the node is down.
+    machines[1].may_boot = lambda: voters(laptop) == 2 and 'down' in laptop.run('nomad node status')[1]
     code, said = laptop.run('nomad cluster reboot -yes')
     results.check(code == 0 and 'volume shop_data' in said and 'shop.web' in said, f'the reboot: {said}')
     results.equal('the boots', [machine.boots for machine in machines], [1, 1, 1])

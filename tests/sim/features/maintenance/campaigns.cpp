@@ -37,7 +37,7 @@ class CampaignHistory {
   }
 
  private:
-  static constexpr core::Duration kTroubled = 150s, kStepTimeout = 20s;
+  static constexpr core::Duration kTroubled = 150s, kStepTimeout = 30s;
 
   static Options campaign_options() {
     Options out;
@@ -71,11 +71,16 @@ class CampaignHistory {
     }
   }
 
+  // A server that an earlier attempt has lost, and that no longer votes, holds nothing up.
   void begin_turn(MaintainedMachine& machine) {
-    for (const auto& other : machines_)
-      if (&other != &machine && (other.is_in_turn || other.on_trial) && other.is_server() &&
-          machine.is_server())
+    attempts_[&machine] = campaign()->attempt;
+    for (const auto& other : machines_) {
+      if (&other == &machine || !other.is_server() || !machine.is_server() ||
+          !(other.is_in_turn || other.on_trial))
+        continue;
+      if (attempts_[&other] == attempts_[&machine] || other.votes_beside(machine))
         world_.fail(machine.name() + " restarts while " + other.name() + " is not back");
+    }
     machine.is_in_turn = true;
   }
 
@@ -163,7 +168,8 @@ class CampaignHistory {
   Cluster cluster_{world_, ledger_, options_};
   Faults faults_{world_, cluster_, options_.faults};
   std::deque<MaintainedMachine> machines_;
-  std::shared_ptr<const core::model::StateView> view_;  // the newest of any server
+  std::map<const MaintainedMachine*, std::string> attempts_;  // of its last turn
+  std::shared_ptr<const core::model::StateView> view_;        // the newest of any server
   bool calm_ = false;
   int builds_ = 0;
 };

@@ -116,6 +116,7 @@ cm::Host MaintainedMachine::observe() const {
 void MaintainedMachine::ask_order(const Answer& answer) {
   auto* server = reachable_server();
   if (server == nullptr) return;
+  if (!shuts_down_ && server->server().status().leader) is_in_turn = false;
   server->barrier([=, this](const core::Result<core::server::Answer>& passed) {
     world_.after({}, [=, this] {
       if (!passed.ok() || !server->alive() || server->server().loading()) return;
@@ -129,7 +130,6 @@ void MaintainedMachine::ask_order(const Answer& answer) {
 void MaintainedMachine::report(const Maintainer::Report& report, const Answer& answer) {
   auto* server = reachable_server();
   if (server == nullptr) return;
-  if (!shuts_down_) is_in_turn = false;
   server->submit(
       server_ != nullptr
           ? core::server::Command(core::server::ReportServerMachine{report.status, report.allowed})
@@ -144,7 +144,8 @@ void MaintainedMachine::reboot() {
   world_.after(world_.rng().jitter(2s), [this] {
     ++boots_;
     shuts_down_ = false;
-    restart(1s + world_.rng().jitter(6s), false);
+    const auto longest = world_.rng().chance(300) ? 25s : 5s;
+    restart(1s + world_.rng().jitter(longest), false);
   });
 }
 

@@ -25,6 +25,9 @@ class MaintainedMachine {
   void crash_agent();
   std::string name() const { return server_ != nullptr ? server_->name() : node_.name; }
   bool is_server() const { return server_ != nullptr; }
+  bool votes_beside(const MaintainedMachine& running) const {
+    return running.server_->server().status().configuration.is_voter(server_->id());
+  }
   const std::string& procedure() const { return journal_.procedure; }
 
   const bool allowed;
@@ -32,7 +35,7 @@ class MaintainedMachine {
   std::optional<int> next, previous;
   int before_procedure = 0;  // what was installed when the last upgrade came here
   bool on_trial = false;
-  bool is_in_turn = false;  // it was told to restart or reboot, and has not reported since
+  bool is_in_turn = false;  // it was told to restart or reboot, and has known no leader since
   std::function<void()> on_turn;
 
  private:
