@@ -159,15 +159,21 @@ class Upgrade final : Conductor {
     return machine.server.empty() || 2 * others > voters || others + 1 == voters;
   }
 
+  // A server may be on trial without having reported it, until it has deleted the new program.
+  bool may_be_on_trial(const MachineStatus& machine) const {
+    return machine.phase == Phase::on_trial ||
+           (!machine.server.empty() && machine.phase == Phase::prepared && !machine.has_previous);
+  }
+
   NextStep choose_for_undo() {
-    auto waiting = machines_that(
-        [&](const MachineStatus& one) { return is_changed(one) || one.phase == Phase::on_trial; });
-    std::erase_if(waiting, [&](const Machine* one) { return !answers(one->status); });
+    for (const auto* machine : machines_)
+      if (may_be_on_trial(machine->status) && answers(machine->status))
+        return await(machine->status.name + " has not ended its trial",
+                     campaign_.request.timeout + kRetreatTakes);
+    const auto waiting =
+        machines_that([&](const MachineStatus& one) { return is_changed(one) && answers(one); });
     if (waiting.empty())
       return turn_.lasts("undone") < kReportsArriveWithin ? NextStep{} : enter(Stage::cancelled);
-    for (const auto* machine : waiting)
-      if (machine->status.phase == Phase::on_trial)
-        return await(machine->status.name + " has not ended its trial");
     const auto& first = waiting.front()->status;
     if (!keeps_majority_without(first)) return await(check_servers(servers_));
     // A server that has just been told to restart still counts as healthy.
