@@ -11,6 +11,7 @@
 #include "agent/client/paths/mounts.h"
 #include "agent/features/volumes/client/pool/btrfs.h"
 #include "agent/features/volumes/client/pool/mount.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client::pool {
 namespace {
