@@ -216,7 +216,6 @@ class Judge {
     }
     for (const auto& alloc : allocs) {
       const bool lost = alloc->client_status == ClientStatus::lost;
-      if (model::is_spared(*alloc) && job_.everywhere(alloc->task_group)) continue;
       const bool superseded =
           !alloc->next_allocation->empty() || (any_ended && newest[place(*alloc)] > alloc->create_index);
       if (has_ended_badly(*alloc) ? superseded || (lost && job_.everywhere(alloc->task_group))

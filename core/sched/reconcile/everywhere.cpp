@@ -159,7 +159,7 @@ class EverywherePass {
   // The node is away, so no client will report the end: the allocation is lost, unless it may come back.
   void lose(const AllocPtr& alloc) {
     if (alloc->terminal() || may_come_back(alloc, setting_, out_)) return;
-    out_.stops.push_back({alloc, model::desired::kLost, true, spared_until(*alloc, setting_)});
+    out_.stops.push_back({alloc, model::desired::kLost, true});
   }
 
   const Job& job_;
