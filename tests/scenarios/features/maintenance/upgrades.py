@@ -112,12 +112,12 @@ def failures(results: Results) -> None:
 
 
 def single_server(results: Results) -> None:
-    """Its new agent leads while it is on trial."""
+    """Its new agent leads while it is on trial. The task fails from the beginning of the trial on."""
     plug_in_switch()
     one = WithOwnProgram('one', 1)
     one.install()
     one.set_up('nomad cluster init -allow-maintenance')
-    script = json.dumps('! test -e /etc/ill && while ! test -e /etc/ill; do sleep 0.1; done; exit 1')
+    script = json.dumps('while ! test -e /var/lib/nomad/client/maintenance/trial-errors; do sleep 0.1; done; exit 1')
     one.write('/etc/nomad.d/raw.hcl', 'plugin "raw_exec" {\nconfig { enabled = true }\n}')
     one.crash()
     one.set_up('nomad cluster init')
@@ -125,10 +125,7 @@ def single_server(results: Results) -> None:
     host.until('the job is registered', lambda: one.run('nomad job run -detach job.hcl')[0] == 0)
     host.until('the task runs', lambda: [alloc['ClientStatus'] for alloc in one.get('/v1/allocations') or []] == ['running'])
     first_level = level(one)
-    results.equal('the beginning', upgrade(one, '-force -detach -timeout 30s')[0], 0)
-    host.until('its turn has begun', lambda: (one.get('/v1/cluster/maintenance') or {}).get('Current'))
-    one.write('/etc/ill', '')
-    code, said = one.run('nomad cluster upgrade -follow')
+    code, said = upgrade(one, '-force -timeout 30s')
     results.check(code == 1 and 'job sleeper has 0 of its 1' in said, f'with a job that has become ill: {said}')
     host.until('the old program runs again', lambda: not list((one.home / 'bin').glob('.nomad-*')))
     results.equal('the level after the return', (level(one), one.is_upgraded()), (first_level, False))
