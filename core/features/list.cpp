@@ -12,12 +12,11 @@ extern const Feature kNetworkFeature;
 extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
 extern const Feature kComposeFeature;
-extern const Feature kMaintenanceFeature;
 
 std::span<const Feature* const> features() {
-  static constexpr const Feature* kAll[] = {&kVolumesFeature, &kMachinesFeature,   &kImagesFeature,
-                                            &kNetworkFeature, &kIngressFeature,    &kAlertsFeature,
-                                            &kComposeFeature, &kMaintenanceFeature};
+  static constexpr const Feature* kAll[] = {&kVolumesFeature, &kMachinesFeature, &kImagesFeature,
+                                            &kNetworkFeature, &kIngressFeature,  &kAlertsFeature,
+                                            &kComposeFeature};
   return kAll;
 }
 

@@ -25,8 +25,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const PlanRebalanc
                          .from = alloc.node_id,
                          .to = move.to->id,
                          .from_name = alloc.node_name,
-                         .to_name = move.to->name,
-                         .parts_replicas = move.parts_replicas});
+                         .to_name = move.to->name});
   }
   QueryAnswer answer;
   answer.json = std::make_shared<const std::string>(core::to_json(out));

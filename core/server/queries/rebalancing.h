@@ -17,7 +17,6 @@ struct ProposedMove {
   std::string group, name, why;
   NodeId from, to;
   std::string from_name, to_name;
-  bool parts_replicas = false;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AllocID", &ProposedMove::alloc);
@@ -30,7 +29,6 @@ struct ProposedMove {
     visit("FromNodeName", &ProposedMove::from_name);
     visit("ToNodeID", &ProposedMove::to);
     visit("ToNodeName", &ProposedMove::to_name);
-    visit("PartsReplicas", &ProposedMove::parts_replicas);
   }
 };
 struct ProposedMoves {
