@@ -60,7 +60,6 @@ def tutorial(results: Results) -> None:
     plug_in_switch()
     machines = {name: Machine(name, n) for n, name in enumerate(('one', 'two', 'three'), 1)}
     admin, ca = machines['one'], acme.Authority()
-    admin.COMMAND_SECONDS_MAX = 300  # `compose up` builds an image, beside the other scenarios that start first
     for machine in machines.values():
         acme.equip(machine)
         machine.ok('''mount -t tmpfs -o mode=755 tmpfs /var/backups
