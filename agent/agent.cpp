@@ -184,8 +184,12 @@ void Agent::start_discovery() {
 }
 
 void Agent::start_features() {
-  const AgentParts parts{loop_, config_, server_.get(), client_.get(),
-                         [this] { return use_tls(config::Config(config_)); }};
+  const AgentParts parts{loop_,
+                         config_,
+                         server_.get(),
+                         client_.get(),
+                         [this] { return use_tls(config::Config(config_)); },
+                         [this](NextProgram next) { replace_(std::move(next)); }};
   for (const auto* table : feature_tables(&Feature::agent))
     if (table->start_role != nullptr) feature_roles_.add(table->start_role(parts, log_));
 }

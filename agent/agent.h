@@ -18,6 +18,7 @@
 #include "agent/http/streams.h"
 #include "agent/log/audit_file.h"
 #include "agent/metrics/telemetry.h"
+#include "agent/process/origin.h"
 #include "agent/server/server_role.h"
 #include "agent/sign_in/sign_in.h"
 #include "agent/tls.h"
@@ -54,6 +55,8 @@ class Agent {
   void monitor_with(Monitor monitor) { api_->self.monitor = std::move(monitor); }
   // Sets what /v1/agent/reload does.
   void reload_with(std::function<core::Status()> reload) { api_->self.reload = std::move(reload); }
+  // Sets how a feature has the agent stopped, and another program started in its place.
+  void replace_with(std::function<void(NextProgram)> replace) { replace_ = std::move(replace); }
   // The configuration in force. `advertise` has the addresses where others reach this agent.
   const config::Config& config() const { return config_; }
   // Leaves gracefully: a client marks its node as down, so that its work is placed elsewhere at once; a
@@ -119,6 +122,7 @@ class Agent {
   Whereabouts whereabouts_;
   core::server::AgentFacts certificate_;
   core::Instant certificate_until_;
+  std::function<void(NextProgram)> replace_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -9,6 +9,7 @@
 #include "agent/agent.h"
 #include "agent/diagnosis.h"
 #include "agent/log/file.h"
+#include "agent/server/cluster/formation.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
@@ -37,21 +38,23 @@ void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
       ports.push_back({member.name, other->rpc_address()});
       ports.push_back({member.name, to_string(member.endpoint)});
     });
-  find_closed_ports(
-      loop_, ports, lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
-        std::vector<std::string> duplicates;
-        if (server_ && server_->leads())
-          duplicates = core::server::recent_duplicates(*server_->state(), loop_.wall());
-        const auto gather = [config = config_, closed = std::move(closed), duplicates, now = loop_.wall()] {
-          auto facts = facts_of(config);
-          facts.closed_ports = closed;
-          facts.duplicates = duplicates;
-          facts.time = {now};
-          return core::Result<core::server::AgentFacts>(std::move(facts));
-        };
-        if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
-          done(submitted.error());
-      }));
+  find_closed_ports(loop_, ports,
+                    lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
+                      std::vector<std::string> duplicates;
+                      if (server_ && server_->leads())
+                        duplicates = core::server::recent_duplicates(*server_->state(), loop_.wall());
+                      const bool is_lonely = server_ && !server_->has_leader();
+                      const auto gather = [=, config = config_, now = loop_.wall()] {
+                        auto facts = facts_of(config);
+                        if (is_lonely) facts.wrong_address = server::foreign_address(config.advertise.rpc);
+                        facts.closed_ports = closed;
+                        facts.duplicates = duplicates;
+                        facts.time = {now};
+                        return core::Result<core::server::AgentFacts>(std::move(facts));
+                      };
+                      if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
+                        done(submitted.error());
+                    }));
 }
 
 void Agent::offer_rendezvous(http::Self& self) {

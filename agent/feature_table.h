@@ -7,6 +7,7 @@
 
 #include "agent/feature.h"
 #include "agent/feature_roles.h"
+#include "agent/process/origin.h"
 #include "core/base/log.h"
 #include "core/base/result.h"
 #include "net/uv/loop.h"
@@ -27,6 +28,8 @@ struct AgentParts {
   client::ClientRole* client;    // null: no client here
   // Makes the agent read the files of its certificates again.
   std::function<core::Status()> reload_tls;
+  // Stops the agent, but not its tasks, and starts this program in its process.
+  std::function<void(NextProgram)> replace_program;
 };
 
 struct FeatureTable {

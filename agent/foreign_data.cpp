@@ -64,4 +64,14 @@ core::Status refuse_foreign_data(const config::Config& config) {
   return core::ok_status();
 }
 
+std::optional<std::string> unread_peers_file(const config::Config& config) {
+  const auto file = config.server.data_dir + "/raft/peers.json";
+  if (!config.server.enabled || !posix::exists(file)) return std::nullopt;
+  return file +
+         " is not read by this program. If most servers are lost for good, restore their state as "
+         "docs/operating/lost-machines.md describes. While the cluster has a leader, `nomad cluster remove` "
+         "takes a "
+         "lost server out.";
+}
+
 }  // namespace agent

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdlib>
 #include <map>
 #include <memory>
@@ -24,6 +25,7 @@
 #include "agent/metrics/telemetry.h"
 #include "agent/process/heap.h"
 #include "agent/process/open_files.h"
+#include "agent/process/origin.h"
 #include "agent/process/service_manager.h"
 #include "agent/process/spare_memory.h"
 #include "agent/scratch.h"
@@ -46,6 +48,17 @@ constexpr core::Duration kLeaveTimeout = 5s;
 constexpr core::Duration kStopTimeout = 30s;
 // When to tell the user what a stop is waiting for.
 constexpr core::Duration kStopPatience = 1s;
+
+// Tools for configuration restart and then reload. A SIGHUP that ended the agent would look like a clean stop
+// to systemd. So outside of the loop, the signal is only noted.
+volatile std::sig_atomic_t reload_waits = 0;
+
+void defer_reloads() {
+  struct sigaction action {};
+  action.sa_handler = [](int) { reload_waits = 1; };
+  action.sa_flags = SA_RESTART;
+  ::sigaction(SIGHUP, &action, nullptr);
+}
 
 std::string shown(const config::Config& c, const config::Addresses& addresses) {
   const auto out = "HTTP: " + addresses.http;
@@ -125,14 +138,17 @@ class Run {
     repair_.reset();
     agent_.reset();
     signals_.clear();
-    if (started_ && !again_) LOG(log_, info, "shutdown complete");
+    defer_reloads();
+    if (started_ && !again_ && !next_) LOG(log_, info, "shutdown complete");
     return code_;
   }
   // After go(): the agent has ended only to be started again.
   bool again() const { return again_; }
+  // After go(): the program that is to take the place of this one.
+  const std::optional<NextProgram>& next() const { return next_; }
 
  private:
-  // Called just before the loop runs: until then, a signal ends the process by default.
+  // Called just before the loop runs: until then, a signal other than SIGHUP ends the process by default.
   void heed_signals() {
     if (!signals_.empty()) return;
     const auto on = [this](int number, void (Run::*handle)()) {
@@ -144,6 +160,7 @@ class Run {
     on(SIGTERM, &Run::terminate);
     on(SIGHUP, &Run::reload);
     on(SIGUSR1, &Run::dump_metrics);
+    if (std::exchange(reload_waits, 0) != 0) loop_.defer([this] { reload(); });
   }
 
   void start() {
@@ -156,6 +173,7 @@ class Run {
       return sink_.listen(level, json, std::move(line));
     });
     agent_->reload_with([this] { return reload_configuration(); });
+    agent_->replace_with([this](NextProgram next) { give_way_to(std::move(next)); });
     started_ = true;
     print_banner(console_, agent_->config());
     sink_.release();
@@ -208,6 +226,7 @@ class Run {
     console_.out("==> Caught signal: " + std::string(name));
     manager_.stopping();
     again_ = false;
+    if (next_) return next_.reset(), void(code_ = code);  // it is stopping already
     if (stopping_) return end(1);
     if (!agent_) return end(code);
     stopping_ = true;
@@ -233,6 +252,15 @@ class Run {
     deadline_.arm(loop_.now() + kStopTimeout);
     if (config_.dev_mode && config_.client.enabled) patience_.arm(loop_.now() + kStopPatience);
     agent_->stop([this, code] { end(code); });
+  }
+
+  void give_way_to(NextProgram next) {
+    if (std::exchange(stopping_, true)) return;
+    LOG(log_, info, "the agent starts again with another program; its tasks keep running",
+        {"path", next.path});
+    next_ = std::move(next);
+    deadline_.arm(loop_.now() + kStopTimeout);
+    agent_->stop([this] { end(code_); });
   }
 
   void end(int code) {
@@ -302,6 +330,7 @@ class Run {
   std::unique_ptr<Agent> agent_;
   std::vector<std::unique_ptr<net::uv::Signal>> signals_;
   net::uv::Timer deadline_, alive_, patience_;
+  std::optional<NextProgram> next_;
   bool stopping_ = false, started_ = false, ended_ = false, again_ = false;
   int code_ = 1;
 };
@@ -332,6 +361,7 @@ int run_with(const config::Flags& flags, const Console& console) {
   if (const auto sentence = config::unprotected(*config, server::has_keyring(config->server.data_dir)))
     console.err("==> WARNING: " + *sentence);
   if (const auto sentence = config::open_http(*config)) console.err("==> WARNING: " + *sentence);
+  if (const auto sentence = unread_peers_file(*config)) console.err("==> WARNING: " + *sentence);
   if (config->server.enabled && config->server.bootstrap_expect == 1 && !config->dev_mode)
     console.err("==> WARNING: Bootstrap mode enabled! Potentially unsafe operation.");
   std::string files;
@@ -353,13 +383,21 @@ int run_with(const config::Flags& flags, const Console& console) {
     config->data_dir = scratch.path();
     config::complete(*config);
   }
-  for (;;) {
+  std::optional<NextProgram> next;
+  while (!next) {
     Run run(flags, loaded, *config, console);
-    if (const int code = run.go(); !run.again()) return code;
+    if (const int code = run.go(); !run.again() && !run.next()) return code;
+    next = run.next();
   }
+  return console.err("==> " + replace_process(*next).detail), 1;
 }
 
 }  // namespace
+
+void prepare_process(int argc, char** argv) {
+  note_origin(argc, argv);
+  defer_reloads();
+}
 
 int run(const config::Flags& flags, const Console& console) {
   return run_with(flags,

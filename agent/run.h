@@ -21,6 +21,15 @@ struct Console {
   std::function<void(std::string_view)> err;  // one line to stderr
 };
 
+// Set to the process id of a command that waits for this agent. The value of kTrialSignal tells it for how
+// many seconds the agent is on trial, and 0 that it no longer is. It kills an agent whose trial lasts longer,
+// and starts the installed program if one ends on trial.
+inline constexpr const char* kLauncherVariable = "NOMAD_LAUNCHER";
+inline constexpr int kTrialSignal = 12;  // SIGUSR2
+
+// Called first in the process of an agent; see agent/process/origin.h.
+void prepare_process(int argc, char** argv);
+
 // Loads the configuration, starts the agent and runs it. Returns the exit code: 0 after a graceful leave,
 // after SIGTERM, and when the service manager that started the agent stops it; else 1.
 int run(const config::Flags& flags, const Console& console);

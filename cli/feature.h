@@ -45,6 +45,14 @@ struct ReadinessProbe {
   core::Status (*ask)(const Api& api, core::server::ReadinessFacts& facts);
 };
 
+// A word of `node allow` for what the cluster may do to the machine. `state_dir` chooses among several
+// agents.
+struct MachinePermission {
+  std::string_view word;
+  core::Status (*change)(const Call& call, const std::string& state_dir, bool given);
+  bool (*is_given)(const std::string& state_dir);
+};
+
 using KeyValues = std::vector<std::pair<std::string, std::string>>;
 
 // Called after each read of a draining node, to print progress. Returns whether data has been moving.
@@ -58,6 +66,7 @@ struct Feature {
   std::span<const CommandList> commands = {};
   std::span<const HelpGroup> help_groups = {};
   std::span<const ReadinessProbe> readiness_probes = {};
+  std::span<const MachinePermission> machine_permissions = {};
 
   // Rewrites a command line of the feature's own syntax before the command is looked up.
   std::vector<std::string> (*rewrite_arguments)(const std::vector<std::string>& typed) = nullptr;

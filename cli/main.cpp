@@ -62,6 +62,7 @@ int main(int argc, char** argv) {
   if (first == "-autocomplete-install" || first == "-autocomplete-uninstall")
     return teach_shells(terminal, first == "-autocomplete-install");
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  if (argc > 1 && arguments[0] == "agent") agent::prepare_process(argc, argv);
   cli::hide_secret_arguments(argc, argv);
   return terminal.end(cli::dispatch(context, arguments));
 }

@@ -107,7 +107,14 @@ released: $(RELEASED) $(RELEASE_04)
 released-0.3: $(RELEASE_03)
 released-optimized: $(RELEASED)-optimized
 
+# The release after this one, to which the tests of `cluster upgrade` go.
+NEXT := $(OUT)/nomad-next
+$(NEXT): $(call objects,tests/next_release) $(PROGRAM_PARTS)
+	$(Q)$(CXX) $(LDFLAGS) -s $^ $(LIBS) -o $@
+next-release: $(NEXT)
+
 WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
+  NOMAD_NEXT_BIN='$(CURDIR)/$(NEXT)' \
   NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' \
   NOMAD_RELEASE_04_BIN='$(CURDIR)/$(RELEASE_04)' \
   NOMAD_RELEASE_03_BIN='$(CURDIR)/$(RELEASE_03)'
@@ -143,7 +150,7 @@ endif
 INTEGRATION := build/quick/integration
 test-all-programs: | $(filter demo test,$(MAKECMDGOALS))
 	@$(MAKE) --no-print-directory SAN= VARIANT=quick $(INTEGRATION)
-	@$(MAKE) --no-print-directory program simulator
+	@$(MAKE) --no-print-directory program simulator next-release
 	@$(MAKE) --no-print-directory released
 test-all: test-all-programs
 	@$(MAKE) --no-print-directory run-test-all
@@ -163,7 +170,7 @@ ifneq ($(words $(FEATURE))$(filter $(FEATURES),$(FEATURE)),1$(FEATURE))
 $(error No feature is named "$(FEATURE)"; choose one of: $(FEATURES))
 endif
 # The features that each simulator drives.
-IN_SERVER_SIM := alerts compose machines
+IN_SERVER_SIM := alerts compose machines maintenance
 IN_CLIENT_SIM := ingress
 IN_CLUSTER_SIM := images ingress machines network volumes
 FEATURE_SEEDS := $(strip \
@@ -173,7 +180,7 @@ FEATURE_SEEDS := $(strip \
 FEATURE_TESTS := $(foreach folder,$(FEATURE_UNITS),$(call unit_name,$(folder)))
 # The integration cases that have the feature's name as a tag.
 FEATURE_CASES := $(if $(shell grep -rlF '[$(FEATURE)]' tests/integration),$(call integration_name,))
-test: $(PROGRAM) $(FEATURE_TESTS) $(FEATURE_CASES) $(if $(FEATURE_SEEDS),$(OUT)/sim) | released
+test: $(PROGRAM) $(NEXT) $(FEATURE_TESTS) $(FEATURE_CASES) $(if $(FEATURE_SEEDS),$(OUT)/sim) | released
 	@$(STACK) $(WITH_PROGRAM) $(PACE) tests/run.sh $(FEATURE_TESTS) $(FEATURE_SEEDS) \
 	  $(FEATURE_CASES:%='env NAME=[$(FEATURE)] tests/end_to_end/main.py --cases %') \
 	  'tests/end_to_end/main.py --scenarios features/$(FEATURE)/'
@@ -202,7 +209,7 @@ test-kernel: kernel-programs | $(filter demo test,$(MAKECMDGOALS))
 
 # ---- other tests of the real program ----
 
-scenarios: $(PROGRAM) | released
+scenarios: $(PROGRAM) $(NEXT) | released
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
 scenarios-0.3: $(PROGRAM) | released-0.3
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py --release-0.3
@@ -215,7 +222,7 @@ test-real: build/nomad
 soak: $(PROGRAM) | $(RELEASED)
 	@$(WITH_PROGRAM) SEED='$(SEED)' tests/soak/run.py
 
-guest-test: deb
+guest-test: deb $(NEXT)
 	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH) '$(ONLY)'
 
 dist-test: dist
@@ -268,7 +275,7 @@ standalone:
 check-all:
 	@tests/check_all.py $(ONLY)
 
-.PHONY: released released-0.3 scenarios-0.3 test-0.3 released-optimized test-deps bench-programs \
+.PHONY: next-release released released-0.3 scenarios-0.3 test-0.3 released-optimized test-deps bench-programs \
   kernel-programs test-kernel simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \

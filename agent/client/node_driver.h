@@ -108,6 +108,7 @@ class NodeDriver final : public LocalNode {
   core::client::TaskEnv env(const core::model::AllocPtr& alloc, const std::string& task);
   // The same without the variables of `env` templates, for the templates themselves.
   core::client::TaskEnv env_for_templates(const core::model::AllocPtr& alloc, const std::string& task);
+  bool is_alone() const { return client_.is_alone(); }
   void set_hook_env(const core::client::TaskId& task, HookEnv env) { hook_env_[task] = std::move(env); }
   // See Driver::prefetch(). The image is held as long as the result exists.
   std::unique_ptr<SetupStep> hold_image(const core::model::AllocPtr& alloc, const std::string& task,

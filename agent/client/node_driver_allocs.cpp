@@ -8,6 +8,7 @@
 #include "agent/client/logs/kept_logs.h"
 #include "agent/client/node_driver.h"
 #include "core/client/disks/local_data.h"
+#include "core/model/alloc/proxy.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {
@@ -108,7 +109,7 @@ void NodeDriver::set_up(const AllocSetup::Request& request, const net::uv::Done<
 void NodeDriver::write_directories(const AllocSetup::Request& request,
                                    const net::uv::Done<core::Unit>& done) {
   std::vector<std::string> tasks;
-  Guests guests{.proxy = request.alloc->ns == core::model::kIngressNamespace};
+  Guests guests{.proxy = core::model::is_proxy(*request.alloc)};
   if (const auto* group = cc::group_of(*request.alloc))
     for (const auto& task : group->tasks) {
       tasks.push_back(task.name);

@@ -9,6 +9,7 @@
 #include "agent/client/templates/rendering.h"
 #include "core/base/limits.h"
 #include "core/client/task_events.h"
+#include "core/model/alloc/proxy.h"
 #include "store/env_posix.h"
 #include "store/replace_file.h"
 
@@ -324,7 +325,9 @@ void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
                   .done = request.final,
                   .running_since = request.running_since,
                   .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); },
-                  .writes = request.writes};
+                  .writes = request.writes,
+                  .keeps_copies = !rehearsal_ && core::model::is_proxy(*request.alloc)};
+  job.uses_copies = job.keeps_copies && node_->is_alone();
   for (auto& file : job.templates) {
     file.source = env.replace(file.source);
     // Only `secret` blocks have no destination.

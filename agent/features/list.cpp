@@ -12,11 +12,12 @@ extern const Feature kNetworkFeature;
 extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
 extern const Feature kComposeFeature;
+extern const Feature kMaintenanceFeature;
 
 std::span<const Feature* const> features() {
-  static constexpr const Feature* kAll[] = {&kNetworkFeature, &kMachinesFeature, &kVolumesFeature,
-                                            &kImagesFeature,  &kIngressFeature,  &kAlertsFeature,
-                                            &kComposeFeature};
+  static constexpr const Feature* kAll[] = {&kNetworkFeature, &kMachinesFeature,   &kVolumesFeature,
+                                            &kImagesFeature,  &kIngressFeature,    &kAlertsFeature,
+                                            &kComposeFeature, &kMaintenanceFeature};
   return kAll;
 }
 

@@ -12,7 +12,7 @@ maintainer='nomad-cpp authors <authors@nomad-cpp.example>'
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(date +%s)}
 export SOURCE_DATE_EPOCH LC_ALL=C
 if [ -z "${VERSION:-}" ]; then
-  VERSION=$(sed -n 's/.*kOwnVersion = "\(.*\)";/\1/p' "$root/core/base/version.h")
+  VERSION=$(sed -n 's/.*kOwnVersion = "\(.*\)";/\1/p' "$root/core/base/version.cpp")
   commit=$(TZ=UTC git -C "$root" log -1 --format=%cd.%h --abbrev=8 --date=format-local:%Y%m%d%H%M%S 2>/dev/null || true)
   [ -z "$commit" ] || VERSION=$VERSION+$commit
 fi

@@ -75,6 +75,11 @@ void ServiceManager::stopping() const { tell("STOPPING=1"); }
 
 void ServiceManager::alive() const { tell("WATCHDOG=1"); }
 
+void ServiceManager::end_us_after(core::Duration time) const {
+  if (!alive_every_)
+    tell("WATCHDOG_USEC=" + microseconds(time));  // otherwise a program that hangs is ended anyway
+}
+
 bool ServiceManager::keeps_log_of(int descriptor) const {
   struct stat info {};
   if (journal_.empty() || ::fstat(descriptor, &info) != 0) return false;

@@ -29,6 +29,8 @@ class ServiceManager {
   void reloading(core::Duration monotonic) const;  // ready() follows
   void stopping() const;
   void alive() const;
+  // Has the agent ended unless it calls alive() within this time. Zero: only as the unit says.
+  void end_us_after(core::Duration time) const;
   // How often to call alive(): twice within the time after which systemd would end the agent.
   std::optional<core::Duration> alive_every() const { return alive_every_; }
 

@@ -57,6 +57,7 @@ struct ServiceParts {
   ServerDriver& driver;
   Queries& queries;
   Secrets& secrets;
+  std::string data_dir;  // the server's
 };
 
 // All outlive the role.

@@ -310,7 +310,8 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   });
   for (const auto* table : feature_tables(&Feature::server)) {
     if (table->make_service == nullptr) continue;
-    feature_services_.push_back(table->make_service({loop_, *driver_, *queries_, *secrets_}));
+    feature_services_.push_back(
+        table->make_service({loop_, *driver_, *queries_, *secrets_, config.server.data_dir}));
     service_->add(*feature_services_.back());
   }
   TRY(listener_, RpcListener::listen(

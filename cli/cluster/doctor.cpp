@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `doctor`: asks the agents for their facts, and prints what core/server/cluster/diagnosis.h finds in them.
+#include "cli/cluster/doctor.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,6 +17,7 @@
 #include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/readiness.h"
 #include "core/server/queries/losses.h"
+#include "core/server/queries/rebalancing.h"
 
 namespace cli::enroll {
 namespace {
@@ -23,7 +26,6 @@ using core::server::Finding;
 using core::server::Verdict;
 
 constexpr core::Duration kDoctorTimeout = std::chrono::seconds(10);
-constexpr std::int64_t kNodesAsked = 100;
 
 struct Report {
   Verdict verdict = Verdict::ok;
@@ -72,7 +74,9 @@ struct MeasuredVolume {
 
 class Examination {
  public:
-  explicit Examination(const Call& call) : call_(call), api_(call.api) { api_.use_timeout(kDoctorTimeout); }
+  Examination(const Call& call, DoctorScope scope) : call_(call), scope_(scope), api_(call.api) {
+    api_.use_timeout(kDoctorTimeout);
+  }
 
   std::vector<Finding> run() {
     if (const auto asked = ask({}); !asked.ok()) {
@@ -96,10 +100,11 @@ class Examination {
       unknown("problems", "the list of problems", problems.error());
     facts_.now = call_.context.now();
     for (auto& finding : core::server::examine_cluster(facts_)) findings_.push_back(std::move(finding));
-    if (call_.has("production"))
+    if (scope_.production)
       for (auto& finding : core::server::examine_readiness(ask_readiness()))
         findings_.push_back(std::move(finding));
-    ask_losses();
+    ask_replicas();
+    if (scope_.losses) ask_losses();
     std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::verdict);
     return findings_;
   }
@@ -145,7 +150,7 @@ class Examination {
   void ask_nodes() {
     const auto nodes = decoded<std::vector<NodeStub>>(api_.get("/v1/nodes"));
     if (!nodes.ok()) return unknown("nodes", "the nodes", nodes.error());
-    const auto most = call_.number("nodes", kNodesAsked);
+    const auto most = scope_.nodes;
     std::int64_t up = 0;
     for (const auto& node : *nodes) {
       if (node.status == "down" || node.status == "disconnected")
@@ -158,6 +163,17 @@ class Examination {
     if (facts_.down_nodes.empty() || up > most)
       findings_.push_back({"nodes", Verdict::ok,
                            fmt::format("{} up, {} checked", up, std::clamp<std::int64_t>(most, 0, up))});
+  }
+
+  // A token that may not ask is no reason for a warning: the finding is about jobs that it cannot read.
+  void ask_replicas() {
+    const auto proposed = decoded<core::server::ProposedMoves>(api_.get("/v1/system/rebalance"));
+    for (const auto& move : proposed.ok() ? proposed->moves : std::vector<core::server::ProposedMove>())
+      if (move.parts_replicas)
+        findings_.push_back({"replicas", Verdict::warning,
+                             "all instances of group " + move.group + " of job " + move.job_id.text +
+                                 " run on " + move.from_name,
+                             "Part them, without a failed request: nomad system rebalance -apply"});
   }
 
   // What a loss would cost is no fault, so it stays out of the exit code.
@@ -245,6 +261,7 @@ class Examination {
   }
 
   const Call& call_;
+  DoctorScope scope_;
   Api api_;
   core::server::ClusterFacts facts_;
   std::vector<NodeStub> checked_;
@@ -253,7 +270,8 @@ class Examination {
 };
 
 core::Result<int> doctor(Call& call) {
-  Report report{.findings = Examination(call).run()};
+  Report report{.findings = examine(call, {.production = call.has("production"),
+                                           .nodes = call.number("nodes", DoctorScope().nodes)})};
   for (const auto& finding : report.findings) report.verdict = std::max(report.verdict, finding.verdict);
   if (call.has("json")) {
     TRY(const auto json, core::json::parse(core::to_json(report)));
@@ -270,6 +288,9 @@ core::Result<int> doctor(Call& call) {
 }
 
 }  // namespace
+
+std::vector<Finding> examine(const Call& call, DoctorScope scope) { return Examination(call, scope).run(); }
+
 }  // namespace cli::enroll
 
 namespace cli {

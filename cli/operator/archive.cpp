@@ -5,7 +5,7 @@
 #include <cstring>
 #include <utility>
 
-#include "core/base/tar.h"
+#include "core/base/text/tar.h"
 #include "net/http/zip.h"
 
 namespace cli {

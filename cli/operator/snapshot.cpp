@@ -16,6 +16,7 @@
 #include "cli/commands.h"
 #include "cli/common/restore_text.h"
 #include "cli/feature.h"
+#include "cli/operator/saved_state.h"
 #include "core/base/limits.h"
 
 namespace cli {
@@ -58,17 +59,7 @@ core::Status download(const Api& api, bool stale, const std::string& path) {
 }
 
 core::Result<int> save_snapshot(Call& call) {
-  const auto path = call.words.empty() ? default_name(call.context.now()) : call.word(0);
-  if (exists(path))
-    return core::Error{core::Errc::conflict, "Destination file already exists: \"" + path + "\""};
-  const auto unchecked = path + ".unverified";
-  if (auto saved = download(call.api, call.has("stale"), unchecked); !saved.ok()) {
-    std::remove(unchecked.c_str());
-    return std::move(saved).error();
-  }
-  if (std::rename(unchecked.c_str(), path.c_str()) != 0)
-    return core::Error{core::Errc::io, "Failed to rename \"" + unchecked + "\": " + system_error()};
-  call.out("State file written to " + path);
+  TRY(save_state(call, call.word(0), call.has("stale")));
   return 0;
 }
 
@@ -143,6 +134,21 @@ core::Result<int> snapshot_state(Call& call) {
 }
 
 }  // namespace
+
+core::Status save_state(const Call& call, const std::string& named, bool stale) {
+  const auto path = named.empty() ? default_name(call.context.now()) : named;
+  if (exists(path))
+    return core::Error{core::Errc::conflict, "Destination file already exists: \"" + path + "\""};
+  const auto unchecked = path + ".unverified";
+  if (auto saved = download(call.api, stale, unchecked); !saved.ok()) {
+    std::remove(unchecked.c_str());
+    return std::move(saved).error();
+  }
+  if (std::rename(unchecked.c_str(), path.c_str()) != 0)
+    return core::Error{core::Errc::io, "Failed to rename \"" + unchecked + "\": " + system_error()};
+  call.out("State file written to " + path);
+  return core::ok_status();
+}
 
 Commands operator_snapshot_commands() {
   return {

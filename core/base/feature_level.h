@@ -17,7 +17,9 @@ inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announ
 inline constexpr FeatureLevel kLevel4{4};  // release 0.4
 inline constexpr FeatureLevel kLevel5{5};  // release 0.5
 inline constexpr FeatureLevel kLevel6{6};  // release 0.6
-inline constexpr FeatureLevel kOwnLevel = kLevel6;
+inline constexpr FeatureLevel kNewestLevel = kLevel6;
+// The level that this program announces; see version.cpp.
+extern const FeatureLevel kOwnLevel;
 
 // The release that introduced the level, for messages.
 inline std::string release_of(FeatureLevel level) { return "0." + to_string(level); }

@@ -10,8 +10,8 @@ namespace core {
 // on ${attr.nomad.version} and by tools that need a minimum version. A feature of that release that is
 // missing here is refused with an error that names it.
 inline constexpr std::string_view kVersion = "1.10.0";
-// The version of this program itself.
-inline constexpr std::string_view kOwnVersion = "0.6.0";
+// The version of this program itself; see version.cpp.
+extern const std::string_view kOwnVersion;
 
 #ifdef __OPTIMIZE__
 constexpr bool kOptimized = true;

@@ -61,6 +61,7 @@ Output Client::step(const Input& input, Now now) {
   }
   catch_up(now, out);
   std::visit([&](const auto& in) { on(in, now, out); }, input);
+  start_proxies_alone(now, out);
   follow_restore(now, out);
   follow_halt(now, out);
   look_at_touched(now, out);
@@ -493,8 +494,7 @@ void Client::on(const Woke&, Now now, Output& out) {
 // The last measurement is out of date and is dropped.
 void Client::measure(Output& out) {
   dead_.set_disk({});
-  if (!measuring_) out.save.then.push_back(MeasureDisk{});
-  measuring_ = true;
+  if (!std::exchange(measuring_, true)) out.save.then.push_back(MeasureDisk{});
 }
 
 }  // namespace core::client

@@ -45,6 +45,8 @@ class Client {
 
   // Null if the allocation is not on this node.
   const AllocRunner* alloc(const AllocId& id) const;
+  // It has waited for the servers since its start, in vain.
+  bool is_alone() const { return tried_alone_ && !presence_.heard(); }
   const std::map<AllocId, AllocRunner>& allocs() const { return allocs_; }
   bool registered() const { return contact_.registered() && !removed_; }
   std::optional<Instant> heard_at() const { return contact_.heard_at(); }
@@ -118,6 +120,7 @@ class Client {
   std::optional<Lease> disconnect_lease(const TaskId& id) const;
   void catch_up(Now now, Output& out);
   void confirm_after_pause();
+  void start_proxies_alone(Now now, Output& out);
   void renew_leases(Output& out);
   void renew_leases(const AllocId& id, Output& out);
   void stop_disconnected(Now now, Output& out);
@@ -155,6 +158,7 @@ class Client {
   std::optional<std::set<AllocId>> kept_;  // Assigned::kept; unset until the first list
   std::set<AllocId> leased_;               // those whose tasks have leases
   std::set<AllocId> refetching_;           // not confirmed since the agent was paused
+  bool tried_alone_ = false;
   VolumeLeases volume_leases_;
   std::size_t removing_ = 0;
   bool begun_ = false;

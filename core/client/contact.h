@@ -33,6 +33,8 @@ class Contact {
   std::optional<Instant> next_deadline() const { return deadline_; }
   // The servers know this node.
   bool registered() const { return registered_; }
+  // The servers have said that another machine holds this node.
+  bool duplicate() const { return duplicate_; }
   // When a server last accepted a registration or heartbeat; nullopt if none has yet.
   std::optional<Instant> heard_at() const { return heard_at_; }
   // The time from then until the next heartbeat.

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -35,6 +36,12 @@ inline constexpr std::uint32_t kDeliveries = 3;
 inline constexpr Duration kReportAgain = 30s;
 // No timer notices that the wall clock was corrected, so WaitUntil is compared with it at least this often.
 inline constexpr Duration kClockCheck = 30s;
+
+// True for the evaluation of a system job after a change of a node. It goes before all others: a service can
+// use the room of any node, but would leave this one without its log shipper for good.
+inline bool equips_node(const model::Evaluation& eval) {
+  return !eval.node_id.empty() && eval.type == "system";
+}
 
 struct Lease {
   model::EvalPtr eval;
@@ -83,9 +90,12 @@ class EvalBroker {
     std::uint32_t deliveries = 0;
     enum class Where { waiting, held_back, ready, leased, failed, superseded } where = Where::waiting;
   };
-  // Highest priority first, then oldest, then id.
+  // Those that equip a node, then the highest priority, then the oldest, then id.
   using Rank = std::tuple<std::int64_t, Index, EvalId>;
-  static Rank rank(const model::Evaluation& eval) { return {-eval.priority, eval.create_index, eval.id}; }
+  static Rank rank(const model::Evaluation& eval) {
+    return {equips_node(eval) ? std::numeric_limits<std::int64_t>::min() : -eval.priority, eval.create_index,
+            eval.id};
+  }
 
   // Every evaluation that is held is in exactly one place.
   void check() const;

@@ -13,9 +13,22 @@
 
 namespace core::procedures {
 
-enum class Kind { move, backup, restore, removal, ca_rotation, certificate, failover, up, down };
-constexpr std::array<std::string_view, 9> words(Kind) {
-  return {"move", "backup", "restore", "removal", "ca-rotation", "certificate", "failover", "up", "down"};
+enum class Kind {
+  move,
+  backup,
+  restore,
+  removal,
+  ca_rotation,
+  certificate,
+  failover,
+  up,
+  down,
+  upgrade,
+  reboot
+};
+constexpr std::array<std::string_view, 11> words(Kind) {
+  return {"move",     "backup", "restore", "removal", "ca-rotation", "certificate",
+          "failover", "up",     "down",    "upgrade", "reboot"};
 }
 // Such a procedure has the rights and the history of its job.
 constexpr bool is_about_job(Kind kind) { return kind == Kind::up || kind == Kind::down; }

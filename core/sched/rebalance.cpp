@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
+#include "core/model/alloc/absence.h"
 #include "core/model/alloc/migration.h"
 #include "core/model/cluster/overlay.h"
 #include "core/sched/feasible/feasible.h"
@@ -77,8 +79,19 @@ class Rebalancing {
     const auto blocked = blocked_groups();
     for (const auto& [job, group] : blocked)
       if (left_ > 0) make_room(*job, group);
+    part_all();
     while (left_ > 0 && even_out()) {
     }
+    return std::move(moves_);
+  }
+
+  std::vector<Move> only_part() {
+    part_all();
+    return std::move(moves_);
+  }
+
+  std::vector<Move> only_move(const std::vector<AllocPtr>& allocs) {
+    for (const auto& alloc : allocs) try_move(alloc, "leaves its node");
     return std::move(moves_);
   }
 
@@ -89,8 +102,9 @@ class Rebalancing {
   // Allocations that were told to move and still run, or whose successors do not run yet.
   std::size_t moves_under_way() const {
     std::size_t out = 0;
-    const auto moves = [](const AllocPtr& alloc) {
-      return alloc && alloc->desired_transition.elsewhere.value_or(false);
+    const auto moves = [&](const AllocPtr& alloc) {
+      return alloc && alloc->desired_transition.elsewhere.value_or(false) &&
+             !has_failed_to_leave(view_, *alloc);
     };
     view_.each_job([&](const JobPtr& job) {
       if (job->type != model::JobType::service) return;
@@ -134,21 +148,24 @@ class Rebalancing {
     if (std::any_of(deployments.begin(), deployments.end(), [](const auto& d) { return d->active(); }))
       return known->second;
     const auto missing = group.migrate ? group.migrate->max_parallel : 1;
+    std::int64_t surging = 0;
     known->second = missing - group.count.value_or(1);
     for (const auto& alloc : view_.allocs_of(model::key(job))) {
       if (alloc->task_group != group.name || alloc->terminal()) continue;
       const bool moving = alloc->desired_transition.migrate.value_or(false) ||
                           (alloc->deployment_id->empty() && model::awaits_verdict(*alloc));
       if (alloc->client_status == ClientStatus::running && !moving) ++known->second;
+      if (alloc->desired_transition.surge.value_or(false) && !has_failed_to_leave(view_, *alloc)) ++surging;
     }
-    known->second = std::clamp<std::int64_t>(known->second, 0, missing);
+    known->second = std::max<std::int64_t>(std::min<std::int64_t>(known->second, missing) - surging, 0);
     return known->second;
   }
 
   // The group if the allocation may move.
   const model::TaskGroup* may_move(const model::Allocation& alloc) {
     if (alloc.terminal() || alloc.client_status != ClientStatus::running || alloc.is_canary()) return nullptr;
-    if (alloc.desired_transition.migrate.value_or(false)) return nullptr;
+    if (alloc.desired_transition.migrate.value_or(false) || alloc.desired_transition.surge.value_or(false))
+      return nullptr;
     const auto job = view_.job(alloc.job_key());
     if (!job || job->stop || job->type != model::JobType::service || !is_current(alloc, *job)) return nullptr;
     const auto* const group = job->group(alloc.task_group);
@@ -300,6 +317,33 @@ class Rebalancing {
     return fits(used) ? out : Way{};
   }
 
+  // ---- replicas on different nodes ----
+
+  bool try_move(const AllocPtr& alloc, const std::string& why) {
+    model::NodePtr to;
+    auto plan = moved(*alloc, world_, to);
+    if (!plan) return false;
+    Trial trial;
+    trial.plans.push_back(std::move(*plan));
+    trial.moves.push_back({alloc, to, why});
+    accept(std::move(trial));
+    return true;
+  }
+
+  // One move of each group is enough to outlast the loss of a node.
+  void part_all() {
+    view_.each_job([&](const JobPtr& job) {
+      if (job->type != model::JobType::service ||
+          std::ranges::none_of(job->groups, [](const auto& group) { return group.count.value_or(1) > 1; }))
+        return;
+      std::set<std::string> tried;
+      for (const auto& alloc : view_.pick_of(model::key(*job), model::is_live))
+        if (left_ > 0 && tried.insert(alloc->task_group).second && is_crowded_replica(view_, *alloc) &&
+            may_move(*alloc) != nullptr && try_move(alloc, "parts replicas that are all on one node"))
+          moves_.back().parts_replicas = true;
+    });
+  }
+
   // ---- a lower spread of load ----
 
   // Whether the load is to be spread in the node's pool.
@@ -361,6 +405,44 @@ class Rebalancing {
 std::vector<Move> rebalance(const model::StateView& view, std::size_t moves_max, SelectOptions options,
                             Rng& rng) {
   return Rebalancing(view, moves_max, options, rng).run();
+}
+
+std::vector<Move> part_replicas(const model::StateView& view, std::size_t moves_max, SelectOptions options,
+                                Rng& rng) {
+  return Rebalancing(view, moves_max, options, rng).only_part();
+}
+
+std::vector<Move> move_elsewhere(const model::StateView& view, const std::vector<model::AllocPtr>& allocs,
+                                 SelectOptions options, Rng& rng) {
+  return allocs.empty() ? std::vector<Move>()
+                        : Rebalancing(view, allocs.size(), options, rng).only_move(allocs);
+}
+
+bool has_failed_to_leave(const model::StateView& view, const model::Allocation& alloc) {
+  if (!alloc.desired_transition.surge.value_or(false)) return false;
+  model::AllocPtr last;
+  for (const auto& other : view.allocs_of(alloc.job_key()))
+    if (other->name == alloc.name && !other->is_canary() &&
+        other->create_index > (last ? *last : alloc).create_index)
+      last = other;
+  return last && last->is_unhealthy();
+}
+
+bool may_surge(const model::TaskGroup& group) {
+  return !keeps_data(group) && !group.every_node && !model::absence(group).stop_after &&
+         std::ranges::all_of(group.volumes, [](const auto& volume) { return volume.second.read_only; });
+}
+
+bool is_crowded_replica(const model::StateView& view, const model::Allocation& alloc) {
+  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  if (group == nullptr || alloc.job->type != model::JobType::service || !may_surge(*group)) return false;
+  std::size_t count = 0;
+  for (const auto& other : view.pick_of(alloc.job_key(), model::is_live)) {
+    if (other->task_group != alloc.task_group) continue;
+    if (other->node_id != alloc.node_id || other->client_status != ClientStatus::running) return false;
+    ++count;
+  }
+  return count > 1;
 }
 
 }  // namespace core::sched

@@ -73,6 +73,7 @@ class Pass {
     for (const auto& stop : work.stops) add(stop);
     for (auto& group : work.groups) begin(group);
     if (std::any_of(work.groups.begin(), work.groups.end(), has_work)) place_all(work);
+    spare_unreplaced(work, out_.plan, fleet_.view());
     await(std::move(work.later));
     await_return(work);
     deploying_->finish(out_.plan, work.groups);

@@ -121,6 +121,9 @@ struct FeatureTable {
                           RecordChanges&) = nullptr;
   // Makes a trial cluster forget each way to reach the machines of the cluster that it was restored from.
   void (*isolate_trial)(const model::StateView& restored, Takeover&) = nullptr;
+  // May keep the cluster at a feature level, although all servers have a higher one.
+  void (*hold_level)(const model::StateView&, const raft::Configuration& servers,
+                     std::optional<FeatureLevel>& ceiling) = nullptr;
 
   // ---- machines that leave ----
 

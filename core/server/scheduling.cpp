@@ -140,6 +140,7 @@ std::vector<ScheduleTask> take_batch(State& s) {
     auto lease = s.duties->broker.dequeue(s.now);
     ASSERT(lease.has_value());
     allocs += allocs_wanted(s, *lease->eval);
+    s.duties->alone |= leader::equips_node(*lease->eval);
     tasks.push_back({.eval = std::move(lease->eval),
                      .token = std::move(lease->token),
                      .seed = s.rng.next(),
@@ -170,8 +171,9 @@ bool is_again_due(const Duties& duties) {
 }
 
 // None while plans wait to be checked: a worker would not see them, and would give their room away again.
-// While something is scheduled again, no other worker places. All workers prefer the same nearly full nodes,
-// so it could otherwise lose that race until its attempts are used up, and then wait for a minute.
+// While a node is equipped or something is scheduled again, no other worker places. All workers prefer the
+// same nearly full nodes, so it could otherwise lose that race until its attempts are used up, and then wait
+// for a minute.
 std::optional<std::uint32_t> idle_worker(const State& s) {
   const auto& duties = *s.duties;
   if (duties.plans.size() > 0) return std::nullopt;

@@ -25,6 +25,9 @@ void advance_loading(State& s, Output& out) {
 void read_settings(State& s) {
   s.scheduler = model::scheduler_config(*s.view, s.config.scheduler);
   s.levels.set_in_force(model::cluster_level(*s.view));
+  std::optional<FeatureLevel> ceiling;
+  call_hooks(&Feature::server, &FeatureTable::hold_level, *s.view, s.raft.status().configuration, ceiling);
+  s.levels.set_ceiling(ceiling);
   s.records_seen = s.view->records_index();
 }
 

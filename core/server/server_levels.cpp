@@ -63,7 +63,7 @@ void ServerLevels::find_lowest() {
 }
 
 std::optional<FeatureLevel> ServerLevels::raise() const {
-  return lowest_ > in_force_ ? std::optional(lowest_) : std::nullopt;
+  return usable() > in_force_ ? std::optional(usable()) : std::nullopt;
 }
 
 std::string ServerLevels::describe(const raft::Peer& server) const {
@@ -81,8 +81,10 @@ Status ServerLevels::check(const model::Event& event) const {
   if (needed.level <= common()) return Unit{};
   const auto behind = std::find_if(configuration_.peers.begin(), configuration_.peers.end(),
                                    [&](const raft::Peer& peer) { return level_of(peer.id) < needed.level; });
-  ASSERT(behind != configuration_.peers.end());
-  return refusal(needed, *behind);
+  if (behind != configuration_.peers.end()) return refusal(needed, *behind);
+  ASSERT(ceiling_.has_value());
+  return Error{Errc::rejected, needed.feature + " needs release " + release_of(needed.level) +
+                                   ", which comes into force when the upgrade has ended"};
 }
 
 Status ServerLevels::check_job(const model::Job& job) const {

@@ -22,6 +22,8 @@ class ServerLevels {
   void add(ServerAnnounced announced);
   // The level in force in the state: no server below it is admitted, so none has to be asked.
   void set_in_force(FeatureLevel level) { in_force_ = level; }
+  // While an upgrade can still be undone, nothing of a higher level is written, whatever the servers have.
+  void set_ceiling(std::optional<FeatureLevel> level) { ceiling_ = level; }
 
   // Empty if the server has not announced it.
   std::string name_of(const ServerId& server) const {
@@ -30,7 +32,7 @@ class ServerLevels {
   }
 
   // The highest level that all servers have.
-  FeatureLevel common() const { return in_force_ >= kLevel3 ? std::max(in_force_, lowest_) : lowest_; }
+  FeatureLevel common() const { return in_force_ >= kLevel3 ? std::max(in_force_, usable()) : usable(); }
   // The level that is to come into force, if all servers have a higher one than the state.
   std::optional<FeatureLevel> raise() const;
   // Errc::rejected, with the name of a server that cannot apply the event.
@@ -42,6 +44,7 @@ class ServerLevels {
   Status check_forwarded(const Command& command, const ServerId& leader) const;
 
  private:
+  FeatureLevel usable() const { return std::min(lowest_, ceiling_.value_or(lowest_)); }
   FeatureLevel level_of(const ServerId& server) const;
   void find_lowest();
   std::string describe(const raft::Peer& server) const;
@@ -50,6 +53,7 @@ class ServerLevels {
   raft::Configuration configuration_;
   std::map<ServerId, ServerAnnounced> announced_;
   FeatureLevel in_force_ = kLevel2, lowest_ = kOwnLevel;
+  std::optional<FeatureLevel> ceiling_;
 };
 
 // Errc::rejected if a server of this level must not join a cluster in which `in_force` holds.

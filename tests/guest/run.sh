@@ -25,13 +25,14 @@ new=$(agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
-needed_by_old=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
+needed_by() { dpkg-deb -f "$1" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//'; }
+needed_by_old=$(needed_by "$old")
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 passed=0
 failed=0
 
-try_on() {  # RELEASE CHECKS [PACKAGES]
+try_on() {  # RELEASE CHECKS [PACKAGES [FILE...]]
   local machine=$folder/$1 needed="${3:-} crun golang-github-containers-common nftables apparmor busybox-static" made_of
   made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
   if [ "$(cat "$machine/made-of" 2>/dev/null)" != "$made_of" ]; then
@@ -39,22 +40,29 @@ try_on() {  # RELEASE CHECKS [PACKAGES]
       { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
     echo "$made_of" >"$machine/made-of"
   fi
-  tests/guest/machine.sh run "$machine" tests/guest/{"$2",lib.sh,jobs} "$packages"/{old,new}.deb tests/demo/pack_busybox.sh | stdbuf -oL tr -d '\r' | tee "$out"
+  tests/guest/machine.sh run "$machine" tests/guest/{"$2",lib.sh,jobs} "$packages"/{old,new}.deb "${@:4}" tests/demo/pack_busybox.sh | stdbuf -oL tr -d '\r' | tee "$out"
   passed=$((passed + $(grep -c '^ok ' "$out")))
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
   grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
 }
-for part in ${2:-package signals standby network}; do
+for part in ${2:-package signals standby maintenance network}; do
   case $part in
     package) try_on bookworm checks.sh "$needed_by_old btrfs-progs" ;;
     signals) try_on trixie signal_checks.sh ;;
     standby) try_on bookworm standby_checks.sh "$needed_by_old btrfs-progs" ;;
+    maintenance)  # The next release needs the libraries of the Debian on which it was linked.
+      next=${NOMAD_NEXT_BIN:-build/release/nomad-next}
+      mv "$(VERSION=99.0.0 agent/package/deb.sh "$next" "$packages")" "$packages/next.deb" || fail "cannot pack $next"
+      mkdir "$packages/next"
+      libraries=$(needed_by "$("$released/agent/package/deb.sh" "$next" "$packages/next")")
+      try_on "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" maintenance_checks.sh "$libraries btrfs-progs" "$packages/next.deb"
+      ;;
     network)
       tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
       passed=$((passed + $(grep -c '^ok ' "$out")))
       failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
       ;;
-    *) fail "no part is called $part; there are package, signals, standby and network" ;;
+    *) fail "no part is called $part; there are package, signals, standby, maintenance and network" ;;
   esac
 done
 echo "$passed passed, $failed failed"

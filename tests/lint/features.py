@@ -20,6 +20,7 @@ FEATURES = {
     'images': r'pushed.?image|image.?blob|node.?images|stamp.?images|images?.?stamp|registry.?login|depot',
     'ingress': r'ingress|traefik|\blego\b',
     'machines': r'join.?ticket|enrollment|ca.?rotation|rotate.?ca\b|cluster (?:init|join|remove)|::removal\b',
+    'maintenance': r'maintenance|cluster (?:upgrade|reboot)',
     'network': r'cluster.?network|cluster.?mode|wireguard',
     'volumes': r'standby|volume.?(?:move|backup|cop(?:y|ies))|move.?volume|restic|btrfs|trash',
 }

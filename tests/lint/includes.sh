@@ -106,5 +106,5 @@ only 'core/cron/zone|agent/package/dist/' 'absl/'
 only core/hcl/functions/hash 'crypt\.h'
 only core/dns/message 'resolv'
 only core/base/json 'rapidjson'
-only 'agent/client/artifacts/unpack|agent/features/volumes/client/transfer/tar_|agent/client/drivers/(oci/images/layer|docker/images/repack)' 'archive'
+only 'agent/client/artifacts/unpack|cli/features/maintenance/program_file|agent/features/volumes/client/transfer/tar_|agent/client/drivers/(oci/images/layer|docker/images/repack)' 'archive'
 exit $bad

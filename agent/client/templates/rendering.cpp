@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/templates/rendering.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <charconv>
 
+#include "agent/client/posix.h"
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/isolated_template.h"
 #include "agent/client/templates/place.h"
@@ -64,7 +67,7 @@ class Files {
                                              known_, outside_, job_.abandoned));
     out_.needs.insert(rendered.needs.begin(), rendered.needs.end());
     out_.missing.insert(rendered.missing.begin(), rendered.missing.end());
-    if (!rendered.missing.empty()) return core::ok_status();
+    if (!rendered.missing.empty()) return job_.uses_copies ? put_copy_back(wanted) : core::ok_status();
     if (wanted.destination.empty()) {  // stands for a `secret` block
       TRY(auto values, core::client::hooks::secret_values(rendered.text));
       out_.env.merge(values);
@@ -78,6 +81,26 @@ class Files {
     TRY(const bool changed, write_to(place, rendered.text, owner));
     out_.written.back() = true;
     out_.changed.back() = changed || is_unread(wanted, place);
+    if (job_.keeps_copies) keep_copy(rendered.text);
+    return core::ok_status();
+  }
+
+  std::string copy_name() const { return "template-" + std::to_string(out_.written.size()); }
+
+  // A full disk must not keep routes from changing. Old ones are not served in their place.
+  void keep_copy(std::string_view text) const {
+    if (text.find("PRIVATE KEY") != text.npos) text = "";
+    const auto path = job_.dirs.control + "/" + copy_name();
+    if (const auto kept = posix::read_file(path); kept.ok() && *kept == text) return;
+    if (!posix::replace_file(job_.dirs.control, copy_name(), text, true).ok()) ::unlink(path.c_str());
+  }
+
+  core::Status put_copy_back(const core::model::Template& wanted) const {
+    const auto copy = posix::read_file(job_.dirs.control + "/" + copy_name());
+    const auto place = place_of(wanted.destination, job_.dirs);
+    if (!copy.ok() || !place.ok() || written_at(*place).ok()) return core::ok_status();
+    TRY(const auto owner, owner_of(wanted));
+    TRY(write_to(*place, *copy, owner));
     return core::ok_status();
   }
 

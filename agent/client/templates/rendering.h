@@ -24,6 +24,9 @@ struct TemplateJob {
   std::optional<core::WallTime> running_since = {};
   std::function<bool()> abandoned = {};  // polled on the worker: nobody waits for the result any more
   bool writes = true;                    // false: only the variables are wanted
+  // For a proxy, whose `secrets` are lost in a reboot: keeps a copy of each file on disk, or an empty one if
+  // it has a private key. `uses_copies` puts them in the place of files that are gone and cannot be rendered.
+  bool keeps_copies = false, uses_copies = false;
 };
 
 using core::client::hooks::RenderedFiles;

@@ -59,7 +59,7 @@ image() {
   config=$(blob "$work/config" config.v1+json)
   printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{%s},"layers":[{%s}]}' \
     "$config" "$layer" >"$work/manifest"
-  name=nomad-cpp:$(sed -n 's/.*kOwnVersion = "\(.*\)";/\1/p' "$here/../../../core/base/version.h")
+  name=nomad-cpp:$(sed -n 's/.*kOwnVersion = "\(.*\)";/\1/p' "$here/../../../core/base/version.cpp")
   printf '{"schemaVersion":2,"manifests":[{%s,"annotations":{"org.opencontainers.image.ref.name":"%s"}}]}' \
     "$(blob "$work/manifest" manifest.v1+json)" "$name" >"$work/layout/index.json"
   printf '[{"Config":"%s","RepoTags":["%s"],"Layers":["%s"]}]' "$(path_of "$config")" "$name" "$(path_of "$layer")" >"$work/layout/manifest.json"

@@ -6,10 +6,13 @@
 #include "agent/config/ports.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
+#include "core/base/text/url.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/cluster/diagnosis.h"
 #include "core/server/retries.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/server_levels.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::server {
 namespace {
@@ -25,6 +28,13 @@ constexpr core::Duration kGreetTimeout = 5s, kJoinTimeout = 5s;
 constexpr core::Duration kTellFirst = 3s, kTellAgain = 10s;
 
 }  // namespace
+
+std::string foreign_address(const std::string& advertised) {
+  const auto address = core::parse_host_port(advertised, 0);
+  if (!address.ok() || !net::uv::is_ip(address->host) || net::uv::is_own_address(address->host)) return "";
+  return "this server has no leader, and advertises " + address->host +
+         ", which is not an address of its machine; that has " + net::uv::reachable("0.0.0.0").ip;
+}
 
 Formation::Formation(net::uv::Loop& loop, ServerDriver& driver, net::rpc::ClientPool& pool, RaftWire& wire,
                      Options options, core::Logger logger)
@@ -212,6 +222,9 @@ void Formation::tell_who_is_missing() {
   if (driver_.has_leader()) return;
   const auto sentence = forming_.missing(known(), voters_reached());
   if (!sentence.empty()) LOG(log_, info, sentence);
+  if (const auto wrong = foreign_address(forming_.address());
+      !wrong.empty() && !known().configuration.peers.empty())
+    LOG(log_, warn, wrong, {"remedy", core::server::kAddressAdvice});
 }
 
 std::size_t Formation::voters_reached() {

@@ -22,6 +22,10 @@
 
 namespace agent::server {
 
+// A sentence if `advertised` is no address of this machine. That is right behind a NAT, so it is for a server
+// that finds no leader.
+std::string foreign_address(const std::string& advertised);
+
 class Formation {
  public:
   using Options = core::server::Forming::Options;

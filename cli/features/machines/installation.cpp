@@ -13,6 +13,7 @@
 #include "cli/common/job_file.h"
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
+#include "cli/features/maintenance/permission.h"
 #include "net/tls/certificates.h"
 
 namespace cli::enroll {
@@ -97,13 +98,26 @@ core::Result<std::string> Installation::authority() const {
 
 core::Result<int> Installation::resume() {
   call_.say("This machine is set up already, in " + configuration() + ".");
-  if (lock_ < 0 || launcher_->runs()) return 0;
+  if (lock_ < 0 || launcher_->runs()) return give_permissions(), 0;
   TRY(launcher_->check());
   catch_signals();
   if (const auto started = launcher_->start(); !started.ok()) return with_log(started.error().detail);
   TRY(launcher_->keep());
   call_.say("Its agent was stopped, and has been started.");
   return follow();
+}
+
+int Installation::follow() {
+  give_permissions();
+  return launcher_->follow();
+}
+
+void Installation::give_permissions() const {
+  if (!call_.has("allow-maintenance")) return;
+  const auto state = data_ / (is_there(data_ / "client") ? "client" : "server");
+  if (maintenance::is_allowed_in(state)) return;
+  if (const auto given = maintenance::change_permission(call_, state, true); !given.ok())
+    call_.err("Warning: " + given.error().detail);
 }
 
 core::Status Installation::check_unused() const {

@@ -50,13 +50,15 @@ class Installation {
   core::Status start(const Machine& machine, const std::string& cause);
   core::Status await_ready(const Machine& machine, const std::string& cause);
   core::Status commit();
-  int follow() { return launcher_->follow(); }
+  // The last step of each command. Returns as Launcher::follow() does.
+  int follow();
 
   std::string configuration() const { return settings_ / "cluster.hcl"; }
 
  private:
   std::filesystem::path marker() const { return settings_ / "cluster.unfinished"; }
   core::Status check_unused() const;
+  void give_permissions() const;
   core::Status write_join_file(std::string text, const std::string& node_pool) const;
   core::Status write_keys(const Machine& machine);
   core::Error with_log(const std::string& text);

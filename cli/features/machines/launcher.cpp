@@ -6,6 +6,7 @@
 
 #include <array>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -36,6 +37,7 @@ constexpr const char* kScopesText = "[Unit]\nBefore=nomad-tasks.service\n";  // 
 constexpr const char* kDropInPath = "/etc/systemd/system/nomad.service.d/cluster.conf";
 
 volatile std::sig_atomic_t caught_signal = 0;
+volatile std::sig_atomic_t trial_seconds = 0, trial_is_new = 0;  // see agent::kLauncherVariable
 
 std::string own_program() {
   std::error_code ignored;
@@ -72,7 +74,15 @@ class Foreground final : public Launcher {
 
   core::Status check() override { return core::ok_status(); }
   core::Status start() override {
-    TRY(agent_, start_apart({own_program(), "agent", "-config", configuration_}));
+    ::setenv(agent::kLauncherVariable, std::to_string(::getpid()).c_str(), 1);
+    struct sigaction action {};
+    action.sa_sigaction = [](int, siginfo_t* info, void*) {
+      trial_seconds = info->si_value.sival_int;
+      trial_is_new = 1;
+    };
+    action.sa_flags = SA_RESTART | SA_SIGINFO;
+    ::sigaction(agent::kTrialSignal, &action, nullptr);
+    TRY(agent_, start_apart({program_, "agent", "-config", configuration_}));
     ::fcntl(agent_.output(), F_SETPIPE_SZ, kLogPipeBytes);
     return core::ok_status();
   }
@@ -92,19 +102,31 @@ class Foreground final : public Launcher {
   core::Status keep() override { return core::ok_status(); }
   int follow() override {
     new_log({});  // the log of the start would push the instructions off the screen
+    for (;;) {
+      const int code = await_end();
+      if (is_stopping_ || std::exchange(trial_seconds, 0) == 0 || !start().ok()) return code;
+    }
+  }
+
+ private:
+  int await_end() {
     for (bool more = true; more;) {
       more = agent_.runs();
       if (const int number = caught_signal; number != 0) {
         caught_signal = 0;
+        is_stopping_ = is_stopping_ || number != SIGHUP;
         agent_.signal(number);
       }
+      if (std::exchange(trial_is_new, 0) != 0)
+        trial_ends_ = std::chrono::steady_clock::now() + std::chrono::seconds(trial_seconds);
+      if (more && trial_seconds != 0 && std::chrono::steady_clock::now() > trial_ends_)
+        agent_.signal(SIGKILL);
       call_.context.ui.raw_err(new_log(more ? kChildPoll : core::Duration()));
     }
     const auto exit = agent_.wait();
     return exit.signal != 0 ? 1 : static_cast<int>(exit.status);
   }
 
- private:
   // Reads the agent's new output. Waits up to `patience` for the first byte.
   std::string new_log(core::Duration patience) {
     std::string out;
@@ -116,7 +138,10 @@ class Foreground final : public Launcher {
 
   const Call& call_;
   std::string configuration_;
+  std::string program_ = own_program();  // an upgrade replaces the file
   net::uv::Child agent_;
+  bool is_stopping_ = false;
+  std::chrono::steady_clock::time_point trial_ends_;
 };
 
 class Service final : public Launcher {

@@ -163,6 +163,9 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
               "WireGuard (UDP), and plus 7 for DNS. "
               "Default: 4646."),
        flag("no-client", "Set up a server that runs no tasks."),
+       flag(
+           "allow-maintenance",
+           "Let a management token upgrade and reboot this machine, as `nomad node allow maintenance` does."),
        option("dir", "path",
               "Put all files into config/ and data/ below this directory, instead of into /etc/nomad.d and "
               "/var/lib/nomad."),

@@ -8,7 +8,8 @@ namespace core::limits {
 
 /// # Lost machines
 
-/// Time for which a Compose service with published ports waits for a node that is down
+/// Time for which a node that is down keeps the allocations that no other node can take, and Compose services
+/// with published ports
 inline constexpr Duration kRebootAwaited = 3min;
 /// Nodes of a cluster in which `doctor` simulates the loss of each | {}; in a larger one use `simulate
 /// -remove-node`

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "core/model/alloc/proxy.h"
 #include "core/model/job/ingress.h"
 
 namespace core::client::hooks {
@@ -51,8 +52,7 @@ Debounce debounce_of(const std::vector<model::Template>& files, const Settings& 
 // A proxy of the ingress follows its files, so old routes are better than none. The files of other tasks may
 // hold secrets whose leases have ended.
 bool may_start_from_earlier_files(const model::Allocation& alloc, const std::vector<model::Template>& files) {
-  return alloc.ns == model::kIngressNamespace && alloc.job->type == model::JobType::system &&
-         std::ranges::none_of(files, [](const auto& file) { return file.env; });
+  return model::is_proxy(alloc) && std::ranges::none_of(files, [](const auto& file) { return file.env; });
 }
 
 }  // namespace

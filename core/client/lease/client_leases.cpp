@@ -3,6 +3,7 @@
 #include "core/base/limits/standby.h"
 #include "core/client/client.h"
 #include "core/model/alloc/absence.h"
+#include "core/model/alloc/proxy.h"
 #include "core/model/alloc/stop_time.h"
 #include "core/model/volume/dynamic_host_volume.h"
 
@@ -129,6 +130,16 @@ void Client::confirm_after_pause() {
   presence_.settle();
   assignments_.doubt();
   for (const auto& [id, runner] : allocs_) refetching_.insert(id);
+}
+
+// Other tasks wait for the servers after a reboot, since another node may have taken them over. Nothing takes
+// the place of a proxy.
+void Client::start_proxies_alone(Now now, Output& out) {
+  if (!presence_.waited_for_servers(now) || std::exchange(tried_alone_, true) || presence_.heard() ||
+      contact_.duplicate())
+    return;
+  for (auto& [id, runner] : allocs_)
+    if (model::is_proxy(*runner.alloc()) && has_run(runner) && confirm(runner, now, out)) touch(id);
 }
 
 bool Client::may_launch(const TaskId& id, Now now) const {

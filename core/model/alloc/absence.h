@@ -48,4 +48,9 @@ bool may_return(const Allocation& alloc);
 inline constexpr const char* kAwaitsReports = "waiting for the states of its allocations";
 bool awaits_reports(const std::vector<AllocPtr>& on_node);
 
+// Its node is down, and it is not lost yet only because no other node has taken it. It serves nobody.
+inline bool is_spared(const Allocation& alloc) {
+  return alloc.client_status == ClientStatus::unknown && !absence(alloc).forgives();
+}
+
 }  // namespace core::model

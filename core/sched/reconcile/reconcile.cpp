@@ -25,9 +25,6 @@ using model::AllocPtr;
 using model::ClientStatus;
 using model::Job;
 
-// What is due within this time is done now: another evaluation for it would come no sooner.
-constexpr Duration kRescheduleWindow = 1s;
-
 bool node_gone(const Fleet& fleet, const NodeId& id) {
   const auto host = fleet.find(id);
   return !host || fleet.hosts()[*host].away;
@@ -395,6 +392,7 @@ class GroupPass {
     for (const auto& alloc : lost_) {
       out_.stops.push_back({alloc, model::desired::kLost, true});
       if (open == 0) continue;
+      out_.stops.back().spared_until = spared_until(*alloc, setting_);
       --open;
       add(Place{.name = {}, .previous = alloc});
     }
@@ -456,18 +454,6 @@ void give_up_waiting(const std::vector<AllocPtr>& allocs, const Setting& setting
 }
 
 }  // namespace
-
-bool may_come_back(const AllocPtr& alloc, const Setting& setting, Reconciled& out) {
-  const auto node = setting.view().node(alloc->node_id);
-  const auto wanted = model::absence(*alloc);
-  if (!node || !wanted.forgives() || !model::may_return(*alloc)) return false;
-  const auto until = model::lost_at(wanted, *node);
-  if (until && *until - setting.now <= kRescheduleWindow) return false;
-  const auto followup = alloc->followup_eval->empty() ? nullptr : setting.view().eval(*alloc->followup_eval);
-  const bool awaited = !until || (followup && !followup->terminal());
-  if (alloc->client_status != ClientStatus::unknown || !awaited) out.away.push_back({alloc, until});
-  return true;
-}
 
 Reconciled reconcile(const Job* job, const std::vector<AllocPtr>& allocs, const Setting& setting) {
   Reconciled out;

@@ -16,10 +16,15 @@
 
 namespace core::sched {
 
+// What is due within this time is done now: another evaluation for it would come no sooner.
+inline constexpr Duration kRescheduleWindow = std::chrono::seconds(1);
+
 struct Stop {
   model::AllocPtr alloc;
   const char* description;
   bool lost = false;  // its node is gone: no client will report its end
+  // Until then it is lost only if the plan replaces it. Otherwise its node may return with it.
+  std::optional<WallTime> spared_until = {};
 };
 
 struct Place {
@@ -91,6 +96,11 @@ bool ran_successfully(const model::Allocation& alloc);
 bool has_completed(const model::Allocation& alloc, const model::TaskGroup& group);
 // Whether a new version of the job does the work of this ended allocation again, in a new place.
 bool runs_again(const model::Allocation& alloc, const model::Job& job, const model::TaskGroup& group);
+// Takes back those stops of `plan` that are spared and have no replacement in it; they become `work.away`. To
+// give such an allocation up would only make its node stop it when it returns.
+void spare_unreplaced(Reconciled& work, model::Plan& plan, const model::StateView& view);
+// See Stop::spared_until. Unset if the allocation on a node that is away is lost at once.
+std::optional<WallTime> spared_until(const model::Allocation& alloc, const Setting& setting);
 // Whether the allocation belongs to the deployment of the job's current version.
 bool is_deployed(const model::Allocation& alloc, const Setting& setting);
 // Whether that deployment is paused, has failed or awaits promotion: older versions keep their places then.

@@ -155,6 +155,8 @@ Findings examine_machine(const AgentFacts& facts) {
     out.push_back({"nodes", Verdict::warning, duplicate,
                    "On the clone, run `nomad cluster leave` or, without a ticket, empty the data_dir. "
                    "This warning ends about an hour later."});
+  if (!facts.wrong_address.empty())
+    out.push_back({"ports", Verdict::failure, here + facts.wrong_address, kAddressAdvice});
   if (!facts.open_rpc.empty())
     out.push_back({"security", Verdict::failure, here + facts.open_rpc, "Set a key, or turn on tls.rpc."});
   if (!facts.open_http.empty())

@@ -31,6 +31,7 @@ struct AgentFacts {
   std::vector<std::string> closed_ports;  // of other servers, each with its error
   std::vector<std::string> duplicates;    // from the leader: recent_duplicates()
   std::vector<std::string> unusable;      // a sentence for each program of a client that fails its trial
+  std::string wrong_address;  // a sentence if a server without a leader advertises a foreign address
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &AgentFacts::name);
@@ -51,8 +52,13 @@ struct AgentFacts {
     visit("ClosedPorts", &AgentFacts::closed_ports);
     visit("Duplicates", &AgentFacts::duplicates);
     visit("UnusablePrograms", &AgentFacts::unusable);
+    visit("WrongAddress", &AgentFacts::wrong_address);
   }
 };
+
+inline constexpr const char* kAddressAdvice =
+    "If the machine's address has changed, give it the old one again. Or write the new one into the "
+    "`advertise` block of its configuration, and restart the agent.";
 
 enum class Verdict { ok, warning, failure };  // the exit codes of Nagios plugins
 constexpr std::array<std::string_view, 3> words(Verdict) { return {"ok", "warning", "failure"}; }

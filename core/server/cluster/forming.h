@@ -62,6 +62,7 @@ class Forming {
   // Adds an address, or removes it. True: greet it at once, because no round is coming.
   [[nodiscard]] bool add(const std::string& peer, const Known& known, Instant now);
   void forget(const std::string& peer) { std::erase(options_.peers, peer); }
+  const std::string& address() const { return options_.address; }
   // Other servers reach us at `address` from now on.
   void move(std::string address, const Known& known, Instant now);
   // The leader has changed or was lost.

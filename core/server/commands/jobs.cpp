@@ -3,6 +3,7 @@
 #include "core/model/alloc/job_eval.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"
@@ -10,6 +11,7 @@
 #include "core/model/validation/repeated_text.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/sched/rank/pools.h"
+#include "core/sched/rebalance.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
 #include "core/server/feature_table.h"
@@ -244,8 +246,11 @@ Result<Prepared> prepare(const MoveAllocs& command, Setting& s) {
     const auto alloc = s.view.alloc(id);
     if (!alloc) return Error{Errc::not_found, "allocation " + id.text + " not found"};
     if (alloc->terminal()) continue;
-    auto& wish = event.allocs[id];
-    wish.migrate = wish.elsewhere = true;
+    auto& transition = event.allocs[id];
+    transition.elsewhere = true;
+    // Replicas run side by side anyway, so one more does no harm, and no request fails.
+    const bool surges = model::cluster_level(s.view) >= kLevel3 && sched::is_crowded_replica(s.view, *alloc);
+    (surges ? transition.surge : transition.migrate) = true;
     jobs.emplace(alloc->job_key(), alloc->job);
   }
   for (const auto& [key, job] : jobs) event.evals.push_back(make_eval(*job, model::trigger::kAllocStop, s));

@@ -117,7 +117,7 @@ void advance_procedures(State& s, Output& out) {
     step_raft(s, raft::PeerChangeAsked{raft::RemovePeer{*actions.take_vote}, 0}, out);
   }
   if (actions.hand_over) {
-    LOG(s.log, info, "this server is being removed: handing over the leadership");
+    LOG(s.log, info, "a procedure needs this server: handing over the leadership");
     step_raft(s, raft::TransferAsked{std::nullopt, 0}, out);
   }
 }

@@ -25,7 +25,8 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const PlanRebalanc
                          .from = alloc.node_id,
                          .to = move.to->id,
                          .from_name = alloc.node_name,
-                         .to_name = move.to->name});
+                         .to_name = move.to->name,
+                         .parts_replicas = move.parts_replicas});
   }
   QueryAnswer answer;
   answer.json = std::make_shared<const std::string>(core::to_json(out));

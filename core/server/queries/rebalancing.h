@@ -17,6 +17,7 @@ struct ProposedMove {
   std::string group, name, why;
   NodeId from, to;
   std::string from_name, to_name;
+  bool parts_replicas = false;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AllocID", &ProposedMove::alloc);
@@ -29,6 +30,7 @@ struct ProposedMove {
     visit("FromNodeName", &ProposedMove::from_name);
     visit("ToNodeID", &ProposedMove::to);
     visit("ToNodeName", &ProposedMove::to_name);
+    visit("PartsReplicas", &ProposedMove::parts_replicas);
   }
 };
 struct ProposedMoves {

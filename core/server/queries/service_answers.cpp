@@ -6,6 +6,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/text/integer.h"
 #include "core/filter/filter.h"
+#include "core/model/alloc/absence.h"
 
 namespace core::server {
 namespace {
@@ -46,8 +47,9 @@ Result<Registrations> chosen_instances(Registrations all, const std::string& cho
 
 bool is_failing(const model::ServiceRegistration& service, const model::StateView& view) {
   const auto alloc = view.alloc(service.alloc_id);
-  return alloc && !alloc->task_states.untroubled() &&
-         model::has_unpassed_check(alloc->task_states.unpack(), service.service_name);
+  return alloc && (model::is_spared(*alloc) ||
+                   (!alloc->task_states.untroubled() &&
+                    model::has_unpassed_check(alloc->task_states.unpack(), service.service_name)));
 }
 
 // With index 0 a client would repeat its blocking query at once.
@@ -87,6 +89,10 @@ Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView&
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const GetService& request, const Query& query) {
   auto all = view.services_named(query.ns, request.id);
+  std::erase_if(all, [&](const auto& one) {
+    const auto alloc = view.alloc(one->alloc_id);
+    return alloc && model::is_spared(*alloc);
+  });
   const auto fails = [&](const auto& one) { return is_failing(*one, view); };
   // Traefik's provider for Nomad can neither ask for passing instances nor read `Failing`. It is known by its
   // filter, and answered as DNS is.

@@ -210,6 +210,7 @@ class Draft {
   void emit(model::Fact fact);
   void forget_requests();
   void drop_services(const core::AllocId& alloc);
+  void touch_spared_services(const core::AllocId& alloc);
   void count_deployed(model::Allocation& next, bool joins, std::optional<bool> known);
   void touch_table(Table table);
   // The job's book, made if there is none. end_entry() will derive the job's status.

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "core/model/alloc/absence.h"
+#include "core/model/settings/cluster_level.h"
 #include "store/state/apply/draft.h"
 #include "store/state/apply/marks.h"
 #include "store/state/apply/summary.h"
@@ -42,6 +44,7 @@ void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent ex
   touch_table(Table::allocs);
   emit(model::AllocChanged{now, server_side});
   if (now->client_terminal()) drop_services(now->id);
+  if (model::is_spared(*now) && before && !model::is_spared(*before)) touch_spared_services(now->id);
 }
 
 void Draft::put_report(model::AllocPtr stored, Extent extent,
@@ -49,6 +52,7 @@ void Draft::put_report(model::AllocPtr stored, Extent extent,
   auto& mark = note(dirty_.allocs, stored->id, stored, nullptr, extent);  // drops the draft's own reference
   const auto alloc = writable(std::exchange(stored, nullptr));
   const auto status = alloc->client_status;
+  const bool was_spared = model::is_spared(*alloc);
   const auto healthy = alloc->health.healthy;
   const auto key = alloc->job_key();
   auto& book = touch_job(key);
@@ -64,6 +68,13 @@ void Draft::put_report(model::AllocPtr stored, Extent extent,
   touch_table(Table::allocs);
   emit(model::AllocChanged{alloc, false});
   if (alloc->client_terminal()) drop_services(alloc->id);
+  if (was_spared && !model::is_spared(*alloc)) touch_spared_services(alloc->id);
+}
+
+// They are hidden while their allocation is spared, so their watchers must wake.
+void Draft::touch_spared_services(const core::AllocId& alloc) {
+  if (model::stored_level(record(model::kLevelRecord)) < core::kLevel6) return;
+  for (const auto& service : services_of(alloc)) put(*service, true);
 }
 
 void Draft::remove(const model::AllocPtr& gone) {

@@ -16,7 +16,7 @@ inline constexpr std::int32_t kSchemaVersion = 15;
 // entries, and refuse the version. A file gets it with the level and not by a migration, so until then one
 // can go back.
 inline constexpr std::int32_t kLevel5SchemaVersion = 16, kLevel6SchemaVersion = 17;
-static_assert(core::kOwnLevel == core::kLevel6 && kSchemaVersion < kLevel5SchemaVersion,
+static_assert(core::kNewestLevel == core::kLevel6 && kSchemaVersion < kLevel5SchemaVersion,
               "a new feature level or migration needs a version that the last release refuses");
 
 inline bool has_current_tables(std::int32_t version) {

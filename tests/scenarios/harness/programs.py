@@ -10,7 +10,8 @@ import tempfile
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
 # tests/released.sh builds them.
-RELEASES = {'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-ace2b1f1'),
+RELEASES = {'next-release': os.environ.get('NOMAD_NEXT_BIN', ROOT / 'build/release/nomad-next'),  # tests/next_release
+            'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-ace2b1f1'),
             'release-0.4': os.environ.get('NOMAD_RELEASE_04_BIN', ROOT / 'build/nomad-35355046'),
             'release-0.3': os.environ.get('NOMAD_RELEASE_03_BIN', ROOT / 'build/nomad-9427ee0e')}
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
@@ -18,7 +19,7 @@ CONDA = {'nomad': '1.11.3', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7
 CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chromium', 'mmdebstrap': 'mmdebstrap',
           'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',
-          'pebble': 'pebble', 'pebble-challtestsrv': 'pebble', 'lego': 'lego', 'tcpdump': 'tcpdump',
+          'pebble': 'pebble', 'pebble-challtestsrv': 'pebble', 'lego': 'lego', 'tcpdump': 'tcpdump', 'pgrep': 'procps',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'wireguard-go': 'wireguard-go', 'wg': 'wireguard-tools', 'iperf3': 'iperf3', 'wrk': 'wrk', 'restic': 'restic',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd', 'sqlite3': 'sqlite3',
@@ -65,6 +66,8 @@ def install(names: list[str]) -> str:
     for name in names:
         if find(name):
             continue
+        if name == 'next-release':
+            return f'{name} is not built; `make next-release` links it'
         if name in RELEASES:
             return f'{name} is not built; `make {"released-0.3" if name == "release-0.3" else "released"}` builds it from the git history'
         if name == 'crun':

@@ -40,8 +40,9 @@ std::string check_preemptions(const StateView& state) {
 }
 
 std::string check_moves(const StateView& state) {
-  const auto moving =
-      allocs_where(state, [](const auto& one) { return is_moved(one) && !one.client_terminal(); });
+  const auto moving = allocs_where(state, [&](const auto& one) {
+    return is_moved(one) && !one.client_terminal() && !core::sched::has_failed_to_leave(state, one);
+  });
   if (moving.size() > kMovesMax) return std::to_string(moving.size()) + " allocations move at a time";
   std::map<core::JobId, std::int64_t> leaving;
   for (const auto& alloc : moving) {
@@ -56,6 +57,7 @@ std::string check_moves(const StateView& state) {
 std::string check_balanced(const StateView& state) {
   const auto moving = allocs_where(state, [&state](const auto& one) {
     const auto before = state.alloc(*one.previous_allocation);
+    if (core::sched::has_failed_to_leave(state, one)) return false;
     return !one.terminal() && (is_moved(one) || (before && is_moved(*before) && !one.health.healthy));
   });
   if (!moving.empty()) return moving.front()->name + " is still moving";

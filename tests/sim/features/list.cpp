@@ -6,6 +6,7 @@
 #include "tests/sim/features/ingress/releases.h"
 #include "tests/sim/features/ingress/traffic.h"
 #include "tests/sim/features/machines/scheduled_backups.h"
+#include "tests/sim/features/maintenance/campaigns.h"
 #include "tests/sim/fleet/run.h"
 
 namespace sim {
@@ -28,7 +29,7 @@ std::unique_ptr<ClusterHistory> fleet_history(std::uint64_t seed, const Setup& s
 
 const FeatureList& feature_list() {
   static const FeatureList list{.participants = all_participants,
-                                .server_checks = {check_projects},
+                                .server_checks = {check_projects, check_campaigns},
                                 .client_checks = {check_traffic, check_release},
                                 .cluster_history = fleet_history};
   return list;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
-#include "core/base/tar.h"
+#include "core/base/text/tar.h"
 
 extern "C" const char pause_program[], pause_program_end[];  // pause_program.S
 

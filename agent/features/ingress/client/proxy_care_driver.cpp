@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "agent/features/ingress/client/closed_ports.h"
 #include "agent/features/ingress/client/silent_connections.h"
 #include "core/features/ingress/jobs.h"
+#include "core/features/ingress/traefik_files.h"
 #include "core/model/cluster/stopping.h"
 
 namespace agent::client {
@@ -35,6 +37,7 @@ std::optional<core::client::ProxyListener> listener_of_proxy(const core::client:
   core::model::each_held_port(*runner.alloc(), [&](const std::string&, const core::model::Port& port) {
     if (port.label == "web") out.http_port = port.value;
     if (port.label == "websecure") out.https_port = port.value;
+    if (port.label == core::ingress::kMetricsPort) out.has_health_route = true;
   });
   bool runs = false;
   runner.each_task([&](const std::string& task, const core::model::TaskState& state) {
@@ -66,6 +69,7 @@ ProxyCareDriver::ProxyCareDriver(net::uv::Loop& loop, NodeDriver& node, const co
     : loop_(loop),
       node_(node),
       log_(logger.named("ingress")),
+      client_(loop),
       care_(loop, [this](Care::Output& out) { carry_out(out); }) {
   node_.follow_allocs(lifetime_.guard(std::bind_front(&ProxyCareDriver::observe, this)));
   for (const auto& [id, runner] : node_.runners()) observe(id, &runner);
@@ -122,6 +126,27 @@ void ProxyCareDriver::start(core::CallId call, const Care::CloseSilent& request)
   const auto submitted = node_.slow_worker().submit(
       [request, now = loop_.wall()] { return close_silent_connections(request.proxy, now); }, done);
   if (!submitted.ok()) done(submitted.error());
+}
+
+void ProxyCareDriver::start(core::CallId call, const Care::ClosePorts& request) {
+  if (!ports_worker_) ports_worker_.emplace(loop_, net::uv::Worker::Options{.name = "proxy-ports"});
+  const net::uv::Done<core::Unit> done = lifetime_.guard([this, call](const core::Status& closed) {
+    if (!closed.ok()) LOG(log_, debug, "the proxy's ports stay as they are", {"error", closed.error()});
+    care_.reply_to<Care::Replied>(call)(closed);
+  });
+  if (const auto submitted = ports_worker_->submit([request] { return close_ports(request); }, done);
+      !submitted.ok())
+    done(submitted.error());
+}
+
+void ProxyCareDriver::start(core::CallId call, const Care::ProbeRoutes& request) {
+  client_.send({"127.0.0.1", static_cast<std::uint16_t>(request.proxy.http_port)},
+               {.target = core::ingress::kHealthPath, .timeout = std::chrono::seconds(1)},
+               [this, call](const core::Result<net::http::Response>& answer) {
+                 const bool is_ready = answer.ok() && answer->status != 404;
+                 care_.reply_to<Care::Replied>(call)(
+                     is_ready ? core::ok_status() : core::Error{core::Errc::unavailable, "no routes yet"});
+               });
 }
 
 }  // namespace agent::client

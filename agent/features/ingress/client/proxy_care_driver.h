@@ -4,6 +4,7 @@
 
 #include "agent/client/node_driver.h"
 #include "core/features/ingress/client/proxy_care.h"
+#include "net/http/client/client.h"
 
 namespace agent::client {
 
@@ -19,6 +20,8 @@ class ProxyCareDriver {
   void carry_out(Care::Output& out);
   void start(core::CallId call, const Care::HoldImage& request);
   void start(core::CallId call, const Care::CloseSilent& request);
+  void start(core::CallId call, const Care::ClosePorts& request);
+  void start(core::CallId call, const Care::ProbeRoutes& request);
 
   net::uv::Loop& loop_;
   NodeDriver& node_;
@@ -26,6 +29,8 @@ class ProxyCareDriver {
   std::map<core::AllocId, core::model::AllocPtr> proxies_;
   std::map<core::CallId, std::unique_ptr<SetupStep>> holds_;
   bool warned_of_connections_ = false;
+  std::optional<net::uv::Worker> ports_worker_;  // from its first use; it must not wait behind other work
+  net::http::Client client_;
   net::uv::StepDriver<Care> care_;
   net::uv::Lifetime lifetime_;
 };

@@ -10,6 +10,7 @@ constexpr Duration kProxyImageLooksApart = 10min;
 // How long an unused image is kept. This covers the replacement of a proxy, and settings that are tried and
 // reverted.
 constexpr Duration kProxyImageLingers = 1h;
+constexpr Duration kPortsClosedFor = 15s, kStartProbesApart = 20ms;
 constexpr std::string_view kShortestRequest = "A / HTTP/1.0\n\n";
 
 }  // namespace
@@ -38,6 +39,9 @@ ProxyCare::Output ProxyCare::step(const Input& input, Now now) {
     if (image.holding != 0 && image.retry.failures() == 0) out_.present.insert(name);
     ++it;
   }
+  if (start_ && start_->call == 0 && start_->probe_at <= now_)
+    start_->call = call(start_->is_closed ? Request(ProbeRoutes{start_->proxy})
+                                          : ClosePorts{start_->proxy, kPortsClosedFor});
   if (sweeps_.empty() && sweep_at_ <= now_) {
     for (const auto& [alloc, listener] : listeners_) sweeps_.insert(call(CloseSilent{listener}));
     sweep_at_ = now_ + kSilenceSweepsApart;
@@ -48,13 +52,17 @@ ProxyCare::Output ProxyCare::step(const Input& input, Now now) {
 std::optional<Instant> ProxyCare::next_deadline() const {
   std::optional<Instant> next;
   if (!listeners_.empty() && sweeps_.empty()) next = sweep_at_;
+  if (start_ && start_->call == 0) next = earlier(next, start_->probe_at);
   for (const auto& [name, image] : images_)
     if (image.asking == 0) next = earlier(next, image.due);
   return next;
 }
 
 void ProxyCare::on(const Seen& in) {
-  listeners_.erase(in.alloc);
+  const auto before = listeners_.extract(in.alloc);
+  if (in.listener && in.listener->has_health_route &&
+      (!before || before.mapped().since != in.listener->since))
+    start_ = Start{in.alloc, *in.listener, now_ + kPortsClosedFor};
   if (in.listener) listeners_.emplace(in.alloc, *in.listener);
   for (const auto& name : in.images)
     if (auto& image = images_[name]; image.users.insert(in.alloc).second) image.due = now_;
@@ -68,6 +76,7 @@ void ProxyCare::on(const Seen& in) {
 // After a failure the earlier hold is kept, since the failure may be a temporary one of the engine.
 void ProxyCare::on(const Replied& in) {
   sweeps_.erase(in.call);
+  if (start_ && start_->call == in.call) follow_start(in);
   for (auto& [name, image] : images_) {
     if (image.asking != in.call) continue;
     if (in.result.ok()) {
@@ -77,6 +86,16 @@ void ProxyCare::on(const Replied& in) {
     drop(std::exchange(image.asking, 0));
     image.due = now_ + (in.result.ok() ? kProxyImageLooksApart : image.retry.next());
   }
+}
+
+void ProxyCare::follow_start(const Replied& in) {
+  const bool waits = start_->is_closed
+                         ? !in.result.ok() && listeners_.contains(start_->alloc) && now_ < start_->until
+                         : in.result.ok();
+  if (!waits) return void(call(ClosePorts{std::exchange(start_, std::nullopt)->proxy}));
+  start_->call = 0;
+  start_->is_closed = true;
+  start_->probe_at = now_ + kStartProbesApart;
 }
 
 CallId ProxyCare::call(Request request) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The step function for a node's upkeep of its proxies: it keeps the images of the ingress available, and
 // closes connections that never send a request. Traefik cannot close those early: it has a single timeout for
-// a whole request, which must be long for uploads.
+// a whole request, which must be long for uploads. It also answers 404 between opening its ports and reading
+// its routes, so the ports stay closed until then.
 //
 // Guarantees: an image is held without a gap from its arrival until an hour after the last proxy that needs
 // it has ended. No task waits for any of this.
@@ -20,6 +21,7 @@ namespace core::client {
 struct ProxyListener {
   std::int64_t http_port = 0, https_port = 0;
   WallTime since = {};
+  bool has_health_route = false;
 };
 // The kernel's counters of a TCP connection.
 struct TcpCounters {
@@ -45,7 +47,16 @@ class ProxyCare {
   struct CloseSilent {  // closes all connections for which is_silent() holds
     ProxyListener proxy;
   };
-  using Request = std::variant<HoldImage, CloseSilent>;
+  // Refuses connections from other machines to the proxy's ports for this time; zero ends that. Fails if a
+  // program listens there already.
+  struct ClosePorts {
+    ProxyListener proxy;
+    Duration time = {};
+  };
+  struct ProbeRoutes {  // fails unless the proxy has read its routes
+    ProxyListener proxy;
+  };
+  using Request = std::variant<HoldImage, CloseSilent, ClosePorts, ProbeRoutes>;
   using Replied = Reply<std::variant<Unit>>;
   using Input = std::variant<Seen, Replied, Woke>;
   using Wake = Woke;
@@ -66,9 +77,19 @@ class ProxyCare {
     Backoff retry{5s, 5min};
   };
 
+  struct Start {
+    AllocId alloc;
+    ProxyListener proxy;
+    Instant until;
+    CallId call = 0;  // in flight
+    bool is_closed = false;
+    Instant probe_at = {};
+  };
+
   void on(const Seen& in);
   void on(const Replied& in);
   void on(const Woke&) {}
+  void follow_start(const Replied& in);
   CallId call(Request request);
   void drop(CallId id);
 
@@ -79,6 +100,7 @@ class ProxyCare {
   std::map<AllocId, ProxyListener> listeners_;
   std::set<CallId> sweeps_;
   Instant sweep_at_ = {};
+  std::optional<Start> start_;  // of the proxy that has not read its routes yet
 };
 
 }  // namespace core::client

@@ -53,11 +53,11 @@ def says(results: Results, admin: Computer, command: str, *patterns: str) -> Non
 
 
 def switch_off(admin: Computer, machine: Computer) -> dict[str, str]:
-    """Returns its services with published ports, once they wait for it."""
-    published = {name: alloc for name, alloc in services_on(admin, machine).items() if name in ('db', *PORTS)}
+    """Returns its services with published ports or volumes, once they wait for it."""
+    waiting = {name: alloc for name, alloc in services_on(admin, machine).items() if name in (*STORES, *PORTS)}
     machine.power_off()
-    host.until('just the published services wait', lambda: services_on(admin, machine, 'unknown') == published)
-    return published
+    host.until('just these services wait', lambda: services_on(admin, machine, 'unknown') == waiting)
+    return waiting
 
 
 def three_machines(results: Results) -> None:
@@ -90,11 +90,11 @@ def three_machines(results: Results) -> None:
          rf'without {victim.name}: volume shop_db \(.*B\) loses the writes since backup \w+, \w+ old',
          r'without a: volume shop_store.* loses all data')
 
-    published = switch_off(a, victim)
+    waiting = switch_off(a, victim)
     await_answers(a, other, {'a', other.name})
     victim.boot()
-    host.until('the same instances run again', lambda: published.items() <= services_on(a, victim).items() and len(instances(a)) == 14)
-    for port in (PORTS[name] for name in published if name != 'db'):
+    host.until('the same instances run again', lambda: waiting.items() <= services_on(a, victim).items() and len(instances(a)) == 14)
+    for port in (PORTS[name] for name in waiting if name in PORTS):
         host.until('the port answers again', lambda port=port: host.http(f'http://{victim.ip}:{port}/')[0] == 200)
 
     switch_off(a, victim)

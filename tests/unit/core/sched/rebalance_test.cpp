@@ -107,7 +107,10 @@ TEST_CASE("of a group only as many move as its migrate block allows", "[sched][r
     j.groups[0].migrate = MigrateStrategy{.max_parallel = max_parallel};
   }));
   f.block();
-  CHECK(f.moves().size() == (max_parallel == 2 ? 2 : 0));
+  Rng rng(1);
+  const auto moves = sched::rebalance(f.state(), 10, f.options, rng);
+  CHECK(std::ranges::count(moves, false, &sched::Move::parts_replicas) == (max_parallel == 2 ? 2 : 0));
+  CHECK(std::ssize(moves) == max_parallel);
 }
 
 TEST_CASE("a replacement that is not healthy yet counts as missing", "[sched][rebalance]") {
@@ -154,4 +157,16 @@ TEST_CASE("room is made for the most important of the blocked jobs", "[sched][re
   s.run(*s.add(job("for-a", 900).priority(wants_a ? 55 : 50).constraint("${node.unique.name}", "=", "a")));
   s.run(*s.add(job("for-b", 900).priority(wants_a ? 50 : 55).constraint("${node.unique.name}", "=", "b")));
   CHECK(s.moves() == Texts{wants_a ? "left.g[0] a -> b" : "right.g[0] b -> a"});
+}
+
+TEST_CASE("one of the replicas that are all on one node moves, if another has room", "[sched][rebalance]") {
+  Scene scene;
+  scene.node(1, "a");
+  scene.runs_on("a", job("web", 100, 3));
+  CHECK(scene.moves().empty());
+  scene.node(2, "b");
+  Rng rng(1);
+  const auto moves = sched::part_replicas(scene.state(), 10, scene.options, rng);
+  REQUIRE(moves.size() == 1);
+  CHECK(moves[0].to->name == "b");
 }

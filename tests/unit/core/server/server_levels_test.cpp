@@ -81,3 +81,12 @@ TEST_CASE("no server below the level in force is admitted", "[server][level]") {
   CHECK_FALSE(server::check_admission(kLevel3, "d:4647", FeatureLevel{}).ok());
   CHECK_FALSE(server::check_admission(kLevel4, "d:4647", kLevel3).ok());
 }
+
+TEST_CASE("a ceiling holds the level back, and what needs a higher one", "[server][level]") {
+  auto levels = with_third(kOwnLevel);
+  levels.set_ceiling(kLevel2);
+  CHECK_FALSE(levels.raise());
+  CHECK(levels.check(kOfLevel3).error().detail.ends_with("when the upgrade has ended"));
+  levels.set_ceiling(std::nullopt);
+  CHECK(levels.raise() == kOwnLevel);
+}

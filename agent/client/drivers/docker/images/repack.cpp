@@ -13,7 +13,7 @@
 #include "agent/client/executor/inherited.h"
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
-#include "core/base/tar.h"
+#include "core/base/text/tar.h"
 #include "core/oci/saved.h"
 #include "net/uv/pipe.h"
 #include "net/uv/processes/process.h"

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "agent/client/posix.h"
-#include "core/base/tar.h"
+#include "core/base/text/tar.h"
 #include "core/oci/saved.h"
 
 namespace agent::client::images {

@@ -42,3 +42,26 @@ TEST_CASE("an image of the ingress is held without a gap", "[client][ingress]") 
   CHECK(wake().dropped == std::vector{third});
   CHECK_FALSE(care.next_deadline().has_value());
 }
+
+TEST_CASE("the ports of a starting proxy are closed until it has its routes, or has ended",
+          "[client][ingress]") {
+  ProxyCare care;
+  client::Now now{};
+  auto last = care.step(ProxyCare::Seen{{"a"}, {}, {{80, 443, {}, true}}}, now).started.at(0);
+  CHECK(std::get<ProxyCare::ClosePorts>(last.request).time > 0s);
+  const auto answer = [&](const Result<std::variant<Unit>>& result) {
+    auto started = care.step(ProxyCare::Replied{last.id, result}, now).started;
+    now.at += 100ms;
+    last = started.empty() ? care.step(client::Woke{}, now).started.at(0) : started.at(0);
+  };
+  const Error no_routes{Errc::unavailable, "404"};
+  answer({Unit{}});
+  answer(no_routes);
+  REQUIRE(std::holds_alternative<ProxyCare::ProbeRoutes>(last.request));
+  SECTION("it has its routes") { answer({Unit{}}); }
+  SECTION("it has ended") {
+    CHECK(care.step(ProxyCare::Seen{{"a"}}, now).started.empty());
+    answer(no_routes);
+  }
+  CHECK(std::get<ProxyCare::ClosePorts>(last.request).time == 0s);
+}

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/model/settings/cluster_level.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
 using namespace core;
@@ -222,4 +223,37 @@ TEST_CASE("the evaluation for the end of lost_after is canceled when nothing wai
   REQUIRE(canceled.size() == 1);
   CHECK(canceled[0].id == timeout);
   CHECK(canceled[0].status == EvalStatus::canceled);
+}
+
+TEST_CASE("a node that is down keeps for three minutes what no other node takes", "[sched][returning]") {
+  SmallCluster world;
+  world.state().apply({Change{.index = Index{1},
+                              .fact = RecordChanged{std::make_shared<const Record>(level_record(kLevel6))}}});
+  world.add_nodes(1);
+  const auto job = world.add(JobBuilder("db").group("g", 1).task("t"));
+  world.run(*job);
+  world.settle();
+  const auto first = world.live(*job).at(0);
+  const auto status = [&] { return world.state().alloc(first->id)->client_status; };
+  world.set_node(first->node_id, NodeStatus::down);
+  world.run(*job, trigger::kNodeUpdate);
+  REQUIRE(status() == ClientStatus::unknown);
+  SECTION("it returns") {
+    world.set_node(first->node_id, NodeStatus::ready);
+    world.set_client(first->id, ClientStatus::running);
+    world.run(*job, trigger::kNodeUpdate);
+    CHECK(world.allocs(*job).size() == 1);
+    CHECK_FALSE(world.state().alloc(first->id)->terminal());
+  }
+  SECTION("another node joins") {
+    world.add_nodes(1, 2);
+    world.run(*job, trigger::kNodeUpdate);
+    CHECK(status() == ClientStatus::lost);
+    CHECK(world.live(*job).at(0)->previous_allocation == first->id);
+  }
+  SECTION("the time passes") {
+    world.pass(3min);
+    world.run(*job, trigger::kNodeUpdate);
+    CHECK(status() == ClientStatus::lost);
+  }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/base/tar.h"
+#include "core/base/text/tar.h"
 
 #include <fmt/core.h>
 
