@@ -86,17 +86,20 @@ class Files {
   }
 
   std::string copy_name() const { return "template-" + std::to_string(out_.written.size()); }
+  core::Result<std::string> read_copy() const {
+    return posix::read_file(job_.dirs.control + "/" + copy_name());
+  }
 
   // A full disk must not keep routes from changing. Old ones are not served in their place.
   void keep_copy(std::string_view text) const {
     if (text.find("PRIVATE KEY") != text.npos) text = "";
-    const auto path = job_.dirs.control + "/" + copy_name();
-    if (const auto kept = posix::read_file(path); kept.ok() && *kept == text) return;
-    if (!posix::replace_file(job_.dirs.control, copy_name(), text, true).ok()) ::unlink(path.c_str());
+    if (const auto kept = read_copy(); kept.ok() && *kept == text) return;
+    if (!posix::replace_file(job_.dirs.control, copy_name(), text, true).ok())
+      ::unlink((job_.dirs.control + "/" + copy_name()).c_str());
   }
 
   core::Status put_copy_back(const core::model::Template& wanted) const {
-    const auto copy = posix::read_file(job_.dirs.control + "/" + copy_name());
+    const auto copy = read_copy();
     const auto place = place_of(wanted.destination, job_.dirs);
     if (!copy.ok() || !place.ok() || written_at(*place).ok()) return core::ok_status();
     TRY(const auto owner, owner_of(wanted));
