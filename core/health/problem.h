@@ -99,9 +99,21 @@ enum class CauseKind : std::uint8_t {
   route_shared,
   // of volumes
   backup_shrunken,
-  snapshots_missing
+  snapshots_missing,
+  // of routes
+  answers_broken,
+  requests_not_found,
+  requests_slow,
+  redirect_loop,
+  route_missing,
+  route_stopped,
+  // others
+  disk_filling,
+  packet_loss,
+  login_refused,
+  heartbeat_failed
 };
-constexpr std::array<std::string_view, 65> words(CauseKind) {
+constexpr std::array<std::string_view, 75> words(CauseKind) {
   return {"",
           "task_failed",
           "crash_loop",
@@ -167,9 +179,19 @@ constexpr std::array<std::string_view, 65> words(CauseKind) {
           "server_overloaded",
           "route_shared",
           "backup_shrunken",
-          "snapshots_missing"};
+          "snapshots_missing",
+          "answers_broken",
+          "requests_not_found",
+          "requests_slow",
+          "redirect_loop",
+          "route_missing",
+          "route_stopped",
+          "disk_filling",
+          "packet_loss",
+          "login_refused",
+          "heartbeat_failed"};
 }
-static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::snapshots_missing) + 1);
+static_assert(words(CauseKind{}).size() == static_cast<std::size_t>(CauseKind::heartbeat_failed) + 1);
 
 // No text has a count or a time that keeps changing, since each change is an entry in the log.
 struct Problem {
