@@ -94,6 +94,12 @@ void read_alert(BodyReader& in, Alert& out) {
   in.attribute("kinds", out.kinds);
   in.attribute("hold", out.hold);
   in.attribute("link", out.link);
+  in.attribute("heartbeat", out.heartbeat);
+  in.attribute("smtp", out.smtp);
+  in.attribute("username", out.username);
+  in.attribute("password", out.password);
+  in.attribute("from", out.from);
+  in.attribute("to", out.to);
 }
 
 void read_dns(BodyReader& in, Dns& out) {

@@ -125,6 +125,9 @@ struct Alert {  // not in Nomad
   Texts namespaces, kinds;
   std::optional<core::Duration> hold;
   std::string link = {};  // the address of the web pages as the readers of messages reach it
+  Secret heartbeat = {}, password = {};
+  std::string smtp = {}, username = {}, from = {};
+  Texts to = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Alert::name);
@@ -136,6 +139,12 @@ struct Alert {  // not in Nomad
     visit("Kinds", &Alert::kinds);
     visit("Hold", &Alert::hold);
     visit("Link", &Alert::link);
+    visit("Heartbeat", &Alert::heartbeat);
+    visit("SMTP", &Alert::smtp);
+    visit("Username", &Alert::username);
+    visit("Password", &Alert::password);
+    visit("From", &Alert::from);
+    visit("To", &Alert::to);
   }
   friend bool operator==(const Alert&, const Alert&) = default;
 };

@@ -70,6 +70,7 @@ struct RoleParts {
   Queries& queries;
   Archives& archives;
   WrappingKeys& wrapping;
+  Secrets& secrets;
   net::rpc::ClientPool& peers;
   RaftWire& wire;
   net::rpc::Dispatcher& dispatcher;  // of the RPC port, which has served no request yet

@@ -115,6 +115,7 @@ core::Status ServerRole::start_features(const config::Config& config, core::metr
                         *queries_,
                         *archives_,
                         *wrapping_,
+                        *secrets_,
                         *peers_,
                         *wire_,
                         listener_->dispatcher(),

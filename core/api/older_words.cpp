@@ -49,6 +49,9 @@ constexpr ReleasedWords kCauseKinds{
 // The command lists a "job" without asking for -force. The leader still refuses a removal that needs force.
 constexpr ReleasedWords kStrandedKinds{"host-volume disk writer job move", "copy",
                                        [](std::string_view) { return std::string_view("job"); }};
+// A receiver that was left out would hide its open alerts, and `doctor` would miss it.
+constexpr ReleasedWords kAlertFormats{"json slack ntfy alertmanager", "",
+                                      [](std::string_view) { return std::string_view("json"); }};
 constexpr ReleasedWords kProcedureKinds{"", "move backup restore removal ca-rotation certificate failover"};
 
 // Where an answer has a word of an enum.
@@ -68,6 +71,7 @@ constexpr WordPlace kWordPlaces[] = {{"/v1/history/", "", "Changes.Kind", &kHist
                                      {"/v1/problems", "", "Cause", &kCauseKinds},
                                      {"/v1/procedures", "", "Kind", &kProcedureKinds},
                                      {"/v1/alerts", "", "Rules.Open.Cause", &kCauseKinds},
+                                     {"/v1/alerts", "", "Rules.Format", &kAlertFormats},
                                      {"/v1/job/", "/health", "Causes.Kind", &kCauseKinds},
                                      {"/v1/job/", "/health", "Problem.Kind", &kObjectKinds},
                                      {"/v1/job/", "/health", "Problem.Cause", &kCauseKinds},

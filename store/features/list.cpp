@@ -10,10 +10,11 @@ extern const Feature kVolumesFeature;
 extern const Feature kImagesFeature;
 extern const Feature kIngressFeature;
 extern const Feature kComposeFeature;
+extern const Feature kAlertsFeature;
 
 std::span<const Feature* const> features() {
   static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature, &kImagesFeature,
-                                            &kIngressFeature, &kComposeFeature};
+                                            &kIngressFeature,  &kComposeFeature, &kAlertsFeature};
   return kAll;
 }
 

@@ -11,6 +11,21 @@ namespace {
 
 using core::health::AlertsStatus;
 
+// Scripts read the first table, so these columns have their own. It is left out if it would tell nothing new.
+void print_destinations(const Call& call, const std::vector<AlertsStatus::Rule>& rules) {
+  const auto is_plain_block = [](const AlertsStatus::Rule& rule) {
+    return !rule.stored && !rule.heartbeat && rule.format != core::health::AlertFormat::email;
+  };
+  if (std::ranges::all_of(rules, is_plain_block)) return;
+  std::vector<Row> rows{{"Name", "Source", "Target", "Heartbeat"}};
+  for (const auto& rule : rules) {
+    const auto beat = rule.heartbeat_error.empty() ? "each minute" : "failing: " + rule.heartbeat_error;
+    rows.push_back(
+        {rule.name, rule.stored ? "stored" : "alert block", rule.target, rule.heartbeat ? beat : ""});
+  }
+  call.out("\nReceivers\n" + call.table(std::move(rows)));
+}
+
 core::Result<int> list_alerts(Call& call) {
   constexpr auto kFailing = "Error querying alerts";
   TRY(const auto reply, call.get(kFailing, "/v1/alerts"));
@@ -30,6 +45,7 @@ core::Result<int> list_alerts(Call& call) {
     silences.push_back({one.id, one.name, one.kind, one.ns, local_time(one.until.at), one.comment});
   call.out(status.rules.empty() ? "This server has no alert block"
                                 : call.table(std::move(rules), {"Error"}, ""));
+  print_destinations(call, status.rules);
   if (open.size() > 1) call.out("\nOpen\n" + call.table(std::move(open)));
   if (silences.size() > 1) call.out("\nSilences\n" + call.table(std::move(silences), {"Comment"}, ""));
   return 0;
@@ -66,14 +82,13 @@ core::Result<int> silence_alerts(Call& call) {
 }  // namespace
 
 Commands alert_commands() {
-  return {{{"alert list", "Lists the alert blocks, the open alerts and the silences", {}, {kJson, kTemplate}},
+  return {{{"alert list", "Lists the receivers, the open alerts and the silences", {}, {kJson, kTemplate}},
            list_alerts},
           {{"alert test",
-            "Sends a test message to an alert's webhook",
+            "Sends a test message to a receiver",
             {"name"},
             {},
-            "Sends a test message from a server to the webhook of the named alert block, and reports whether "
-            "the webhook accepted the message."},
+            "Sends a test message and a heartbeat from a server, and reports whether they were accepted."},
            test_alert},
           {{"alert silence",
             "Silences alerts for a while",

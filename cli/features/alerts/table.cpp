@@ -8,15 +8,20 @@
 namespace cli {
 
 Commands alert_commands();
+Commands receiver_commands();
 
 namespace {
 
-constexpr CommandList kAlertsCommands[] = {alert_commands};
-constexpr HelpGroup kAlertsGroups[] = {{"alert", "Lists, tests and silences alerts"}};
+constexpr CommandList kAlertsCommands[] = {alert_commands, receiver_commands};
+constexpr HelpGroup kAlertsGroups[] = {
+    {"alert", "Adds receivers of alerts, tests them, and silences alerts"}};
 
 core::Status count_alert_rules(const Api& api, core::server::ReadinessFacts& facts) {
   TRY(const auto alerts, enroll::decoded<core::health::AlertsStatus>(api.get("/v1/alerts")));
-  facts.alert_rules = alerts.rules.size();
+  const auto gets_messages = [](const auto& rule) {
+    return rule.format != core::health::AlertFormat::heartbeat;
+  };
+  facts.alert_rules = static_cast<std::size_t>(std::ranges::count_if(alerts.rules, gets_messages));
   return core::ok_status();
 }
 constexpr ReadinessProbe kAlertsProbes[] = {{"alerts", "the alerts", count_alert_rules}};

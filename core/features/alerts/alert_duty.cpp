@@ -5,9 +5,11 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/id.h"
-#include "core/base/limits.h"
+#include "core/base/limits/alerts.h"
+#include "core/features/alerts/rules.h"
 #include "core/health/problems.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/cluster/backups.h"
 
 namespace core::server {
 namespace {
@@ -22,20 +24,36 @@ constexpr Duration kSilencesReadEvery = 1min;
 constexpr Duration kOwnFailureTold = 1min;
 // A dropped message is a problem until the receiver has accepted others for this long.
 constexpr Duration kRefusalShown = 10min;
+// A receiver that is added later than this is not told of the last outage.
+constexpr Duration kOutageAnnounced = 10min;
 
 }  // namespace
+
+void AlertDuty::start(raft::EntryId log_end, bool had_leader) {
+  log_end_at_start_ = log_end;
+  awaits_first_leader_ = had_leader;
+}
 
 void AlertDuty::step(const alert::Input& input, const Moment& at) {
   news_ = true;
   std::visit([&](const auto& in) { on(in, at); }, input.what);
 }
 
-void AlertDuty::on(const alert::Configured& in, const Moment& at) {
+void AlertDuty::on(const alert::Recalled& in, const Moment&) { outages_.recall(in.mark, log_end_at_start_); }
+
+void AlertDuty::on(const alert::Configured& in, const Moment&) {
+  configured_ = in;
+  rules_changed_ = true;
+}
+
+void AlertDuty::use_rules(const Moment& at) {
   auto before = std::exchange(channels_, {});
-  for (const auto& rule : in.rules) {
+  for (const auto& rule : alert::rules_of(*configured_, at.view)) {
     const auto same =
         std::ranges::find(before, rule.sender.rule, [](auto& one) { return one.rule.sender.rule; });
-    auto& channel = channels_.emplace_back(same == before.end() ? Channel{rule} : *same);
+    const bool anew =
+        same == before.end() || (rule.format == health::AlertFormat::heartbeat && same->rule != rule);
+    auto& channel = channels_.emplace_back(anew ? Channel{rule} : *same);
     channel.leaderless.courier.hurry();
     if (channel.leading) channel.leading->outlet.courier.hurry();
     if (std::exchange(channel.rule, rule) == rule) continue;
@@ -63,29 +81,70 @@ void AlertDuty::on(const alert::Posted& in, const Moment& at) {
     return true;
   };
   for (auto& channel : channels_) {
+    if (channel.heartbeat && channel.ping == in.ticket) {
+      channel.ping = 0;
+      if (!is_accepted(in))
+        LOG(at.log, warn, "cannot call a heartbeat URL; retrying", {"alert", channel.rule.sender.rule},
+            {"error", in.error});
+      return channel.heartbeat->on_answer(in, at.now);
+    }
     if (answer(channel.rule, channel.leaderless) || !channel.leading) continue;
     auto& leading = *channel.leading;
     const auto dropped = leading.outlet.ledger.dropped;
     if (!answer(channel.rule, leading.outlet)) continue;
     if (leading.outlet.ledger.dropped > dropped) leading.accepting_since.reset();
     if (is_accepted(in) && !leading.accepting_since) leading.accepting_since = at.now;
+    if (!is_accepted(in) || in.error.empty()) continue;
+    leading.accepting_since.reset();
+    leading.outlet.ledger.refusal = in.error;
+    ++leading.outlet.ledger.revision;
   }
 }
 
-void AlertDuty::on_leader(std::optional<ServerId> leader, const std::string& seed, Instant now) {
+void AlertDuty::on_leader(std::optional<ServerId> leader, raft::EntryId log_end, Instant now) {
   for (auto& channel : channels_) channel.leading.reset();
+  for (auto& channel : channels_) channel.heartbeat.reset();
   news_ = true;
+  has_leader_ = leader.has_value();
+  outages_.on_leadership(has_leader_, log_end, now);
   if (leader) last_leader_ = leader;
-  const bool lacks = !leader && last_leader_;
+  if (!last_leader_) return;
+  awaits_first_leader_ = false;
+  set_leaderless(!leader, last_leader_->text + to_string(log_end.index), now);
+}
+
+// After a power failure the servers do not all boot at the same speed.
+void AlertDuty::await_first_leader(Instant now) {
+  if (!awaits_first_leader_) return;
+  if (!first_leader_due_) first_leader_due_ = now + limits::kAlertStartGrace;
+  if (now < *first_leader_due_) return wake_at(first_leader_due_);
+  awaits_first_leader_ = false;
+  set_leaderless(true, to_json(log_end_at_start_), now);
+}
+
+void AlertDuty::set_leaderless(bool lacks, std::string seed, Instant now) {
   if (std::exchange(leaderless_, lacks) == lacks) return;
   silences_at_ = now;
-  if (lacks) seed_ = last_leader_->text + seed;
+  if (lacks) seed_ = std::move(seed);
   const auto problem = health::no_leader_problem();
   for (auto& channel : channels_) {
     channel.stale_repeater = {};
     if (auto& alerter = channel.leaderless.alerter)
       alerter->note(problem.id, lacks ? &problem : nullptr, now);
   }
+}
+
+void AlertDuty::on_applied(const Applied& applied, bool leads) {
+  if (!configured_) return;
+  const auto touches = [&](const model::RecordPlace& place) {
+    return applied.replaced || std::ranges::any_of(applied.changes, [&](const model::Change& change) {
+             const auto* record = model::record_in(change);
+             return record != nullptr && record->kind == place.kind && record->name.starts_with(place.prefix);
+           });
+  };
+  if (touches(health::Receiver::kPlace)) news_ = rules_changed_ = true;
+  if (channels_.empty()) return;
+  if (leads ? touches(health::Outage::kPlace) : outages_.on_applied(applied)) news_ = true;
 }
 
 void AlertDuty::on_change(const model::Change& change) {
@@ -106,7 +165,7 @@ void AlertDuty::follow_problems(const Moment& at) {
   const auto& current = at.problems->current();
   const bool rebuilt = std::exchange(rebuilt_, false);
   if (rebuilt) {
-    refusals_.clear();
+    reported_.clear();
     silences_at_ = at.now;
   }
   news_ = news_ || rebuilt || !changed.empty();
@@ -157,25 +216,75 @@ bool AlertDuty::is_silenced(const health::Alert& alert, WallTime wall) const {
 
 AlertDuty::Actions AlertDuty::advance(const Moment& at) {
   led_ = at.problems != nullptr;
+  if (std::exchange(rules_changed_, false)) use_rules(at);
   if (led_) follow_problems(at);
   Actions out;
   if (!std::exchange(news_, false) && (!deadline_ || at.now < *deadline_)) return out;
   deadline_.reset();
-  if (!channels_.empty()) follow_silences(at, out);
-  std::map<std::string, std::string> refusals;
+  if (!configured_) return out;
+  watch_outages(at, out);
+  if (!channels_.empty()) {
+    await_first_leader(at.now);
+    follow_silences(at, out);
+  }
   for (auto& channel : channels_) {
+    beat(channel, at, out);
+    if (channel.rule.format == health::AlertFormat::heartbeat) continue;
     watch_leader(channel, at, out);
     if (led_ && model::cluster_level(at.view) >= kLevel3) lead(channel, at, out);
+  }
+  if (led_) report_receivers(at);
+  return out;
+}
+
+void AlertDuty::report_receivers(const Moment& at) {
+  std::vector<health::Problem> problems;
+  for (const auto& channel : channels_) {
+    if (channel.heartbeat && !channel.heartbeat->failure().empty() &&
+        model::cluster_level(at.view) >= kLevel6)
+      problems.push_back(alert::heartbeat_problem(channel.rule.sender.rule, channel.heartbeat->failure()));
     if (!channel.leading) continue;
     const auto& ledger = channel.leading->outlet.ledger;
     if (const auto& why = ledger.refusal.empty() ? ledger.error : ledger.refusal; !why.empty())
-      refusals.emplace(channel.rule.sender.rule, why);
+      problems.push_back(alert::refusal_problem(channel.rule, why));
   }
-  if (led_ && std::exchange(refusals_, refusals) != refusals) {
-    at.problems->set_refusals(std::move(refusals));
-    wake_at(at.now + 1ms);  // for the tracker
+  if (std::exchange(reported_, problems) == problems) return;
+  at.problems->set_receiver_problems(std::move(problems));
+  wake_at(at.now + 1ms);  // for the tracker
+}
+
+void AlertDuty::beat(Channel& channel, const Moment& at, Actions& out) {
+  if (!led_ || !channel.rule.heartbeat) return channel.heartbeat.reset();
+  const auto& name = channel.rule.sender.rule;
+  if (!channel.heartbeat) {
+    const auto listed = at.problems->current().find(alert::heartbeat_problem(name, "").id);
+    channel.heartbeat.emplace(listed == at.problems->current().end() ? "" : listed->second.detail);
+    channel.ping = 0;
   }
-  return out;
+  if (channel.heartbeat->advance(at.writes, at.now)) out.pings.push_back({channel.ping = ++tickets_, name});
+  wake_at(channel.heartbeat->next_deadline());
+}
+
+void AlertDuty::watch_outages(const Moment& at, Actions& out) {
+  const auto next =
+      outages_.advance({at.view, !channels_.empty(), has_leader_, led_, at.rng, at.now, at.wall});
+  out.mark = next.mark;
+  if (next.store && !at.disk_full)
+    out.store.records.push_back(cluster_record(health::Outage::kPlace.key(""), to_json(*next.store)));
+  wake_at(outages_.next_deadline());
+}
+
+void AlertDuty::announce_outage(const alert::Rule& rule, health::Ledger& ledger, const Moment& at) const {
+  const auto* outage = health::last_outage(at.view);
+  if (outage == nullptr || outage->id == ledger.outage || at.wall - outage->until.at > kOutageAnnounced ||
+      ledger.outbox.size() >= limits::kAlertOutboxMax)
+    return;
+  ledger.outage = outage->id;
+  ++ledger.revision;
+  auto message = health::message_of(*outage, rule);
+  const auto& alert = message.alerts.front();
+  if ((rule.kinds.empty() || std::ranges::count(rule.kinds, alert.kind) > 0) && !is_silenced(alert, at.wall))
+    ledger.outbox.push_back(std::move(message));
 }
 
 void AlertDuty::follow_failures(Leading& leading, Instant now) {
@@ -224,6 +333,7 @@ void AlertDuty::lead(Channel& channel, const Moment& at, Actions& out) {
       ++outlet.ledger.revision;
     wake_at(outlet.alerter->next_deadline());
   }
+  announce_outage(rule, outlet.ledger, at);
   while (outlet.ticket == 0 && outlet.courier.untangle(outlet.ledger)) ++outlet.ledger.revision;
   store(channel, stored, at, out);
   const bool cannot_store =
@@ -287,8 +397,9 @@ void AlertDuty::deliver(const alert::Rule& rule, Outlet& outlet, const alert::Co
   if (const auto* message = outlet.courier.take(outlet.ledger, may_post, at.now)) {
     outlet.ticket = ++tickets_;
     outlet.message = message->id;
-    return out.posts.push_back(
-        {outlet.ticket, rule.sender.rule, post_of(*message, rule.format, rule.sender, at.wall)});
+    return out.posts.push_back({outlet.ticket, rule.sender.rule,
+                                post_of(*message, rule.format, rule.sender, at.wall),
+                                outlet.courier.reached(message->id)});
   }
   wake_at(outlet.courier.retry_at());
   repeat(rule, outlet, outlet.repeater, outlet.ledger, at, out);

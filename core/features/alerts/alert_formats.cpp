@@ -8,7 +8,7 @@
 #include <map>
 
 #include "core/base/json_members.h"
-#include "core/base/limits.h"
+#include "core/base/limits/alerts.h"
 #include "core/base/text/url.h"
 #include "core/base/text/utf8.h"
 
@@ -40,8 +40,10 @@ std::string chat_text(std::string_view raw, AlertFormat format, std::size_t room
 }
 
 std::size_t room_for_alerts(AlertFormat format) {
-  return (format == AlertFormat::slack ? limits::kAlertChatBytesMax : limits::kAlertNtfyBytesMax) -
-         kLabelRoom - kLinkRoom - kFrameRoom;
+  const auto all = format == AlertFormat::slack  ? limits::kAlertChatBytesMax
+                   : format == AlertFormat::ntfy ? limits::kAlertNtfyBytesMax
+                                                 : limits::kAlertMailBytesMax;
+  return all - kLabelRoom - kLinkRoom - kFrameRoom;
 }
 
 std::string_view lead_of(const Message& message, const Alert& alert) {
@@ -127,7 +129,7 @@ void write_for_alertmanager(json::Writer& w, const Alert& alert, const Message& 
 
 std::size_t alerts_that_fit(std::span<const Alert> alerts, AlertFormat format) {
   const auto most = std::min(alerts.size(), limits::kAlertsPerMessageMax);
-  if (format != AlertFormat::slack && format != AlertFormat::ntfy) return most;
+  if (format == AlertFormat::json || format == AlertFormat::alertmanager) return most;
   std::size_t count = 0;
   for (std::size_t bytes = 0; count < most; ++count) {
     bytes += kResolvedLead.size() + chat_text(alerts[count].summary, format, kHeadlineRoom).size() + 1;
@@ -140,8 +142,14 @@ Post post_of(const Message& message, AlertFormat format, const Sender& sender, W
   Post out{{{"Idempotency-Key", message.id}}, {}};
   const auto link = link_of(message.pages, message.alerts);
   const auto last_line = link.empty() || link.size() > kLinkRoom ? "" : "\n" + link;
+  const auto title = (sender.label.empty() ? "" : "[" + sender.label + "] ") + title_of(message);
   json::Writer w;
   switch (format) {
+    case AlertFormat::heartbeat:
+      UNREACHABLE();
+    case AlertFormat::email:
+      return {
+          {}, text_of(message, format, sender) + last_line, message.id, chat_text(title, format, kTitleRoom)};
     case AlertFormat::json:
       JsonMembers(w)
           .add("ID", message.id)
@@ -166,12 +174,10 @@ Post post_of(const Message& message, AlertFormat format, const Sender& sender, W
       w.end_array();
       break;
     case AlertFormat::ntfy:
-      out.headers.insert(out.headers.end(),
-                         {{"Content-Type", "text/plain; charset=utf-8"},
-                          {"Title", header_value((sender.label.empty() ? "" : "[" + sender.label + "] ") +
-                                                 title_of(message))},
-                          {"Priority", message.resolved ? "default" : "high"},
-                          {"Tags", message.resolved ? "white_check_mark" : "warning"}});
+      out.headers.insert(out.headers.end(), {{"Content-Type", "text/plain; charset=utf-8"},
+                                             {"Title", header_value(title)},
+                                             {"Priority", message.resolved ? "default" : "high"},
+                                             {"Tags", message.resolved ? "white_check_mark" : "warning"}});
       if (!link.empty()) out.headers.emplace_back("Click", link);
       out.body = text_of(message, format, sender) + last_line;
       return out;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A message as the body of a webhook's request, within the limits of its receiver. Names and causes come from
-// the authors of jobs, so no receiver may take them for markup, mentions or headers.
+// A message as a webhook's request or an e-mail's text, within the limits of its receiver. Names and causes
+// come from the authors of jobs, so no receiver may take them for markup, mentions or headers.
 #pragma once
 
 #include <span>
@@ -12,6 +12,7 @@ namespace core::health {
 struct Post {
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
+  std::string message = {}, subject = {};  // its id and its title, for mail_of()
 };
 
 struct Sender {

@@ -22,9 +22,10 @@ constexpr std::array<std::string_view, 5> words(AlertKind) {
   return {"job", "node", "server", "backup", "certificate"};
 }
 
-enum class AlertFormat : std::uint8_t { json, slack, ntfy, alertmanager };
-constexpr std::array<std::string_view, 4> words(AlertFormat) {
-  return {"json", "slack", "ntfy", "alertmanager"};
+// heartbeat: the rule only calls its heartbeat URL, and sends no messages.
+enum class AlertFormat : std::uint8_t { json, slack, ntfy, alertmanager, email, heartbeat };
+constexpr std::array<std::string_view, 6> words(AlertFormat) {
+  return {"json", "slack", "ntfy", "alertmanager", "email", "heartbeat"};
 }
 
 // A problem as it was announced.
@@ -91,6 +92,7 @@ struct Ledger {
   std::uint64_t dropped = 0;   // messages that the receiver has refused for good
   std::string refusal = {};    // why it refused the last of them; cleared a while after it accepts one again
   std::uint64_t revision = 0;  // counts the changes
+  std::string outage = {};     // the id of the last one that was dealt with
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Open", &Ledger::open);
@@ -99,6 +101,7 @@ struct Ledger {
     visit("Dropped", &Ledger::dropped);
     visit("Refusal", &Ledger::refusal);
     visit("Revision", &Ledger::revision);
+    visit("Outage", &Ledger::outage, kLevel6, kOmittedIfUnused);
   }
 };
 
@@ -135,6 +138,10 @@ struct AlertsStatus {
     std::string error;
     std::vector<Alert> open;
     std::uint64_t dropped = 0;
+    bool stored = false;      // by the cluster; else it is a block of this server
+    std::string target = {};  // the webhook's host, or the recipients
+    bool heartbeat = false;
+    std::string heartbeat_error = {};
     template <class Visit>
     static void fields(Visit&& visit) {
       visit("Name", &Rule::name);
@@ -143,6 +150,10 @@ struct AlertsStatus {
       visit("Error", &Rule::error);
       visit("Open", &Rule::open);
       visit("Dropped", &Rule::dropped);
+      visit("Stored", &Rule::stored);
+      visit("Target", &Rule::target);
+      visit("Heartbeat", &Rule::heartbeat);
+      visit("HeartbeatError", &Rule::heartbeat_error);
     }
   };
   std::vector<Rule> rules;

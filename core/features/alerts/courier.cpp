@@ -2,6 +2,7 @@
 #include "core/features/alerts/courier.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "core/base/containers/deadlines.h"
@@ -71,6 +72,11 @@ const health::Message* Courier::take(const health::Ledger& ledger, const MayPost
   return again;
 }
 
+std::vector<std::string> Courier::reached(const std::string& message) const {
+  const auto found = failed_.find(message);
+  return found == failed_.end() ? std::vector<std::string>() : found->second.reached;
+}
+
 void Courier::hurry() {
   for (auto& [id, attempts] : failed_) attempts.next = {};
 }
@@ -132,6 +138,8 @@ bool Courier::on_posted(const std::string& message, const Posted& answer, health
   const auto error_before = ledger.error;
   const auto found = std::ranges::find(ledger.outbox, message, &health::Message::id);
   bool left = found != ledger.outbox.end();
+  if (left && !answer.reached.empty())
+    std::ranges::copy(answer.reached, std::back_inserter(failed_[message].reached));
   if (is_accepted(answer)) {
     if (left) ledger.outbox.erase(found);
     failed_.erase(message);

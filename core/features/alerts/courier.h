@@ -29,6 +29,8 @@ class Courier {
   // Splits a message if only some of its alerts have to wait for an earlier message that keeps failing.
   // Returns whether it has split one.
   bool untangle(health::Ledger& ledger) const;
+  // The recipients of an e-mail that need it no more, although others still do.
+  std::vector<std::string> reached(const std::string& message) const;
   // Makes all messages due at once, because the receiver may have changed.
   void hurry();
   // No request is sent before this time: the receiver has asked for a pause, or has just failed.
@@ -40,6 +42,7 @@ class Courier {
     Instant next{};
     bool overtaken = false;  // another message was accepted since this one first failed
     unsigned strikes = 0;    // failures since then
+    std::vector<std::string> reached = {};
   };
   bool is_refused_for_good(const health::Message& message, const Posted& answer);
   bool can_halve(const health::Message& message) const;
@@ -50,7 +53,5 @@ class Courier {
   std::optional<Instant> retry_at_;
   unsigned halved_ = 0;  // since the receiver last accepted a message
 };
-
-inline bool is_accepted(const Posted& answer) { return answer.status / 100 == 2; }
 
 }  // namespace core::server::alert

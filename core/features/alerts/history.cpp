@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// The history of alerts and silences.
+// The history of alerts, silences, receivers and outages.
 #include <map>
 
-#include "core/features/alerts/alerts.h"
+#include "core/features/alerts/outage.h"
+#include "core/features/alerts/receiver.h"
 #include "core/history/feature_table.h"
 #include "core/model/stored_record.h"
 
@@ -53,7 +54,31 @@ void say_silence(const model::Record* was, const model::Record* now, HistoryEntr
   say_setting("silence " + silence.id + " of " + silence.name, was, now, out);
 }
 
-constexpr RecordHistory kAlertRecords[] = {{is_ledger, say_alerts}, {is_silence, say_silence}};
+bool is_receiver(const model::Record& record) {
+  return model::contents_of<health::Receiver>(record) != nullptr;
+}
+
+void say_receiver(const model::Record* was, const model::Record* now, HistoryEntries& out) {
+  say_setting("receiver " + model::contents_of<health::Receiver>(was != nullptr ? *was : *now)->name, was,
+              now, out);
+}
+
+bool is_outage(const model::Record& record) { return model::contents_of<health::Outage>(record) != nullptr; }
+
+void say_outage(const model::Record*, const model::Record* now, HistoryEntries& out) {
+  const auto* outage = now != nullptr ? model::contents_of<health::Outage>(*now) : nullptr;
+  if (outage == nullptr) return;
+  const auto alert = health::alert_of(*outage);
+  auto& one = out.emplace_back();
+  one.kind = Kind::alert;
+  one.turn = Turn::ended;
+  one.id = alert.id;
+  one.name = alert.name;
+  one.what = alert.summary;
+}
+
+constexpr RecordHistory kAlertRecords[] = {
+    {is_ledger, say_alerts}, {is_silence, say_silence}, {is_receiver, say_receiver}, {is_outage, say_outage}};
 
 }  // namespace
 

@@ -2,6 +2,7 @@
 // What the feature `alerts` adds to a server.
 #include "core/features/alerts/alert_duty.h"
 #include "core/features/alerts/commands.h"
+#include "core/features/alerts/receiver_commands.h"
 #include "core/server/duties/usual.h"
 #include "core/server/feature_rows.h"
 
@@ -9,7 +10,8 @@ namespace core::server {
 namespace {
 
 constexpr CommandRow kAlertsCommands[] = {command_row<AddSilence>(), command_row<RemoveSilence>(),
-                                          command_row<StoreLedger>()};
+                                          command_row<StoreLedger>(), command_row<StoreReceiver>(),
+                                          command_row<RemoveReceiver>()};
 constexpr WrittenRecords kWrittenAlertRecords[] = {{health::kSilenceRecords, check_silence_record},
                                                    {health::kLedgerRecords, check_ledger_record}};
 
@@ -17,8 +19,31 @@ constexpr WrittenRecords kWrittenAlertRecords[] = {{health::kSilenceRecords, che
 AlertDuty& alerts_of(State& s) { return s.features.get<AlertDuty>(); }
 
 AlertDuty::Moment alert_moment(State& s) {
-  return {*s.view, s.duties ? &s.duties->problems : nullptr, s.disk_full.has_value(), s.rng, s.log, s.now,
-          s.wall};
+  constexpr Duration kWritesStuck = 30s;
+  const bool writes =
+      s.duties && !s.duties->unconfirmed_since && !s.disk_full && s.pressure.unapplied(s.now) < kWritesStuck;
+  return {
+      *s.view, s.duties ? &s.duties->problems : nullptr, s.disk_full.has_value(), writes, s.rng, s.log, s.now,
+      s.wall};
+}
+
+// The first entry of a log is the configuration. Only a leader writes more.
+void start_alerts(State& s) {
+  const auto raft = s.raft.status();
+  alerts_of(s).start(raft.last,
+                     raft.last.index > Index{1} && raft.configuration.find(s.config.raft.self) != nullptr);
+}
+
+void on_alert_applied(State& s, const Applied& applied, Output&) {
+  alerts_of(s).on_applied(applied, s.duties.has_value());
+}
+
+// A trial would tell the production's receivers of its own problems, and keep their switches quiet.
+void forget_receivers(const model::StateView& restored, Takeover& out) {
+  restored.each<health::Receiver>([&](const health::Receiver& receiver) {
+    out.records[health::Receiver::kPlace.key(receiver.name)] = nullptr;
+    out.records[health::Ledger::kPlace.key(receiver.name)] = nullptr;
+  });
 }
 
 void on_alert_input(State& s, const std::any& input) {
@@ -26,12 +51,14 @@ void on_alert_input(State& s, const std::any& input) {
 }
 
 void on_alert_leader(State& s, const raft::LeadershipChanged& changed) {
-  alerts_of(s).on_leader(changed.leader, to_string(s.raft.status().last.index), s.now);
+  alerts_of(s).on_leader(changed.leader, s.raft.status().last, s.now);
 }
 
 void advance_alerts(State& s, Output& out) {
   auto actions = alerts_of(s).advance(alert_moment(s));
   for (auto& post : actions.posts) out.features.emplace_back(std::move(post));
+  for (auto& ping : actions.pings) out.features.emplace_back(std::move(ping));
+  if (actions.mark) out.features.emplace_back(*actions.mark);
   if (!actions.store.records.empty() || !actions.store.removed.empty()) propose(s, std::move(actions.store));
 }
 
@@ -50,8 +77,10 @@ constexpr Duty kAlertDuties[] = {
 extern const FeatureTable kAlertsTable{.commands = kAlertsCommands,
                                        .written_records = kWrittenAlertRecords,
                                        .duties = kAlertDuties,
-                                       .start = [](State& s) { alerts_of(s); },
+                                       .isolate_trial = forget_receivers,
+                                       .start = start_alerts,
                                        .on_input = on_alert_input,
+                                       .on_applied = on_alert_applied,
                                        .on_leadership = on_alert_leader,
                                        .propose = advance_alerts,
                                        .next_deadline = next_alert};

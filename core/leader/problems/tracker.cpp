@@ -69,10 +69,9 @@ void ProblemTracker::rebuild(const model::StateView& view, Instant now, WallTime
   if (suspected_.contains({Part::webhooks, ""})) parts_due_[Part::webhooks] = now + kReceiversAwaited;
 }
 
-void ProblemTracker::set_refusals(std::map<std::string, std::string> errors) {
-  if (errors == refusals_) return;
-  refusals_ = std::move(errors);
-  refusals_changed_ = true;
+void ProblemTracker::set_receiver_problems(std::vector<Problem> problems) {
+  of_receivers_ = std::move(problems);
+  receivers_changed_ = true;
 }
 
 void ProblemTracker::touch_node(const std::string& name, Instant at) {
@@ -185,20 +184,14 @@ void ProblemTracker::look_at_nodes(const model::StateView& view, Instant now, Wa
 void ProblemTracker::look_at_webhooks(Instant now, WallTime wall) {
   parts_due_.erase(Part::webhooks);
   std::vector<health::Suspicion> found;
-  for (const auto& [name, error] : refusals_)
-    found.push_back(
-        {health::identified({.kind = health::ObjectKind::webhook,
-                             .name = name,
-                             .cause = health::CauseKind::webhook_refuses,
-                             .summary = "the webhook of alert " + quoted(name) + " refuses messages",
-                             .detail = error,
-                             .remedy = "Check its URL and its receiver: nomad alert test " + name})});
+  found.reserve(of_receivers_.size());
+  for (const auto& problem : of_receivers_) found.push_back({problem});
   replace({Part::webhooks, ""}, std::move(found), now, wall);
 }
 
 model::RecordsChanged ProblemTracker::advance(const model::StateView& view, Instant now, WallTime wall) {
   model::RecordsChanged out;
-  if (std::exchange(refusals_changed_, false) || is_due(Part::webhooks, now)) look_at_webhooks(now, wall);
+  if (std::exchange(receivers_changed_, false) || is_due(Part::webhooks, now)) look_at_webhooks(now, wall);
   for (auto& name : nodes_due_.take_due(now)) node_round_.insert(std::move(name));
   for (auto& id : agenda.take_due(now)) unstored_.insert(std::move(id));
   if (go_on_at_ && now < *go_on_at_) return out;

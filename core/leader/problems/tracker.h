@@ -24,9 +24,8 @@ class ProblemTracker {
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
   // Whether this leader has looked at everything once. Before that, a problem that is absent may still exist.
   bool complete() const { return unseen_.empty(); }
-  // The `alert` blocks whose receivers refuse messages, each with the error. Replaces the last list at the
-  // next advance().
-  void set_refusals(std::map<std::string, std::string> errors);
+  // The problems of the kind `webhook`. Replaces the last list at the next advance().
+  void set_receiver_problems(std::vector<health::Problem> problems);
 
   void rebuild(const model::StateView& view, Instant now, WallTime wall);
   void on_change(const model::Change& change, Instant now, WallTime wall);
@@ -71,8 +70,8 @@ class ProblemTracker {
   std::map<NodeId, std::string> names_;
   Deadlines<std::string> nodes_due_;
   std::set<std::string> node_round_;  // due, and looked at in slices
-  std::map<std::string, std::string> refusals_;
-  bool refusals_changed_ = false;
+  std::vector<health::Problem> of_receivers_;
+  bool receivers_changed_ = false;
   std::set<std::string> unstored_;   // ids whose records may differ from current_
   std::optional<Instant> go_on_at_;  // with node_round_ and unstored_
 };

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/alerts: announced alerts, test messages and silences.
+// /v1/alerts: announced alerts, receivers, test messages and silences.
 #include "agent/features/alerts/server/alerts.h"
 #include "agent/http/feature_table.h"
 #include "agent/http/request_body.h"
 #include "core/base/limits.h"
 #include "core/features/alerts/commands.h"
+#include "core/features/alerts/receiver_commands.h"
 
 namespace agent::http {
 namespace {
@@ -51,6 +52,32 @@ void list_alerts(const Call& call) {
 
 void test_alert(const Call& call) { alerts_of(call).test(call.id(), answer_empty(call)); }
 
+// A receiver makes the servers send requests to any address, for good. Without ACLs nothing shows who asks,
+// so the request must at least come from the server's own machine.
+core::Status add_receiver(const Call& call) {
+  const auto& request = call.request();
+  if (!call.asker().manages() &&
+      (request.passed != net::http::Passed::no || !net::http::is_loopback_host(request.peer.ip)))
+    return core::Error{
+        core::Errc::denied,
+        "without ACLs, a receiver can only be added on a server, through its loopback address: "
+        "enable ACLs, or write an alert block"};
+  TRY(const auto body, body_as<core::health::ReceiverRequest>(call));
+  alerts_of(call).seal(call.id(), body, [call](core::Result<cs::Command> command) {
+    command.ok() ? call.submit(std::move(*command), answer_empty(call)) : call.fail(command.error());
+  });
+  return core::ok_status();
+}
+
+void remove_receiver(const Call& call) {
+  call.submit(cs::RemoveReceiver{call.id()}, [call](const core::Result<cs::Answer>& done) {
+    if (!done.ok() && done.error().code == core::Errc::not_found && alerts_of(call).has_block(call.id()))
+      return call.fail(400,
+                       "that receiver is an alert block: remove it from the configuration of each server");
+    answer_empty(call)(done);
+  });
+}
+
 core::Status add_silence(const Call& call) {
   TRY(const auto body, body_as<SilenceBody>(call));
   const auto duration = core::parse_duration(body.duration);
@@ -77,6 +104,8 @@ void remove_silence(const Call& call) {
 constexpr Route kAlertsRoutes[] = {
     {"/v1/alerts", kGet, Right::operator_read, list_alerts, "", For::server},
     {"/v1/alerts/test/:rule", kWrite, Right::operator_write, test_alert, "", For::server},
+    {"/v1/alerts/receiver/:receiver", kWrite, Right::management, add_receiver, "", For::server},
+    {"/v1/alerts/receiver/:receiver", kDelete, Right::management, remove_receiver, "", For::server},
     {"/v1/alerts/silences", kWrite, Right::operator_write, add_silence, "", For::server},
     {"/v1/alerts/silence/:silence", kDelete, Right::operator_write, remove_silence, "", For::server},
 };

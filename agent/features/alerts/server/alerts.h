@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// Does the I/O of the `alert` blocks for core/features/alerts/alert_duty.h.
+// Does the I/O of alerts for core/features/alerts/alert_duty.h.
 #pragma once
 
 #include "agent/feature_roles.h"
-#include "agent/features/alerts/server/webhook.h"
+#include "agent/features/alerts/server/deliveries.h"
 #include "agent/server/queries/queries.h"
+#include "agent/server/secrets.h"
 
 namespace agent::server {
 
@@ -12,15 +13,21 @@ class Alerts final : public FeatureRole {
  public:
   struct Dependencies {  // these must outlive the object
     net::uv::Loop& loop;
+    store::Env& env;
     ServerDriver& driver;
     Queries& queries;
+    Secrets& secrets;
   };
-  Alerts(Dependencies deps, const config::Config& config, core::Rng rng);
+  Alerts(Dependencies deps, const config::Config& config, core::Rng rng, core::Logger logger);
 
   void reload(const config::Config& config) override;
   void status(bool stale, net::uv::Done<core::health::AlertsStatus> done);
-  // Posts a message at once. Errc::not_found: there is no such block.
+  // Sends a message and a heartbeat at once. Errc::not_found: there is no such receiver.
   void test(const std::string& name, net::uv::Done<core::Unit> done);
+  // Checks the receiver, and makes the command that stores it, with its destination encrypted.
+  void seal(const std::string& name, const core::health::ReceiverRequest& request,
+            net::uv::Done<core::server::Command> done);
+  bool has_block(const std::string& name) const { return blocks_.contains(name); }
   // Returns the silence with an id and an end time.
   core::health::Silence new_silence(core::health::Silence silence, core::Duration duration);
   // Converts a command about silences into the form that the leader's release supports.
@@ -28,17 +35,24 @@ class Alerts final : public FeatureRole {
 
  private:
   struct Block {
-    config::Alert config;
-    core::server::alert::Rule rule;
+    core::health::Receiver receiver;
+    core::health::Destination destination;
   };
-  const Block* find(const std::string& name) const;
-  void post(core::server::alert::Post post);
+  // A stored one is decrypted for each use, which needs no leader.
+  core::Result<core::health::Destination> destination_of(const std::string& name) const;
+  Deliveries::Done answer_to(std::uint64_t ticket);
+  void write_mark(core::WallTime at);
+  core::Status send_test(const std::string& name, const net::uv::Done<core::Unit>& done);
   core::health::AlertsStatus stored_status() const;
 
   Dependencies deps_;
   core::Rng rng_;
-  std::vector<Block> blocks_;
-  Webhooks webhooks_;
+  core::Logger log_;
+  std::string directory_;
+  bool mark_fails_ = false;
+  core::server::alert::Configured configured_;
+  std::map<std::string, Block> blocks_;
+  Deliveries deliveries_;
   net::uv::Lifetime lifetime_;
 };
 

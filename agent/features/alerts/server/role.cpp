@@ -8,10 +8,10 @@ namespace agent::server {
 namespace {
 
 core::Result<std::unique_ptr<FeatureRole>> start_alerts(const RoleParts& parts, const config::Config& config,
-                                                        const core::Logger&) {
-  return std::unique_ptr<FeatureRole>(
-      std::make_unique<Alerts>(Alerts::Dependencies{parts.loop, parts.driver, parts.queries}, config,
-                               core::Rng(net::secure::random_seed())));
+                                                        const core::Logger& logger) {
+  return std::unique_ptr<FeatureRole>(std::make_unique<Alerts>(
+      Alerts::Dependencies{parts.loop, parts.env, parts.driver, parts.queries, parts.secrets}, config,
+      core::Rng(net::secure::random_seed()), logger.named("alerts")));
 }
 
 }  // namespace
