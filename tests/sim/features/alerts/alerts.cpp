@@ -15,17 +15,6 @@ using core::health::Alert;
 constexpr const char* kAlertRule = "hook";
 constexpr core::Duration kDeliveredWithin = 50s;
 
-struct WebhookBody {
-  std::string id, status;
-  std::vector<Alert> alerts;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &WebhookBody::id);
-    visit("Status", &WebhookBody::status);
-    visit("Alerts", &WebhookBody::alerts);
-  }
-};
-
 bool is_refused_object(const std::string& name) { return core::checksum(name) % 5 == 0; }
 bool is_failing_object(const std::string& name) { return core::checksum(name) % 5 == 1; }
 bool is_unwelcome(const std::string& name) { return is_refused_object(name) || is_failing_object(name); }

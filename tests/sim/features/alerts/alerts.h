@@ -15,6 +15,17 @@
 
 namespace sim {
 
+struct WebhookBody {
+  std::string id, status;
+  std::vector<core::health::Alert> alerts;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &WebhookBody::id);
+    visit("Status", &WebhookBody::status);
+    visit("Alerts", &WebhookBody::alerts);
+  }
+};
+
 class AlertReceiver final : public Participant {
  public:
   // REQUIRES: the servers have not started.

@@ -53,6 +53,8 @@ TEST_CASE("an entry with an unknown word is left out, or gets a known word", "[a
         R"([{"Kind":"job","Name":"stuck","Cause":""},{"Kind":"backup"}])");
   CHECK(as_read_at(kLevel4, "/v1/alerts", R"({"Rules":[{"Open":null},{"Open":[{"Cause":"stuck"}]}]})") ==
         R"({"Rules":[{"Open":null},{"Open":[{"Cause":""}]}]})");
+  CHECK(as_read_at(kLevel5, "/v1/alerts", R"({"Rules":[{"Format":"email"},{"Format":"ntfy"}]})") ==
+        R"({"Rules":[{"Format":"json"},{"Format":"ntfy"}]})");
   CHECK(as_read_at(kLevel5, "/v1/job/a/health",
                    R"({"Causes":[{"Kind":"later"}],"Problem":{"Cause":"later"}})") ==
         R"({"Causes":[{"Kind":""}],"Problem":{"Cause":""}})");
