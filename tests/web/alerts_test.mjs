@@ -31,14 +31,68 @@ export default {
       await tab.confirm('Test');
       await tab.shows('ops has accepted the test message.');
       assert.ok(posted.some((body) => body.includes('a test of alert')));
-      await tab.press('Add a receiver');
-      await tab.shows('sudo systemctl reload nomad');
+      await tab.shows('alert block');
       await tab.press('History: past alerts and changes');
       await tab.shows('alert ops\tfiring: job huge');
       await tab.shows('of huge\tdeleted');
       await lookAt(tab, 'cluster-history');
     } finally {
       await agent.stop();
+      hook.close();
+    }
+  },
+
+  async 'a receiver is added, tested and removed, and the page never shows its secrets'({tab, program}) {
+    const called = [];
+    const hook = createServer((request, answer) => {
+      called.push(`${request.method} ${request.url} ${request.headers.authorization}`);
+      request.resume().on('end', () => answer.end());
+    });
+    await new Promise((resolve) => hook.listen(0, '127.0.0.1', resolve));
+    const base = `http://127.0.0.1:${hook.address().port}`;
+    const agent = await Agent.start(program, 'acl { enabled = true }');
+    const {SecretID: token} = await agent.ask('POST', '/v1/acl/bootstrap');
+    const hasSecret = () => tab.value('document.body.innerText.includes("hidden-")');
+    try {
+      await tab.open(`${agent.url}/ui/alerts`);
+      await tab.type('input[type=password]', token);
+      await tab.key('Enter');
+      await tab.shows('nobody is told of problems');
+      await tab.press('Add a receiver');
+      await tab.type('dialog [name=name]', 'chat');
+      await tab.type('dialog [name=webhook]', 'hidden-typo');
+      await tab.press('Add a receiver');
+      await tab.shows('webhook must be an address');
+      await tab.type('dialog [name=webhook]', `${base}/hidden-hook`);
+      await tab.type('dialog [name=authorization]', 'Bearer hidden-key');
+      await tab.type('dialog [name=heartbeat]', `${base}/hidden-beat`);
+      await tab.shows('nomad alert add -format=slack -webhook=- -authorization=- -heartbeat=- chat');
+      assert.equal(await hasSecret(), false);
+      await tab.press('Add a receiver');
+      await tab.shows('chat\tslack\t127.0.0.1\tno error\teach minute');
+      await tab.confirm('Test');
+      await tab.shows('chat has accepted the test message.');
+      assert.deepEqual(
+          [...new Set(called)].sort(), ['GET /hidden-beat undefined', 'POST /hidden-hook Bearer hidden-key']);
+      assert.equal(await hasSecret(), false);
+      await lookAt(tab, 'receivers');
+      await tab.size(1280, 800);
+      await tab.confirm('Remove');
+      await tab.shows('nobody is told of problems');
+
+      await tab.press('Add a receiver');
+      await tab.act(
+          'document.querySelector("dialog select")',
+          'one => (one.value = "email", one.dispatchEvent(new Event("change")))');
+      await tab.shows('Mail server');
+      await tab.type('dialog [name=name]', 'mail');
+      await tab.type('dialog [name=smtp]', 'smtp://127.0.0.1:' + hook.address().port);
+      await tab.type('dialog [name=from]', 'nomad@example.com');
+      await tab.type('dialog [name=to]', 'a@example.com, b@example.com');
+      await tab.press('Add a receiver');
+      await tab.shows('mail\temail\ta@example.com, b@example.com');
+    } finally {
+      await agent.stop(token);
       hook.close();
     }
   },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The `alert` blocks, the alerts that they have announced, and silences.
+// The alerts that were announced, silences, and receivers.
 import m from 'mithril';
 
 import {Action} from '../action.js';
@@ -9,6 +9,7 @@ import {badge, field, inShell, link, once, section, title, when} from '../parts.
 import {Table} from '../table.js';
 import {command} from '../words.js';
 
+import {Receivers} from './receivers.js';
 import {subject} from './troubles.js';
 
 // No event tells of alerts.
@@ -45,30 +46,6 @@ const end = (live, {ID: id}) => m(Action, {
   },
 });
 
-const test = (state, {Name: name}) => m(Action, {
-  label: 'Test',
-  question: 'A test message is sent to the webhook. This dialog closes when the receiver has accepted it.',
-  shell: command('nomad', 'alert', 'test', name),
-  async run() {
-    state.tested = null;
-    await change('PUT', address`/v1/alerts/test/${name}`, {});
-    state.tested = name;
-  },
-});
-
-// A webhook's URL is a secret of the servers' configuration, which no route changes.
-const kBlock = `alert "ops" {
-  webhook = "https://hooks.slack.com/services/..."
-  format  = "slack"  # or json, ntfy, alertmanager
-}`;
-const adding = () => m('details', [
-  m('summary', 'Add a receiver'),
-  m('p', ['Write this into a file on each server, such as ', m('code', '/etc/nomad.d/alerts.hcl'), ':']),
-  m('pre.card', kBlock),
-  m('p.shell',
-    ['Then run this there, and test the receiver here: ', m('code', 'sudo systemctl reload nomad')]),
-]);
-
 const open = (live, rules) => m(Table, {
   name: 'open alerts',
   rows: rules.flatMap((rule) => (rule.Open || []).map((alert) => ({...alert, rule: rule.Name}))),
@@ -99,25 +76,10 @@ const silences = (live, rows) => m(Table, {
   ],
 });
 
-const receivers = (state, rows) => m(Table, {
-  name: 'receivers',
-  rows,
-  none: 'This server has no alert block in its configuration, so nobody is told of problems.',
-  key: (one) => one.Name,
-  columns: [
-    ['Name', (one) => one.Name],
-    ['Format', (one) => one.Format],
-    ['State', (one) => (one.Error ? [badge('failing'), ` ${one.Error}`] : 'no error')],
-    ['Not posted', (one) => String(one.Queued)],
-    ['Dropped', (one) => String(one.Dropped)],
-    ['Change', (one) => test(state, one)],
-  ],
-});
-
 export const Alerts = {
   oninit: ({state}) => void (state.live = new Live({status: '/v1/alerts'}, {every: kEvery})),
   onremove: ({state}) => state.live.stop(),
-  view: ({state, state: {live}}) => once(
+  view: ({state: {live}}) => once(
       live,
       ({status}) =>
           [title('Alerts'),
@@ -127,11 +89,7 @@ export const Alerts = {
            section(
                'Silences', silences(live, status.Silences || []),
                m('.buttons', silence(live, 'Add a silence'))),
-           section(
-               'Receivers', receivers(state, status.Rules || []),
-               state.tested &&
-                   m('p.well', {role: 'status'}, `${state.tested} has accepted the test message.`),
-               adding()),
+           m(Receivers, {live, rules: status.Rules || []}),
            inShell('nomad', 'alert', 'list'),
 ]),
 };
