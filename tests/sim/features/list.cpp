@@ -2,6 +2,8 @@
 // The only file through which the simulators of the kernel reach those of the features.
 #include "tests/sim/feature.h"
 #include "tests/sim/features/alerts/alerts.h"
+#include "tests/sim/features/alerts/mail.h"
+#include "tests/sim/features/alerts/outages.h"
 #include "tests/sim/features/compose/projects.h"
 #include "tests/sim/features/ingress/releases.h"
 #include "tests/sim/features/ingress/traffic.h"
@@ -29,7 +31,7 @@ std::unique_ptr<ClusterHistory> fleet_history(std::uint64_t seed, const Setup& s
 
 const FeatureList& feature_list() {
   static const FeatureList list{.participants = all_participants,
-                                .server_checks = {check_projects, check_campaigns},
+                                .server_checks = {check_projects, check_campaigns, check_outages, check_mail},
                                 .client_checks = {check_traffic, check_release},
                                 .cluster_history = fleet_history};
   return list;
