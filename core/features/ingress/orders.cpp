@@ -18,6 +18,11 @@ constexpr Duration kOrderWindow = 3h, kFailureWindow = 1h;
 // renewal at once.
 constexpr Duration kOrdersApart = 10s;
 constexpr std::size_t kRecentTimes = 16, kCauseShown = 600;
+constexpr std::string_view kAcmeProblem = "urn:ietf:params:acme:error:", kRateLimited = "rateLimited";
+
+Duration pause_after(std::uint64_t earlier_failures) {
+  return kOrderPauses[std::min<std::size_t>(earlier_failures, std::size(kOrderPauses) - 1)];
+}
 
 void note_time(std::vector<Timestamp>& times, WallTime now) {
   times.push_back({now});
@@ -161,13 +166,24 @@ Certificate with_success(Certificate certificate, Issued issued, const Settings&
 }
 
 Certificate with_failure(Certificate certificate, const Failure& failure, WallTime now) {
-  const auto pause = kOrderPauses[std::min<std::size_t>(certificate.failures, std::size(kOrderPauses) - 1)];
+  const auto pause = pause_after(certificate.failures);
   certificate.order.reset();
   ++certificate.failures;
   note_time(certificate.failed, now);
   certificate.failure = utf8::repaired(std::string_view(failure.cause).substr(0, kCauseShown));
   certificate.retry_at = {std::max(now + pause, std::min(failure.retry_after, now + 7 * limits::kDay))};
   return certificate;
+}
+
+bool waits_for_ca(const Certificate& certificate, WallTime now) {
+  return certificate.failures > 0 && !certificate.failed.empty() &&
+         certificate.retry_at.at >
+             std::max(now, certificate.failed.back().at + pause_after(certificate.failures - 1));
+}
+
+bool ends_with_rate_limit(const std::string& output) {
+  const auto lines = ascii::fields(output, "\r\n");
+  return !lines.empty() && text_after(lines.back(), kAcmeProblem, " ,") == kRateLimited;
 }
 
 std::string address_tried_by_ca(const std::string& output) {
@@ -178,13 +194,12 @@ Failure failure_of(const model::StateView& view, const Settings& settings, const
                    const std::string& output, std::vector<std::string> resolved,
                    const std::vector<std::string>& reaching_proxy) {
   const auto line = last_error(output);
-  constexpr std::string_view kProblem = "urn:ietf:params:acme:error:";
-  const auto type = text_after(line, kProblem, " ,");
+  const auto type = text_after(line, kAcmeProblem, " ,");
   if (type.empty()) return {line};
   const std::string detail(
-      ascii::trim(text_after(line, std::string(kProblem) + std::string(type), "\n"), " :,"));
+      ascii::trim(text_after(line, std::string(kAcmeProblem) + std::string(type), "\n"), " :,"));
   const auto says = "the CA says: " + detail;
-  if (type == "rateLimited") return {"a rate limit is reached; " + says, asked_time(detail)};
+  if (type == kRateLimited) return {"a rate limit is reached; " + says, asked_time(detail)};
   const bool of_challenge = type == "connection" || type == "unauthorized" || type == "dns" ||
                             type == "incorrectResponse" || type == "tls";
   if (!of_challenge || !settings.dns_provider.empty()) return {says};

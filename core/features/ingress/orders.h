@@ -32,6 +32,10 @@ struct Failure {
 };
 Certificate with_failure(Certificate certificate, const Failure& failure, WallTime now);
 
+// True if the CA has named a time for the next order, and that is later than the usual delay and than `now`.
+bool waits_for_ca(const Certificate& certificate, WallTime now);
+// True if the last line of lego's output is the CA's refusal for a rate limit.
+bool ends_with_rate_limit(const std::string& output);
 // The IP address that the CA tried to reach, according to lego's output. Empty if the output names none.
 std::string address_tried_by_ca(const std::string& output);
 // `output`: the end of what lego has printed. `resolved`: the host's addresses, as lego's node sees them.

@@ -107,12 +107,17 @@ void add_order_problems(const Book& book, WallTime now, std::vector<health::Susp
     if ((one.failure.empty() && !lapsed) ||
         (valid && now < renewal_time(*one.issued) && !obstacle(book.settings, host).empty()))
       continue;
+    const auto stored = book.ordered.find(host);
+    const bool waits = stored != book.ordered.end() && waits_for_ca(stored->second, now);
     out.push_back(certificate_problem(
         host, CauseKind::certificate_unavailable, !valid,
         valid ? "the certificate of " + host + " cannot be renewed" : host + " has no valid certificate",
         one.failure.empty() ? "it has expired, and no order has ended since" : one.failure,
-        "Correct the cause. The order is repeated by itself, or at once with: nomad ingress cert retry " +
-            host));
+        waits ? "Wait: the CA refuses orders until " + format_rfc3339(stored->second.retry_at.at) +
+                    ", and the order is repeated then. Or upload a certificate: nomad ingress cert add"
+              : "Correct the cause. The order is repeated by itself, or at once with: nomad ingress cert "
+                "retry " +
+                    host));
   }
 }
 

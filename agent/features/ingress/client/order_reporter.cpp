@@ -12,6 +12,16 @@ namespace {
 
 using core::server::ReportOrder;
 
+// Blocks.
+std::string lego_output(int root) {
+  for (const char* stream : {".stderr.0", ".stdout.0"})
+    if (auto end = end_of_file(root, std::string("alloc/logs/") + core::ingress::kLegoTask + stream,
+                               core::limits::kReportedTextBytesMax);
+        !end.text.empty())
+      return std::move(end.text);
+  return {};
+}
+
 // Blocks. `report.output` stays if lego has printed nothing.
 core::Result<ReportOrder> with_files(ReportOrder report, const std::string& directory) {
   TRY(const auto root, paths::open_root(directory));
@@ -20,11 +30,7 @@ core::Result<ReportOrder> with_files(ReportOrder report, const std::string& dire
   };
   report.files.chain = read(core::ingress::lego_file(report.host, ".crt"), core::limits::kVariableBytesMax);
   report.files.key = read(core::ingress::lego_file(report.host, ".key"), core::limits::kVariableBytesMax);
-  for (const char* stream : {".stdout.0", ".stderr.0"})
-    if (auto text = read(std::string("alloc/logs/") + core::ingress::kLegoTask + stream,
-                         core::limits::kReportedTextBytesMax);
-        !text.empty())
-      report.output = std::move(text);
+  if (auto text = lego_output(root.number()); !text.empty()) report.output = std::move(text);
   return report;
 }
 
@@ -42,7 +48,11 @@ std::string last_events(const core::client::AllocRunner& runner) {
 
 OrderReporter::OrderReporter(net::uv::Loop& loop, NodeDriver& node, Gateway& servers)
     : loop_(loop), node_(node), servers_(servers), reports_(loop, [this](Reports::Output& calls) {
-        for (const auto& call : calls.started) read(call.id, std::get<Reports::Send>(call.request).alloc);
+        for (const auto& call : calls.started)
+          if (const auto* send = std::get_if<Reports::Send>(&call.request))
+            read(call.id, send->alloc);
+          else
+            check(call.id, std::get<Reports::Check>(call.request).alloc);
         for (const auto call : calls.cancelled) lookups_.erase(call);
       }) {
   node_.follow_allocs(lifetime_.guard(
@@ -63,6 +73,17 @@ void OrderReporter::observe(const core::AllocId& id, const core::client::AllocRu
                                                         : Reports::Stage::running});
 }
 
+void OrderReporter::check(core::CallId call, const core::AllocId& id) {
+  if (node_.runner(id) == nullptr) return reports_.tell_soon(Reports::Seen{id, Reports::Stage::unwanted});
+  const auto submitted = node_.slow_worker().submit(
+      [directory = node_.directory(id).path()]() -> core::Result<Reports::Checked> {
+        TRY(const auto root, paths::open_root(directory));
+        return Reports::Checked{core::ingress::ends_with_rate_limit(lego_output(root.number()))};
+      },
+      net::uv::Done<Reports::Checked>(reports_.reply_to<Reports::Replied>(call)));
+  if (!submitted.ok()) reports_.tell_soon(Reports::Replied{call, submitted.error()});
+}
+
 void OrderReporter::read(core::CallId call, const core::AllocId& id) {
   const auto* runner = node_.runner(id);
   if (runner == nullptr) return reports_.tell_soon(Reports::Seen{id, Reports::Stage::unwanted});
@@ -80,7 +101,9 @@ void OrderReporter::read(core::CallId call, const core::AllocId& id) {
 }
 
 void OrderReporter::resolve(core::CallId call, ReportOrder report) {
-  if (!report.files.chain.empty() || report.host.starts_with('*')) return send(call, std::move(report));
+  if (!report.files.chain.empty() || report.host.starts_with('*') ||
+      core::ingress::ends_with_rate_limit(report.output))
+    return send(call, std::move(report));
   const core::HostPort name{report.host, 80};
   lookups_.try_emplace(call, loop_, name,
                        [this, call, report](const core::Result<std::vector<net::uv::Address>>& found) {

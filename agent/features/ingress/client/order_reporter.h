@@ -22,6 +22,7 @@ class OrderReporter {
   using Reports = core::client::OrderReports;
 
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
+  void check(core::CallId call, const core::AllocId& id);
   void read(core::CallId call, const core::AllocId& id);
   void resolve(core::CallId call, core::server::ReportOrder report);
   void probe(core::CallId call, core::server::ReportOrder report, std::size_t next);

@@ -2,6 +2,9 @@
 // The step function that reports the outcome of each run of lego to the servers. A certificate that is lost
 // on the way counts against the CA's limit on duplicates, so a report is retried until the servers have it or
 // have abandoned the order. After a restart of the agent it is sent again, which is harmless.
+//
+// Recent versions of lego do not end at a rate limit, but sleep for as long as the CA asks. So the output of
+// a running lego is checked, and such an order is reported as failed.
 #pragma once
 
 #include <set>
@@ -18,8 +21,15 @@ class OrderReports {
   struct Send {
     AllocId alloc;
   };
-  using Request = std::variant<Send>;
-  using Replied = Reply<std::variant<Unit>>;
+  // Reads the output of a running lego. Answered by Checked.
+  struct Check {
+    AllocId alloc;
+  };
+  struct Checked {
+    bool rate_limited = false;
+  };
+  using Request = std::variant<Send, Check>;
+  using Replied = Reply<std::variant<Unit, Checked>>;
 
   enum class Stage { running, ended, unwanted };  // unwanted: stopped by the servers, or removed
   struct Seen {
@@ -39,13 +49,19 @@ class OrderReports {
   OrderReports& operator=(const OrderReports&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
-  std::optional<Instant> next_deadline() const { return channel_.next_deadline(); }
-  bool knows(const AllocId& alloc) const { return ended_.contains(alloc); }
+  std::optional<Instant> next_deadline() const {
+    return earlier(channel_.next_deadline(), checks_.next_deadline());
+  }
+  bool knows(const AllocId& alloc) const { return ended_.contains(alloc) || running_.contains(alloc); }
 
  private:
+  void on_checked(const AllocId& alloc, bool rate_limited, Instant now);
+
   Outbox<Request> outbox_;
   OrderChannel<Request> channel_{outbox_, {{1s, 30s}, [](Errc) { return true; }}};
-  std::set<AllocId> ended_;  // including those whose report was sent
+  std::set<AllocId> ended_;          // including those whose report was sent
+  std::map<AllocId, bool> running_;  // whether the last check has found a rate limit
+  Waits<AllocId, Request> checks_{outbox_};
 };
 
 }  // namespace core::client
