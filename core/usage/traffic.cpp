@@ -9,8 +9,10 @@
 namespace core::usage {
 namespace {
 
-constexpr std::array kTrafficCounts{&Traffic::requests, &Traffic::refused, &Traffic::errors,
-                                    &Traffic::unavailable, &Traffic::abandoned};
+constexpr std::array kTrafficCounts{&Traffic::requests,    &Traffic::refused,   &Traffic::errors,
+                                    &Traffic::unavailable, &Traffic::abandoned, &Traffic::not_found,
+                                    &Traffic::redirected,  &Traffic::looped,    &Traffic::broken,
+                                    &Traffic::blank,       &Traffic::unrouted};
 
 }  // namespace
 
@@ -19,6 +21,11 @@ void Traffic::add(const Traffic& other) {
   if (other.latency.size() != kLatencyBounds.size() + 1) return;
   latency.resize(other.latency.size());
   std::ranges::transform(latency, other.latency, latency.begin(), std::plus{});
+}
+
+void Traffic::halve() {
+  for (const auto count : kTrafficCounts) this->*count /= 2;
+  for (auto& count : latency) count /= 2;
 }
 
 Traffic Traffic::since(const Traffic& before) const {

@@ -76,6 +76,12 @@ void show_ingress_traffic(const Call& call, const Report& report) {
   for (const auto& one : usage->routes)
     rows.push_back(with_traffic({one.route.url, one.route.job}, one.traffic));
   if (rows.size() > 1) call.out("\nRequests (" + since + ")\n" + call.table(std::move(rows), {}, "-"));
+  // The columns count statuses, and these failures hide behind 200, 302 and 404.
+  for (const auto& one : usage->routes)
+    for (const auto& [count, what] : {std::pair{one.traffic.looped, "were redirected in a loop"},
+                                      {one.traffic.broken, "got an answer that broke off"},
+                                      {one.traffic.unrouted, "got 404, since the URL had no route"}})
+      if (count > 0) call.err(fmt::format("{}: {} of the requests {}.", one.route.url, count, what));
   for (const auto& node : usage->silent)
     call.err("No requests of node " + node.name + ": " +
              (node.reason.find("only_routes") == std::string::npos ? node.reason : "it needs release 0.5"));

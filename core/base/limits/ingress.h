@@ -26,6 +26,15 @@ inline constexpr size_t kIngressRuleDepthMax = 16;
 inline constexpr size_t kReleasePathsMax = 16, kReleaseRootsMax = 8;
 /// One path in `nomad.release.paths`
 inline constexpr size_t kReleasePathBytesMax = 512;
+/// Paths of one route that the leader judges; those that one reading of a proxy tells apart
+inline constexpr size_t kJudgedPathsMax = 256, kSampledPathsMax = 32;
+/// A path that a problem names: its bytes, its segments, the bytes of a segment
+inline constexpr size_t kNamedPathBytesMax = 48, kNamedPathDepthMax = 4, kNamedSegmentBytesMax = 24;
+/// Redirects on one connection that count as a loop: the fewest, the most
+inline constexpr size_t kLoopRedirectsMin = 5,
+                        kLoopRedirectsMax = 64;  // curl follows 50; more are a load test
+/// URLs that have lost their route, and are still watched for visitors
+inline constexpr size_t kLostRoutesMax = 1000;
 /// Failed orders of one certificate in an hour
 inline constexpr size_t kFailedOrdersPerHourMax = 4;  // Let's Encrypt allows 5
 /// Orders of certificates in three hours; at a time

@@ -9,6 +9,7 @@
 #include "core/features/ingress/header_aliases.h"
 #include "core/features/ingress/route_objects.h"
 #include "core/features/ingress/router_table.h"
+#include "core/features/ingress/traffic/memory.h"
 
 namespace core::ingress {
 namespace {
@@ -367,6 +368,20 @@ void write_challenges(ConfigTree& tree, const model::StateView& view, const Book
   }
 }
 
+// A router from tags exists only while its service has an instance.
+void add_unrouted(const model::StateView& view, const Book& book, Routing& out) {
+  std::set<std::string_view> routed;
+  for (const auto& [key, route] : out.routes) routed.insert(route.urls.begin(), route.urls.end());
+  for (const auto& [job, claim] : book.claims)
+    for (const auto& entry : claim.entries)
+      if (auto url = url_of(entry, book.settings.ports());
+          claim.hosts.contains(entry.host) && !routed.contains(url))
+        out.unrouted.try_emplace(entry.host, usage::RouteKey{job.ns, job.id.text, std::move(url)});
+  view.each<RouteMemory>([&](const RouteMemory& memory) {
+    if (memory.loss) out.unrouted.try_emplace(memory.entry.host, memory.route);
+  });
+}
+
 }  // namespace
 
 Routing routing_of(const model::StateView& view, const Book& book) {
@@ -377,6 +392,7 @@ Routing routing_of(const model::StateView& view, const Book& book) {
   write_challenges(tree, view, book);
   Routing out;
   for (const auto& [ns, routes] : all) NamespaceWriter(tree, book, ns, routes, out).write();
+  add_unrouted(view, book, out);
   out.config = tree.text();
   return out;
 }
@@ -386,6 +402,7 @@ std::string routes_file(const Routing& routing) {
   RouterIndex index;
   for (const auto& [key, route] : routing.routes)
     for (const auto& router : route.routers) index[router] = key;
+  for (const auto& [host, key] : routing.unrouted) index[unrouted_key(host)] = key;
   return "#" + to_base64(to_json(index)) + "\n" + routing.config;
 }
 

@@ -23,12 +23,16 @@ struct Route {
 struct Routing {
   std::string config;  // for HTTP and HTTPS
   std::map<usage::RouteKey, Route> routes;
+  // By host: the URLs that a job has, or has lost, and for which the proxies have no router.
+  std::map<std::string, usage::RouteKey> unrouted = {};
 };
 Routing routing_of(const model::StateView& view, const Book& book);
 
 // The route of each router, by the router's name. The first line of a proxy's routes file carries it as a
 // comment, for the proxy's agent.
 using RouterIndex = std::map<std::string, usage::RouteKey>;
+// The key of Routing::unrouted in the index. No router has such a name.
+inline std::string unrouted_key(const std::string& host) { return "host " + host; }
 std::string routes_file(const Routing& routing);
 Result<RouterIndex> read_router_index(std::string_view file);
 

@@ -69,9 +69,9 @@ void find_certificate_problems(State& s, ProblemSource::Findings& out) {
 
 void find_route_problems(State& s, ProblemSource::Findings& out) {
   if (model::cluster_level(*s.view) < kLevel5 || !ingress::settings_of(*s.view).enabled) return;
-  auto& traffic = s.duties->features.get<ingress::TrafficJudge>();
-  for (auto& one : ingress::route_problems(*s.view, traffic, s.now, s.wall))
-    out.found.push_back(std::move(one));
+  auto routes = s.duties->features.get<ingress::RouteWatch>().look(*s.view, s.now, s.wall);
+  s.duties->features.get<IngressDuty>().save_routes(std::move(routes.memories), s.now);
+  for (auto& one : routes.problems) out.found.push_back(std::move(one));
   for (auto& one : ingress::release_problems(*s.view, s.wall)) out.found.push_back(std::move(one));
   out.next = std::min(out.next, kRouteLooksApart);
 }
@@ -163,8 +163,7 @@ Status take_report(State& s, const ReportReleases& report) {
 
 Status take_report(State& s, const ReportTraffic& report) {
   TRY(check_proxy_node(s, report.node, report.secret_id));
-  for (const auto& sample : report.routes)
-    s.duties->features.get<ingress::TrafficJudge>().note(sample, s.now);
+  for (const auto& sample : report.routes) s.duties->features.get<ingress::RouteWatch>().note(sample, s.now);
   return ok_status();
 }
 

@@ -23,9 +23,9 @@ providers:
 entryPoints:
 )";
 
-constexpr std::array kLoggedFields{
-    "ClientHost", "RequestMethod", "RequestHost", "DownstreamStatus", "DownstreamContentSize",
-    "Duration",   "RouterName",    "ServiceAddr"};
+constexpr std::array kLoggedFields{"ClientHost",       "RequestMethod",         "RequestHost",
+                                   "DownstreamStatus", "DownstreamContentSize", "Duration",
+                                   "RouterName",       "ServiceAddr",           "ClientPort"};
 
 }  // namespace
 
@@ -61,7 +61,7 @@ metrics:
   if (settings.access_log == AccessLog::off) return out;
   out += "accessLog:\n  format: json\n  bufferingSize: 256\n  fields:\n    defaultMode: drop\n    names:\n";
   for (const char* field : kLoggedFields) out += fmt::format("      {}: keep\n", field);
-  // Content-Length shows that an answer has broken off.
+  // Content-Length shows that an answer has broken off, and ClientPort that redirects run in a loop.
   return out + (settings.access_log == AccessLog::queries
                     ? "      RequestPath: keep\n    headers: { names: { Content-Length: keep } }\n"
                     : "    headers: { names: { X-Replaced-Path: keep, Content-Length: keep } }\n");

@@ -117,7 +117,9 @@ void TrafficReporter::publish(std::vector<core::usage::RouteSample> samples) {
   }
   for (const auto& [route, counters] : before)
     for (const auto& counter : counters) metrics_.forget(counter);
-  std::erase_if(samples, [](const auto& one) { return one.traffic.requests == 0 && one.rejection.empty(); });
+  std::erase_if(samples, [](const auto& one) {
+    return one.traffic.requests == 0 && one.paths.empty() && one.rejection.empty();
+  });
   if (samples.empty() || std::exchange(sending_, true)) return;
   servers_.command(core::server::ReportTraffic{node_.node().id, node_.node().secret_id, std::move(samples)},
                    lifetime_.guard([this](const core::Result<core::server::Answer>&) { sending_ = false; }));

@@ -94,6 +94,13 @@ void IngressDuty::rebuild(const model::StateView& view, Instant now) {
 
 void IngressDuty::wake_at(Instant at) { agenda.look_by(leader::Whole::all, at); }
 
+void IngressDuty::save_routes(model::RecordsChanged memories, Instant now) {
+  unsaved_routes_.reset();
+  if (memories.records.empty() && memories.removed.empty()) return;
+  unsaved_routes_ = std::move(memories);
+  wake_at(now);
+}
+
 void IngressDuty::on_job(const model::JobKey& job, bool asks, bool exists, Instant now) {
   if (job.ns == model::kIngressNamespace) {
     exists ? (void)own_jobs_.insert(job.id) : (void)own_jobs_.erase(job.id);
@@ -269,6 +276,8 @@ std::vector<model::Event> IngressDuty::advance(Setting& s, const Logger& log, In
     records.records.push_back(ingress::next_revision(s.view));
     round.events.emplace_back(std::move(round.write));
   }
+  if (auto memories = std::exchange(unsaved_routes_, std::nullopt))
+    round.events.emplace_back(model::IngressChanged{std::move(*memories), {}, {}});
   if (round.failed) wake_at(now + kRefusedJobPause);
   if (!round.events.empty()) agenda.await_outcome(leader::Whole::all);
   return std::move(round.events);

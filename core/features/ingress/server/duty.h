@@ -23,6 +23,9 @@ class IngressDuty {
   void rebuild(const model::StateView& view, Instant now);
   // True if the change may begin or end a problem.
   bool on_change(const model::Change& change, Instant now);
+  // Replaces the memories of routes that wait to be written. The next search for problems repeats a lost
+  // write.
+  void save_routes(model::RecordsChanged memories, Instant now);
   // The events to propose. An event that has had no effect is proposed again.
   std::vector<model::Event> advance(Setting& s, const Logger& log, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
@@ -41,6 +44,7 @@ class IngressDuty {
   std::set<model::JobKey> asking_;   // jobs that ask for ingress, or have a claim
   std::set<model::JobKey> changed_;  // those whose claim may be outdated
   std::set<JobId> own_jobs_;         // in the ingress's namespace
+  std::optional<model::RecordsChanged> unsaved_routes_;
 };
 
 }  // namespace core::server

@@ -8,41 +8,21 @@
 namespace core::ingress {
 namespace {
 
-using usage::Traffic;
+constexpr Duration kFirstSampleAwaited = 15min, kRejectionAwaited = 30s;
+constexpr Duration kVisitsAwaited = 45s, kVisitsRemembered = 15min, kVisitorsGoneAfter = 24h,
+                   kRestartAwaited = 3min;
+constexpr std::uint64_t kVacantVisits = 5;
 
-constexpr Duration kJudgedSpan = 30s, kLastingSpan = 19s, kTrafficRemembered = 15min;
-constexpr std::uint64_t kJudgedRequests = 5, kEvidence = 3;
-constexpr double kErrorShare = 0.1, kMajority = 0.5;
-
-std::uint64_t counted(const Traffic& one) { return one.requests - std::min(one.requests, one.refused); }
-std::uint64_t failures(const Traffic& one) { return one.errors + one.abandoned; }
-double share_of(std::uint64_t part, const Traffic& all) {
-  return static_cast<double>(part) / static_cast<double>(std::max<std::uint64_t>(counted(all), 1));
-}
-
-void add_sample(usage::RouteSample& sum, const usage::RouteSample& more) {
-  sum.traffic.add(more.traffic);
-  for (const auto& [address, traffic] : more.instances) sum.instances[address].add(traffic);
-}
-
-// `open`: the route has a problem already.
-TrafficJudge::Verdict verdict_on(const usage::RouteSample& sum, bool open) {
+health::CauseKind cause_of_fault(const RouteFault& fault) {
   using enum health::CauseKind;
-  const auto reaches = [&](std::uint64_t part, const Traffic& all, double share) {
-    return open ? share_of(part, all) >= share / 2 : part >= kEvidence && share_of(part, all) >= share;
-  };
-  const auto& all = sum.traffic;
-  const bool most = share_of(failures(all), all) > kMajority;
-  const bool any_sound = std::ranges::any_of(sum.instances, [](const auto& one) {
-    return counted(one.second) >= kEvidence && share_of(failures(one.second), one.second) < kErrorShare;
-  });
-  for (const auto& [address, traffic] : sum.instances)
-    if (any_sound && reaches(failures(traffic), traffic, kMajority))
-      return {.cause = replica_failing, .subject = address};
-  if (reaches(all.abandoned, all, kMajority)) return {requests_hanging, true};
-  if (reaches(all.errors, all, kErrorShare))
-    return {requests_failing, most, 2 * all.unavailable > all.errors};
-  return {};
+  constexpr std::array<health::CauseKind, kSymptoms.size()> kCauses{
+      requests_failing, answers_broken, redirect_loop, requests_hanging, requests_not_found,
+      requests_failing, answers_broken, redirect_loop, requests_slow};
+  return fault.instance.empty() ? kCauses[static_cast<std::size_t>(fault.symptom)] : replica_failing;
+}
+
+bool is_vacancy(health::CauseKind cause) {
+  return cause == health::CauseKind::route_stopped || cause == health::CauseKind::route_missing;
 }
 
 }  // namespace
@@ -50,58 +30,78 @@ TrafficJudge::Verdict verdict_on(const usage::RouteSample& sum, bool open) {
 void TrafficJudge::note(const usage::RouteSample& sample, Instant now) {
   const auto known = routes_.find(sample.route);
   if (known == routes_.end()) return;
-  auto& history = known->second;
+  auto& route = known->second;
   if (!sample.rejection.empty()) {
-    history.rejection = sample.rejection;
-    history.rejected_until = now + 3 * kReadingsApart;
+    route.rejection = sample.rejection;
+    route.rejected_until = now + 3 * kReadingsApart;
   }
-  if (counted(sample.traffic) == 0) return;
-  history.has_served |= counted(sample.traffic) > failures(sample.traffic);
-  history.unknown_until =
-      std::min(history.unknown_until, now + 2 * kReadingsApart);  // all proxies report by then
-  if (history.intervals.empty() || now - history.intervals.front().began >= kReadingsApart / 2)
-    history.intervals.push_front({now});
-  add_sample(history.intervals.front().sample, sample);
+  if (sample.traffic.requests == 0 && sample.paths.empty()) return;
+  route.unknown_until =
+      std::min(route.unknown_until, now + 2 * kReadingsApart);  // all proxies report by then
+  if (route.vacant_since) {
+    const auto visits = route.history.visits_in(sample);
+    route.visits.add({.requests = visits.requests}, visits, now);
+  } else if (now >= route.rejected_until && (!route.instances.empty() || served_in(sample.traffic) > 0)) {
+    // An instance may serve before the next judge() names it.
+    route.history.note(sample, now);
+  }
 }
 
-std::optional<TrafficJudge::Verdict> TrafficJudge::judge(const usage::RouteKey& route, const Facts& facts,
-                                                         Instant now) {
+TrafficJudge::Watched& TrafficJudge::watch(const usage::RouteKey& route, const Facts& facts, Instant now) {
+  if (const auto known = routes_.find(route); known != routes_.end()) return known->second;
   const bool was_closed = facts.listed == health::CauseKind::route_closed;
-  auto& history =
-      routes_
-          .try_emplace(route,
-                       History{{}, facts.instances, now + (was_closed ? kJudgedSpan : kTrafficRemembered)})
-          .first->second;
-  auto& intervals = history.intervals;
-  history.judged = now;
-  const bool rejected = now < history.rejected_until;
-  const auto before = std::exchange(history.instances, facts.instances);
+  Watched out{{facts.stored != nullptr ? *facts.stored : RouteMemory{.entry = facts.entry}, now},
+              facts.instances,
+              now + (was_closed ? kRejectionAwaited : kFirstSampleAwaited)};
+  if (is_vacancy(facts.listed)) out.vacant_at = out.visited_at = now;
+  if (facts.listed == health::CauseKind::replica_failing) out.history.adopt(Symptom::errors);
+  for (const auto symptom : kSymptoms)
+    if (cause_of_fault({symptom}) == facts.listed) out.history.adopt(symptom);
+  return routes_.emplace(route, std::move(out)).first->second;
+}
+
+std::optional<TrafficJudge::Verdict> TrafficJudge::judge_vacant(Watched& route, const Facts& facts,
+                                                                Instant now) {
+  route.vacant_at = now;
+  if (!route.vacant_since) route.vacant_since = now;
+  route.history.drop_faults();
+  route.visits.slide({kVacantVisits, kVisitsRemembered}, now);
+  if (const auto visits = route.visits.tally(); visits.requests >= kVacantVisits &&
+                                                visits.has_several_visitors(Symptom::errors) &&
+                                                route.visits.has_lasted(Symptom::errors))
+    route.visited_at = now;
+  if (route.visited_at && now - *route.visited_at < kVisitorsGoneAfter) return Verdict{facts.vacancy};
+  // To stop a failing service does not help its visitors, so its problem stays until they could be counted.
+  return now - *route.vacant_since < kVisitsAwaited ? std::nullopt : std::optional(Verdict{});
+}
+
+std::optional<TrafficJudge::Verdict> TrafficJudge::judge(const usage::RouteKey& key, const Facts& facts,
+                                                         Instant now) {
+  auto& route = watch(key, facts, now);
+  route.judged = now;
+  if (facts.version) route.history.set_version(*facts.version, now, facts.wall);
+  const bool rejected = now < route.rejected_until;
+  const auto before = std::exchange(route.instances, facts.instances);
   if (rejected ||
       std::ranges::none_of(before, [&](const auto& one) { return facts.instances.contains(one); })) {
-    intervals.clear();
-    history.unknown_until = now;
+    route.history.restart();
+    route.unknown_until = now;
   }
-  if (rejected)
-    return Verdict{.cause = health::CauseKind::route_closed, .most = true, .subject = history.rejection};
-  if (now < history.unknown_until) return std::nullopt;
+  if (rejected) return Verdict{health::CauseKind::route_closed, route.rejection};
+  if (is_vacancy(facts.vacancy)) return judge_vacant(route, facts, now);
+  route.vacant_since.reset();
+  route.visits.discard();
+  if (facts.instances.empty() && is_vacancy(facts.listed) && route.vacant_at &&
+      now - *route.vacant_at < kRestartAwaited)
+    return std::nullopt;
+  route.visited_at.reset();
 
-  usage::RouteSample sum;
-  std::vector<Instant> failing;
-  auto at = intervals.begin();
-  for (bool enough = false; !enough && at != intervals.end() && now - at->began < kTrafficRemembered; ++at) {
-    add_sample(sum, at->sample);
-    if (failures(at->sample.traffic) > 0) failing.push_back(at->began);
-    enough = counted(sum.traffic) >= kJudgedRequests &&
-             intervals.front().began - at->began >= kJudgedSpan - kReadingsApart;
-  }
-  intervals.erase(at, intervals.end());
-  const bool starting =
-      facts.first_start && !history.has_served && sum.traffic.errors == sum.traffic.unavailable;
-  if (starting) intervals.clear();
-  const bool open = facts.listed != health::CauseKind::none && !was_closed;
-  if (starting || failing.empty() || (!open && failing.front() - failing.back() < kLastingSpan))
-    return Verdict{};
-  return verdict_on(sum, open);
+  route.history.judge({facts.addresses, facts.first_start, facts.wall}, now);
+  const auto& faults = route.history.faults();
+  if (faults.empty())
+    return now < route.unknown_until && !is_vacancy(facts.listed) ? std::nullopt : std::optional(Verdict{});
+  if (faults.front().adopted) return std::nullopt;
+  return Verdict{cause_of_fault(faults.front()), {}, faults};
 }
 
 void TrafficJudge::prune(Instant now) {

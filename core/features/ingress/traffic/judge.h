@@ -1,55 +1,57 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides from the samples of all proxies whether the requests of a route are failing.
-//
-// It considers the last half minute that had requests, and goes further back until it has five requests.
-// Responses with 4xx do not count. A problem begins when failures have lasted for most of that time, and ends
-// when their share falls below half the threshold.
+// Decides from the samples of all proxies what is wrong with each route. history.h judges the answers of a
+// route that has instances.
 #pragma once
 
-#include <deque>
-#include <set>
-
+#include "core/features/ingress/traffic/history.h"
 #include "core/health/problem.h"
-#include "core/usage/traffic.h"
 
 namespace core::ingress {
 
 class TrafficJudge {
  public:
   struct Facts {
-    // The ready allocations; failures of their predecessors are forgotten.
+    // The ready allocations; failures of their predecessors begin no problem.
     std::set<std::string> instances = {};
-    bool first_start = false;       // the route may be unavailable until its first successful response
-    health::CauseKind listed = {};  // the route's current problem
+    bool first_start = false;              // the route may be unavailable until its first successful response
+    health::CauseKind listed = {};         // the route's current problem
+    std::set<std::string> addresses = {};  // of the instances
+    std::optional<std::uint64_t> version = {};  // the newest among the instances
+    // route_stopped or route_missing, if the job is not meant to have an instance for the route.
+    health::CauseKind vacancy = {};
+    Entry entry = {};
+    const RouteMemory* stored = nullptr;  // read at the first call
+    WallTime wall = {};
   };
   struct Verdict {
     health::CauseKind cause = {};
-    bool most = false;         // most requests are affected
-    bool unavailable = false;  // most errors are 502 or 503 (Traffic::unavailable)
-    std::string subject = {};  // the address of a failing replica, or a proxy's rejection
+    std::string rejection = {};           // of route_closed
+    std::vector<RouteFault> faults = {};  // the worst first; `cause` is that of the first
   };
 
   // Records a sample. Ignores routes for which judge() has not been called yet.
   void note(const usage::RouteSample& sample, Instant now);
-  // Unset: no request has been seen yet, so the present problem stays.
+  // Unset: there is no evidence yet, so the present problem stays.
   std::optional<Verdict> judge(const usage::RouteKey& route, const Facts& facts, Instant now);
   // Forgets the routes that were not judged at that time.
   void prune(Instant now);
+  // REQUIRES: the route has been judged, and not pruned.
+  const RouteHistory& history(const usage::RouteKey& route) const { return routes_.at(route).history; }
 
  private:
-  struct Interval {
-    Instant began;
-    usage::RouteSample sample = {};
-  };
-  struct History {
-    std::deque<Interval> intervals = {};  // newest first; only those with requests that count
+  struct Watched {
+    RouteHistory history;
     std::set<std::string> instances = {};
     Instant unknown_until = {}, judged = {}, rejected_until = {};
     std::string rejection = {};
-    bool has_served = false;
+    TrafficTrack visits = {};  // while it has no instance
+    std::optional<Instant> vacant_since = {}, vacant_at = {}, visited_at = {};
   };
 
-  std::map<usage::RouteKey, History> routes_;
+  Watched& watch(const usage::RouteKey& route, const Facts& facts, Instant now);
+  static std::optional<Verdict> judge_vacant(Watched& route, const Facts& facts, Instant now);
+
+  std::map<usage::RouteKey, Watched> routes_;
 };
 
 }  // namespace core::ingress

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "core/base/fields.h"
+#include "core/usage/traffic.h"
 
 namespace core::ingress {
 
@@ -19,6 +19,7 @@ struct LoggedRequest {
   Duration duration{};
   std::string router, instance;
   std::string time, announced_bytes;
+  std::string visitor_port;  // tells the connections of a visitor apart
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ClientHost", &LoggedRequest::visitor);
@@ -33,6 +34,7 @@ struct LoggedRequest {
     visit("ServiceAddr", &LoggedRequest::instance);
     visit("time", &LoggedRequest::time);
     visit("downstream_Content-Length", &LoggedRequest::announced_bytes);
+    visit("ClientPort", &LoggedRequest::visitor_port);
   }
 
   // The body is shorter than its Content-Length.
@@ -41,5 +43,10 @@ struct LoggedRequest {
   bool has_failed() const;
 };
 std::optional<LoggedRequest> read_logged_request(std::string_view line);
+
+inline bool is_redirect(std::int64_t status) { return status / 100 == 3 && status != 304; }
+// Adds `count` requests with that status and duration.
+void count_requests(usage::Traffic& traffic, std::int64_t status, double seconds, std::uint64_t count);
+void count_latency(usage::Traffic& traffic, double seconds, std::uint64_t count);
 
 }  // namespace core::ingress

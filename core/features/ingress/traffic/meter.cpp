@@ -1,7 +1,27 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/traffic/meter.h"
 
+#include "core/features/ingress/traffic/symptom.h"
+
 namespace core::ingress {
+namespace {
+
+// Also adds what the metrics do not show to the route's traffic.
+void add_logged_paths(const usage::RouteSample& reading, usage::RouteSample& out) {
+  for (const auto& [name, path] : reading.paths) {
+    add_path_sample(out.paths[name], path);
+    const auto& logged = path.traffic;
+    out.traffic.add({.requests = logged.unrouted,
+                     .refused = logged.unrouted,
+                     .not_found = logged.unrouted,
+                     .looped = logged.looped,
+                     .broken = logged.broken,
+                     .blank = logged.blank,
+                     .unrouted = logged.unrouted});
+  }
+}
+
+}  // namespace
 
 TrafficMeter::Output TrafficMeter::step(const Input& input, Now now) {
   Output out;
@@ -29,6 +49,7 @@ std::vector<usage::RouteSample> TrafficMeter::samples_of(ProxyReading reading) {
     sample.route = totals.route;
     if (!totals.rejection.empty()) sample.rejection = totals.rejection;
     if (!last_) continue;
+    add_logged_paths(totals, sample);
     sample.traffic.add(totals.traffic.since((*last_)[router].traffic));
     for (const auto& [address, traffic] : totals.instances) sample.instances[address].add(traffic);
   }

@@ -3,69 +3,24 @@
 
 #include <algorithm>
 
+#include "core/base/limits/ingress.h"
+#include "core/features/ingress/traffic/wording.h"
 #include "core/health/problems.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::ingress {
 namespace {
 
 constexpr Duration kRouteSettles = 10s, kFirstStartTakes = 3min;
-
-std::string problem_id(const usage::RouteKey& route) {
-  return health::route_problems_of({route.ns, {route.job}}) + route.url;
-}
+// A stopped job is collected as garbage after hours. One that is gone sooner has been purged on purpose.
+constexpr Duration kPurgedWithin = 1h;
+constexpr Duration kLostRouteWatched = 7 * limits::kDay, kPastSavedEvery = 6h;
+constexpr std::size_t kMemoriesPerEvent = 50;
 
 const health::Problem* stored_problem(const model::StateView& view, const std::string& id) {
   const auto record = view.record({model::RecordKind::problem, id});
   return record ? model::contents_of<health::Problem>(*record) : nullptr;
-}
-
-health::Problem problem_of(const usage::RouteKey& key, const Route& route,
-                           const TrafficJudge::Verdict& verdict) {
-  using enum health::CauseKind;
-  const auto logs = "nomad job logs " + health::job_argument({key.ns, {key.job}});
-  const auto found = [&](const char* what, std::string detail, std::string remedy) {
-    return health::Problem{.id = problem_id(key),
-                           .kind = health::ObjectKind::route,
-                           .ns = key.ns,
-                           .name = key.job,
-                           .object_id = key.url,
-                           .severity = verdict.most ? health::Severity::critical : health::Severity::warning,
-                           .cause = verdict.cause,
-                           .summary = key.url + " of job " + key.job +
-                                      (key.ns == "default" ? "" : " in " + key.ns) + ": " + what,
-                           .detail = std::move(detail),
-                           .remedy = std::move(remedy)};
-  };
-  if (verdict.cause == route_closed)
-    return found("its route is closed",
-                 "visitors get 503: " +
-                     (route.closed.empty() ? "Traefik rejects the router: " + verdict.subject : route.closed),
-                 "Correct the router's tags or labels, or start the service that it needs.");
-  if (verdict.cause == route_unserved)
-    return found(
-        "nothing serves it",
-        "group " + verdict.subject + " has ended with exit code 0, and is not started again",
-        "Keep its program in the foreground, or have it restarted, in Compose by `restart: always`: " + logs);
-  if (verdict.cause == requests_hanging)
-    return found("requests hang", "visitors give up before the service answers",
-                 "Find what it waits for, such as a database or a lock: " + logs);
-  if (const auto replica = route.instances.find(verdict.subject); replica != route.instances.end()) {
-    const auto& alloc = *replica->second;
-    const auto id = alloc.id.text.substr(0, 8);
-    return found("one instance fails",
-                 "allocation " + id + " (" + alloc.name + ") on " + alloc.node_name +
-                     " fails its requests, while others answer",
-                 "Read its output, and replace it: nomad alloc stop " +
-                     (key.ns == "default" ? "" : "-namespace " + key.ns + " ") + id);
-  }
-  return found(
-      "requests fail",
-      std::string(verdict.most ? "most" : "some") +
-          (verdict.unavailable
-               ? " requests get 502 or 503: the service refuses them, or the proxies cannot connect to it"
-               : " requests get a status of 5xx from the service"),
-      "`nomad ingress logs -errors` shows which. Look for the cause in its output: " + logs);
 }
 
 // False while the job is deploying or has a problem of its own, which then explains why it lacks instances.
@@ -99,44 +54,161 @@ const std::pair<const usage::RouteKey, Route>* find_route(const Routing& routing
   return nullptr;
 }
 
-TrafficJudge::Facts facts_of(const Route& route, const health::Problem* listed, WallTime wall) {
-  TrafficJudge::Facts out{.first_start = true,
-                          .listed = listed != nullptr ? listed->cause : health::CauseKind::none};
-  if (route.closed.empty())
-    for (const auto& [address, alloc] : route.instances) {
-      out.instances.insert(alloc->id.text);
-      out.first_start &= alloc->previous_allocation->empty() && wall - alloc->create_time < kFirstStartTakes;
-    }
+// The group that asks for the entry. Null if there is none, or if the host comes from a variable.
+const model::TaskGroup* group_of_entry(const model::Job& job, const Entry& entry) {
+  const model::TaskGroup* out = nullptr;
+  for (const auto& group : job.groups) {
+    if (!model::asks_for_ingress(group)) continue;
+    model::Job part;
+    part.groups = {group};
+    if (requested_routes(part).entries.contains(entry) && (out == nullptr || group.count != 0)) out = &group;
+  }
   return out;
+}
+
+// True if a job has the URL, also with HTTPS or with another port, or if its host has left the namespace.
+bool is_taken_over(const std::string& ns, const Entry& lost, const Book& book) {
+  return std::ranges::any_of(book.claims, [&](const auto& one) {
+    const auto& claim = one.second;
+    return claim.hosts.contains(lost.host) &&
+           (claim.job.ns != ns || std::ranges::any_of(claim.entries, [&](const Entry& entry) {
+              return entry.host == lost.host && lost.path.starts_with(entry.path) &&
+                     (entry.https || !lost.https);
+            }));
+  });
+}
+
+TrafficJudge::Facts facts_of(const Route* route, WallTime wall) {
+  TrafficJudge::Facts out{.first_start = true, .wall = wall};
+  if (route == nullptr || !route->closed.empty()) return out;
+  if (route->redirects) out.instances.insert("the proxies");
+  for (const auto& [address, alloc] : route->instances) {
+    out.instances.insert(alloc->id.text);
+    out.addresses.insert(address);
+    out.version = std::max(out.version.value_or(0), alloc->job_version);
+    out.first_start &= alloc->previous_allocation->empty() && wall - alloc->create_time < kFirstStartTakes;
+  }
+  return out;
+}
+
+// Servers of release 0.5 cannot read a problem with a later cause.
+health::CauseKind cause_at_level5(health::CauseKind cause) {
+  using enum health::CauseKind;
+  if (cause == route_stopped || cause == route_missing) return route_unserved;
+  if (cause == requests_slow) return requests_hanging;
+  return cause == answers_broken || cause == requests_not_found || cause == redirect_loop ? requests_failing
+                                                                                          : cause;
+}
+
+// The past changes with each request. It is stored when it has grown fourfold, and else a few times a day.
+bool is_worth_saving(const RouteMemory& memory, const RouteMemory* stored) {
+  const auto& [good, past] = memory.usual;
+  if (stored == nullptr) return memory.loss || !memory.faults.empty() || good.requests > 0;
+  const auto has_grown = [](const usage::Traffic& now, const usage::Traffic& then) {
+    return now.requests > 4 * then.requests + 4;
+  };
+  return memory.loss != stored->loss || memory.faults != stored->faults ||
+         memory.versions != stored->versions || memory.entry != stored->entry ||
+         has_grown(good, stored->usual.good) || has_grown(past, stored->usual.past) ||
+         (memory.saved.at - stored->saved.at >= kPastSavedEvery &&
+          good.requests != stored->usual.good.requests);
 }
 
 }  // namespace
 
-std::vector<health::Suspicion> route_problems(const model::StateView& view, TrafficJudge& judge, Instant now,
-                                              WallTime wall) {
-  using enum health::CauseKind;
-  std::vector<health::Suspicion> out;
-  const auto book = settings_of(view).enabled ? Book::of(view) : Book{};
-  const auto routing = routing_of(view, book);
-  for (const auto& [job, claim] : book.claims)
-    for (const auto& entry : claim.entries) {
-      const usage::RouteKey url{job.ns, job.id.text, url_of(entry, book.settings.ports())};
-      const auto* route = find_route(routing, url);
-      if (route != nullptr && (route->second.redirects || !route->second.instances.empty())) continue;
-      if (const auto group = ended_group(view, job); !group.empty())
-        out.push_back(
-            {problem_of(url, {}, {.cause = route_unserved, .most = true, .subject = group}), kRouteSettles});
-    }
-  for (const auto& [key, route] : routing.routes) {
-    const auto* listed = stored_problem(view, problem_id(key));
-    const auto verdict = judge.judge(key, facts_of(route, listed, wall), now);
-    if (!route.closed.empty() && (listed != nullptr || is_settled(view, key)))
-      out.push_back({problem_of(key, route, {route_closed, true}), kRouteSettles});
-    else if (verdict ? verdict->cause != none : listed != nullptr)
-      out.push_back({verdict ? problem_of(key, route, *verdict) : *listed});
+struct RouteWatch::Look {
+  const model::StateView& view;
+  Instant now;
+  WallTime wall;
+  Book book;
+  Routing routing;
+  bool at_level6;
+  std::map<usage::RouteKey, Known> routes = {};
+  Findings out = {};
+};
+
+void RouteWatch::add_lost_routes(Look& look) {
+  look.view.each<RouteMemory>([&](const RouteMemory& memory) {
+    known_.try_emplace(memory.route, Known{memory.entry, memory.loss});
+  });
+  std::size_t lost = 0;
+  for (auto [key, known] : known_) {
+    if (look.routes.contains(key) || known.entry.host.empty() ||
+        is_taken_over(key.ns, known.entry, look.book))
+      continue;
+    const auto job = look.view.job({key.ns, {key.job}});
+    if (!known.loss) known.loss = RouteLoss{{look.wall}, job ? job->version : 0};
+    const auto age = look.wall - known.loss->time.at;
+    const bool expired =
+        age >= kLostRouteWatched && stored_problem(look.view, route_problem_id(key)) == nullptr;
+    if ((job || age >= kPurgedWithin) && !expired && ++lost <= limits::kLostRoutesMax)
+      look.routes[key] = known;
   }
-  judge.prune(now);
-  return out;
+}
+
+void RouteWatch::judge_route(const usage::RouteKey& key, const Known& known, Look& look) {
+  using enum health::CauseKind;
+  const auto& view = look.view;
+  const auto* found = known.loss ? nullptr : find_route(look.routing, key);
+  const auto* listed = stored_problem(view, route_problem_id(key));
+  RouteMemory memory{.route = key, .entry = known.entry, .loss = known.loss, .saved = {look.wall}};
+  TroubledRoute about{
+      key, found != nullptr ? &found->second : nullptr, view.job({key.ns, {key.job}}), {}, &memory};
+  auto facts = facts_of(about.route, look.wall);
+  facts.listed = listed != nullptr ? listed->cause : none;
+  facts.entry = known.entry;
+  facts.stored = view.get<RouteMemory>(memory_name(key));
+  const bool unserved = about.route == nullptr || (about.route->instances.empty() && !about.route->redirects);
+  if (known.loss) {
+    facts.vacancy = route_missing;
+  } else if (!unserved) {
+    if (!about.route->instances.empty()) about.group = about.route->instances.begin()->second->task_group;
+  } else if (const auto* group = about.job ? group_of_entry(*about.job, known.entry) : nullptr) {
+    about.group = group->name;
+    if (group->count == 0) facts.vacancy = route_stopped;
+  }
+  const auto verdict = judge_.judge(key, facts, look.now);
+  judge_.history(key).save(memory);
+
+  auto& problems = look.out.problems;
+  const auto ended = unserved && !known.loss ? ended_group(view, {key.ns, {key.job}}) : "";
+  const bool closed = found != nullptr && found->first == key && !found->second.closed.empty();
+  if (!ended.empty() && known.entry != Entry{}) {
+    about.group = ended;
+    problems.push_back({route_problem(about, {route_unserved}), kRouteSettles});
+  } else if (closed && (listed != nullptr || is_settled(view, key))) {
+    problems.push_back({route_problem(about, {route_closed}), kRouteSettles});
+  } else if (verdict ? verdict->cause != none : listed != nullptr) {
+    problems.push_back({verdict ? route_problem(about, *verdict) : *listed});
+  }
+
+  auto& records = look.out.memories.records;
+  if (!look.at_level6 || records.size() >= kMemoriesPerEvent || !is_worth_saving(memory, facts.stored))
+    return;
+  judge_.history(key).save_paths(memory);
+  const auto place = RouteMemory::kPlace.key(memory_name(key));
+  records.push_back({place.kind, place.name, {to_compact_json(memory)}, {}, {}});
+}
+
+RouteWatch::Findings RouteWatch::look(const model::StateView& view, Instant now, WallTime wall) {
+  Look look{view, now, wall, Book::of(view), {}, model::cluster_level(view) >= kLevel6};
+  look.routing = routing_of(view, look.book);
+  for (const auto& [key, route] : look.routing.routes) look.routes[key];
+  for (const auto& [job, claim] : look.book.claims)
+    for (const auto& entry : claim.entries)
+      if (entry.tcp_port != 0 || claim.hosts.contains(entry.host))
+        look.routes[{job.ns, job.id.text, url_of(entry, look.book.settings.ports())}].entry = entry;
+  add_lost_routes(look);
+  for (const auto& [key, known] : look.routes) judge_route(key, known, look);
+  view.each<RouteMemory>([&](const RouteMemory& memory) {
+    if (!look.routes.contains(memory.route))
+      look.out.memories.removed.push_back(RouteMemory::kPlace.key(memory_name(memory.route)));
+  });
+  if (!look.at_level6)
+    for (auto& one : look.out.problems) one.problem.cause = cause_at_level5(one.problem.cause);
+  judge_.prune(now);
+  known_ = std::move(look.routes);
+  return std::move(look.out);
 }
 
 std::string route_trouble(const model::StateView& view, const Routing& routing, const usage::RouteKey& url) {
@@ -144,7 +216,7 @@ std::string route_trouble(const model::StateView& view, const Routing& routing, 
   if (route != nullptr && !route->second.closed.empty()) return "closed: " + route->second.closed;
   if (route == nullptr || (route->second.instances.empty() && !route->second.redirects))
     return "no instance is ready";
-  const auto* problem = stored_problem(view, problem_id(route->first));
+  const auto* problem = stored_problem(view, route_problem_id(route->first));
   return problem != nullptr ? problem->detail : "";
 }
 

@@ -5,6 +5,7 @@
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/features/ingress/traffic/paths.h"
 
 namespace core::ingress {
 namespace {
@@ -33,18 +34,6 @@ double number_in(std::string_view text, double otherwise) {
   return otherwise;
 }
 
-// 501 does not count as an error of the service, because scanners cause it with unusual methods.
-void count_requests(usage::Traffic& traffic, std::int64_t status, double seconds, std::uint64_t count) {
-  traffic.requests += count;
-  if (status == kVisitorLeft && seconds > 1)
-    traffic.abandoned += count;
-  else if (status >= 500 && status != 501)
-    traffic.errors += count;
-  else if (status >= 400)
-    traffic.refused += count;
-  if (status == 502 || status == 503) traffic.unavailable += count;
-}
-
 usage::RouteSample* sample_of(ProxyReading& reading, std::string_view router) {
   const auto found = reading.find(std::string(router.substr(0, router.find('@'))));
   return found == reading.end() ? nullptr : &found->second;
@@ -53,7 +42,6 @@ usage::RouteSample* sample_of(ProxyReading& reading, std::string_view router) {
 // Reads Traefik's duration histogram. The buckets of a series are on consecutive lines, and are cumulative.
 void add_metrics(std::string_view text, ProxyReading& out) {
   constexpr double kBeyond = 1e18;
-  const auto& bounds = usage::kLatencyBounds;
   double before = 0;
   for (const auto line : ascii::fields(text, "\n")) {
     if (!line.starts_with(kDurationBuckets)) continue;
@@ -66,12 +54,32 @@ void add_metrics(std::string_view text, ProxyReading& out) {
     const bool lasting = label_of(line, ",protocol") == "websocket" || label_of(line, ",protocol") == "sse";
     count_requests(sample->traffic, parse_integer<int>(label_of(line, "{code")).value_or(0),
                    lasting ? 0 : bound, count);
-    sample->traffic.latency.resize(bounds.size() + 1);
-    if (!lasting)
-      sample->traffic
-          .latency[static_cast<std::size_t>(std::ranges::lower_bound(bounds, bound) - bounds.begin())] +=
-          count;
+    count_latency(sample->traffic, bound, lasting ? 0 : count);
   }
+}
+
+// The host's entry in the index, for a request that has matched no router.
+usage::RouteSample* sample_of_host(ProxyReading& reading, const std::string& host) {
+  auto name = ascii::lower(host);
+  if (name.ends_with('.')) name.pop_back();
+  auto* exact = sample_of(reading, unrouted_key(name));
+  return exact != nullptr ? exact : sample_of(reading, unrouted_key(wildcard_for(name)));
+}
+
+void add_log(std::string_view text, ProxyReading& out) {
+  std::map<usage::RouteSample*, std::vector<LoggedRequest>> requests;
+  for (const auto line : ascii::fields(text, "\n")) {
+    auto request = read_logged_request(line);
+    if (!request || (request->router.empty() && request->status != 404)) continue;
+    auto* sample =
+        request->router.empty() ? sample_of_host(out, request->host) : sample_of(out, request->router);
+    if (sample == nullptr) continue;
+    if (!request->instance.empty())
+      count_requests(sample->instances[request->instance], request->status,
+                     std::chrono::duration<double>(request->duration).count(), 1);
+    requests[sample].push_back(std::move(*request));
+  }
+  for (const auto& [sample, logged] : requests) sample->paths = count_by_path(logged);
 }
 
 }  // namespace
@@ -81,11 +89,7 @@ Result<ProxyReading> read_proxy(const ProxyTexts& texts) {
   ProxyReading out;
   for (const auto& [router, route] : index) out[router].route = route;
   add_metrics(texts.metrics, out);
-  for (const auto line : ascii::fields(texts.log, "\n"))
-    if (const auto request = read_logged_request(line); request && !request->instance.empty())
-      if (auto* sample = sample_of(out, request->router))
-        count_requests(sample->instances[request->instance], request->status,
-                       std::chrono::duration<double>(request->duration).count(), 1);
+  add_log(texts.log, out);
   if (const auto rejected = from_json<std::vector<RejectedRouter>>(texts.rejected); rejected.ok())
     for (const auto& router : *rejected)
       if (auto* sample = sample_of(out, router.name); sample != nullptr && !router.errors.empty())

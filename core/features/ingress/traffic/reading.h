@@ -12,7 +12,8 @@ struct ProxyTexts {
   std::string routes = {};
   std::string log = {};  // the end of the access log since the previous reading
 };
-// By router. RouteSample::traffic has the totals since the proxy's start.
+// By router. RouteSample::traffic has the totals of the metrics since the proxy's start. The instances and
+// paths are from the log.
 using ProxyReading = std::map<std::string, usage::RouteSample>;
 Result<ProxyReading> read_proxy(const ProxyTexts& texts);
 

@@ -28,6 +28,7 @@ class TrafficHistory {
     if (!pass(60s, fault).contains(fault)) return "traffic: hurt visitors are not noticed within a minute";
     if (rng_.chance(500)) judge_ = {};  // another leader
     if (pass(120s, fault).contains(none)) return "traffic: a problem ends while visitors are hurt";
+    if (pass(60s, fault, {}).contains(none)) return "traffic: a problem ends although nobody has asked again";
     pass(60s, none);
     if (listed_ != none) return "traffic: a problem outlasts its cause";
     return counted_ > served_ || counted_ < served_ / 2
@@ -71,10 +72,11 @@ class TrafficHistory {
   }
 
   // Returns what was listed meanwhile.
-  std::set<CauseKind> pass(core::Duration time, CauseKind fault) {
+  std::set<CauseKind> pass(core::Duration time, CauseKind fault,
+                           const std::vector<std::string>& visited = {"a", "b"}) {
     std::set<CauseKind> seen;
     for (const auto end = now_ + time; now_ < end; now_ += 1s) {
-      for (const char* instance : {"a", "b"}) visit(proxies_[rng_.below(proxies_.size())], instance, fault);
+      for (const auto& instance : visited) visit(proxies_[rng_.below(proxies_.size())], instance, fault);
       for (auto& proxy : proxies_) measure(proxy);
       if (const auto verdict = judge_.judge(kVisitedRoute, {{"a", "b"}, false, listed_}, now_))
         listed_ = verdict->cause;

@@ -44,5 +44,9 @@ TEST_CASE("one failing request a minute is a problem, unless the site is still s
     CHECK((cause("a", at) == health::CauseKind::requests_failing) ==
           (at == 3min && !(first_start && unavailable == 1)));
   }
-  CHECK(cause("its replacement", 3min) == health::CauseKind::none);
+  // A new instance is no evidence, but its answers are.
+  const auto before = cause("a", 3min);
+  CHECK(cause("its replacement", 3min) == before);
+  judge.note({.traffic = {.requests = 3}}, Instant(4min));
+  CHECK(cause("its replacement", 4min) == health::CauseKind::none);
 }
