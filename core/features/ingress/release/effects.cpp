@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/features/ingress/traffic/wording.h"
 #include "core/health/problems.h"
 
 namespace core::ingress {
@@ -68,6 +69,25 @@ ReleaseWatch watch_of(const ReleaseGroup& group, const NodeId& node, const std::
   return out;
 }
 
+health::CauseKind cause_of_warning(FindingKind kind) {
+  if (kind == FindingKind::slow) return health::CauseKind::requests_slow;
+  if (kind == FindingKind::not_found) return health::CauseKind::requests_not_found;
+  return kind == FindingKind::redirect_loop ? health::CauseKind::redirect_loop
+                                            : health::CauseKind::requests_failing;
+}
+
+std::string warning_remedy(const model::StateView& view, const model::JobKey& job, std::uint64_t version) {
+  std::optional<std::uint64_t> good;
+  view.each<RouteMemory>([&](const RouteMemory& memory) {
+    if (memory.route.ns == job.ns && memory.route.job == job.id.text && memory.versions.current == version)
+      good = std::max(good, memory.versions.good);
+  });
+  const auto revert = revert_advice(view.job(job), good);
+  return revert.empty() ? "If that is not intended, correct the release or revert it: nomad job history " +
+                              health::job_argument(job)
+                        : "This may be intended. " + revert;
+}
+
 }  // namespace
 
 void withhold_traffic(const model::StateView& view, const model::Job& job, std::vector<Instance>& instances) {
@@ -123,25 +143,29 @@ std::vector<health::Suspicion> release_problems(const model::StateView& view, Wa
   view.each<Release>([&](const Release& release) {
     if (release.failure || now - release.began.at > kWarningListed) return;
     std::string detail;
+    auto worst = FindingKind::unchecked;
+    std::uint64_t version = 0;
     for (const auto& warning : release.warnings)
       if (const auto alloc = view.alloc(warning.alloc);
-          alloc && !alloc->terminal() && warning.kind != FindingKind::unchecked)
+          alloc && !alloc->terminal() && warning.kind != FindingKind::unchecked) {
         detail += (detail.empty() ? "" : "; ") + warning.text;
+        worst = std::max(worst, warning.kind);
+        version = alloc->job_version;
+      }
     if (detail.empty()) return;
-    const auto& [job, group, version] = release.key;
-    out.push_back(
-        {{.id = health::route_problems_of(job) + "release/" + group,
-          .kind = health::ObjectKind::route,
-          .ns = job.ns,
-          .name = job.id.text,
-          .object_id = "group " + group,
-          .cause = health::CauseKind::requests_failing,
-          .summary = "group " + group + " of job " + job.id.text +
-                     (job.ns == "default" ? "" : " in " + job.ns) +
-                     ": the new release answers worse than the old one",
-          .detail = std::move(detail),
-          .remedy = "If that is not intended, correct the release or revert it: nomad job history " +
-                    health::job_argument(job)}});
+    const auto& job = release.key.job;
+    const auto& group = release.key.group;
+    out.push_back({{.id = health::route_problems_of(job) + "release/" + group,
+                    .kind = health::ObjectKind::route,
+                    .ns = job.ns,
+                    .name = job.id.text,
+                    .object_id = "group " + group,
+                    .cause = cause_of_warning(worst),
+                    .summary = "group " + group + " of job " + job.id.text +
+                               (job.ns == "default" ? "" : " in " + job.ns) +
+                               ": the new release answers worse than the old one",
+                    .detail = detail + "; it began with version " + std::to_string(version),
+                    .remedy = warning_remedy(view, job, version)}});
   });
   return out;
 }

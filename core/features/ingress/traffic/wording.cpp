@@ -46,7 +46,7 @@ class Advice {
     if (!good || !about_.job || *good >= about_.job->version ||
         about_.job->version - *good >= limits::kJobVersionsKept)
       return {};
-    return fmt::format("{}, or go back to version {}, which leaves the data as it is: nomad job revert {} {}",
+    return fmt::format("{}, or go back to version {}, which undoes no migration: nomad job revert {} {}",
                        correct(), *good, job_, *good);
   }
 
@@ -184,6 +184,10 @@ ProblemTexts problem_texts(const TroubledRoute& about, const TrafficJudge::Verdi
 
 std::string route_problem_id(const usage::RouteKey& route) {
   return health::route_problems_of({route.ns, {route.job}}) + route.url;
+}
+
+std::string revert_advice(const model::JobPtr& job, std::optional<std::uint64_t> good) {
+  return job ? Advice({.key = {job->ns, job->id.text}, .job = job}).revert(good) : "";
 }
 
 health::Problem route_problem(const TroubledRoute& about, const TrafficJudge::Verdict& verdict) {

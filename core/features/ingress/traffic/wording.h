@@ -16,6 +16,8 @@ struct TroubledRoute {
 };
 
 std::string route_problem_id(const usage::RouteKey& route);
+// Advises to correct the job or to revert it to `good`. Empty if the cluster no longer has that version.
+std::string revert_advice(const model::JobPtr& job, std::optional<std::uint64_t> good);
 // REQUIRES: a `memory` with a loss for route_missing.
 health::Problem route_problem(const TroubledRoute& about, const TrafficJudge::Verdict& verdict);
 

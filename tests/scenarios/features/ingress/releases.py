@@ -38,6 +38,7 @@ def releases(results: Results) -> None:
     results.check(code == 0 and 'answers worse: GET shop/gone gets 404' in said, f'a new 404 ends with {code}: {said}')
     results.check('GET shop/ ' not in said, f'the stream behind a cookie is a fault: {said}')
     host.until('the new 404 is a problem', lambda: 'shop' in route_problems(one))
+    results.equal('its cause', route_problems(one)['shop']['Cause'], 'requests_not_found')
 
     host.start('visitor', 'sh', '-c',
                f"while sleep 0.1; do curl --noproxy '*' -so /dev/null --connect-to ::{one.ip}: 'http://shop/cart?token=hunter2'; done")
