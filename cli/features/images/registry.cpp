@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // The logins that a namespace has for container registries.
-#include <termios.h>
 #include <unistd.h>
 
 #include "cli/call.h"
 #include "cli/commands.h"
+#include "cli/common/secret_input.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/node_api.h"
 #include "core/features/images/model/user_api.h"
@@ -14,17 +14,6 @@ namespace {
 
 core::Result<std::string> registry_asked(const Call& call) {
   return core::model::registry_name(call.words.empty() ? "docker.io" : call.word(0));
-}
-
-std::string ask_registry_password(const Call& call) {
-  termios usual{};
-  const bool terminal = ::tcgetattr(STDIN_FILENO, &usual) == 0;
-  auto silent = usual;
-  silent.c_lflag = (silent.c_lflag & ~static_cast<tcflag_t>(ECHO)) | static_cast<tcflag_t>(ECHONL);
-  if (terminal) ::tcsetattr(STDIN_FILENO, TCSANOW, &silent);
-  auto password = call.context.ui.ask(terminal ? "Password:" : "").value_or("");
-  if (terminal) ::tcsetattr(STDIN_FILENO, TCSANOW, &usual);
-  return password;
 }
 
 // Reads all of stdin, since the password may be a service account's key with several lines.
@@ -45,7 +34,7 @@ core::Result<int> registry_login(Call& call) {
     login.user = call.context.ui.ask("Username:").value_or("");
   if (login.user.empty()) return call.misused("the login needs -username");
   if (login.password.empty())
-    login.password = piped ? read_registry_password(call) : ask_registry_password(call);
+    login.password = piped ? read_registry_password(call) : ask_secret(call.context.ui, "Password:");
   if (login.password.empty()) return call.misused("the password is empty");
   TRY(call.put("Error storing the login", "/v1/registry/login", core::to_json(login),
                {{"registry", registry}}));
