@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/base/text/ascii.h"
 #include "core/base/text/utf8.h"
 #include "core/hcl/parser_state.h"
 
@@ -18,6 +19,15 @@ std::uint32_t after_byte_order_mark(std::string_view text) {
 bool is_utf16(std::string_view text) {
   return text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF") ||
          (text.size() > 1 && (text[0] == '\0') != (text[1] == '\0'));
+}
+
+// Comments and heredocs end only at a line feed, so the first of them would swallow the rest of such a file.
+bool needs_line_feeds(std::string_view text) {
+  text = ascii::trim(utf8::without_mark(text), " \t\r\n");
+  if (text.find('\n') != text.npos || text.find('\r') == text.npos) return false;
+  return std::ranges::any_of(ascii::fields(text, " \t\r"), [](std::string_view word) {
+    return word.starts_with('#') || word.starts_with("//") || word.starts_with("<<");
+  });
 }
 
 bool readable(const Source& source, Diagnostics& diagnostics) {
@@ -46,6 +56,11 @@ Range whole(const Source& source) {
 
 Body parse_body(const Source& source, Grammar grammar, Diagnostics& diagnostics) {
   if (!readable(source, diagnostics)) return {};
+  if (needs_line_feeds(source.text)) {
+    diagnostics.error("Invalid line ends", "The lines of " + source.name +
+                                               " end with a carriage return alone; save it with line feeds.");
+    return {};
+  }
   return Parser(source, grammar, whole(source), diagnostics).parse_file();
 }
 

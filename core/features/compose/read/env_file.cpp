@@ -60,7 +60,7 @@ class EnvParser {
                       "the lines end with a carriage return alone; save the file with line feeds");
     for (skip(kEnvSpace); !rest_.empty(); skip(kEnvSpace)) {
       if (rest_.starts_with('#'))
-        take(rest_.find('\n'));
+        take_line();
       else
         TRY(file_.raw ? raw_line() : statement());
     }
@@ -76,6 +76,21 @@ class EnvParser {
   }
   void skip(std::string_view characters) { take(rest_.find_first_not_of(characters)); }
 
+  std::string_view take_line() {
+    const auto line = take(rest_.find('\n'));
+    if (ascii::trim(line, kEnvBlanks).find('\r') != std::string_view::npos)
+      reading_.warn(place_, "",
+                    "a carriage return alone does not end this line; save the file with line feeds");
+    return line;
+  }
+
+  // The value is not shown, since it may be a secret.
+  void check_encoding(const Place& place, std::string_view name, std::string_view value) {
+    if (utf8::find_invalid(value) != std::string_view::npos)
+      reading_.warn(place, utf8::repaired(name),
+                    "the value is not UTF-8, so its accented letters may be lost; save the file as UTF-8");
+  }
+
   Status store(std::string_view name, std::string value) {
     TRY(reading_.spend(1, 0, place_, name));
     out_.insert_or_assign(std::string(name), Variable{std::move(value), file_.source});
@@ -90,11 +105,12 @@ class EnvParser {
   }
 
   Status raw_line() {
-    auto line = take(rest_.find('\n'));
+    auto line = take_line();
     if (line.ends_with('\r')) line.remove_suffix(1);
     const auto name = line.substr(0, line.find('='));
     if (name.empty() || name.find_first_of(kEnvBlanks) != std::string_view::npos)
       return fault_at(place_, name, "expected NAME=value, without blanks in the name");
+    check_encoding(place_, name, line);
     return name.size() == line.size() ? inherit(name)
                                       : store(name, std::string(line.substr(name.size() + 1)));
   }
@@ -111,6 +127,7 @@ class EnvParser {
     const auto begin = place_;
     const char quote = rest_.starts_with('"') || rest_.starts_with('\'') ? rest_[0] : '\0';
     TRY(auto value, quote == 0 ? unquoted_value() : quoted_value(name));
+    check_encoding(begin, name, value);
     if (quote == '\'') return store(name, std::move(value));
     const auto own = lookup_in(out_);
     const Lookup both = [&](std::string_view wanted) {
@@ -123,7 +140,7 @@ class EnvParser {
   }
 
   Result<std::string> unquoted_value() {
-    auto line = take(rest_.find('\n'));
+    auto line = take_line();
     line = line.substr(0, line.find(" #"));
     return std::string(line.substr(0, line.find_last_not_of(kEnvBlanks) + 1));
   }

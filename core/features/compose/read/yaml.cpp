@@ -61,14 +61,20 @@ class YamlReader {
     yaml_event_delete(&event_);
     if (yaml_parser_parse(&parser_, &event_) != 0) return ok_status();
     const bool encoding = parser_.error == YAML_READER_ERROR;
-    const auto before = text_.substr(0, encoding ? parser_.problem_offset : text_.find_last_not_of('\n'));
-    const auto lines = static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n'));
+    const char line_end = text_.find('\n') == std::string_view::npos ? '\r' : '\n';
+    const auto before = text_.substr(0, encoding ? parser_.problem_offset : text_.find_last_not_of(line_end));
+    const auto lines = static_cast<std::size_t>(std::count(before.begin(), before.end(), line_end));
     const auto line = encoding ? lines : std::min(lines, parser_.problem_mark.line);
     std::string what = "invalid YAML: " + std::string(parser_.problem == nullptr ? "" : parser_.problem);
     if (parser_.context != nullptr)
       what += " (" + std::string(parser_.context) + " that begins in line " +
               std::to_string(parser_.context_mark.line + 1) + ")";
-    if (const auto all = ascii::split(text_, '\n'); line < all.size()) {
+    if (encoding && utf8::find_invalid(text_) != std::string_view::npos) what += "; save the file as UTF-8";
+    if (const auto all = ascii::split(text_, line_end); line < all.size()) {
+      if (all[line].starts_with("```")) what += "; remove the lines with ```, which are Markdown";
+      // After "key:" and a no-break space, the parser stumbles only over the next key.
+      if (line > 0 && all[line - 1].find(":\xC2\xA0") != std::string_view::npos)
+        what += "; the line before has a no-break space";
       if (all[line].substr(0, all[line].find_first_not_of(" \t")).find('\t') != std::string_view::npos)
         what += "; indent with spaces, not with tabs";
       if (all[line].find("\xC2\xA0") != std::string_view::npos) what += "; the line has a no-break space";

@@ -32,6 +32,12 @@ TEST_CASE("a file in UTF-16 is refused by name", "[jobspec][written]") {
   CHECK(refusal(std::string_view("\xFF\xFEj\0o\0b\0", 8)).find("UTF-16") != std::string::npos);
 }
 
+TEST_CASE("a comment does not swallow a file whose lines end with a carriage return", "[jobspec][written]") {
+  for (const char* text : {"# mine\rjob \"j\" {}\r", "job \"j\" {\r  // mine\r}\r\n"})
+    CHECK(refusal(text).find("carriage return") != std::string::npos);
+  CHECK(read("job \"j\" {\r  type = \"batch\"\r}\r").job.type == core::model::JobType::batch);
+}
+
 TEST_CASE("HCL1 takes commas behind values", "[jobspec][written]") {
   core::jobspec::Options hcl1;
   hcl1.hcl1 = true;

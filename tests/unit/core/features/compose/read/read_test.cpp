@@ -185,6 +185,24 @@ TEST_CASE("each value of the environment knows its source", "[compose]") {
              StartsWith(".env:1: the lines end with a carriage return"));
 }
 
+TEST_CASE("files in other encodings, or with other line ends, name that cause", "[compose]") {
+  const auto warnings_of = [](const std::string& env) {
+    return project_of({{"/shop/compose.yaml", "services: {web: {image: app}}"}, {"/shop/.env", env}})
+        .warnings;
+  };
+  CHECK(warnings_of("# caf\xE9\r\nA=caf\xC3\xA9\r\n").empty());
+  for (const char* env : {"A=1\nB=caf\xE9\n", "A=1\nB='caf\xE9'\n"})
+    CHECK(warnings_of(env) == std::vector<std::string>{".env:2: B: the value is not UTF-8, so its accented "
+                                                       "letters may be lost; save the file as UTF-8"});
+  CHECK_THAT(warnings_of("A=1\rB=2\n").at(0), StartsWith(".env:1: a carriage return alone"));
+  CHECK_THAT(error_of(with_line("user: caf\xE9")), Contains("save the file as UTF-8"));
+  CHECK_THAT(error_of({{"/shop/compose.yaml", "services:\r  web:\r\timage: app\r"}}),
+             StartsWith("compose.yaml:3: ") && Contains("not with tabs"));
+  CHECK_THAT(error_of({{"/shop/compose.yaml", "```yaml\nservices: {}\n```\n"}}), Contains("Markdown"));
+  CHECK_THAT(error_of({{"/shop/compose.yaml", "name:\xC2\xA0shop\nservices: {}\n"}}),
+             Contains("no-break space"));
+}
+
 TEST_CASE("an override file is merged by the rules of each key", "[compose]") {
   const auto project = project_of({{"/shop/compose.yaml", R"(services:
   web:
