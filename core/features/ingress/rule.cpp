@@ -7,6 +7,7 @@
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
 #include "core/model/job/ingress.h"
+#include "core/model/validation/host_name.h"
 #include "core/sched/rules/regex.h"
 
 namespace core::ingress {
@@ -138,7 +139,8 @@ class RuleParser {
     if (host.ends_with('.')) host.pop_back();
     if (host == "*" && protocol_ == Protocol::tcp)
       return invalid("HostSNI(`*`) needs a port of its own: use an ingress block with tcp_port");
-    if (!model::is_ingress_host(host)) return invalid(quoted(value) + " is not a host name");
+    if (!model::is_ingress_host(host))
+      return invalid(quoted(value) + " is not a host name" + model::host_name_hint(host));
     return Rule{.text = host_matcher(host, protocol_), .hosts = {host}, .bounded = true};
   }
 

@@ -7,6 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
+#include "core/model/validation/host_name.h"
 
 namespace core::model {
 namespace {
@@ -38,7 +39,7 @@ void check_ingress_extras(const Ingress& block, Faults& faults) {
   if (block.redirect.empty()) return;
   if (!is_ingress_host(block.redirect) || block.redirect.starts_with('*') || block.redirect == block.host)
     faults.add("ingress redirect must be another host name, without a scheme or path; not " +
-               quoted(block.redirect));
+               quoted(block.redirect) + host_name_hint(block.redirect));
   if (block.strip_path || block.grpc)
     faults.add("ingress redirect cannot be combined with strip_path or grpc");
 }
@@ -59,7 +60,7 @@ void check_ingress_block(const Ingress& block, Faults& faults) {
     faults.add(
         "ingress host must be a name like \"shop.example.com\" or \"*.example.com\", without a scheme, "
         "port, path or variable; not " +
-        quoted(block.host));
+        quoted(block.host) + host_name_hint(block.host));
   if (!block.path.empty() && !is_ingress_path(block.path))
     faults.add("ingress path must begin with \"/\", and have no space, query or pattern; not " +
                quoted(block.path));

@@ -52,6 +52,19 @@ TEST_CASE("an ingress block is checked, and sets the defaults that it needs", "[
     CHECK_THAT(multi_error(validate(site_job("default", {wrong}))), Contains("ingress"));
 }
 
+TEST_CASE("the refusal of a host names a cause that is easy to miss", "[ingress]") {
+  const auto refusal = [](const Ingress& block) {
+    return multi_error(validate(site_job("default", {block})));
+  };
+  CHECK_THAT(refusal({.host = "bücher.example"}), Contains("Punycode"));
+  CHECK_THAT(refusal({.host = "a.example", .redirect = "bücher.example"}), Contains("Punycode"));
+  CHECK_THAT(refusal({.host = "a.example b.example"}), Contains("give one name"));
+  CHECK_THAT(refusal({.host = "a..example"}), Contains("is empty"));
+  CHECK(validate(site_job("default", {{.host = "xn--bcher-kva.example"}})).empty());
+  CHECK_THAT(ingress::parse_rule("Host(`bücher.example`)", ingress::Protocol::http).error().detail,
+             Contains("Punycode"));
+}
+
 TEST_CASE("a rule is known by the hosts that it can match", "[ingress]") {
   const auto rule = [](const char* text) { return ingress::parse_rule(text, ingress::Protocol::http); };
   CHECK(rule("Host(`A.example`, \"b.example.\") && PathPrefix(`/x`)")->text ==
