@@ -7,6 +7,7 @@
 #include "agent/http/feature_table.h"
 #include "agent/http/history.h"
 #include "agent/http/node/port_forward.h"
+#include "agent/http/node/task_processes.h"
 #include "agent/http/node/volume_size.h"
 #include "agent/http/usage/usage.h"
 
@@ -218,6 +219,8 @@ constexpr Route kRoutes[] = {
     {"/v1/client/allocation/:alloc", kAny, Right::read_job, not_there, "", For::node},
     {"/v1/client/allocation/:alloc/stats", kGet, Right::read_job, allocation_stats, "task history",
      For::node},
+    {"/v1/client/allocation/:alloc/counters", kGet, Right::read_job, allocation_counters, "", For::node},
+    {"/v1/client/allocation/:alloc/processes", kGet, Right::alloc_exec, allocation_processes, "", For::node},
     {"/v1/client/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
     {"/v1/client/allocation/:alloc/attachments", kGet, Right::read_job, allocation_attachments, "",
      For::node},

@@ -7,7 +7,7 @@ client="agent/client agent/features/*/client agent/features/network/probe.* agen
 client="$client agent/http/node/client_fs.cpp agent/http/node/client_snapshot.cpp agent/http/streaming/file_source.cpp agent/http/streaming/file_stream.cpp"
 
 # These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
-trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|grant_folder|posix'
+trusted='fingerprint/[a-z_]*|usage/(host_use|process_use|process_list)|orphans|strays|link/home_cluster|grant_folder|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside|interruption)|networks/[a-z_]*"
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session|shutdown_notes)|services/consul_tokens"
 trusted="$trusted|logs/(kept_logs|log_tails)|state/reserve|executor/own_process"
