@@ -135,9 +135,10 @@ core::Result<int> force_leave(Call& call) {
   const auto name = call.word(0);
   Api::Parameters which{{"node", name}};
   if (call.has("prune")) which.emplace_back("prune", "true");
-  TRY(call.put("Error force-leaving server " + name, "/v1/agent/force-leave", "", std::move(which)));
-  // Like Nomad, the agent accepts unknown names, so warn about a possible typing error.
+  // Like Nomad, the agent accepts unknown names, so warn about a possible typing error. The list is read
+  // first, since -prune removes the name from it.
   const auto reply = call.api.get("/v1/agent/members");
+  TRY(call.put("Error force-leaving server " + name, "/v1/agent/force-leave", "", std::move(which)));
   if (!reply.ok()) return 0;
   const auto known = members_of(call, "", *reply);
   if (known.ok() &&
