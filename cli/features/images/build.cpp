@@ -72,12 +72,12 @@ class BuildCommand {
     if (build_.pull || pull_) out.emplace_back(is_docker() ? "--pull" : "--pull-always");
     if (!platform_.empty()) out.insert(out.end(), {"--platform", platform_});
     out.insert(out.end(), options_.begin(), options_.end());
-    out.insert(out.end(), {"-t", local_name(), context_});
+    for (const auto& name : build_.further_names) out.insert(out.end(), {"-t", local_name(name)});
+    out.insert(out.end(), {"-t", local_name(build_.name), context_});
     return out;
   }
   // The image's name with an explicit tag. Without one, `docker save` would save all tags.
-  std::string local_name() const {
-    const auto& name = build_.name;
+  static std::string local_name(const std::string& name) {
     return name.find(':', name.rfind('/') + 1) == name.npos ? name + ":latest" : name;
   }
 
@@ -246,9 +246,10 @@ core::Result<std::string> build_and_push(Call& call, const Build& build) {
   }
   if (const auto built = run_builder(call.context, words, build.quiet); !built.ok())
     return core::within(failing, built.error());
-  TRY(const auto archive, saved_by(call, builder, command.local_name()));
+  TRY(const auto archive, saved_by(call, builder, BuildCommand::local_name(build.name)));
   auto names = command.tags;
   names.insert(names.begin(), build.name);
+  names.insert(names.end(), build.further_names.begin(), build.further_names.end());
   for (const auto& name : names) {
     TRY(const auto pushed, push(call, archive.images.front(), name, false));
     call.err(pushed.summary);

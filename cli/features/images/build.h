@@ -25,6 +25,7 @@ struct Build {
   // The project's top-level secrets, for `build.secrets`: the path of a file, or the value.
   std::map<std::string, std::string> secret_files = {}, secret_values = {};
   bool no_cache = false, pull = false, quiet = false;  // flags of the command
+  std::vector<std::string> further_names = {};         // of other services with the same build
 };
 
 struct BuildFault {

@@ -133,6 +133,34 @@ core::Status check_builds(const Call& call, const Project& project, const std::v
   return refusals.empty() ? core::ok_status() : core::invalid(refusals);
 }
 
+// Each with the first service that has it. Services with the same `build` share one, also if their images
+// have different names.
+std::vector<std::pair<const Node*, image::Build>> distinct_builds(const Call& call, const Project& project,
+                                                                  const std::vector<const Node*>& services,
+                                                                  const Builds& builds,
+                                                                  const core::compose::Facts& facts) {
+  std::vector<std::pair<const Node*, image::Build>> out;
+  std::map<std::string, std::size_t> by_name;
+  for (const auto* service : services) {
+    auto build = build_of(project, *service, builds, facts);
+    const auto same = std::ranges::find_if(out, [&](const auto& one) {
+      return one.second.json == build.json && one.second.platform == build.platform;
+    });
+    const auto at = static_cast<std::size_t>(same - out.begin());
+    const auto [named, is_new] = by_name.emplace(build.name, at);
+    if (named->second != at)
+      call.err(fitted("Warning: the services " + out[named->second].first->key + " and " + service->key +
+                          " build the image " + build.name +
+                          " in different ways, and both get the last build; give each its own `image`",
+                      call.context.columns));
+    if (same == out.end())
+      out.emplace_back(service, std::move(build));
+    else if (is_new)
+      same->second.further_names.push_back(build.name);
+  }
+  return out;
+}
+
 core::Result<core::compose::Translation> whole_job(Call& call, const Project& project, Purpose purpose) {
   TRY(const auto registered, registered_job(call, project.name));
   if (registered && !core::compose::scheduled_services(*registered).empty())
@@ -254,12 +282,10 @@ core::Status provide_images(Call& call, const Project& project, const Builds& bu
   if (!services.empty() && builds.what != Builds::Do::expect_pushed) TRY(add_cluster_facts(call, facts));
   TRY(check_builds(call, project, services, builds, facts));
   if (builds.what != Builds::Do::build) return core::ok_status();
-  for (const auto* service : services) {
-    const auto build = build_of(project, *service, builds, facts);
+  for (const auto& [service, build] : distinct_builds(call, project, services, builds, facts))
     if (const auto built = image::build_and_push(call, build); !built.ok())
       return core::compose::fault_at((*service)["build"].place, "services." + service->key + ".build",
                                      built.error().detail);
-  }
   return core::ok_status();
 }
 
