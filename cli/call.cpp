@@ -8,6 +8,7 @@
 #include "cli/help.h"
 #include "cli/moment.h"
 #include "cli/text/nearest.h"
+#include "cli/text/readable_error.h"
 #include "core/base/text/integer.h"
 #include "core/template/template.h"
 
@@ -180,6 +181,10 @@ Api::Parameters Call::choice() const {
 Error Call::misused(std::string_view why) const {
   if (old) return {Errc::invalid, help::text(spec, spelling)};
   return {Errc::invalid, std::string(why) + "\n" + help::pointer(spelling)};
+}
+
+void Call::say(std::string_view text) const {
+  out(fitted(on_terminal() ? readable_error(text) : std::string(text), context.columns));
 }
 
 std::string Call::time(core::WallTime at) const {

@@ -52,8 +52,11 @@ class Call {
   core::Error misused(std::string_view why) const;
 
   void out(std::string_view text) const { context.ui.out(text); }
-  // For sentences: on a terminal, long lines are wrapped. Data is printed with out().
-  void say(std::string_view text) const { out(fitted(text, context.columns)); }
+  // For sentences: on a terminal, long lines are wrapped and errors made readable. Data is printed with
+  // out().
+  void say(std::string_view text) const;
+  // Scripts parse what a command prints into a pipe, so better forms of its output are only for a terminal.
+  bool on_terminal() const { return context.columns > 0; }
   void err(std::string_view text) const { context.ui.err(text); }
   std::string id(std::string_view whole) const { return shown_id(whole, old || whole_ids()); }
   // Like table() in cli/text/output.h, fitted to the width of the terminal.

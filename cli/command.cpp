@@ -11,6 +11,7 @@
 #include "cli/job_reference.h"
 #include "cli/man_page.h"
 #include "cli/text/nearest.h"
+#include "cli/text/readable_error.h"
 
 namespace cli {
 namespace {
@@ -161,9 +162,9 @@ std::string advice(const core::Error& error, const Api& api) {
 int run(const Context& context, const Spelling& spelling, const std::vector<std::string>& arguments) {
   Call call(context, spelling.command->spec, spelling.name, spelling.old && context.columns == 0);
   const auto failed = [&](const core::Error& error) {
+    const auto whole = context.errors_on_terminal ? readable_error(error.detail) : error.detail;
     // Nested lists of errors end with several newlines: remove them.
-    const auto text =
-        fitted(error.detail.substr(0, error.detail.find_last_not_of('\n') + 1), context.columns);
+    const auto text = fitted(whole.substr(0, whole.find_last_not_of('\n') + 1), context.columns);
     context.ui.err(std::string(text) + advice(error, call.api));
     return spelling.command->failed;
   };

@@ -23,6 +23,8 @@ struct Context {
   // v0.1.2 print the columns of v0.1.2, because scripts depend on them; on a terminal they print the new
   // ones.
   std::size_t columns = 0;
+  // A script may capture stderr while stdout is a terminal, and the other way round.
+  bool errors_on_terminal = false;
 };
 
 // All commands, sorted by name.

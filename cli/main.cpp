@@ -50,8 +50,11 @@ int main(int argc, char** argv) {
   if (argc == 2 && std::string_view(argv[1]) == "compute") return agent::run_compute();
   ::signal(SIGPIPE, SIG_IGN);  // failed writes return an error, which can be reported
   cli::Terminal terminal(stdin, stdout, stderr);
-  const cli::Context context{
-      .ui = terminal, .env = environment, .now = wall_clock, .columns = terminal.columns()};
+  const cli::Context context{.ui = terminal,
+                             .env = environment,
+                             .now = wall_clock,
+                             .columns = terminal.columns(),
+                             .errors_on_terminal = terminal.errors_on_terminal()};
   if (const auto whole = environment("COMP_LINE"); !whole.empty()) {
     const auto line = cli::before_cursor(whole, environment("COMP_POINT"));
     for (const auto& candidate : cli::complete(context, line))

@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "cli/text/plain_text.h"
+#include "cli/text/readable_error.h"
 
 namespace cli {
 
@@ -26,7 +27,7 @@ bool Terminal::write(std::string_view bytes) {
 void Terminal::out(std::string_view line) { write(plain_lines(line) + "\n"); }
 
 void Terminal::err(std::string_view line) {
-  const auto text = plain_lines(line) + "\n";
+  const auto text = plain_lines(errors_on_terminal() ? readable_error(line) : std::string(line)) + "\n";
   std::fwrite(text.data(), 1, text.size(), err_);
   std::fflush(err_);
 }
@@ -53,6 +54,8 @@ std::size_t Terminal::columns() const {
   winsize size{};
   return ::ioctl(::fileno(out_), TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : kUsual;
 }
+
+bool Terminal::errors_on_terminal() const { return ::isatty(::fileno(err_)) != 0; }
 
 int Terminal::end(int code) {
   // A closed pipe is fine if the reader got some output first, like `head`; else it is an error.

@@ -21,6 +21,7 @@ class Terminal final : public Ui {
 
   // The width of the terminal on stdout; 0 if stdout is not a terminal.
   std::size_t columns() const;
+  bool errors_on_terminal() const;
   // The exit code: `code`, or 1 (and an error message) if output was lost.
   int end(int code);
 

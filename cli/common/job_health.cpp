@@ -7,6 +7,7 @@
 #include "cli/common/history_answers.h"
 #include "cli/moment.h"
 #include "cli/text/plain_text.h"
+#include "cli/text/readable_error.h"
 #include "core/base/text/ascii.h"
 #include "core/model/alloc/check.h"
 
@@ -37,7 +38,8 @@ void add_log(const Api& api, const Cause& cause, TextLines& out) {
           return true;
         });
     if (!read.ok() && read.error().code != core::Errc::not_found)
-      return out.push_back("  Its logs cannot be read: " + read.error().detail);
+      return out.push_back("  Its logs cannot be read: " +
+                           (api.columns() > 0 ? readable_error(read.error().detail) : read.error().detail));
     if (text.empty()) continue;
     out.push_back(std::string("  The last lines of its ") + type + ":");
     return add_quoted(text, kLogLinesShown, out);
