@@ -90,7 +90,7 @@ int show_help(const Context& context, std::vector<std::string> about) {
   if (const auto group = group_of(about); !group.empty())
     return context.ui.out(help::group(commands(), group)), 0;
   if (!about.empty()) return unknown(context, about);
-  context.ui.out(help::overview(commands()));
+  context.ui.out(help::overview(commands(), context.columns > 0));
   return 0;
 }
 
@@ -211,7 +211,7 @@ int dispatch(const Context& context, const std::vector<std::string>& typed) {
   if (!arguments.empty() && asks_version(arguments[0])) return run(context, *find({"version"}), {});
   if (any(asks_help) || (!arguments.empty() && arguments[0] == "help"))
     return show_help(context, {arguments.begin(), before_dashes});
-  if (arguments.empty()) return context.ui.err(help::overview(commands())), 1;
+  if (arguments.empty()) return context.ui.err(help::overview(commands(), context.errors_on_terminal)), 1;
   if (const auto* spelling = find(arguments))
     return run(context, *spelling,
                {arguments.begin() + static_cast<std::ptrdiff_t>(words_in(spelling->name)), arguments.end()});
@@ -220,7 +220,7 @@ int dispatch(const Context& context, const std::vector<std::string>& typed) {
       "Invalid flags before the subcommand. If these flags are for\nthe subcommand, please put them after "
       "the "
       "subcommand.\n");
-  context.ui.err(help::overview(commands()));
+  context.ui.err(help::overview(commands(), context.errors_on_terminal));
   return 1;
 }
 

@@ -3,8 +3,11 @@
 // and hooks that it needs, in cli/features/NAME/table.cpp.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -28,14 +31,19 @@ struct ReadinessFacts;
 namespace cli {
 
 class Api;
+struct HostVolumeStub;
 struct ReadJob;
 
 // Declares the commands of one topic.
 using CommandList = Commands (*)();
 
-// The first word of several commands, as `nomad help` lists it.
+// The sections of `nomad help` on a terminal, in their order.
+enum class HelpSection : std::uint8_t { start, jobs, resources, watching, machines, access };
+
+// The first word of commands, as `nomad help` lists it. A word that is a command itself needs no synopsis.
 struct HelpGroup {
   std::string_view word, synopsis;
+  HelpSection section = HelpSection::resources;
 };
 
 // A request of `doctor -production`. If it fails, `check` warns "cannot check SUBJECT".
@@ -57,6 +65,17 @@ using KeyValues = std::vector<std::pair<std::string, std::string>>;
 
 // Called after each read of a draining node, to print progress. Returns whether data has been moving.
 using DrainFollower = std::function<bool(const Call&)>;
+
+// By the namespace and the ID of a job.
+using UrlsByJob = std::map<std::pair<std::string, std::string>, std::vector<std::string>>;
+
+// What is known of the data of a host volume.
+struct VolumeData {
+  std::string node_name = {};
+  std::optional<std::uint64_t> bytes = {};
+  std::string other_copy = {};  // the newest one off its node, in a few words
+  std::string other_copy_in_full = {};
+};
 
 using RestoreData = std::function<core::Status()>;
 
@@ -81,6 +100,13 @@ struct Feature {
   core::Result<std::shared_ptr<void>> (*before_register)(const Call& call, const ReadJob& file) = nullptr;
   // Adds lines to the end of `job run`, and to the head of `job status`.
   void (*describe_job)(const Call& call, const core::model::Job& job, KeyValues& lines) = nullptr;
+  // The URLs of all jobs, for the list of `job status`.
+  void (*add_urls)(const Call& call, UrlsByJob& urls) = nullptr;
+  // Fills in what `volume status` shows on a terminal. `data` has an element for each volume.
+  void (*describe_volumes)(const Call& call, std::span<const HostVolumeStub> volumes,
+                           std::span<VolumeData> data) = nullptr;
+  // May say what has become of the data, after `volume delete` without -purge.
+  void (*after_volume_deletion)(const Call& call, const HostVolumeStub& volume) = nullptr;
   // Prints what the feature has found out about a version of the job, once `job run` has followed its
   // deployment to the end.
   void (*after_deployment)(const Call& call, const core::model::Job& job, core::Index version) = nullptr;

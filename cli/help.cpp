@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "cli/api.h"
 #include "cli/feature.h"
@@ -15,28 +16,46 @@ constexpr std::size_t kColumns = 80;
 constexpr std::size_t kColumnOfTexts = 34;  // at most: the text of a longer flag starts on the next line
 
 constexpr HelpGroup kGroups[] = {
-    {"acl", "Access control: tokens, roles, policies and logins"},
-    {"alloc", "Shows allocations, their files and logs, and stops them"},
-    {"config", "Checks configurations"},
-    {"context", "Stores clusters, and switches between them"},
-    {"deployment", "Shows, promotes, pauses and fails deployments"},
-    {"eval", "Shows evaluations"},
-    {"job", "Registers, shows and stops jobs"},
-    {"namespace", "Creates, deletes and shows namespaces"},
-    {"node", "Shows, configures and drains nodes"},
-    {"operator", "Keys, metrics, snapshots and voters of the servers"},
-    {"plugin", "Shows the storage plugins of the cluster"},
-    {"server", "Shows servers, and joins them to each other"},
-    {"procedure", "Shows and cancels moves, restores, removals and other procedures"},
-    {"scaling", "Shows scaling policies"},
-    {"service", "Shows and deletes service registrations"},
-    {"setup", "Prepares Consul and Vault for the identities of tasks"},
-    {"state", "Shows and compares earlier states of the cluster"},
-    {"system", "Runs garbage collection and rebalances allocations"},
-    {"template", "Renders task templates"},
-    {"tls", "Creates and shows certificates for https"},
-    {"var", "Stores settings and secrets for tasks"},
-    {"volume", "Creates, registers and shows volumes"}};
+    {"why", "", HelpSection::start},
+    {"doctor", "", HelpSection::start},
+    {"status", "", HelpSection::start},
+    {"ui", "", HelpSection::start},
+    {"run", "", HelpSection::jobs},
+    {"stop", "", HelpSection::jobs},
+    {"fmt", "", HelpSection::jobs},
+    {"top", "", HelpSection::watching},
+    {"history", "", HelpSection::watching},
+    {"monitor", "", HelpSection::watching},
+    {"simulate", "", HelpSection::watching},
+    {"agent", "", HelpSection::machines},
+    {"version", "", HelpSection::machines},
+    {"login", "", HelpSection::access},
+    {"agent-info", "", HelpSection::machines},
+    {"acl", "Access control: tokens, roles, policies and logins", HelpSection::access},
+    {"alloc", "Shows allocations, their files and logs, and stops them", HelpSection::jobs},
+    {"config", "Checks configurations", HelpSection::machines},
+    {"context", "Stores clusters, and switches between them", HelpSection::access},
+    {"deployment", "Shows, promotes, pauses and fails deployments", HelpSection::jobs},
+    {"eval", "Shows evaluations", HelpSection::jobs},
+    {"job", "Registers, shows and stops jobs", HelpSection::jobs},
+    {"namespace", "Creates, deletes and shows namespaces", HelpSection::access},
+    {"node", "Shows, configures and drains nodes", HelpSection::machines},
+    {"operator", "Keys, metrics, snapshots and voters of the servers", HelpSection::machines},
+    {"plugin", "Shows the storage plugins of the cluster", HelpSection::resources},
+    {"server", "Shows servers, and joins them to each other", HelpSection::machines},
+    {"procedure", "Shows and cancels moves, restores, removals and other procedures", HelpSection::watching},
+    {"scaling", "Shows scaling policies", HelpSection::jobs},
+    {"service", "Shows and deletes service registrations", HelpSection::resources},
+    {"setup", "Prepares Consul and Vault for the identities of tasks", HelpSection::machines},
+    {"state", "Shows and compares earlier states of the cluster", HelpSection::watching},
+    {"system", "Runs garbage collection and rebalances allocations", HelpSection::machines},
+    {"template", "Renders task templates", HelpSection::jobs},
+    {"tls", "Creates and shows certificates for https", HelpSection::access},
+    {"var", "Stores settings and secrets for tasks", HelpSection::resources},
+    {"volume", "Creates, registers and shows volumes", HelpSection::resources}};
+// By HelpSection.
+constexpr std::array<std::string_view, 6> kSectionTitles{
+    "Start here", "Jobs", "What applications use", "What happens and has happened", "Machines", "Access"};
 constexpr std::array<std::string_view, 7> kCommon{"run", "stop", "status", "alloc", "job", "node", "agent"};
 
 std::string argument(std::string_view word) {
@@ -97,17 +116,31 @@ std::vector<std::string_view> spellings(const Spec& spec) {
   return out;
 }
 
+// Those of the features come first.
+std::vector<HelpGroup> all_groups() {
+  std::vector<HelpGroup> out;
+  for (const auto* feature : features())
+    out.insert(out.end(), feature->help_groups.begin(), feature->help_groups.end());
+  out.insert(out.end(), std::begin(kGroups), std::end(kGroups));
+  return out;
+}
+
 // The description of a word in the list: that of the group, or of the command with this name.
 std::string synopsis(const Commands& commands, std::string_view word) {
-  for (const auto& group : kGroups)
-    if (group.word == word) return std::string(group.synopsis);
-  for (const auto* feature : features())
-    for (const auto& group : feature->help_groups)
-      if (group.word == word) return std::string(group.synopsis);
+  for (const auto& group : all_groups())
+    if (group.word == word && !group.synopsis.empty()) return std::string(group.synopsis);
   for (const auto& command : commands)
     for (const auto spelling : spellings(command.spec))
       if (spelling == word) return std::string(command.spec.synopsis);
   return "";
+}
+
+std::vector<std::string_view> words_of(HelpSection section) {
+  std::vector<std::string_view> out;
+  for (const auto& group : all_groups())
+    if (group.section == section) out.push_back(group.word);
+  if (section != HelpSection::start) std::ranges::sort(out);
+  return out;
 }
 
 }  // namespace
@@ -159,19 +192,26 @@ std::string text(const Spec& spec, std::string_view spelling) {
   return others.empty() ? out : out + "\n\nAlso spelled: " + others;
 }
 
-std::string overview(const Commands& commands) {
-  std::vector<std::pair<std::string, std::string>> common, others;
-  for (const auto word : kCommon) common.emplace_back(word, synopsis(commands, word));
-  for (const auto& command : commands) {
-    const std::string word(command.spec.name.substr(0, command.spec.name.find(' ')));
-    const auto known = [&](const auto& row) { return row.first == word; };
-    if (std::any_of(common.begin(), common.end(), known) || std::any_of(others.begin(), others.end(), known))
-      continue;
-    others.emplace_back(word, synopsis(commands, word));
-  }
-  std::sort(others.begin(), others.end());
-  return "Usage: nomad [-version] [-help] <command> [args]\n\nCommon commands:" + listed(common) +
-         "\n\nOther commands:" + listed(others) +
+std::string overview(const Commands& commands, bool by_purpose) {
+  std::set<std::string_view> others;
+  for (const auto& command : commands)
+    others.insert(command.spec.name.substr(0, command.spec.name.find(' ')));
+  std::string sections;
+  const auto add = [&](std::string_view title, const std::vector<std::string_view>& words) {
+    std::vector<std::pair<std::string, std::string>> rows;
+    for (const auto word : words) {
+      rows.emplace_back(word, synopsis(commands, word));
+      others.erase(word);
+    }
+    if (!rows.empty()) sections += "\n\n" + std::string(title) + ":" + listed(rows);
+  };
+  if (by_purpose)
+    for (std::size_t i = 0; i < kSectionTitles.size(); ++i)
+      add(kSectionTitles[i], words_of(static_cast<HelpSection>(i)));
+  else
+    add("Common commands", {kCommon.begin(), kCommon.end()});
+  add("Other commands", {others.begin(), others.end()});
+  return "Usage: nomad [-version] [-help] <command> [args]" + sections +
          "\n\n'nomad help <command>' describes a command, or lists its subcommands.\n"
          "'nomad help job-file' describes the blocks and keys of job files.";
 }

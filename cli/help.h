@@ -21,8 +21,8 @@ std::string text(const Spec& spec, std::string_view spelling);
 std::string pointer(std::string_view spelling);
 // "This command takes one argument: <job>".
 std::string words_wanted(const Spec& spec);
-// All commands, in groups.
-std::string overview(const Commands& commands);
+// The first words of all commands: in the sections that they declare, or in Nomad's two.
+std::string overview(const Commands& commands, bool by_purpose);
 // The commands of a group, as for "nomad job".
 std::string group(const Commands& commands, std::string_view word);
 // The text of docs/reference/commands.md.

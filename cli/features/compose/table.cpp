@@ -5,6 +5,7 @@
 #include "cli/features/compose/env_attachments.h"
 #include "cli/features/compose/project/project.h"
 #include "cli/features/compose/project/uploads.h"
+#include "core/features/ingress/report.h"
 
 namespace cli {
 
@@ -14,12 +15,25 @@ Commands port_forward_commands();
 namespace {
 
 constexpr CommandList kComposeCommands[] = {compose_commands, port_forward_commands};
-constexpr HelpGroup kComposeGroups[] = {{"compose", "Runs Compose files"}};
+constexpr HelpGroup kComposeGroups[] = {{"compose", "Runs Compose files", HelpSection::start},
+                                        {"port-forward", "", HelpSection::jobs}};
 
 core::Result<std::shared_ptr<void>> upload_large_attachments(const Call& call, const ReadJob& file) {
   const auto uploads = std::make_shared<project::Uploads>(call);
   TRY(uploads->send(file.attached));
   return std::shared_ptr<void>(uploads);
+}
+
+// The URLs that do not work come first.
+void add_served_urls(const Call& call, UrlsByJob& urls) {
+  const auto report = call.read<core::ingress::Report>("", "/v1/ingress");
+  if (!report.ok()) return;
+  for (const auto& job : report->jobs)
+    for (const auto& one : job.urls) {
+      auto& own = urls[{job.ns, job.job}];
+      own.insert(one.trouble.empty() ? own.end() : own.begin(),
+                 one.url + (one.trouble.empty() ? "" : " (not ready)"));
+    }
 }
 
 }  // namespace
@@ -32,6 +46,7 @@ extern const Feature kComposeFeature{
     .read_job_argument = project::read_job_or_project,
     .expand_attachment = compose::expand_attachment,
     .before_register = upload_large_attachments,
+    .add_urls = add_served_urls,
 };
 
 }  // namespace cli

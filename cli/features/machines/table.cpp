@@ -18,7 +18,7 @@ constexpr CommandList kMachinesCommands[] = {cluster_init_commands,   cluster_jo
                                              cluster_member_commands, cluster_remove_commands,
                                              cluster_leave_commands,  cluster_rotate_commands};
 constexpr HelpGroup kMachinesGroups[] = {
-    {"cluster", "Sets up a secured cluster, and adds and removes machines"}};
+    {"cluster", "Sets up a secured cluster, and adds and removes machines", HelpSection::machines}};
 
 }  // namespace
 
