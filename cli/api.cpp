@@ -47,15 +47,6 @@ std::string encoded(std::string_view path, const Api::Parameters& parameters) {
   return out;
 }
 
-core::Status refusal(const net::http::Response& response) {
-  if (response.status == 200 || response.status == 204) return core::ok_status();
-  return Error{
-      response.status == 404   ? Errc::not_found
-      : response.status == 403 ? Errc::denied
-                               : Errc::rejected,
-      "Unexpected response code: " + std::to_string(response.status) + " (" + response.body.text() + ")"};
-}
-
 // Repeats a request while the agent refuses it as too many, and says when to come back. The pause is up to
 // twice that, so that many commands do not return together.
 template <class Fetch>
@@ -92,6 +83,15 @@ std::uint64_t index_of(const net::http::Response& response) {
 }
 
 }  // namespace
+
+core::Status refusal(const net::http::Response& response) {
+  if (response.status == 200 || response.status == 204) return core::ok_status();
+  return Error{
+      response.status == 404   ? Errc::not_found
+      : response.status == 403 ? Errc::denied
+                               : Errc::rejected,
+      "Unexpected response code: " + std::to_string(response.status) + " (" + response.body.text() + ")"};
+}
 
 std::string path_id(std::string_view id) { return net::http::percent_encode(id); }
 

@@ -147,6 +147,8 @@ class Api {
   net::tls::ContextPtr tls_;  // null: the address is not https
 };
 
+// The error for a status other than 200 and 204; see Api::get().
+core::Status refusal(const net::http::Response& response);
 // Percent-encodes an id for use in a path.
 std::string path_id(std::string_view id);
 

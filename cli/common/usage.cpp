@@ -2,28 +2,17 @@
 #include "cli/common/usage.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
+#include <utility>
 
 #include "cli/common/alloc_files.h"
+#include "cli/common/parallel_reads.h"
+#include "cli/common/progress.h"
 #include "core/base/fields.h"
 
 namespace cli {
 namespace {
-
-struct OneTask {
-  TaskUsage usage;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ResourceUsage", &OneTask::usage);
-  }
-};
-struct AllocUsage {
-  std::map<std::string, OneTask> tasks;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Tasks", &AllocUsage::tasks);
-  }
-};
 
 struct HostCpu {
   std::string name;
@@ -169,6 +158,39 @@ void show_usage(const Context& context, const TaskUsage& usage) {
                 [&](const std::string& name) { return memory_cell(usage.memory, name); });
   show_measured(context, "\nCPU Stats", usage.cpu.measured,
                 [&](const std::string& name) { return cpu_cell(usage.cpu, name); });
+}
+
+// A node reports its processors' use since it was last asked, which may be hours ago. So it is asked twice.
+std::vector<HostLoad> load_of(const Api& api, const std::vector<core::NodeId>& nodes) {
+  const auto share = [](double part, double all) {
+    return all > 0 ? std::to_string(std::lround(100 * part / all)) + "%" : "-";
+  };
+  std::vector<std::size_t> asked;
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (!nodes[i].empty()) asked.push_back(i);
+  std::vector<HostLoad> out(nodes.size());
+  bool is_second = false;
+  (void)poll_progress(std::chrono::milliseconds(300), [&]() -> core::Result<bool> {
+    std::vector<ReadRequest> requests;
+    requests.reserve(asked.size());
+    for (const auto i : asked) requests.push_back({"/v1/client/stats", {{"node_id", nodes[i].text}}});
+    const auto hosts = read_all<Host>(api, requests, {.timeout = std::chrono::seconds(2)});
+    const auto before = std::exchange(asked, {});
+    for (std::size_t k = 0; k < hosts.size(); ++k) {
+      if (!hosts[k].ok()) continue;
+      const auto& host = *hosts[k];
+      double busy = 0;
+      for (const auto& cpu : host.cpus) busy += cpu.user + cpu.system;
+      const auto& disk = host.alloc_disk;
+      out[before[k]] = {
+          is_second ? share(busy, 100.0 * static_cast<double>(host.cpus.size())) : "-",
+          share(static_cast<double>(host.memory.used), static_cast<double>(host.memory.total)),
+          share(static_cast<double>(disk.used), static_cast<double>(disk.used + disk.available))};
+      asked.push_back(before[k]);
+    }
+    return std::exchange(is_second, true) || asked.empty();
+  });
+  return out;
 }
 
 void show_host_usage(const Context& context, const Api& api, const core::NodeId& node, bool details) {

@@ -51,10 +51,32 @@ struct TaskUsage {
   }
 };
 
+// The answer of /v1/client/allocation/ID/stats.
+struct AllocUsage {
+  struct Task {
+    TaskUsage usage;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("ResourceUsage", &Task::usage);
+    }
+  };
+  std::map<std::string, Task> tasks;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Tasks", &AllocUsage::tasks);
+  }
+};
+
 // By task name; running tasks only.
 core::Result<std::map<std::string, TaskUsage>> usage_of(const Api& api, const core::model::Allocation& alloc);
 // Prints the measured values under "Memory Stats" and "CPU Stats".
 void show_usage(const Context& context, const TaskUsage& usage);
+// The used shares of a machine, as "13%"; "-" where it does not answer.
+struct HostLoad {
+  std::string cpu = "-", memory = "-", disk = "-";
+};
+// Measures for a fraction of a second. Empty ids are skipped.
+std::vector<HostLoad> load_of(const Api& api, const std::vector<core::NodeId>& nodes);
 // Prints the node's own usage, "Host Resource Utilization", with `details` also each processor and disk. If
 // its agent cannot be reached, prints an error and returns.
 void show_host_usage(const Context& context, const Api& api, const core::NodeId& node, bool details);

@@ -13,6 +13,7 @@
 #include "cli/common/web_page.h"
 #include "cli/feature.h"
 #include "cli/job/launch_text.h"
+#include "cli/job/list.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/job/job.h"
 
@@ -21,71 +22,6 @@ namespace {
 
 using core::model::Evaluation;
 using core::model::Job;
-
-// A job in the API's list, which has fewer fields.
-struct JobStub {
-  core::JobId id;
-  std::string ns, type;
-  std::int64_t priority = 0;
-  core::model::JobStatus status{};
-  bool stop = false, periodic = false, parameterized = false;
-  core::WallTime submit_time;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &JobStub::id);
-    visit("Namespace", &JobStub::ns);
-    visit("Type", &JobStub::type);
-    visit("Priority", &JobStub::priority);
-    visit("Status", &JobStub::status);
-    visit("Stop", &JobStub::stop);
-    visit("Periodic", &JobStub::periodic);
-    visit("ParameterizedJob", &JobStub::parameterized);
-    visit("SubmitTime", &JobStub::submit_time);
-  }
-};
-
-std::string kind_of(const JobStub& job) {
-  return job.type + (job.periodic ? "/periodic" : job.parameterized ? "/parameterized" : "");
-}
-
-template <class AnyJob>
-std::string status_text(const AnyJob& job) {
-  return std::string(core::to_word(job.status)) + (job.stop ? " (stopped)" : "");
-}
-
-// Empty if the agent is of an earlier release.
-std::map<core::model::JobKey, std::string> health_of_jobs(const Call& call) {
-  std::map<core::model::JobKey, std::string> out;
-  const auto all =
-      call.read<std::vector<core::model::JobHealth>>("", "/v1/jobs/health", {{"include_children", "true"}});
-  if (all.ok())
-    for (const auto& job : *all) out[{job.ns, job.job_id}] = health_text(job);
-  return out;
-}
-
-core::Result<int> list_jobs(const Call& call) {
-  constexpr auto kFailing = "Error querying jobs";
-  TRY(const auto reply, call.get(kFailing, "/v1/jobs"));
-  if (call.as_data()) return call.show_data(reply.body.root());
-  TRY(auto jobs, call.shown<std::vector<JobStub>>(kFailing, reply.body.root()));
-  std::sort(jobs.begin(), jobs.end(), [](const JobStub& a, const JobStub& b) { return a.id < b.id; });
-  if (jobs.empty()) return call.old ? 0 : (call.out("No running jobs"), 0);
-  std::vector<Row> rows{{"ID", "Type", "Priority", "Status"}};
-  if (!call.old) rows[0].push_back("Submit Date");
-  const bool everywhere = !call.old && call.api.name_space() == "*";
-  if (everywhere) rows[0].insert(rows[0].begin() + 1, "Namespace");
-  auto health = call.old ? decltype(health_of_jobs(call))() : health_of_jobs(call);
-  const bool with_health = !health.empty();
-  if (with_health) rows[0].push_back("Health");
-  for (const auto& job : jobs) {
-    rows.push_back({job.id.text, kind_of(job), std::to_string(job.priority), status_text(job)});
-    if (!call.old) rows.back().push_back(absolute_time(job.submit_time));
-    if (with_health) rows.back().push_back(health[{job.ns, job.id}]);
-    if (everywhere) rows.back().insert(rows.back().begin() + 1, job.ns);
-  }
-  call.out(call.table(rows, {"Priority", "Submit Date"}));
-  return 0;
-}
 
 std::string joined(const std::vector<std::string>& words) {
   std::string out;
@@ -101,7 +37,7 @@ void show_job(const Call& call, const Job& job) {
                              {"Priority", std::to_string(job.priority)},
                              {"Datacenters", joined(job.datacenters)}});
   if (!old) lines.insert(lines.end(), {{"Namespace", job.ns}, {"Node Pool", job.node_pool}});
-  lines.emplace_back("Status", status_text(job));
+  lines.emplace_back("Status", job_status_text(job));
   const bool parameterized = job.parameterized && !job.dispatched;
   if (!old)
     lines.insert(lines.end(), {{"Periodic", job.periodic ? "true" : "false"},
@@ -153,7 +89,7 @@ core::Result<int> show_children(const Call& call, const Job& job) {
                                : "\nNo instances of periodic job found"),
            0;
   std::vector<Row> rows{{"ID", "Status"}};
-  for (const auto& child : children) rows.push_back({child.id.text, status_text(child)});
+  for (const auto& child : children) rows.push_back({child.id.text, job_status_text(child)});
   call.out(std::string(dispatched ? "\nDispatched Jobs\n" : "\nPreviously Launched Jobs\n") +
            call.table(rows));
   return 0;

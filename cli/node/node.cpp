@@ -6,6 +6,7 @@
 #include "cli/commands.h"
 #include "cli/common/usage.h"
 #include "cli/common/web_page.h"
+#include "cli/feature.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/node.h"
 #include "core/model/settings/cluster_level.h"
@@ -39,6 +40,24 @@ core::Result<std::string> running_on(const Call& call, const core::NodeId& node)
   return std::to_string(std::count_if(allocs.begin(), allocs.end(), [](const Allocation& alloc) {
     return alloc.client_status == core::model::ClientStatus::running;
   }));
+}
+
+// The columns that a terminal gets besides those of a pipe.
+void add_machine_columns(const Call& call, const std::vector<Listed>& nodes, std::vector<Row>& rows) {
+  if (!call.has("verbose")) {
+    const auto at = std::ranges::find(rows[0], "Name") - rows[0].begin() + 1;
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      rows[i].insert(rows[i].begin() + at, i == 0 ? "Address" : nodes[i - 1].address);
+  }
+  if (call.looks_back()) return;
+  std::vector<core::NodeId> ready;
+  ready.reserve(nodes.size());
+  for (const auto& node : nodes)
+    ready.push_back(node.status == core::model::NodeStatus::ready ? node.id : core::NodeId());
+  const auto loads = load_of(call.api, ready);
+  rows[0].insert(rows[0].end(), {"CPU", "Memory", "Disk"});
+  for (std::size_t i = 0; i < loads.size(); ++i)
+    rows[i + 1].insert(rows[i + 1].end(), {loads[i].cpu, loads[i].memory, loads[i].disk});
 }
 
 core::Result<int> list_nodes(const Call& call) {
@@ -84,7 +103,10 @@ core::Result<int> list_nodes(const Call& call) {
     if (where) row.push_back(node.release);
     rows.push_back(std::move(row));
   }
-  call.out(call.table(rows, {"Class", "DC", "Node Pool"}));
+  if (call.on_terminal()) add_machine_columns(call, nodes, rows);
+  std::vector<std::string_view> may_go{"Class", "DC", "Node Pool"};
+  if (std::ranges::none_of(nodes, &Listed::drains)) may_go.emplace_back("Drain");
+  call.out(call.table(rows, std::move(may_go)));
   return 0;
 }
 
@@ -113,16 +135,18 @@ void show_modern(const Call& call, const Node& node) {
   std::string drivers;
   for (const auto& [name, info] : *node.drivers)
     if (info.detected) drivers += (drivers.empty() ? "" : ",") + name + (info.healthy ? "" : " (unhealthy)");
-  call.out(call.key_values({{"ID", node.id.text},
-                            {"Name", node.name},
-                            {"Node Pool", node.node_pool},
-                            {"Class", node.node_class},
-                            {"DC", node.datacenter},
-                            {"Drain", drain_text(node)},
-                            {"Eligibility", std::string(core::to_word(node.eligibility))},
-                            {"Status", std::string(core::to_word(node.status))},
-                            {"Driver Status", drivers},
-                            {"Release", core::model::node_release(node)}}));
+  KeyValues lines{{"ID", node.id.text},
+                  {"Name", node.name},
+                  {"Node Pool", node.node_pool},
+                  {"Class", node.node_class},
+                  {"DC", node.datacenter},
+                  {"Drain", drain_text(node)},
+                  {"Eligibility", std::string(core::to_word(node.eligibility))},
+                  {"Status", std::string(core::to_word(node.status))},
+                  {"Driver Status", drivers},
+                  {"Release", core::model::node_release(node)}};
+  if (call.on_terminal()) lines.insert(lines.begin() + 2, {"Address", node.http_addr});
+  call.out(call.key_values(lines));
   if (call.has("short")) return;
   std::vector<Row> events{{"Time", "Subsystem", "Message"}};
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event)
@@ -164,14 +188,16 @@ void show_allocs(const Call& call, const std::vector<Allocation>& allocs) {
                       std::string(core::to_word(alloc.client_status))});
     return call.out("\n### Allocations\n" + table(rows));
   }
-  rows.push_back({"ID", "Node ID", "Task Group", "Version", "Desired", "Status", "Created", "Modified"});
+  rows.push_back({"ID", call.on_terminal() ? "Job ID" : "Node ID", "Task Group", "Version", "Desired",
+                  "Status", "Created", "Modified"});
   for (const auto& alloc : allocs)
-    rows.push_back({call.id(alloc.id.text), call.id(alloc.node_id.text), alloc.task_group,
+    rows.push_back({call.id(alloc.id.text),
+                    call.on_terminal() ? alloc.job_id.text : call.id(alloc.node_id.text), alloc.task_group,
                     std::to_string(alloc.job_version), std::string(core::to_word(alloc.desired_status)),
                     std::string(core::to_word(alloc.client_status)), call.time(alloc.create_time),
                     call.time(alloc.modify_time)});
   call.out("\nAllocations\n" +
-           (allocs.empty() ? "No allocations placed" : call.table(rows, {"Modified", "Version"})));
+           (allocs.empty() ? "No allocations placed" : call.table(rows, {"Modified", "Version", "Created"})));
 }
 
 void show_attributes(const Call& call, std::string_view title, const core::model::StringMap& map) {
