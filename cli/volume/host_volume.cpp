@@ -6,6 +6,8 @@
 
 #include "cli/command.h"
 #include "cli/common/warnings.h"
+#include "cli/feature.h"
+#include "cli/volume/host_volume_data.h"
 #include "core/model/volume/instance_volumes.h"
 
 namespace cli {
@@ -64,6 +66,19 @@ struct ShownClaim {
 
 Api::Parameters inside(const std::string& ns) {
   return ns.empty() ? Api::Parameters{} : Api::Parameters{{"namespace", ns}};
+}
+
+void show_summaries(const Call& call, const std::vector<HostVolumeStub>& volumes) {
+  const auto summaries = summaries_of(call, volumes);
+  std::vector<Row> rows{{"Name", "ID", "Namespace", "Plugin ID", "Node", "State", "Size", "Other Copy"}};
+  for (std::size_t i = 0; i < volumes.size(); ++i) {
+    const auto& volume = volumes[i];
+    rows.push_back({volume.name, call.id(volume.id), volume.ns, volume.plugin_id, summaries[i].node,
+                    volume.state, summaries[i].size, summaries[i].other_copy});
+  }
+  std::vector<std::string_view> may_go{"Plugin ID"};
+  if (call.api.name_space() != "*") may_go.emplace_back("Namespace");
+  call.out(call.table(std::move(rows), std::move(may_go)));
 }
 
 }  // namespace
@@ -174,6 +189,8 @@ core::Result<int> delete_host_volume(const Call& call, const HostVolumeStub& vol
   const auto gone = call.api.remove(std::string(kHostVolumes) + path_id(volume.id), std::move(parameters));
   if (!gone.ok()) return core::within("Error deleting volume", gone.error());
   call.out("Successfully deleted volume \"" + volume.id + "\"!");
+  if (!call.has("purge"))
+    for (const auto explain : feature_hooks(&Feature::after_volume_deletion)) explain(call, volume);
   return 0;
 }
 
@@ -194,6 +211,12 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
       {"Capacity", size},
       {"State", volume.state},
       {"Host Path", volume.host_path.empty() ? "<none>" : volume.host_path}};
+  if (call.on_terminal()) {
+    const auto summary = summaries_of(call, {&stub, 1}).front();
+    lines.insert(
+        lines.begin() + 2,
+        {{"Node", summary.node}, {"Size", summary.size}, {"Other Copy", summary.other_copy_in_full}});
+  }
   if (const auto& standby = volume.standby) {
     lines.emplace_back("Standby", standby->description);
     lines.emplace_back("Failover", standby->policy.failover
@@ -225,6 +248,7 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
 void show_host_volumes(const Call& call, const std::vector<HostVolumeStub>& volumes) {
   call.out("Dynamic Host Volumes");
   if (volumes.empty()) return call.out("No dynamic host volumes");
+  if (call.on_terminal()) return show_summaries(call, volumes);
   std::vector<Row> rows{{"ID", "Name", "Namespace", "Plugin ID", "Node ID", "Node Pool", "State"}};
   for (const auto& volume : volumes)
     rows.push_back({call.id(volume.id), volume.name, volume.ns,

@@ -5,6 +5,7 @@
 #include "cli/commands.h"
 #include "cli/common/alloc_stub.h"
 #include "cli/common/job_file.h"
+#include "cli/volume/examples.h"
 #include "cli/volume/host_volume.h"
 #include "cli/volume/volume_file.h"
 #include "cli/volume/volume_secrets.h"
@@ -14,63 +15,6 @@ namespace {
 
 using core::Errc;
 using core::Error;
-
-constexpr std::string_view kVolumeExample =
-    R"(# A volume of a storage plugin (CSI). `nomad volume create FILE` creates it in the storage;
-# `nomad volume register FILE` registers one that exists there.
-id        = "database"
-name      = "database"
-type      = "csi"
-plugin_id = "plugin"
-
-# For `volume register`: the storage's id of the volume.
-# external_id = "vol-1234"
-
-# For `volume create`: its size.
-capacity_min = "10GiB"
-capacity_max = "20GiB"
-
-# One block for each way in which jobs may use it.
-capability {
-  access_mode     = "single-node-writer"
-  attachment_mode = "file-system"
-}
-
-mount_options {
-  fs_type     = "ext4"
-  mount_flags = ["noatime"]
-}
-
-# Where it must be reachable. The plugin defines the segments.
-# topology_request {
-#   required {
-#     topology { segments { "zone" = "a" } }
-#   }
-# }
-
-# Values for the plugin. Secrets are stored encrypted and never shown.
-# secrets    { key = "value" }
-# parameters { type = "ssd" }
-)";
-
-constexpr std::string_view kVolumeJson = R"({
-  "id": "database",
-  "name": "database",
-  "type": "csi",
-  "plugin_id": "plugin",
-  "capacity_min": "10GiB",
-  "capacity_max": "20GiB",
-  "capability": [{"access_mode": "single-node-writer", "attachment_mode": "file-system"}],
-  "mount_options": {"fs_type": "ext4", "mount_flags": ["noatime"]}
-}
-)";
-constexpr std::string_view kHostVolumeJson = R"({
-  "name": "database",
-  "type": "host",
-  "plugin_id": "mkdir",
-  "capability": [{"access_mode": "single-node-writer", "attachment_mode": "file-system"}]
-}
-)";
 
 struct ShownVolume {
   std::string id, name, ns, external_id, plugin_id, provider, provider_version, access_mode, attachment_mode;
@@ -216,9 +160,31 @@ core::Result<int> deregister_volume(Call& call) {
   return 0;
 }
 
+// The beginning of a name does not count, nor less of an ID than tables show.
+bool is_host_volume(const Call& call, const std::string& typed) {
+  const auto all = host_volumes(call, typed);
+  return all.ok() && std::ranges::any_of(*all, [&](const HostVolumeStub& volume) {
+           return volume.is_called(typed) || (typed.size() >= kShortId && volume.id.starts_with(typed));
+         });
+}
+
+// Without -type, a script means the CSI volume if there may be one of that ID, as in Nomad.
+core::Result<bool> deletes_host_volume(const Call& call) {
+  if (call.has("type")) return call.text("type") == "host";
+  if (call.has("secret") || !is_host_volume(call, call.word(0))) return false;
+  if (call.has("force") || call.has("purge")) return true;
+  const auto csi = call.api.get("/v1/volume/csi/" + path_id(call.word(0)));
+  if (!csi.ok())
+    return csi.error().code == Errc::not_found || (csi.error().code == Errc::denied && call.on_terminal());
+  if (!call.on_terminal()) return false;
+  return Error{Errc::conflict, "Both a CSI volume and a host volume are called " +
+                                   core::quoted(call.word(0)) + "; choose with -type csi or -type host"};
+}
+
 core::Result<int> delete_volume(Call& call) {
   TRY(check_type(call));
-  if (call.text("type") == "host") {
+  TRY(const bool of_host, deletes_host_volume(call));
+  if (of_host) {
     TRY(const auto volume, host_volume_named(call, call.word(0)));
     // Its data is lost, so the beginning of a name is not enough.
     if (volume && (volume->is_called(call.word(0)) || volume->id.starts_with(call.word(0))))
@@ -348,12 +314,20 @@ core::Result<int> volume_status(Call& call) {
   if (!call.words.empty()) parameters.emplace_back("prefix", call.word(0));
   if (call.has("plugin_id")) parameters.emplace_back("plugin_id", call.text("plugin_id"));
   if (call.has("node")) parameters.emplace_back("node_id", call.text("node"));
-  TRY(const auto reply, call.get(kFailing, "/v1/volumes", std::move(parameters)));
+  const bool both = call.text("type").empty(), for_people = call.on_terminal() && !call.as_data();
+  auto listed = call.get(kFailing, "/v1/volumes", std::move(parameters));
+  if (!listed.ok() && listed.error().code == Errc::denied && both && (for_people || !call.words.empty()))
+    return host_volume_status(call);
+  TRY(const auto reply, std::move(listed));
   TRY(const auto all, call.shown<std::vector<ShownVolume>>(kFailing, reply.body.root()));
+  // A whole name counts before the beginning of another, and most clusters have no CSI volumes to list.
+  if (both && for_people && !call.has("plugin_id") &&
+      std::ranges::count(all, call.word(0), &ShownVolume::id) == 0 &&
+      (all.empty() || (!call.words.empty() && is_host_volume(call, call.word(0)))))
+    return host_volume_status(call);
   if (const auto one = only_one(all, call.word(0)))
     for (const auto& volume : all)
       if (volume.id == *one) return show_volume(call, *one, volume.ns);
-  const bool both = call.text("type").empty();
   if (!call.words.empty() && all.empty()) {
     if (both) return host_volume_status(call);
     return Error{Errc::not_found, "No volumes with prefix or ID " + core::quoted(call.word(0)) + " found"};
@@ -454,7 +428,7 @@ Commands volume_commands() {
       {{"volume delete",
         "Deletes a volume",
         {"volume"},
-        {option("type", "type", "The type of volume: \"csi\" (the default) or \"host\"."), kVolumeSecret,
+        {option("type", "type", "\"csi\" or \"host\", if both have a volume of this name."), kVolumeSecret,
          flag("force", "Delete a host volume even if its node is down. The data stays on the node."),
          flag("purge", "Delete a host volume's data at once, instead of moving it to the trash.")},
         "Deletes an unused volume with its data, and removes it from the cluster."},

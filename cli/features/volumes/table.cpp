@@ -3,6 +3,7 @@
 #include "cli/feature.h"
 #include "cli/features/volumes/move.h"
 #include "cli/features/volumes/restore.h"
+#include "cli/features/volumes/summary.h"
 
 namespace cli {
 
@@ -31,6 +32,8 @@ DrainFollower follow_moves(const std::string& node) {
 extern const Feature kVolumesFeature{
     .name = "volumes",
     .commands = kVolumesCommands,
+    .describe_volumes = describe_copies,
+    .after_volume_deletion = say_trash_advice,
     .prepare_data = prepare_data_of_version,
     .follow_drain = follow_moves,
 };

@@ -9,6 +9,7 @@
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/model/shrunken_backups.h"
+#include "core/features/volumes/model/spare_copies.h"
 #include "core/features/volumes/model/standby.h"
 
 namespace core::model {
@@ -171,20 +172,24 @@ std::vector<VolumeCopy> copies_of(const StateView& view, const DynamicHostVolume
 }
 
 // Data that a restore has replaced, and empty backups, are better than nothing, but come last.
-std::vector<VolumeCopy> spare_copies_of(const StateView& view, const DynamicHostVolume& volume) {
-  auto out = copies_of(view, volume);
-  std::erase_if(out, [&](const VolumeCopy& one) {
-    return one.node == volume.node || (one.kind == CopyKind::backup && one.replaced);
+std::vector<VolumeCopy> spare_copies(std::vector<VolumeCopy> copies, const NodeId& node) {
+  std::erase_if(copies, [&](const VolumeCopy& one) {
+    return one.node == node || (one.kind == CopyKind::backup && one.replaced);
   });
   // The standby's newest snapshot is of its copy, and may seem newer only because the clocks differ.
-  if (const auto standby = std::ranges::find(out, CopyKind::standby, &VolumeCopy::kind); standby != out.end())
-    std::erase_if(out, [node = standby->node](const VolumeCopy& one) {
-      return one.kind == CopyKind::snapshot && one.node == node;
+  if (const auto standby = std::ranges::find(copies, CopyKind::standby, &VolumeCopy::kind);
+      standby != copies.end())
+    std::erase_if(copies, [holder = standby->node](const VolumeCopy& one) {
+      return one.kind == CopyKind::snapshot && one.node == holder;
     });
-  std::ranges::stable_sort(out, {}, [](const VolumeCopy& one) {
+  std::ranges::stable_sort(copies, {}, [](const VolumeCopy& one) {
     return one.replaced || (one.kind == CopyKind::backup && one.bytes == 0);
   });
-  return out;
+  return copies;
+}
+
+std::vector<VolumeCopy> spare_copies_of(const StateView& view, const DynamicHostVolume& volume) {
+  return spare_copies(copies_of(view, volume), volume.node);
 }
 
 std::vector<std::pair<const DynamicHostVolume*, VolumeCopy>> last_copies_on(const StateView& view,
