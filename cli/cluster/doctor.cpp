@@ -8,10 +8,11 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
+#include "cli/cluster/doctor_table.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/problems.h"
 #include "cli/feature.h"
-#include "cli/text/plain_text.h"
+#include "cli/volume/host_volume_data.h"
 #include "core/base/limits/lost_machines.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/server/cluster/diagnosis.h"
@@ -62,16 +63,6 @@ struct SimulatedLoss {
   }
 };
 
-struct MeasuredVolume {
-  std::uint64_t bytes = 0;
-  bool complete = false;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Bytes", &MeasuredVolume::bytes);
-    visit("Complete", &MeasuredVolume::complete);
-  }
-};
-
 class Examination {
  public:
   Examination(const Call& call, DoctorScope scope) : call_(call), scope_(scope), api_(call.api) {
@@ -108,6 +99,7 @@ class Examination {
     std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::verdict);
     return findings_;
   }
+  const std::vector<LossFinding>& losses() const { return losses_; }
 
  private:
   core::Status ask(Api::Parameters whom) {
@@ -177,7 +169,10 @@ class Examination {
   }
 
   // What a loss would cost is no fault, so it stays out of the exit code.
-  void tell_loss(std::string text) { findings_.push_back({"loss", Verdict::ok, std::move(text)}); }
+  void add_loss(LossFinding loss) {
+    findings_.push_back({kLossCheck, Verdict::ok, loss.sentence()});
+    losses_.push_back(std::move(loss));
+  }
 
   // Unlike other losses, these are what an owner who has set up the protection does not expect.
   void warn_of_surprises(const NodeStub& node, const core::server::JobLoss& loss) {
@@ -196,25 +191,28 @@ class Examination {
 
   void ask_losses() {
     if (!simulates_)
-      return tell_loss("not checked for so many nodes; for one: nomad simulate -remove-node NAME");
+      return add_loss({.text = "not checked for so many nodes; for one: nomad simulate -remove-node NAME"});
     std::ranges::sort(checked_, {}, &NodeStub::name);
     for (const auto& node : checked_) {
       const auto answer = decoded<SimulatedLoss>(
           api_.put("/v1/operator/simulate", R"({"RemoveNodes":[)" + core::to_json(node.id) + "]}"));
-      if (!answer.ok()) return unknown("loss", "the loss of " + node.name, answer.error());
-      if (!answer->losses) return tell_loss("not checked: a server runs an earlier release");
-      auto lines = loss_lines(node, *answer->losses);
-      if (answer->omitted > 0) lines.emplace_back("jobs or volumes that the token may not read are affected");
-      if (lines.empty()) lines.emplace_back("no service stops, and no host volume is lost");
-      for (const auto& line : lines) tell_loss("without " + node.name + ": " + line);
+      if (!answer.ok()) return unknown(kLossCheck, "the loss of " + node.name, answer.error());
+      if (!answer->losses) return add_loss({.text = "not checked: a server runs an earlier release"});
+      const auto before = losses_.size();
+      add_losses(node, *answer->losses);
+      if (answer->omitted > 0)
+        add_loss({LossFinding::Kind::unknown, node.name,
+                  "jobs or volumes that the token may not read are affected"});
+      if (losses_.size() == before)
+        add_loss({LossFinding::Kind::harmless, node.name, "no service stops, and no host volume is lost"});
       for (const auto& job : answer->losses->jobs) warn_of_surprises(node, job);
     }
   }
 
-  std::vector<std::string> loss_lines(const NodeStub& node, const core::server::Losses& losses) {
-    std::vector<std::string> out;
-    out.reserve(losses.jobs.size() + losses.volumes.size());
-    for (const auto& job : losses.jobs) out.push_back(job.text());
+  void add_losses(const NodeStub& node, const core::server::Losses& losses) {
+    for (const auto& loss : losses.jobs)
+      add_loss({LossFinding::Kind::outage, node.name, loss.text(),
+                (loss.job.ns == "default" ? "" : loss.job.ns + "/") + loss.job.id.text});
     auto left = core::limits::kLostVolumesMeasuredMax;
     for (const auto& volume : losses.volumes) {
       std::string shown;
@@ -222,14 +220,13 @@ class Examination {
         const auto size = decoded<MeasuredVolume>(
             api_.get("/v1/client/volume/size",
                      {{"node_id", node.id}, {"namespace", volume.ns}, {"name", volume.name}}));
-        if (size.ok()) shown = (size->complete ? "" : "over ") + size_text(size->bytes);
+        if (size.ok()) shown = size->text();
         // A node that has just died would cost a timeout for each volume.
         left = size.ok() || size.error().code == core::Errc::not_found ? left - 1 : 0;
       }
-      out.push_back(volume.text(facts_.now, shown));
+      add_loss({LossFinding::Kind::data, node.name, volume.text(facts_.now, shown)});
     }
-    if (losses.proxy) out.emplace_back(core::server::kProxyLossText);
-    return out;
+    if (losses.proxy) add_loss({LossFinding::Kind::outage, node.name, core::server::kProxyLossText});
   }
 
   core::server::ReadinessFacts ask_readiness() {
@@ -267,22 +264,21 @@ class Examination {
   std::vector<NodeStub> checked_;
   bool simulates_ = true;
   std::vector<Finding> findings_;
+  std::vector<LossFinding> losses_;
 };
 
 core::Result<int> doctor(Call& call) {
-  Report report{.findings = examine(call, {.production = call.has("production"),
-                                           .nodes = call.number("nodes", DoctorScope().nodes)})};
+  Examination examination(
+      call, {.production = call.has("production"), .nodes = call.number("nodes", DoctorScope().nodes)});
+  Report report{.findings = examination.run()};
   for (const auto& finding : report.findings) report.verdict = std::max(report.verdict, finding.verdict);
   if (call.has("json")) {
     TRY(const auto json, core::json::parse(core::to_json(report)));
     TRY(call.show_json(json.root()));
   } else {
-    std::vector<Row> rows{{"Verdict", "Check", "Finding"}};
-    for (const auto& finding : report.findings) {
-      rows.push_back({std::string(core::to_word(finding.verdict)), finding.check, plain_word(finding.text)});
-      if (!finding.advice.empty()) rows.push_back({"", "", "-> " + plain_word(finding.advice)});
-    }
-    call.out(call.table(std::move(rows), {}, ""));
+    auto rows = call.on_terminal() ? finding_rows(report.findings, examination.losses(), !call.has("verbose"))
+                                   : finding_rows(report.findings);
+    call.out(table(std::move(rows), "", {.columns = call.context.columns, .may_go = {}}));
   }
   return static_cast<int>(report.verdict);
 }
@@ -303,6 +299,7 @@ Commands doctor_commands() {
         {number("nodes", "The maximum number of clients to check. Default: 100."),
          flag("production",
               "Also warn of fewer than three servers, no alerts, and host volumes without backups to S3."),
+         flag("verbose", "On a terminal too, print every finding."),
          flag("json", "Print the findings as JSON.")},
         "Prints the cluster's problems, as `nomad why` does, and suggests fixes. Also checks control groups, "
         "missing packages, the TCP ports between servers, clocks, disks, the number of servers, releases, "
