@@ -8,6 +8,7 @@
 
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/compose/schedules.h"
+#include "cli/features/volumes/summary.h"
 #include "core/base/limits/compose_operations.h"
 #include "core/features/compose/model/request.h"
 
@@ -27,18 +28,25 @@ constexpr core::Duration kQuietStop = std::chrono::seconds(3);
 int report_deletions(const Call& call, const std::vector<ProjectVolume>& volumes, bool dry,
                      const std::function<core::Status(const ProjectVolume&)>& remove) {
   int code = 0;
+  bool any = false;
   for (const auto& volume : volumes) {
     if (!volume.why_kept.empty()) {
       call.say("==> Keeping volume " + volume.name + ": " + volume.why_kept +
                ". To delete it: nomad volume delete -type host " + volume.id);
       continue;
     }
-    call.say((dry ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
+    if (call.on_terminal())
+      call.say((dry ? "==> Would move volume " : "==> Moving volume ") + volume.name + " to the trash");
+    else
+      call.say((dry ? "==> Would delete volume " : "==> Deleting volume ") + volume.name);
     if (const auto gone = dry ? core::ok_status() : remove(volume); !gone.ok()) {
       call.err("Error deleting volume " + volume.name + ": " + gone.error().detail);
       code = 1;
+    } else {
+      any = true;
     }
   }
+  if (any && !dry && call.on_terminal()) call.say("==> " + trash_advice(call.api.name_space(), "NAME"));
   return code;
 }
 

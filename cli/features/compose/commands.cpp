@@ -230,6 +230,7 @@ const std::vector<ShortFlag>& short_flags() {
                                              {"rm", 'f', "force"},
                                              {"rm", 's', "stop"},
                                              {"rm", 'v', "volumes"},
+                                             {"stats", 'a', "all"},
                                              {"stop", 't', "timeout"}};
   return kFlags;
 }
@@ -278,8 +279,8 @@ Commands compose_commands() {
         "Stops the services of a Compose project",
         {"[service...]"},
         with_project_flags({flag("volumes",
-                                 "Short: -v. Also delete the named and anonymous volumes of the active "
-                                 "services with their data, and the job with its history."),
+                                 "Short: -v. Also move the named and anonymous volumes of the active "
+                                 "services to the trash, and delete the job with its history."),
                             flag("dry-run", "Say what would be done, and change nothing."),
                             flag("remove-orphans",
                                  "With -volumes: also delete volumes that are shared with services that the "
@@ -311,7 +312,7 @@ Commands compose_commands() {
         {"[service...]"},
         with_project_flags(
             {flag("follow", "Short: -f. Follow the output, also of containers that start later."),
-             option("tail", "n", "Short: -n. Only the last n lines of each container's stdout and stderr."),
+             option("tail", "n", "Short: -n. Only the last n lines of each container."),
              option("since", "moment",
                     "Only lines after a time such as 14:05, or within a duration such as 10m."),
              option("until", "moment", "Only lines up to such a moment."),
@@ -345,6 +346,7 @@ Commands compose_commands() {
   for (auto& one : compose::lifecycle_commands()) out.push_back(std::move(one));
   out.push_back(compose::copy_command());
   out.push_back(compose::sync_command());
+  out.insert(out.end(), {compose::events_command(), compose::stats_command(), compose::top_command()});
   return out;
 }
 

@@ -29,6 +29,9 @@ Commands further_commands();
 Commands lifecycle_commands();
 Command copy_command();
 Command sync_command();
+Command events_command();
+Command stats_command();
+Command top_command();
 
 core::Result<int> config(Call& call);
 core::Result<int> convert(Call& call);

@@ -22,9 +22,7 @@ template <Act act, int IdleCode = 0, Profiles Active = Profiles::selected>
 core::Result<int> on_services(Call& call) {
   TRY(const auto stack, find_own_stack(call, Active));
   TRY(check_services(stack, call.words));
-  if (!stack.job || stack.job->stop)
-    return call.say("Project " + core::quoted(stack.name) + " is not running; 'nomad compose up' starts it"),
-           IdleCode;
+  if (!stack.job || stack.job->stop) return call.say(not_running_text(stack.name)), IdleCode;
   auto services = services_of(*stack.job);
   const auto& orphans = stack.checkout.doubtful_orphans;
   std::erase_if(services, [&](const std::string& name) {

@@ -3,6 +3,7 @@
 
 #include "cli/common/log_stream.h"
 #include "cli/features/compose/commands.h"
+#include "cli/features/compose/monitoring/log_tail.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/moment.h"
 #include "core/base/text/integer.h"
@@ -30,6 +31,30 @@ core::Result<Api::Parameters> stream_parameters(const Call& call) {
   }
   if (call.words.size() == 1) out.emplace_back("task", call.word(0));
   return out;
+}
+
+// With -follow the existing lines are read twice, since a followed stream does not mark where they end. The
+// first reading then only finds those to leave out.
+core::Status print_last_lines(const Call& call, const Stack& stack, const std::vector<std::string>& jobs,
+                              const Api::Parameters& parameters, std::size_t tail, LogPrinter& printer) {
+  const bool follows = call.has("follow");
+  auto once = parameters;
+  std::erase_if(once, [](const auto& one) { return one.first == "follow"; });
+  if (follows) once.emplace_back("kept", "false");
+  std::vector<core::logs::Line> lines;
+  TRY(stream_logs_of_jobs(call.api, jobs, once, [&](const core::logs::Line& line) {
+    if (line.event.empty() && !line.alloc.empty()) return lines.push_back(line), true;
+    return follows || printer.take(line);
+  }));
+  // -until may mean containers that are gone.
+  const auto containers =
+      call.has("until") ? std::vector<Container>() : containers_of(call, stack.name, &*stack.job);
+  SurplusLines surplus(lines, containers.ok() ? *containers : std::vector<Container>(), tail);
+  const auto take = [&](const core::logs::Line& line) { return surplus.take(line) || printer.take(line); };
+  if (follows) return stream_logs_of_jobs(call.api, jobs, parameters, take);
+  for (const auto& line : lines)
+    if (!take(line)) break;
+  return core::ok_status();
 }
 
 }  // namespace
@@ -60,6 +85,7 @@ core::Result<int> logs(Call& call) {
   TRY(auto parameters, stream_parameters(call));
   TRY(const auto stack, find_stack(call));
   TRY(check_services(stack, call.words));
+  if (!stack.job && call.context.errors_on_terminal) call.err(not_running_text(stack.name));
   if (!stack.job) return 0;
   Names services(call.words.begin(), call.words.end());
   if (services.empty()) services = services_of(*stack.job);
@@ -68,8 +94,11 @@ core::Result<int> logs(Call& call) {
   if (schedules.size() == services.size()) jobs.clear();
   for (const auto& schedule : schedules) jobs.push_back(schedule.job.id.text);
   LogPrinter printer(call, std::move(services), call.number("index", 0));
-  const auto streamed = stream_logs_of_jobs(call.api, jobs, parameters,
-                                            [&](const core::logs::Line& line) { return printer.take(line); });
+  const auto tail = core::parse_integer<std::uint32_t>(call.text("tail")).value_or(0);
+  const auto streamed =
+      tail > 0 ? print_last_lines(call, stack, jobs, parameters, tail, printer)
+               : stream_logs_of_jobs(call.api, jobs, parameters,
+                                     [&](const core::logs::Line& line) { return printer.take(line); });
   if (!streamed.ok()) return core::within("Error reading logs", streamed.error());
   return printer.incomplete() ? 2 : 0;
 }

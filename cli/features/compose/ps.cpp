@@ -2,6 +2,7 @@
 #include "cli/features/compose/ps.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
 
@@ -18,43 +19,6 @@ namespace {
 
 constexpr std::array<std::string_view, 5> kStateWords{"created", "running", "restarting", "exited",
                                                       "scheduled"};
-
-struct Publisher {
-  std::string address, protocol;
-  std::int64_t target = 0, published = 0, count = 1;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("URL", &Publisher::address);
-    visit("TargetPort", &Publisher::target);
-    visit("PublishedPort", &Publisher::published);
-    visit("Protocol", &Publisher::protocol);
-  }
-};
-
-// One row of `compose ps`. The fields have Docker Compose's names; Node is an addition.
-struct Listed {
-  std::string id, name, image, project, service, state, health, status, ports, node;
-  std::int64_t exit_code = 0;
-  std::vector<Publisher> publishers;
-  std::string digest = {};
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &Listed::id);
-    visit("Name", &Listed::name);
-    visit("Names", &Listed::name);
-    visit("Image", &Listed::image);
-    visit("Project", &Listed::project);
-    visit("Service", &Listed::service);
-    visit("State", &Listed::state);
-    visit("Health", &Listed::health);
-    visit("Status", &Listed::status);
-    visit("ExitCode", &Listed::exit_code);
-    visit("Ports", &Listed::ports);
-    visit("Publishers", &Listed::publishers);
-    visit("Node", &Listed::node);
-    visit("ImageDigest", &Listed::digest);
-  }
-};
 
 struct ListedProject {
   std::string name, status;
@@ -162,20 +126,6 @@ bool is_described_by(const core::model::Job& job, const core::model::Allocation&
          });
 }
 
-// The list of allocations has neither the job nor the ports. A single allocation comes with the whole job, so
-// it is read only if `registered` does not suffice.
-core::Result<Listed> describe(const Call& call, const std::string& project, const Container& container,
-                              const core::model::Job* registered = nullptr) {
-  if (registered != nullptr && is_described_by(*registered, container.alloc))
-    return listed_container(call, project, container, container.alloc, *registered);
-  TRY(const auto reply,
-      call.get("Error querying allocation", "/v1/allocation/" + path_id(container.alloc.id.text)));
-  TRY(const auto alloc, call.shown<core::model::Allocation>("Error querying allocation", reply.body.root()));
-  core::model::Job job;
-  if (const auto found = reply.body.root().find("Job"); found.present) TRY(decode_shown(found.value, job));
-  return listed_container(call, project, container, alloc, job);
-}
-
 // One line for each scheduled service: its run if one is under way, or else its schedule.
 core::Result<std::vector<Listed>> describe_schedules(const Call& call, const Stack& stack) {
   std::vector<Listed> out;
@@ -209,38 +159,13 @@ void print_table(const Call& call, const std::vector<Listed>& all, bool whole_id
   call.out(call.table(std::move(rows), {"IMAGE", "ALLOCATION", "SERVICE"}, ""));
 }
 
-// "table {{.Name}}\t{{.State}}" aligns the columns.
-core::Status print_with_template(const Call& call, const std::vector<Listed>& all, std::string text) {
-  const bool aligned = text.starts_with("table ");
-  if (aligned) text.erase(0, text.find(' ') + 1);
-  for (auto at = text.find("\\t"); at != std::string::npos; at = text.find("\\t", at))
-    text.replace(at, 2, "\t");
-  const auto parsed = core::tmpl::Template::parse(text, {.error_on_missing_key = true});
-  if (!parsed.ok()) return core::within("Error in -format", parsed.error());
-  auto objects = all;
-  if (aligned)
-    objects.insert(objects.begin(), {"ALLOCATION",
-                                     "NAME",
-                                     "IMAGE",
-                                     "PROJECT",
-                                     "SERVICE",
-                                     "STATE",
-                                     "HEALTH",
-                                     "STATUS",
-                                     "PORTS",
-                                     "NODE",
-                                     0,
-                                     {}});
-  std::vector<Row> rows;
-  for (const auto& one : objects) {
-    TRY(const auto object, core::json::parse(core::to_json(one)));
-    const auto shown = parsed->render({}, {}, core::tmpl::from_json(object.root(), {.api = true}));
-    if (!shown.ok()) return core::within("Error in -format", shown.error());
-    if (!aligned) call.context.ui.raw(shown->text + "\n");
-    auto& row = rows.emplace_back();
-    for (const auto cell : core::ascii::split(shown->text, '\t')) row.emplace_back(cell);
-  }
-  if (aligned) call.out(table(std::move(rows), ""));
+core::Status print_with_template(const Call& call, const std::vector<Listed>& all, std::string format) {
+  const Listed headings{"ALLOCATION", "NAME",   "IMAGE", "PROJECT", "SERVICE", "STATE",
+                        "HEALTH",     "STATUS", "PORTS", "NODE",    0,         {}};
+  std::vector<std::string> objects(all.size());
+  std::ranges::transform(all, objects.begin(), [](const Listed& one) { return core::to_json(one); });
+  TRY(const auto text, templated_lines(std::move(format), core::to_json(headings), std::move(objects)));
+  call.context.ui.raw(text);
   return core::ok_status();
 }
 
@@ -260,6 +185,66 @@ core::Result<Names> wanted_states(const Call& call) {
 }
 
 }  // namespace
+
+// The list of allocations has neither the job nor the ports. A single allocation comes with the whole job, so
+// it is read only if `registered` does not suffice.
+core::Result<Listed> describe(const Call& call, const std::string& project, const Container& container,
+                              const core::model::Job* registered) {
+  if (registered != nullptr && is_described_by(*registered, container.alloc))
+    return listed_container(call, project, container, container.alloc, *registered);
+  TRY(const auto reply,
+      call.get("Error querying allocation", "/v1/allocation/" + path_id(container.alloc.id.text)));
+  TRY(const auto alloc, call.shown<core::model::Allocation>("Error querying allocation", reply.body.root()));
+  core::model::Job job;
+  if (const auto found = reply.body.root().find("Job"); found.present) TRY(decode_shown(found.value, job));
+  return listed_container(call, project, container, alloc, job);
+}
+
+std::string container_name(const Stack& stack, const Container& container) {
+  const auto& job = container.alloc.job_id.text;
+  if (job.starts_with(one_off_prefix(stack.name))) return job;
+  if (stack.files && job == stack.name)
+    if (const auto& name = stack.files->root["services"][container.service]["container_name"].text;
+        !name.empty())
+      return name;
+  return stack.name + "-" + container.service + "-" + std::to_string(container.number);
+}
+
+bool explain_no_containers(const Call& call, const Stack& stack) {
+  if (!call.on_terminal()) return false;
+  if (!stack.job || stack.job->stop)
+    call.say(not_running_text(stack.name));
+  else
+    call.say(
+        fmt::format("No container of {} is running; 'nomad compose ps -a' lists those that have ended, "
+                    "and 'nomad why {}' says why",
+                    call.words.empty() ? "project " + core::quoted(stack.name)
+                                       : fmt::to_string(fmt::join(call.words, ", ")),
+                    stack.name));
+  return true;
+}
+
+core::Result<std::string> templated_lines(std::string format, const std::string& headings,
+                                          std::vector<std::string> objects) {
+  const bool aligned = format.starts_with("table ");
+  if (aligned) format.erase(0, format.find(' ') + 1);
+  for (auto at = format.find("\\t"); at != std::string::npos; at = format.find("\\t", at))
+    format.replace(at, 2, "\t");
+  const auto parsed = core::tmpl::Template::parse(format, {.error_on_missing_key = true});
+  if (!parsed.ok()) return core::within("Error in -format", parsed.error());
+  if (aligned) objects.insert(objects.begin(), headings);
+  std::string lines;
+  std::vector<Row> rows;
+  for (const auto& one : objects) {
+    TRY(const auto object, core::json::parse(one));
+    const auto shown = parsed->render({}, {}, core::tmpl::from_json(object.root(), {.api = true}));
+    if (!shown.ok()) return core::within("Error in -format", shown.error());
+    lines += shown->text + "\n";
+    auto& row = rows.emplace_back();
+    for (const auto cell : core::ascii::split(shown->text, '\t')) row.emplace_back(cell);
+  }
+  return aligned ? table(std::move(rows), "") + "\n" : lines;
+}
 
 core::Status show_containers(const Call& call, const core::model::Job& job) {
   TRY(const auto containers, containers_of(call, job.id.text));
@@ -290,10 +275,7 @@ core::Result<int> ps(Call& call) {
           (!call.words.empty() && std::count(call.words.begin(), call.words.end(), container.service) == 0))
         continue;
       TRY(auto one, describe(call, stack.name, container, stack.job ? &*stack.job : nullptr));
-      if (stack.files && job == stack.name)
-        if (const auto& name = stack.files->root["services"][one.service]["container_name"].text;
-            !name.empty())
-          one.name = name;
+      one.name = container_name(stack, container);
       all.push_back(std::move(one));
     }
   }
@@ -310,7 +292,10 @@ core::Result<int> ps(Call& call) {
   } else if (format == "json") {
     for (const auto& one : all) call.out(core::to_json(one));
   } else if (format.empty() || format == "table" || format == "pretty") {
-    print_table(call, all, call.has("no-trunc"));
+    const bool is_down = !stack.job || stack.job->stop;
+    const bool chooses = call.has("all") || call.has("status") || call.has("filter");
+    if (!all.empty() || (chooses && !is_down) || !explain_no_containers(call, stack))
+      print_table(call, all, call.has("no-trunc"));
   } else {
     TRY(print_with_template(call, all, format));
   }
@@ -330,7 +315,8 @@ core::Result<int> list_images(Call& call) {
     rows.push_back({one.name, one.image, one.digest});
     if (call.has("quiet") && printed.insert(one.digest).second) call.out(one.digest);
   }
-  if (!call.has("quiet")) call.out(call.table(std::move(rows)));
+  if (!call.has("quiet") && (rows.size() > 1 || !explain_no_containers(call, stack)))
+    call.out(call.table(std::move(rows)));
   return 0;
 }
 

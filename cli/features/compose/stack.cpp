@@ -109,15 +109,18 @@ Container::State Container::state() const {
   return has_started() ? State::restarting : State::created;
 }
 
+std::optional<int> exit_code_in(const core::model::TaskEvent& event) {
+  const auto detail = [&](const char* key) {
+    const auto found = event.details.find(key);
+    return found == event.details.end() ? 0 : core::parse_integer<int>(found->second).value_or(0);
+  };
+  if (!event.details.contains("exit_code")) return std::nullopt;
+  return (detail("signal") != 0 ? 128 + detail("signal") : detail("exit_code")) & 0xff;
+}
+
 std::optional<int> Container::exit_code() const {
-  for (auto event = task.events.rbegin(); event != task.events.rend(); ++event) {
-    const auto detail = [&](const char* key) {
-      const auto found = event->details.find(key);
-      return found == event->details.end() ? 0 : core::parse_integer<int>(found->second).value_or(0);
-    };
-    if (event->details.contains("exit_code"))
-      return (detail("signal") != 0 ? 128 + detail("signal") : detail("exit_code")) & 0xff;
-  }
+  for (auto event = task.events.rbegin(); event != task.events.rend(); ++event)
+    if (const auto code = exit_code_in(*event)) return code;
   return std::nullopt;
 }
 

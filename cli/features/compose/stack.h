@@ -23,6 +23,9 @@ using project::submit;
 Names services_of(const core::model::Job& job);
 // The error for a job that has the project's name, and was not made of a Compose file.
 core::Error foreign_job(const std::string& name);
+inline std::string not_running_text(const std::string& project) {
+  return "Project " + core::quoted(project) + " is not running; 'nomad compose up' starts it";
+}
 core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);
 // The ids of the jobs of `compose run` begin with this. A project's name has no dot.
 inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }
@@ -61,6 +64,8 @@ struct Container {
   // The exit code of the last run that has ended. For a signal, it is 128 plus the signal's number.
   std::optional<int> exit_code() const;
 };
+// The same for one event; unset unless a run has ended with it.
+std::optional<int> exit_code_in(const core::model::TaskEvent& event);
 // The container number for an allocation's name: 3 for "shop.web[2]".
 std::int64_t number_in(std::string_view name);
 // Sorted by service and number. Without the allocations that others have replaced or that were stopped,

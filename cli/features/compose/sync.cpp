@@ -317,9 +317,7 @@ class FileSync {
 core::Result<std::optional<int>> try_sync(Call& call) {
   TRY(const auto stack, find_own_stack(call));
   TRY(check_services(stack, call.words));
-  if (!stack.job || stack.job->stop)
-    return core::Error{core::Errc::rejected, "Project " + core::quoted(stack.name) +
-                                                 " is not running; 'nomad compose up' starts it"};
+  if (!stack.job || stack.job->stop) return core::Error{core::Errc::rejected, not_running_text(stack.name)};
   if (!stack.files) return call.misused("This command needs the Compose file; name it with -f");
   const auto registered = services_of(*stack.job);
   for (const auto& name : call.words)
