@@ -160,7 +160,7 @@ run-test-all: | test-deps
 	@$(WITH_PROGRAM) tests/run.sh 'tests/mutants/seeds.sh $(OUT)/sim' \
 	  $(call seeds,200,50,500,10) --beside \
 	  $(call queue,$(INTEGRATION),,$(SURFACE) tests/surface/released.py \
-	    tests/install.sh tests/web/pages.sh)
+	    tests/surface/terminal.py tests/install.sh tests/web/pages.sh)
 
 # ---- one feature ----
 
