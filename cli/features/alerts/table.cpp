@@ -14,7 +14,7 @@ namespace {
 
 constexpr CommandList kAlertsCommands[] = {alert_commands, receiver_commands};
 constexpr HelpGroup kAlertsGroups[] = {
-    {"alert", "Adds receivers of alerts, tests them, and silences alerts"}};
+    {"alert", "Adds receivers of alerts, tests them, and silences alerts", HelpSection::watching}};
 
 core::Status count_alert_rules(const Api& api, core::server::ReadinessFacts& facts) {
   TRY(const auto alerts, enroll::decoded<core::health::AlertsStatus>(api.get("/v1/alerts")));

@@ -5,7 +5,6 @@
 #include "cli/features/compose/env_attachments.h"
 #include "cli/features/compose/project/project.h"
 #include "cli/features/compose/project/uploads.h"
-#include "core/features/ingress/report.h"
 
 namespace cli {
 
@@ -24,18 +23,6 @@ core::Result<std::shared_ptr<void>> upload_large_attachments(const Call& call, c
   return std::shared_ptr<void>(uploads);
 }
 
-// The URLs that do not work come first.
-void add_served_urls(const Call& call, UrlsByJob& urls) {
-  const auto report = call.read<core::ingress::Report>("", "/v1/ingress");
-  if (!report.ok()) return;
-  for (const auto& job : report->jobs)
-    for (const auto& one : job.urls) {
-      auto& own = urls[{job.ns, job.job}];
-      own.insert(one.trouble.empty() ? own.end() : own.begin(),
-                 one.url + (one.trouble.empty() ? "" : " (not ready)"));
-    }
-}
-
 }  // namespace
 
 extern const Feature kComposeFeature{
@@ -46,7 +33,6 @@ extern const Feature kComposeFeature{
     .read_job_argument = project::read_job_or_project,
     .expand_attachment = compose::expand_attachment,
     .before_register = upload_large_attachments,
-    .add_urls = add_served_urls,
 };
 
 }  // namespace cli

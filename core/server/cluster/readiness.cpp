@@ -21,7 +21,7 @@ Finding examine_redundancy(std::size_t voters) {
 Finding examine_alerting(std::size_t rules) {
   if (rules != 0) return {"alerts", Verdict::ok, "problems are posted to a webhook"};
   return {"alerts", Verdict::warning, "no problem is posted to a webhook",
-          "Add an alert block to the configuration of all servers."};
+          "Add a receiver: nomad alert add -h"};
 }
 
 void examine_volume_protection(const std::vector<VolumeProtection>& volumes, std::vector<Finding>& out) {
