@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/rng.h"
 #include "core/base/text/base64.h"
 #include "core/features/network/client/mesh/tunnels.h"
 
@@ -104,7 +105,9 @@ class TunnelWorld {
   std::set<Pair> blocked;
   std::set<std::string> dead_addresses;
   std::map<Pair, int> narrow;  // the largest packet in their tunnel that is not lost
-  std::set<Pair> exchanged;    // the pairs between which packets have gone both ways; the caller may clear it
+  std::map<Pair, int> lossy;   // the percentage of probes that get no answer
+  core::Rng rng{1};
+  std::set<Pair> exchanged;  // the pairs between which packets have gone both ways; the caller may clear it
 
  private:
   static bool holds(const core::client::mesh::DevicePeer& peer, core::model::Ipv4 address) {
@@ -159,6 +162,7 @@ class TunnelWorld {
     if (to == hosts.end() || !carries(from, *to)) return;
     const auto pair = pair_of(from, *to);
     if (narrow.contains(pair) && probe.size > narrow.at(pair)) return;
+    if (lossy.contains(pair) && rng.below(100) < static_cast<std::uint64_t>(lossy.at(pair))) return;
     from.called.insert(&*to);
     auto& in = to->device->peers.at(from.self.key);
     in.endpoint = source(from, *to);

@@ -72,6 +72,10 @@ core::Result<int> show_network(Call& call) {
          fmt::format("{}", fmt::join(node.unreachable, ","))});
   if (!status.nodes.empty()) call.out("\n" + call.table(std::move(rows)));
   print_outsiders(status, [&](const std::string& line) { call.say("Note: " + line); });
+  for (const auto& node : status.nodes)
+    for (const auto& [other, percent] : node.losses)
+      call.say(fmt::format("Warning: node {} loses packets to {}: about {} % of its probes get no answer",
+                           node.name, other, percent));
   return 0;
 }
 

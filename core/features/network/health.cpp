@@ -31,9 +31,10 @@ void add_network_leads(const model::StateView& view, const model::Job& job, Wall
   for (auto& lead : health::refused_connections(view, job, now)) leads.push_back(std::move(lead));
 }
 
-void add_unreachable_problem(const model::StateView& view, const model::Node& node,
-                             std::vector<health::Suspicion>& problems) {
+void add_link_problems(const model::StateView& view, const model::Node& node,
+                       std::vector<health::Suspicion>& problems) {
   if (auto problem = health::unreachable_problem(view, node)) problems.push_back(std::move(*problem));
+  if (auto problem = health::packet_loss_problem(view, node)) problems.push_back(std::move(*problem));
 }
 
 }  // namespace
@@ -41,7 +42,7 @@ void add_unreachable_problem(const model::StateView& view, const model::Node& no
 extern const health::FeatureTable kNetworkHealth{
     .explain_missing_network = cluster_network_fault,
     .add_leads = add_network_leads,
-    .add_node_problems = add_unreachable_problem,
+    .add_node_problems = add_link_problems,
 };
 
 }  // namespace core

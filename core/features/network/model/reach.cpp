@@ -7,6 +7,7 @@
 
 #include "core/base/limits/cluster_network.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 #include "core/model/view.h"
 
 namespace core::model {
@@ -20,15 +21,41 @@ std::vector<std::string_view> named_unreachable(const Node& node) {
   return ids;
 }
 
+// Null unless it is another node that is up and in the network.
+NodePtr present_peer(const StateView& view, const Node& of, std::string_view id) {
+  auto other = view.node(NodeId{std::string(id)});
+  const auto peer = other ? find_peer(view, other->id) : std::nullopt;
+  return peer && !peer->away && !other->away() && other->id != of.id ? other : nullptr;
+}
+
 }  // namespace
 
 std::vector<NodePtr> unreachable_from(const StateView& view, const Node& node) {
   std::vector<NodePtr> out;
   if (node.away()) return out;
-  for (const auto id : named_unreachable(node)) {
-    auto other = view.node(NodeId{std::string(id)});
-    const auto peer = other ? find_peer(view, other->id) : std::nullopt;
-    if (peer && !peer->away && !other->away() && other->id != node.id) out.push_back(std::move(other));
+  for (const auto id : named_unreachable(node))
+    if (auto other = present_peer(view, node, id)) out.push_back(std::move(other));
+  return out;
+}
+
+std::string losses_text(const std::map<NodeId, int>& percents) {
+  std::string out;
+  std::size_t named = 0;
+  for (const auto& [node, percent] : percents)
+    if (++named <= limits::kUnreachableNamedMax)
+      out += fmt::format("{}{}={}", out.empty() ? "" : ",", node.text, percent);
+  return out;
+}
+
+std::vector<LossyPeer> lossy_peers_of(const StateView& view, const Node& node) {
+  std::vector<LossyPeer> out;
+  if (node.away()) return out;
+  for (const auto entry : ascii::fields(node.attributes.find(kPeerLossesAttribute).value_or(""), ",")) {
+    const auto parts = ascii::split(entry, '=');
+    const auto percent = parse_integer<std::uint8_t>(parts.back());
+    if (auto other = present_peer(view, node, parts.front());
+        other && percent && out.size() < limits::kUnreachableNamedMax)
+      out.push_back({std::move(other), *percent});
   }
   return out;
 }

@@ -4,10 +4,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 
 #include "core/base/limits.h"
 #include "core/features/network/model/reach.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace core::health {
 namespace {
@@ -46,6 +48,34 @@ std::optional<Suspicion> unreachable_problem(const model::StateView& view, const
       mutual ? Duration{} : kOneSidedWait};
 }
 
+std::optional<Suspicion> packet_loss_problem(const model::StateView& view, const model::Node& node) {
+  std::vector<std::string> names, shares;
+  bool leads = false;
+  for (const auto& [other, percent] : model::lossy_peers_of(view, node)) {
+    const auto theirs = model::lossy_peers_of(view, *other);
+    const bool mutual = std::ranges::any_of(theirs, [&](const auto& one) { return one.node->id == node.id; });
+    if (mutual && other->name < node.name) continue;
+    leads = leads || node.name < other->name;
+    names.push_back(other->name);
+    shares.push_back(fmt::format("about {} % of its probes to {}", percent, model::peer_text(view, *other)));
+  }
+  if (names.empty() || model::cluster_level(view) < kLevel6) return std::nullopt;
+  return Suspicion{
+      identified(
+          {.kind = ObjectKind::node,
+           .name = node.name,
+           .object_id = node.id.text,
+           .cause = CauseKind::packet_loss,
+           .summary = fmt::format("node {} loses packets to {} in the cluster network", node.name,
+                                  fmt::join(names, ", ")),
+           .detail = fmt::format("{} gets no answer to {}", model::peer_text(view, node),
+                                 fmt::join(shares, ", and ")),
+           .remedy =
+               "Check the load and the network between them; `mtr` to the other's address shows where "
+               "packets are lost. A node on all lossy links is the likely cause: nomad network status"}),
+      leads ? Duration{} : kOneSidedWait};
+}
+
 std::vector<std::string> unreachable_pairs(const model::StateView& view, const model::Job& job) {
   std::set<NodeId> own;
   for (const auto& alloc : view.pick_of(key(job), model::is_live)) {
@@ -58,11 +88,14 @@ std::vector<std::string> unreachable_pairs(const model::StateView& view, const m
   if (own.empty()) return out;
   std::set<std::pair<NodeId, NodeId>> told;
   view.each_node([&](const model::NodePtr& node) {
-    for (const auto& other : model::unreachable_from(view, *node))
-      if ((own.contains(node->id) || own.contains(other->id)) && out.size() < limits::kHealthCausesMax &&
-          told.emplace(std::min(node->id, other->id), std::max(node->id, other->id)).second)
-        out.push_back(fmt::format("in the cluster network, node {} cannot reach node {}",
-                                  model::peer_text(view, *node), model::peer_text(view, *other)));
+    const auto add = [&](const model::Node& other, const char* fault) {
+      if ((own.contains(node->id) || own.contains(other.id)) && out.size() < limits::kHealthCausesMax &&
+          told.emplace(std::min(node->id, other.id), std::max(node->id, other.id)).second)
+        out.push_back(fmt::format("in the cluster network, node {} {} node {}", model::peer_text(view, *node),
+                                  fault, model::peer_text(view, other)));
+    };
+    for (const auto& other : model::unreachable_from(view, *node)) add(*other, "cannot reach");
+    for (const auto& lossy : model::lossy_peers_of(view, *node)) add(*lossy.node, "loses packets to");
   });
   return out;
 }

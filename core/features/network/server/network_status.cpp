@@ -27,6 +27,7 @@ NetworkNode network_node(const model::StateView& view, const model::Node& node,
   out.state = node.away() ? down : inside ? ready : offers && !fault ? waiting : outside;
   if (!inside || fault) out.reason = model::why_outside_network(node, network);
   for (const auto& other : model::unreachable_from(view, node)) out.unreachable.push_back(other->name);
+  for (const auto& lossy : model::lossy_peers_of(view, node)) out.losses[lossy.node->name] = lossy.percent;
   return out;
 }
 

@@ -2,6 +2,7 @@
 // The state of the cluster network, as /v1/cluster/network shows it.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ struct NetworkNode : model::NetworkPeer {
   State state = State::outside;
   std::string reason = {};  // why it is not ready, or has no tunnels
   std::string wireguard = {};
-  std::vector<std::string> unreachable = {};  // names of nodes
+  std::vector<std::string> unreachable = {};        // names of nodes
+  std::map<std::string, std::int64_t> losses = {};  // percent of the probes to a node, by its name
   template <class Visit>
   static void fields(Visit&& visit) {
     NetworkPeer::fields(visit);
@@ -22,6 +24,7 @@ struct NetworkNode : model::NetworkPeer {
     visit("Reason", &NetworkNode::reason);
     visit("WireGuard", &NetworkNode::wireguard);
     visit("Unreachable", &NetworkNode::unreachable);
+    visit("PacketLoss", &NetworkNode::losses, kLevel6, kOmittedIfUnused);
   }
 };
 constexpr std::array<std::string_view, 4> words(NetworkNode::State) {

@@ -216,5 +216,21 @@ def switch(results: Results) -> None:
     results.equal('the nodes when the command returns', [one['State'] for one in network(a).values()], ['ready'] * 2)
 
 
+def lossy(results: Results) -> None:
+    lay_out_internet()
+    a, b = machine_at('a', 1, 'east', '198.51.100'), machine_at('b', 2, 'west', '203.0.113')
+    b.set_up(join_command(a.set_up('nomad cluster init'), 'client'))
+    await_all_pairs(run_sites(a, 'ab'))
+
+    def losses() -> list[str]:
+        return [one['Summary'] for one in a.get('/v1/problems') or [] if one['Cause'] == 'packet_loss']
+    results.equal('the losses of a sound link', losses(), [])
+    host.shell("nft add rule ip router faults udp dport 4649 numgen random mod 100 '<' 25 drop")
+    host.until('the link is one problem', lambda: losses() == ['node a loses packets to b in the cluster network'], 150)
+    results.check('node a loses packets to b' in (said := a.ok('nomad network status')), f'the status is {said}')
+    host.shell('nft flush chain ip router faults')
+    host.until('the loss has ended', lambda: not losses() and 'loses' not in a.ok('nomad network status'), 90)
+
+
 SCENARIOS = [Scenario('tunnels', NEEDS, providers), Scenario('tunnels-blocked', NEEDS, blocked),
-             Scenario('tunnels-switch', NEEDS, switch)]
+             Scenario('tunnels-switch', NEEDS, switch), Scenario('tunnels-lossy', NEEDS, lossy)]

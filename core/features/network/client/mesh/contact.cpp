@@ -35,6 +35,7 @@ constexpr unsigned kTriesToForget = 60;
 
 void Contact::on_echo(int size) {
   echoes_ = true;
+  if (size == LossMeter::kProbeSize) return loss_.on_echo();
   largest_echo_ = std::max(largest_echo_, size);
 }
 
@@ -80,6 +81,8 @@ void Contact::review(const Facts& facts, Instant now, Adjust& out) {
         !heard_at_ && !facts.excused && now - *asked_at_ < kQuickTries * kQuickTries * kQuickTryStep / 2;
   }
   if (heard_at_ == now || rounds_ > 0) measure(facts, now, out);
+  const int due = loss_.probes_due(facts.watched && echoes_ && !facts.excused && !asked_at_, now);
+  out.probes.insert(out.probes.end(), static_cast<std::size_t>(due), {facts.address, LossMeter::kProbeSize});
 }
 
 void Contact::search(const Facts& facts, Instant now, PeerChange& change, Adjust& out) {

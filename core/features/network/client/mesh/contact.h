@@ -13,6 +13,7 @@
 
 #include "core/base/time.h"
 #include "core/features/network/client/mesh/io.h"
+#include "core/features/network/client/mesh/loss_meter.h"
 
 namespace core::client::mesh {
 
@@ -48,6 +49,8 @@ class Contact {
   }
   // Returns 0 unless the path MTU is known to be below the devices' MTU.
   int path_mtu() const { return path_mtu_; }
+  // See LossMeter::percent().
+  int loss() const { return loss_.percent(); }
   // True during a handshake or an MTU measurement. The device is then polled more often.
   bool hurries() const { return hurries_; }
 
@@ -68,6 +71,7 @@ class Contact {
   unsigned rounds_ = 0;  // of the measurement that is under way
   Instant measure_at_ = Instant::min();
   bool hurries_ = false;
+  LossMeter loss_;
 };
 
 }  // namespace core::client::mesh

@@ -202,6 +202,7 @@ void Tunnels::on(const Looked& looked, Instant now, Output& out) {
     return;
   }
   unreachable_.clear();
+  losses_.clear();
   silent_.clear();
   if (!looked.device) contacts_.clear();
   if (!wanted) {
@@ -263,6 +264,7 @@ Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
   std::erase_if(contacts_, [&](const auto& one) { return !keys.contains(one.first); });
 
   unreachable_.clear();
+  losses_.clear();
   silent_.clear();
   const auto before_self = static_cast<std::size_t>(
       std::ranges::count_if(peers, [&](const auto* peer) { return peer->node < self_.node; }));
@@ -288,6 +290,7 @@ Adjust Tunnels::review_peers(const Looked& looked, int mtu, Instant now) {
                     .leads = self_.node < peer.node,
                     .excused = peer.away},
                    now, out);
+    if (contact.loss() > 0 && !contact.unreachable(now)) losses_[peer.node] = contact.loss();
     const int path = contact.path_mtu() > 0 ? std::min(shared_mtu, contact.path_mtu()) : shared_mtu;
     if (const int wanted = path < mtu ? path : 0; wanted != route_mtu) out.routes[peer.subnet] = wanted;
     if (contact.unreachable(now)) unreachable_.insert(peer.node);

@@ -103,6 +103,7 @@ class Tunnels {
   std::optional<Host> host_;                 // at the last look
   std::map<std::string, Contact> contacts_;  // by key
   std::set<NodeId> unreachable_;
+  std::map<NodeId, int> losses_;  // in percent
   std::vector<model::Ipv4Range> silent_;
   bool has_remote_ = false;
   std::optional<model::Ipv4> device_address_;  // unset: the device does not work

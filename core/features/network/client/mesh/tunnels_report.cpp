@@ -8,6 +8,7 @@
 #include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/client/mesh/tunnels.h"
+#include "core/features/network/model/reach.h"
 
 namespace core::client::mesh {
 
@@ -106,6 +107,7 @@ void Tunnels::publish() {
   say(model::kPeerSubnetAttribute, subnet ? subnet->text() : "");
   if (host_->wireguard != WireGuard::missing)
     say(model::kPeerWireGuardAttribute, host_->wireguard == WireGuard::kernel ? "kernel" : "wireguard-go");
+  say(model::kPeerLossesAttribute, model::losses_text(losses_));
   if (link_.state == Link::State::failed) say(model::kPeerFaultAttribute, fault);
   if (subnet && link_.state != Link::State::failed) say(model::kClusterNetworkAttribute, "true");
 

@@ -5,6 +5,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/features/network/model/unreachable.h"
+#include "core/features/network/server/network_status.h"
 #include "tests/support/peer_scene.h"
 #include "tests/support/printers.h"
 #include "tests/support/tunnel_world.h"
@@ -320,4 +321,39 @@ TEST_CASE("a peer counts as silent within seconds, also without servers") {
   b.host.offline = false;
   s.pass(6s);
   CHECK(a.tunnels->link().silent.empty());
+}
+
+TEST_CASE("a link that loses packets is one problem with a steady text, and an outage is none") {
+  TunnelScene s;
+  s.write({.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
+  auto& a = s.join({"198.51.100.1"});
+  auto& b = s.join({"198.51.100.2"});
+  s.join({"198.51.100.3"});
+  const auto problems = [&] {
+    std::vector<std::string> out;
+    for (const auto& agent : s.agents)
+      if (const auto found = health::packet_loss_problem(*s.view(), agent.node))
+        out.push_back(found->problem.detail);
+    return out;
+  };
+  for (const auto outage : {0s, 3s, 8s, 40s}) {
+    b.host.offline = true;
+    s.pass(outage);
+    b.host.offline = false;
+    for (int i = 0; i < 8; ++i) {
+      s.pass(5s);
+      CHECK(problems().empty());
+    }
+  }
+  s.world.lossy[test::TunnelWorld::pair_of(a.host, b.host)] = 25;
+  s.pass(3min);
+  const auto first = problems();
+  REQUIRE(first.size() == 1);
+  CHECK_THAT(first[0], Catch::Contains("198.51.100.1") && Catch::Contains("198.51.100.2"));
+  CHECK(server::network_status(*s.view()).nodes.at(0).losses.at(b.node.name) >= 10);
+  s.pass(2min);
+  CHECK(problems() == first);
+  s.world.lossy.clear();
+  s.pass(1min);
+  CHECK(problems().empty());
 }
