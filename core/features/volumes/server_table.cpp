@@ -53,7 +53,10 @@ void find_volume_problems(State& s, ProblemSource::Findings& out) {
   out.next = std::min(out.next, next);
   if (model::cluster_level(*s.view) < kLevel5) return;
   add(copy_problems(*s.view));
-  add(standby_problems(*s.view, s.wall));
+  auto of_standbys = standby_problems(*s.view, s.wall);
+  // A copy passes its max_age without a change of the state.
+  if (!of_standbys.empty()) out.next = std::min<Duration>(out.next, 5s);
+  add(std::move(of_standbys));
   add(snapshot_problems(*s.view));
 }
 

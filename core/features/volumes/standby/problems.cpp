@@ -62,8 +62,15 @@ std::optional<health::Suspicion> trouble_of_standby(const model::VolumeStandby& 
           ? "Wait for the copy. If the network or a disk is too slow for the writes, raise `every`."
           : "Remove that cause; the standby keeps trying.";
   if (!usable) return found(standby_missing, "its standby has no copy yet", remedy);
-  if (!standby.status.current) return found(standby_lagging, "its standby lags", remedy);
-  return std::nullopt;
+  if (standby.status.current) return std::nullopt;
+  if (!standby.policy.failover) return found(standby_lagging, "its standby lags", remedy);
+  const bool too_old = now - standby.status.time.at > standby.policy.max_age;
+  auto out = found(standby_lagging,
+                   too_old ? "its standby is too old, so failover is off" : "its standby lags", remedy);
+  out.problem.detail += std::string(too_old ? ". Automatic failover is off until the copy is younger"
+                                            : ". Automatic failover ends when the copy is older") +
+                        " than max_age (" + format_duration(standby.policy.max_age) + ")";
+  return out;
 }
 
 }  // namespace
@@ -72,7 +79,11 @@ std::vector<health::Suspicion> standby_problems(const model::StateView& view, Wa
   std::vector<health::Suspicion> out;
   view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
     if (standby.is_fenced()) return;
-    if (auto found = trouble_of_standby(standby, view, now)) out.push_back(std::move(*found));
+    if (auto found = trouble_of_standby(standby, view, now)) {
+      if (standby.policy.failover && found->problem.cause == health::CauseKind::standby_missing)
+        found->problem.detail += ". Meanwhile failover is off";
+      out.push_back(std::move(*found));
+    }
     if (!standby.is_in(model::FailoverStage::done)) return;
     if (const auto& last = *standby.failover;
         last.automatic && now - last.changed.at < limits::kFailoverAnnounced)

@@ -368,3 +368,11 @@ TEST_CASE("a standby block that would have no effect is refused", "[volumes][sta
   volume.standby = {.every = 5min, .failover = true};
   CHECK_THAT(validate_standby(volume).error().detail, Catch::Contains("no copy is new enough"));
 }
+
+TEST_CASE("a standby that is older than max_age says that failover is off", "[volumes][standby]") {
+  StandbyShop s;
+  REQUIRE(s.report_copy(1min) == "");
+  CHECK_THAT(s.problems(), Catch::Contains("failover ends when the copy is older than max_age"));
+  const auto later = server::standby_problems(s.fed.view(), s.fed.feed.time() + 5min).at(0).problem;
+  CHECK_THAT(later.summary, Catch::Contains("failover is off"));
+}
