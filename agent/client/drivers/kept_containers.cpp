@@ -19,19 +19,6 @@ core::Result<KeptContainer> read_kept_record(int all, const std::string& name) {
   return core::from_json<KeptContainer>(text);
 }
 
-// One without a record was being made or removed. It belongs to no job, and so is obsolete.
-std::vector<KeptContainer> read_kept_records(const std::string& state_dir) {
-  std::vector<KeptContainer> out;
-  const auto all = paths::find_directory({state_dir, "kept"});
-  if (!all.ok()) return out;
-  for (const auto& name : paths::list(all->number())) {
-    auto record = read_kept_record(all->number(), name);
-    if (record.ok() || record.error().code == core::Errc::not_found)
-      out.emplace_back(record.ok() ? std::move(*record) : KeptContainer()).name = name;
-  }
-  return out;
-}
-
 // The record goes first, so that no task gets a part of the files.
 core::Status remove_kept_directory(const KeptDirectory& kept) {
   if (const auto directory = paths::open_root(kept.path()); directory.ok()) {
@@ -50,6 +37,19 @@ std::optional<KeptContainer> container_to_keep(const TaskSpec& spec, const std::
 }
 
 }  // namespace
+
+// One without a record was being made or removed. It belongs to no job, and so is obsolete.
+std::vector<KeptContainer> read_kept_records(const std::string& state_dir) {
+  std::vector<KeptContainer> out;
+  const auto all = paths::find_directory({state_dir, "kept"});
+  if (!all.ok()) return out;
+  for (const auto& name : paths::list(all->number())) {
+    auto record = read_kept_record(all->number(), name);
+    if (record.ok() || record.error().code == core::Errc::not_found)
+      out.emplace_back(record.ok() ? std::move(*record) : KeptContainer()).name = name;
+  }
+  return out;
+}
 
 core::Result<paths::Descriptor> KeptDirectory::save() const {
   constexpr paths::Owner kPrivate{.mode = 0700, .uid = {}, .gid = {}};

@@ -21,6 +21,9 @@ struct KeptDirectory {
   core::Result<paths::Descriptor> save() const;
 };
 
+// Blocking.
+std::vector<core::model::KeptContainer> read_kept_records(const std::string& state_dir);
+
 class KeptContainers {
  public:
   // The container is in use as long as this lives.

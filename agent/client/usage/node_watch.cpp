@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/disk_survey.h"
 #include "agent/client/feature_table.h"
 #include "agent/client/networks/firewall.h"
 #include "agent/client/paths/beneath.h"
@@ -69,10 +70,7 @@ std::vector<std::string> written_directories(const core::model::Node& node) {
 
 std::vector<core::watch::DiskSpace> with_volumes(std::vector<core::watch::DiskSpace> disks,
                                                  std::vector<std::string> volumes) {
-  each_table([&](const FeatureTable& table) {
-    if (table.find_disk != nullptr) std::ranges::for_each(volumes, table.find_disk);
-  });
-  for (auto& disk : metrics::volume_space(std::move(volumes))) disks.push_back(std::move(disk));
+  for (auto& disk : disks_of_volumes(std::move(volumes))) disks.push_back(std::move(disk));
   return disks;
 }
 
@@ -110,6 +108,7 @@ NodeWatch::NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Clie
                      core::Logger logger)
     : loop_(loop),
       driver_(driver),
+      state_dir_(config.state_dir),
       directories_(watched_directories(config)),
       began_(loop.wall()),
       flushed_at_(loop.now()),
@@ -119,6 +118,7 @@ NodeWatch::NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Clie
       log_(loop, config.state_dir, std::move(logger)),
       reader_(loop, {.name = "usage"}),
       firewall_reader_(loop, {.name = "input-filter"}),
+      surveyor_(loop, {.name = "disk-survey"}),
       timer_(loop, [this] { read(); }) {
   driver_.follow_tasks(lifetime_.guard([this](const core::client::TaskTransition& transition) {
     if (transition.kind == core::client::TaskTransition::Kind::exited) on_exit(transition);
@@ -192,9 +192,34 @@ void NodeWatch::take(const Round& round) {
   for (auto& change : tasks_.advance(readings, now)) driver_.tell(std::move(change));
   own_disk_full_ = round.own_disk_full;
   if (machine_.on_disks(round.disks, now)) publish();
+  const auto* shortage = core::model::find_condition(machine_.conditions(), ConditionKind::disk_full);
+  if (const auto directory = disk_cause_.on_disks(round.disks, shortage, now, wall))
+    survey(*directory, round);
+  driver_.change_node([this](core::model::Node& node) {
+    const bool changed =
+        core::model::set_condition(node.conditions, ConditionKind::disk_full, disk_cause_.condition());
+    return disk_cause_.report().put_into(node) || changed;
+  });
   watch_network();
   if (now - flushed_at_ >= core::usage::kTiers.front().interval) flush();
   timer_.arm(tasks_.next_deadline());
+}
+
+void NodeWatch::survey(const std::string& directory, const Round& round) {
+  SurveyRequest request{directory, driver_.alloc_root(), state_dir_};
+  for (const auto& [name, volume] : driver_.node().host_volumes)
+    if (!volume.read_only) request.volumes[name] = volume.path;
+  for (const auto& [id, runner] : driver_.runners()) {
+    auto& one = request.allocs.emplace_back(SurveyRequest::Allocation{runner.alloc(), runner.done()});
+    for (const auto& run : round.runs)
+      if (run.alloc->id == id && run.use && !run.use->pids.empty())
+        one.processes[run.task] = run.use->pids.begin()->first;
+  }
+  surveyor_.submit([request = std::move(
+                        request)]() -> core::Result<core::watch::DiskSurvey> { return survey_disk(request); },
+                   lifetime_.guard([this](const core::Result<core::watch::DiskSurvey>& found) {
+                     disk_cause_.on_survey(found.ok() ? *found : core::watch::DiskSurvey(), loop_.now());
+                   }));
 }
 
 void NodeWatch::watch_network() {
@@ -235,8 +260,7 @@ void NodeWatch::publish() {
   loop_.defer(lifetime_.guard([this] {
     driver_.change_node([this](core::model::Node& node) {
       bool changed = false;
-      for (const auto kind :
-           {ConditionKind::disk_full, ConditionKind::inodes_full, ConditionKind::clock_wrong}) {
+      for (const auto kind : {ConditionKind::inodes_full, ConditionKind::clock_wrong}) {
         const auto* found = core::model::find_condition(machine_.conditions(), kind);
         changed |= core::model::set_condition(node.conditions, kind,
                                               found != nullptr ? std::optional(*found) : std::nullopt);
@@ -266,6 +290,17 @@ core::model::Amount NodeWatch::allocated() const {
       for (const auto& [task, resources] : *runner.alloc()->task_resources)
         all += {.cpu = series_of(*runner.alloc(), task).reserved.cpu, .memory_mb = resources.memory_mb};
   return all;
+}
+
+std::size_t NodeWatch::awaiting_servers() const {
+  if (driver_.heard_at()) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(driver_.runners(), [](const auto& one) {
+    bool runs = false;
+    one.second.each_task([&](const std::string&, const core::model::TaskState& state) {
+      runs = runs || state.state == core::model::TaskStatus::running;
+    });
+    return !runs && !one.second.done();
+  }));
 }
 
 void NodeWatch::ask(core::usage::Question question, net::uv::Done<core::usage::Report> done) {

@@ -12,6 +12,7 @@
 #include "agent/client/usage/usage_log.h"
 #include "agent/config/client.h"
 #include "core/client/conditions/task_watch.h"
+#include "core/watch/disk_cause.h"
 #include "core/watch/machine_watch.h"
 #include "core/watch/network_watch.h"
 #include "net/uv/lazy_worker.h"
@@ -40,6 +41,8 @@ class NodeWatch {
   void ask(core::usage::Question question, net::uv::Done<core::usage::Report> done);
   // What the allocations that have not ended reserve.
   core::model::Amount allocated() const;
+  // The allocations of which no task runs, if no server has answered since the agent's start; else 0.
+  std::size_t awaiting_servers() const;
 
  private:
   struct Run;
@@ -48,12 +51,14 @@ class NodeWatch {
   void take(const Round& round);
   void on_exit(const core::client::TaskTransition& exit);
   std::optional<core::model::TaskState> state_of(const core::client::TaskId& task) const;
+  void survey(const std::string& directory, const Round& round);
   void watch_network();
   void publish();
   void flush();
 
   net::uv::Loop& loop_;
   NodeDriver& driver_;
+  std::string state_dir_;
   std::vector<std::string> directories_;
   bool own_disk_full_ = false;  // that of directories_, not of a host volume
   core::WallTime began_;
@@ -61,6 +66,7 @@ class NodeWatch {
   std::optional<core::FeatureLevel> level_;  // of the cluster
   core::client::TaskWatch tasks_;
   core::watch::MachineWatch machine_;
+  core::watch::DiskCause disk_cause_;
   core::watch::NetworkWatch network_;
   std::shared_ptr<ClosedPortReader> closed_ports_;  // only firewall_reader_ looks into it
   core::usage::Recorder recorder_;
@@ -68,6 +74,7 @@ class NodeWatch {
   UsageLog log_;
   net::uv::Worker reader_;
   net::uv::LazyWorker firewall_reader_;
+  net::uv::LazyWorker surveyor_;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };
