@@ -117,60 +117,64 @@ void Container::on(const AbortStart&) {
 void Container::on(const Replied& in) {
   if (!waits_.take_caller(in.call)) return;
   const auto status = in.result.ok() ? ok_status() : Status(in.result.error());
-  std::visit(Overloaded{
-                 [&](const FetchingImage& state) {
-                   // The image may not be published yet, and proxies answer 404 too: the restart policy
-                   // decides.
-                   if (!status.ok() && status.error().code == Errc::not_found)
-                     return finish(start_failure({Errc::unavailable, status.error().detail}));
-                   if (!status.ok()) return retry_start(state, status.error());
-                   image_ = in.as<Image>().value();
-                   spec_.kept ? enter(Finding{}) : enter(JoiningNetwork{});
-                 },
-                 [&](const Finding&) { on_found(in.as<Inspection>()); },
-                 [&](const HaltingLeftover&) { enter_after(50ms * name_conflicts_, Finding{}); },
-                 [&](const JoiningNetwork& state) {
-                   if (!status.ok()) return retry_start(state, status.error());
-                   reused_ ? enter(Reusing{}) : enter(Creating{});
-                 },
-                 [&](const Reusing&) { on_reused(status); },
-                 [&](const Creating&) { on_created(in.as<std::string>()); },
-                 [&](const RemovingLeftover&) { enter_after(50ms * name_conflicts_, Creating{}); },
-                 [&](const Starting&) {
-                   if (status.ok() || is_lost(status.error())) return enter(Inspecting{});
-                   remove_and_report(start_failure(start_error(status.error())), false);
-                 },
-                 [&](const Inspecting&) { on_inspected(in.as<Inspection>()); },
-                 [&](const Waiting&) {
-                   if (status.ok() || status.error().code == Errc::not_found) return enter(Inspecting{});
-                   engine_was_away_ |= is_lost(status.error());
-                   enter_after(kEngineRetry, Inspecting{});
-                 },
-                 [&](const ConfirmingExit& state) {
-                   if (status.ok()) return on_exited(state.exited);
-                   engine_was_away_ = true;
-                   enter_after(kEngineRetry, Inspecting{});
-                 },
-                 [&](const ReadingExit&) {
-                   if (status.ok()) return end(in.as<ExitResult>().value());
-                   if (!saved_) return finish(TaskNeverStarted{spec_.task, spec_.run});
-                   finish(TaskLost{
-                       spec_.task, spec_.run, {Errc::not_found, "the task's container no longer exists"}});
-                 },
-                 [&](const RecordingExit& state) {
-                   if (!status.ok())
-                     LOG(log_, warn, "cannot record how a container ended", {"container", id_},
-                         {"error", status.error()});
-                   enter(DrainingLogs{state.result});
-                 },
-                 [&](const DrainingLogs& state) {
-                   const TaskExited report{spec_.task, spec_.run, state.result};
-                   spec_.remove && !spec_.kept ? remove_and_report(report, false) : finish(report);
-                 },
-                 [&](const Removing& state) { on_removed(state, status); },
-                 [](const Finished&) { UNREACHABLE(); },
-             },
-             State(state_));
+  std::visit(
+      Overloaded{
+          [&](const FetchingImage& state) {
+            // The image may not be published yet, and proxies answer 404 too: the restart policy
+            // decides.
+            if (!status.ok() && status.error().code == Errc::not_found)
+              return finish(start_failure({Errc::unavailable, status.error().detail}));
+            if (auto event = status.ok() ? std::nullopt : pull_failure_event(status.error(), now_.wall))
+              return finish(
+                  TaskStartFailed{spec_.task, spec_.run, status.error(), false, false, std::move(event)});
+            if (!status.ok()) return retry_start(state, status.error());
+            image_ = in.as<Image>().value();
+            spec_.kept ? enter(Finding{}) : enter(JoiningNetwork{});
+          },
+          [&](const Finding&) { on_found(in.as<Inspection>()); },
+          [&](const HaltingLeftover&) { enter_after(50ms * name_conflicts_, Finding{}); },
+          [&](const JoiningNetwork& state) {
+            if (!status.ok()) return retry_start(state, status.error());
+            reused_ ? enter(Reusing{}) : enter(Creating{});
+          },
+          [&](const Reusing&) { on_reused(status); },
+          [&](const Creating&) { on_created(in.as<std::string>()); },
+          [&](const RemovingLeftover&) { enter_after(50ms * name_conflicts_, Creating{}); },
+          [&](const Starting&) {
+            if (status.ok() || is_lost(status.error())) return enter(Inspecting{});
+            remove_and_report(start_failure(start_error(status.error())), false);
+          },
+          [&](const Inspecting&) { on_inspected(in.as<Inspection>()); },
+          [&](const Waiting&) {
+            if (status.ok() || status.error().code == Errc::not_found) return enter(Inspecting{});
+            engine_was_away_ |= is_lost(status.error());
+            enter_after(kEngineRetry, Inspecting{});
+          },
+          [&](const ConfirmingExit& state) {
+            if (status.ok()) return on_exited(state.exited);
+            engine_was_away_ = true;
+            enter_after(kEngineRetry, Inspecting{});
+          },
+          [&](const ReadingExit&) {
+            if (status.ok()) return end(in.as<ExitResult>().value());
+            if (!saved_) return finish(TaskNeverStarted{spec_.task, spec_.run});
+            finish(
+                TaskLost{spec_.task, spec_.run, {Errc::not_found, "the task's container no longer exists"}});
+          },
+          [&](const RecordingExit& state) {
+            if (!status.ok())
+              LOG(log_, warn, "cannot record how a container ended", {"container", id_},
+                  {"error", status.error()});
+            enter(DrainingLogs{state.result});
+          },
+          [&](const DrainingLogs& state) {
+            const TaskExited report{spec_.task, spec_.run, state.result};
+            spec_.remove && !spec_.kept ? remove_and_report(report, false) : finish(report);
+          },
+          [&](const Removing& state) { on_removed(state, status); },
+          [](const Finished&) { UNREACHABLE(); },
+      },
+      State(state_));
 }
 
 // While the engine restarts, a start waits instead of failing, so that it does not use up the task's

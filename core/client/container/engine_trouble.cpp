@@ -3,6 +3,9 @@
 
 #include <string>
 
+#include "core/client/task_events.h"
+#include "core/model/alloc/task_end.h"
+
 namespace core::client::container {
 namespace {
 
@@ -40,6 +43,13 @@ Error start_error(const Error& error) {
 bool may_pull_again(const Error& error) {
   return error.code == Errc::not_found ||
          (may_help_again(error) && error.code != Errc::corrupt && error.code != Errc::too_large);
+}
+
+std::optional<model::TaskEvent> pull_failure_event(const Error& error, WallTime at) {
+  if (error.code != Errc::denied) return std::nullopt;
+  auto event = events::driver_failed(error.detail, at);
+  event.details[model::kLoginRefusedDetail] = "true";
+  return event;
 }
 
 bool may_help_again(const Error& error) {

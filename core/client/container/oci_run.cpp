@@ -5,7 +5,8 @@
 
 namespace core::client::container {
 
-OciRun::Output OciRun::step(const Input& input, Now) {
+OciRun::Output OciRun::step(const Input& input, Now now) {
+  wall_ = now.wall;
   std::visit([this](const auto& in) { on(in); }, input);
   if (stage_ == Stage::supervised) out_.kill = std::exchange(kill_, std::nullopt);
   out_.calls = outbox_.take();
@@ -51,9 +52,10 @@ void OciRun::on(const Replied& in) {
     stage_ = Stage::finished;
     return out_.to_client.push_back(std::move(*last_));
   }
-  if (!in.result.ok())
-    return fail(in.result.error(), stage_ == Stage::fetching ? may_pull_again(in.result.error())
-                                                             : may_help_again(in.result.error()));
+  if (!in.result.ok() && stage_ == Stage::fetching)
+    return end(TaskStartFailed{task_, run_, in.result.error(), false, may_pull_again(in.result.error()),
+                               pull_failure_event(in.result.error(), wall_)});
+  if (!in.result.ok()) return fail(in.result.error(), may_help_again(in.result.error()));
   if (stage_ == Stage::fetching) return call(Stage::preparing, Request::prepare);
   stage_ = Stage::supervised;
   out_.launch = true;

@@ -65,6 +65,7 @@ class OciRun {
 
   TaskId task_;
   std::uint64_t run_;
+  WallTime wall_;  // of the present step
   Output out_;
   Outbox<Request> outbox_;
   Waits<int, Request> waits_{outbox_};  // with one key

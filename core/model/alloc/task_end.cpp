@@ -14,12 +14,11 @@ bool ended_by_its_group(const TaskState& state) {
   });
 }
 
-// Whether the node ends the task for the reason that this event gives.
+}  // namespace
+
 bool orders_end(const TaskEvent& event) {
   return event.type == "Restart Signaled" || event.details.contains("kill_reason");
 }
-
-}  // namespace
 
 bool interrupted(const TaskStates& states) {
   return std::any_of(states.begin(), states.end(), [](const auto& entry) {

@@ -22,6 +22,17 @@ bool has_own_login(const Images::Wanted& wanted) {
   return wanted.login && !(wanted.login->user.empty() && wanted.login->password.empty());
 }
 
+// A clause for the error of a pull that the registry has denied. Registries also deny unknown images.
+std::string login_refusal(const Images::Wanted& with, bool is_own_login) {
+  const auto registry = with.name.registry();
+  const auto cause =
+      with.login ? "; the login for " + registry + " is wrong or has expired, or may not read this image"
+                 : "; the image needs a login, or does not exist";
+  if (is_own_login) return cause;
+  return cause + " (nomad registry login " + (with.ns == "default" ? "" : "-namespace " + with.ns + " ") +
+         registry + ")";
+}
+
 // The cluster's copy is loaded as a pushed image is, so it gets neither the registry's name nor its digest on
 // this node, and only its namespace finds it. The copy of a digest has the same name whatever its content.
 Images::Wanted as_copy(Images::Wanted wanted, const std::string& content) {
@@ -257,11 +268,13 @@ void Images::begin(core::CallId call, const manager::Fetch& request) {
     calls_[call] = back_end_.fetch(wanted, progress_of(call), reply<manager::Image>(call));
     return;
   }
-  log_in(wanted, [this, call](const core::Result<Wanted>& with, const core::Status& asked_servers) {
+  log_in(wanted, [this, call, is_own = has_own_login(wanted)](const core::Result<Wanted>& with,
+                                                              const core::Status& asked_servers) {
     if (!calls_.contains(call)) return;
-    const auto done = [asked_servers,
+    const auto done = [asked_servers, refusal = with.ok() ? login_refusal(*with, is_own) : "",
                        reply = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
-      if (image.ok() || asked_servers.ok() || image.error().code != core::Errc::denied) return reply(image);
+      if (image.ok() || image.error().code != core::Errc::denied) return reply(image);
+      if (asked_servers.ok()) return reply(core::Error{core::Errc::denied, image.error().detail + refusal});
       reply(core::Error{core::Errc::unavailable, image.error().detail +
                                                      "; the servers did not give the namespace's login: " +
                                                      asked_servers.error().detail});

@@ -96,6 +96,8 @@ class Pull {
     const auto unpacked = files_.work(digest) + ".layer";
     TRY(paths::remove_tree(unpacked));
     auto done = unpack_layer(blob, unpacked, request_.layer_bytes_max);
+    // To the callers of a pull, Errc::denied means that the registry has refused the login.
+    if (!done.ok() && done.error().code == core::Errc::denied) done = core::invalid(done.error().detail);
     if (done.ok()) done = files_.commit_layer(unpacked, digest);
     (void)paths::remove_tree(unpacked);
     return done;

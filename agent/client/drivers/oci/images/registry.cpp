@@ -103,7 +103,7 @@ core::Result<Registry::Answer> Registry::follow_redirects(const Url& first, cons
   auto where = first;
   for (long redirects = 0; redirects <= core::limits::kArtifactRedirectsMax; ++redirects) {
     if (!where.https && source_.url.starts_with("https") && !source_.insecure && !request.verified)
-      return Error{Errc::denied, "refused the registry's redirect to " + where.host + " without TLS"};
+      return Error{Errc::invalid, "refused the registry's redirect to " + where.host + " without TLS"};
     auto outgoing = net::http::request_for(where, request.method);
     request.headers.for_each([&](std::string_view name, std::string_view value) {
       if (name != "Authorization" || where.same_origin(first)) outgoing.headers.set(name, value);
