@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/problems: what needs a person, as far as the token may read it.
+#include "agent/client/usage/node_watch.h"
+#include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/health/problem.h"
+#include "core/health/leaderless.h"
 
 namespace agent::http {
 namespace {
@@ -25,7 +27,12 @@ core::Status answer_problems(const Call& call, const cs::QueryAnswer& found) {
     return !may_read_problem(call.asker(), problem) || (ns != "*" && !problem.ns.empty() && problem.ns != ns);
   });
   // Whether there is a leader is public.
-  if (!found.known_leader) problems.insert(problems.begin(), core::health::no_leader_problem());
+  if (!found.known_leader) {
+    const auto* own = call.api().own_node;
+    const bool tells = own != nullptr && own->watch != nullptr && may(call.asker(), Right::node_read, "");
+    problems.insert(problems.begin(),
+                    core::health::leaderless_problem(tells ? own->watch->awaiting_servers() : 0));
+  }
   core::json::Writer w;
   w.begin_array();
   for (const auto& problem : problems) core::encode(w, problem);

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/leaderless.h"
+
+#include <fmt/format.h>
+
+namespace core::health {
+
+Problem leaderless_problem(std::size_t waiting) {
+  auto out = no_leader_problem();
+  if (waiting > 0)
+    out.detail = fmt::format(
+        "{} of this machine {} not run, and cannot start until a majority of the servers is in contact: "
+        "after a "
+        "reboot, only the servers know whether its work has moved elsewhere.",
+        waiting == 1 ? "1 allocation" : fmt::format("{} allocations", waiting), waiting == 1 ? "does" : "do");
+  return out;
+}
+
+}  // namespace core::health
