@@ -26,8 +26,8 @@ struct FeatureTable {
 
   // Adds leads for a job (leads.h). They are sorted by their kind afterwards.
   void (*add_leads)(const model::StateView&, const model::Job&, WallTime now, std::vector<Lead>&) = nullptr;
-  // Adds problems of a node that is up. Called only while the node reports a condition, and then every few
-  // seconds.
+  // Adds problems of a node that is up. Called when the node changes, and every few seconds while it
+  // reports a condition or has such a problem.
   void (*add_node_problems)(const model::StateView&, const model::Node&, std::vector<Suspicion>&) = nullptr;
 };
 

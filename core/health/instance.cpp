@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/health/crashes.h"
 #include "core/model/alloc/migration.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
@@ -35,8 +36,6 @@ constexpr Duration kLoopWindow = 15min, kProofMin = 30s, kProofMax = 10min;
 // Crashes recur if there are two within the first time, or three with the last two within the second.
 constexpr Duration kTwoCrashesWithin = 1h, kThreeCrashesWithin = 25h;
 
-bool is_crash(const TaskEvent& event) { return model::cause_of(event) == EventCause::crash; }
-
 struct Crashes {
   std::int64_t count = 0;   // within kLoopWindow of the last
   std::int64_t lately = 0;  // within three times `last_run` of it
@@ -47,13 +46,13 @@ struct Crashes {
 
 Crashes crashes_of(const TaskState& task, const model::Allocation& alloc) {
   Crashes out;
-  const auto last = std::find_if(task.events.rbegin(), task.events.rend(), is_crash);
-  if (last == task.events.rend()) return out;
+  const auto crashes = crashes_in(task, alloc);
+  if (crashes.empty()) return out;
+  const auto last = crashes.front();
   const auto is_start = [](const TaskEvent& event) { return event.type == "Started"; };
   const auto count_within = [&](Duration window) {
     const auto recent = [&](const auto& event) { return last->time - event.time <= window; };
-    return std::count_if(last, task.events.rend(),
-                         [&](const auto& one) { return is_crash(one) && recent(one); }) +
+    return std::ranges::count_if(crashes, [&](const EventCursor& one) { return recent(*one); }) +
            (alloc.reschedule_tracker ? std::ranges::count_if(alloc.reschedule_tracker->events, recent) : 0);
   };
   out.last = last->time;
@@ -71,6 +70,7 @@ CauseKind kind_of_end(const TaskState& task, CauseKind otherwise) {
     const auto has = [&](const char* key) { return event->details.contains(key); };
     if (has("oom_killed"))
       return event->details.at("oom_killed") == "true" ? CauseKind::out_of_memory : otherwise;
+    if (has(model::kLoginRefusedDetail)) return CauseKind::login_refused;
     if (has("driver_error") || has("download_error") || has("setup_error") || has("validation_error"))
       return CauseKind::start_failed;
   }

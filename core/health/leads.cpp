@@ -10,7 +10,10 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/health/crashes.h"
 #include "core/health/feature_table.h"
+#include "core/health/problems.h"
+#include "core/health/routes.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/after.h"
@@ -21,9 +24,6 @@
 
 namespace core::health {
 namespace {
-
-// A new version is named if the problem begins within this time.
-constexpr Duration kVersionWindow = 15min;
 
 // The texts in which a job may name the services of others.
 std::string references_of(const model::Job& job) {
@@ -186,8 +186,10 @@ class LeadSearch {
           fmt::format("the deployment of version {} ended: {}", failed->job_version,
                       failed->status_description),
           failed->modify_time);
-    if (verdict_.problem && job_.version > 0 &&
-        verdict_.problem->since.at - job_.submit_time < kVersionWindow)
+    auto problems = listed_route_problems(view_, job_);
+    if (verdict_.problem) problems.push_back(&*verdict_.problem);
+    if (std::ranges::any_of(problems,
+                            [&](const Problem* one) { return follows_release(job_, one->since.at); }))
       add(LeadKind::change, fmt::format("version {} was submitted", job_.version), job_.submit_time,
           job_.id.text);
   }
@@ -197,9 +199,9 @@ class LeadSearch {
     for (const auto& alloc : view_.allocs_of(key(job_))) {
       if (alloc->task_states.untroubled() || alloc->create_index < job_.create_index) continue;
       for (auto& [name, task] : model::by_leader_clock(alloc->task_states)) {
-        while (!task.events.empty() && model::cause_of(task.events.back()) != model::EventCause::crash)
-          task.events.pop_back();
-        if (task.events.empty() || task.events.back().time <= last.time.at) continue;
+        const auto crashes = crashes_in(task, *alloc);
+        if (crashes.empty() || crashes.front()->time <= last.time.at) continue;
+        task.events.erase(crashes.front().base(), task.events.cend());
         last.time = {task.events.back().time};
         last.text = fmt::format("task {} of allocation {} on {}: {}", name, alloc->id.text.substr(0, 8),
                                 alloc->node_name, model::end_of(task));

@@ -6,7 +6,9 @@
 #include <algorithm>
 
 #include "core/base/feature.h"
+#include "core/health/disks.h"
 #include "core/health/feature_table.h"
+#include "core/health/problems.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/settings/server_conditions.h"
 
@@ -80,17 +82,23 @@ class NodeExamination {
   // A machine with both roles is listed once, as a server. While a server's clock is wrong, it may be the
   // leader's, against which all nodes seem wrong.
   void examine_conditions() {
-    if (node_.conditions.empty()) return;
+    const auto before = out_.all.size();
+    call_hooks(&Feature::health, &FeatureTable::add_node_problems, view_, node_, out_.all);
+    if (node_.conditions.empty() && out_.all.size() == before) return;
     auto own = node_.conditions;
     for (const auto& entry : model::server_conditions(view_).servers)
       std::erase_if(own, [&](const model::Condition& one) {
-        return model::find_condition(entry.second.conditions, one.kind) != nullptr &&
-               (entry.second.name == node_.name || one.kind == model::ConditionKind::clock_wrong);
+        const auto& server = entry.second;
+        if (one.kind == model::ConditionKind::disk_full && disk_stays_with_node(node_, server.conditions))
+          return false;
+        return model::find_condition(server.conditions, one.kind) != nullptr &&
+               (server.name == node_.name || one.kind == model::ConditionKind::clock_wrong);
       });
-    for (auto& problem :
-         condition_problems({.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own))
+    for (auto& problem : condition_problems(
+             {.kind = ObjectKind::node, .name = node_.name, .object_id = node_.id.text}, own)) {
+      if (problem.cause == CauseKind::disk_full) add_disk_cause(node_, problem);
       out_.all.push_back({std::move(problem)});
-    call_hooks(&Feature::health, &FeatureTable::add_node_problems, view_, node_, out_.all);
+    }
     out_.look_again = kNodeLooksApart;
   }
 
@@ -114,7 +122,8 @@ class NodeExamination {
     }
     if (detail.empty()) return;
     add(Severity::warning, CauseKind::driver_unhealthy, " has a driver that does not work", std::move(detail),
-        "Start or repair the driver's engine on that machine. Until then none of its tasks can start there.",
+        "Start or repair the driver's engine on that machine, for example with `systemctl start docker`. "
+        "Until then none of its tasks can start there.",
         kDriverRestart);
     out_.look_again = kNodeLooksApart;
   }
@@ -163,8 +172,8 @@ class NodeExamination {
 
   void add_stuck_drain(std::string detail) {
     add(Severity::warning, CauseKind::drain_stuck, ": its drain is stuck", std::move(detail),
-        "Make room for the replacements or repair their job, or end the wait: nomad node drain -enable "
-        "-force " +
+        "Make room for the replacements, or repair their job. To stop what is left although nothing may "
+        "replace it: nomad node drain -enable -force " +
             short_id());
   }
 
@@ -216,30 +225,32 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
   std::vector<Problem> out;
   for (const auto& condition : conditions) {
     auto problem = machine;
-    const auto set = [&](CauseKind cause, const char* state, const char* remedy) {
+    const auto set = [&](CauseKind cause, const char* state, std::string remedy) {
       problem.cause = cause;
       problem.summary = fmt::format("{} {}: {}", to_word(machine.kind), machine.name, state);
-      problem.remedy = remedy;
+      problem.remedy = std::move(remedy);
     };
     using model::ConditionKind;
     if (condition.kind == ConditionKind::disk_full && condition.severe)
       set(CauseKind::disk_full, "its disk is nearly full, or not writable",
-          "Free space there; `nomad system gc` deletes what finished jobs have left, and `nomad volume "
-          "trash` lists deleted volumes. For a failed file "
-          "system, read the kernel's log.");
-    else if (condition.kind == ConditionKind::disk_full || condition.kind == ConditionKind::inodes_full)
+          "If the file system has failed, read the kernel's log. " + disk_remedy(condition.subject));
+    else if (condition.kind == ConditionKind::disk_full)
+      set(CauseKind::disk_full, "its disk is nearly full", disk_remedy(condition.subject));
+    else if (condition.kind == ConditionKind::inodes_full)
       set(CauseKind::disk_full, "its disk is nearly full",
-          "Free space there; `nomad system gc` deletes what finished jobs have left, and `nomad volume "
-          "trash` lists deleted volumes.");
+          "Delete files there. On that machine, this shows the folders with the most: du -x --inodes -d 3 "
+          "\"$(stat -c %m " +
+              as_shell_word(condition.subject) + ")\" | sort -n | tail");
     else if (condition.kind == ConditionKind::clock_wrong)
       set(CauseKind::clock_wrong, "its clock is wrong",
           "Run a time service on all machines: timedatectl set-ntp true");
     else if (condition.kind == ConditionKind::firewall)
-      set(CauseKind::firewall_failed, "its firewall rules cannot be applied", "Read its agent's log.");
+      set(CauseKind::firewall_failed, "its firewall rules cannot be applied",
+          "Read its agent's log on that machine: journalctl -u nomad -p warning");
     else if (condition.kind == ConditionKind::cluster_network)
       set(CauseKind::network_failed, "it cannot take part in the cluster network",
-          "Remove the cause on that machine; its agent keeps trying. `nomad network enable -range` chooses "
-          "another range.");
+          "Remove the cause on that machine; its agent keeps trying. While no job uses the network, `nomad "
+          "network enable -range` chooses another range.");
     else if (condition.kind == ConditionKind::ports_blocked)
       set(CauseKind::ports_blocked, "its firewall closes ports of the ingress",
           "Open these ports in that machine's firewall, for example with `ufw allow PORT/tcp`.");

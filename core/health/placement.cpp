@@ -8,6 +8,7 @@
 
 #include "core/base/feature.h"
 #include "core/health/feature_table.h"
+#include "core/model/job/ingress.h"
 #include "core/model/network/modes.h"
 #include "core/model/node/node.h"
 
@@ -66,6 +67,23 @@ std::string unplaced_text(const model::StateView& view, const model::Job& job, c
   else if (filtered("plugins.cni.version"))
     out += "; CNI plugins are in the Debian package containernetworking-plugins";
   return out;
+}
+
+std::int64_t port_of_ingress(const model::StateView& view, const model::Job& job,
+                             const std::vector<const model::TaskGroup*>& groups) {
+  const auto proxy = job.ns == model::kIngressNamespace
+                         ? nullptr
+                         : view.job({std::string(model::kIngressNamespace), {"proxy"}});
+  if (!proxy || proxy->stop) return 0;
+  const auto static_ports = [](const model::TaskGroup& group) {
+    return group.networks.empty() ? std::vector<model::Port>() : group.networks.front().reserved_ports;
+  };
+  for (const auto* group : groups)
+    for (const auto& wanted : static_ports(*group))
+      for (const auto& theirs : proxy->groups)
+        for (const auto& held : static_ports(theirs))
+          if (const auto number = model::common_port(wanted, held); number != 0) return number;
+  return 0;
 }
 
 }  // namespace core::health

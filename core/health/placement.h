@@ -11,4 +11,8 @@ namespace core::health {
 std::string unplaced_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
                           const model::AllocMetric& metric);
 
+// A static port of one of the groups that the ingress has on its nodes; 0 if there is none.
+std::int64_t port_of_ingress(const model::StateView& view, const model::Job& job,
+                             const std::vector<const model::TaskGroup*>& groups);
+
 }  // namespace core::health

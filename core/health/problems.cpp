@@ -8,10 +8,13 @@
 
 #include "core/base/feature.h"
 #include "core/base/limits.h"
+#include "core/base/limits/lost_machines.h"
 #include "core/base/text/utf8.h"
 #include "core/health/feature_table.h"
 #include "core/health/leads.h"
 #include "core/health/machines.h"
+#include "core/health/placement.h"
+#include "core/model/alloc/absence.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
@@ -20,10 +23,13 @@ namespace {
 
 using model::Health;
 
+// A new version is named if the problem begins within this time.
+constexpr Duration kReleaseWindow = 15min;
+
 // `job`: as commands take it.
-std::string job_remedy(CauseKind cause, const std::string& job) {
+std::string job_remedy(const Cause& cause, const std::string& job) {
   using enum CauseKind;
-  switch (cause) {
+  switch (cause.kind) {
     case out_of_memory:
     case child_oom_killed:
       return "Raise resources.memory, or find the leak: nomad job usage " + job;
@@ -41,13 +47,19 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
     case start_stuck:
       return "Provide what the task needs to start, or correct the job.";
     case node_lost:
-      return "Bring the node back, or make room for a replacement on another node.";
+      return "Bring the node back, or make room for a replacement on another node: nomad why " +
+             as_shell_word(cause.node_name);
     case volume_missing:
       return "Copy what you need from that allocation's directory. Then give the rest up: nomad job restart "
              "-reschedule " +
              job;
     case firewall_failed:
-      return "Repair that node, or drain it.";
+      return "Repair that node, or drain it: nomad why " + as_shell_word(cause.node_name);
+    case disk_filling:
+      return "Delete those files, and keep data that grows in a volume. A new allocation begins without any "
+             "of "
+             "its files: nomad job restart -reschedule " +
+             job;
     case unplaced:
       return "Add or free a node that fits, or let the job ask for less.";
     case unscheduled:
@@ -61,8 +73,6 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
       return "Resume or fail the deployment: nomad job deployments " + job;
     case canary_waiting:
       return "Promote them, or fail the deployment: nomad job promote " + job;
-    case run_stuck:
-      return "Stop that run with `nomad job stop`. max_run_duration ends such runs by itself.";
     case run_failed:
       return "Run it again, or stop the failed run. Its output: nomad job logs " + job;
     case never_scheduled:
@@ -72,6 +82,40 @@ std::string job_remedy(CauseKind cause, const std::string& job) {
     default:
       return "Look for the cause in its output: nomad job logs " + job;
   }
+}
+
+std::string remedy_of(const model::StateView& view, const model::Job& job, const Cause& cause,
+                      const std::vector<const model::TaskGroup*>& homeless) {
+  // Room on other nodes helps in none of these cases.
+  if (auto remedy = first_text(&Feature::health, &FeatureTable::placement_remedy, view, job, homeless);
+      !remedy.empty())
+    return remedy;
+  if (cause.kind == CauseKind::unplaced && port_of_ingress(view, job, homeless) != 0)
+    return "Remove that static port, and give the service an ingress block instead.";
+  const auto alloc = cause.alloc.empty() ? nullptr : view.alloc(cause.alloc);
+  if (alloc && cause.kind == CauseKind::node_lost && model::may_return(*alloc) &&
+      model::absence(*alloc).awaits_reboot)
+    return fmt::format(
+        "It has published ports, so it waits {} for its node. To replace it now: nomad alloc stop {}",
+        format_duration(limits::kRebootAwaited), job_argument({job.ns, {alloc->id.text.substr(0, 8)}}));
+  if (alloc && cause.kind == CauseKind::run_stuck)
+    return "max_run_duration ends such runs by itself. To stop this one: nomad job stop " +
+           job_argument(alloc->job_key());
+  auto remedy = first_text(&Feature::health, &FeatureTable::remedy, job, cause);
+  return remedy.empty() ? job_remedy(cause, job_argument(key(job))) : remedy;
+}
+
+// False for the faults of machines, and for causes whose texts have the version already.
+bool may_come_from_release(CauseKind cause) {
+  using enum CauseKind;
+  constexpr CauseKind kOthers[] = {node_lost,     firewall_failed, volume_missing,
+                                   unscheduled,   update_failed,   update_outage,
+                                   update_paused, canary_waiting,  scaled_to_zero};
+  return std::ranges::find(kOthers, cause) == std::end(kOthers);
+}
+
+std::string release_clause(const model::Job& job) {
+  return fmt::format("it began after the release of version {}", job.version);
 }
 
 bool is_critical(const model::JobHealth& job) {
@@ -96,29 +140,50 @@ std::string job_argument(const model::JobKey& job) {
   return (job.ns == "default" ? "" : "-namespace " + job.ns + " ") + as_shell_word(job.id.text);
 }
 
-Problem job_problem(const model::Job& job, const model::JobHealth& health, const Cause& cause) {
+bool follows_release(const model::Job& job, WallTime since) {
+  return job.version > 0 && since >= job.submit_time && since - job.submit_time < kReleaseWindow;
+}
+
+CauseKind known_to_servers(CauseKind cause, const model::StateView& view) {
+  const bool is_new = cause == CauseKind::disk_filling || cause == CauseKind::login_refused;
+  if (!is_new || model::cluster_level(view) >= kLevel6) return cause;
+  return cause == CauseKind::disk_filling ? CauseKind::disk_full : CauseKind::start_failed;
+}
+
+Problem job_problem(const model::StateView& view, const model::Job& job, const model::JobHealth& health,
+                    const Cause& cause, const std::vector<const model::TaskGroup*>& homeless) {
   const auto& name = health.job_id.text;
   const bool usual = health.ns == "default";
   const auto state = cause.kind == CauseKind::canary_waiting   ? "needs promotion"
                      : cause.kind == CauseKind::update_paused  ? "its update is paused"
                      : cause.kind == CauseKind::scaled_to_zero ? "scaled to 0"
-                                                               : health_text(health);
-  auto remedy = first_text(&Feature::health, &FeatureTable::remedy, job, cause);
-  if (remedy.empty()) remedy = job_remedy(cause.kind, job_argument(key(job)));
-  return identified({.kind = ObjectKind::job,
-                     .ns = health.ns,
-                     .name = name,
-                     .severity = is_critical(health) ? Severity::critical : Severity::warning,
-                     .cause = cause.kind,
-                     .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
-                     .detail = health.reason,
-                     .remedy = std::move(remedy),
-                     .since = health.since});
+                     : cause.kind == CauseKind::disk_filling && !needs_attention(health.health)
+                         ? "it fills a disk"
+                         : health_text(health);
+  auto out = identified({.kind = ObjectKind::job,
+                         .ns = health.ns,
+                         .name = name,
+                         .severity = is_critical(health) ? Severity::critical : Severity::warning,
+                         .cause = known_to_servers(cause.kind, view),
+                         .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
+                         .detail = health.reason,
+                         .remedy = remedy_of(view, job, cause, homeless),
+                         .since = health.since});
+  // The health may have changed since the problem began, and its beginning with it.
+  const auto record = view.record({model::RecordKind::problem, out.id});
+  const auto* listed = record ? model::contents_of<Problem>(*record) : nullptr;
+  if (may_come_from_release(cause.kind) && follows_release(job, (listed != nullptr ? *listed : out).since.at))
+    out.detail += "; " + release_clause(job);
+  return out;
 }
 
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now) {
-  const auto job = problem.kind == ObjectKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
+  const bool of_route = problem.kind == ObjectKind::route;
+  const auto job =
+      of_route || problem.kind == ObjectKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
   if (!job) return problem.detail;
+  const bool released = may_come_from_release(problem.cause) && follows_release(*job, problem.since.at);
+  if (of_route) return problem.detail + (released ? "\n" + release_clause(*job) : "");
   std::vector<std::string> lines;
   const auto add = [&](const std::string& line) {
     lines.push_back(utf8::repaired(line.substr(0, limits::kAlertCauseBytesMax)));
@@ -129,7 +194,10 @@ std::string describe(const Problem& problem, const model::StateView& view, WallT
     if (cause.template_change)
       lines.back() += fmt::format(", after a change of {}", fmt::join(cause.template_change->sources, ", "));
   }
-  if (lines.empty()) add(problem.detail);  // a crash loop may be between two crashes by now
+  if (lines.empty())
+    add(problem.detail);  // a crash loop may be between two crashes by now
+  else if (released)
+    add(release_clause(*job));
   for (const auto& lead : verdict.leads)
     if (lead.kind == LeadKind::dependency) add(lead.text);
   return fmt::format("{}", fmt::join(lines, "\n"));

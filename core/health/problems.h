@@ -7,7 +7,13 @@
 namespace core::health {
 
 // The runs of a periodic or parameterized job are reported as that job. `cause`: the verdict's first.
-Problem job_problem(const model::Job& job, const model::JobHealth& health, const Cause& cause);
+// `homeless`: the groups with an instance that lacks a node.
+Problem job_problem(const model::StateView& view, const model::Job& job, const model::JobHealth& health,
+                    const Cause& cause, const std::vector<const model::TaskGroup*>& homeless);
+// A server of release 0.5 cannot read a problem with a later cause, so it gets the nearest earlier one.
+CauseKind known_to_servers(CauseKind cause, const model::StateView& view);
+// Whether a problem that began at this time followed closely on the job's present version.
+bool follows_release(const model::Job& job, WallTime since);
 // The causes of a problem, as `nomad why` prints them.
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now);
 

@@ -8,23 +8,20 @@
 #include <map>
 #include <set>
 
-#include "core/base/feature.h"
 #include "core/base/limits.h"
-#include "core/base/limits/lost_machines.h"
 #include "core/base/text/utf8.h"
-#include "core/health/feature_table.h"
+#include "core/health/disks.h"
 #include "core/health/placement.h"
 #include "core/health/problems.h"
+#include "core/health/routes.h"
 #include "core/health/runs.h"
 #include "core/health/waits.h"
-#include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/cluster/predecessors.h"
 #include "core/model/job/after.h"
 #include "core/model/job/depends_on.h"
 #include "core/model/settings/restore_roll.h"
-#include "core/model/stored_record.h"
 
 namespace core::health {
 namespace {
@@ -100,18 +97,11 @@ class Judge {
     out_.reason = utf8::repaired(std::string_view(first.text).substr(0, limits::kHealthReasonBytesMax));
     if (first.template_change)
       out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
-    if (first.kind == CauseKind::none || !job_.parent_id.empty()) return;
-    out_.problem = job_problem(job_, out_, first);
-    if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
-    // Room on other nodes helps in none of these cases.
-    if (auto remedy = first_text(&Feature::health, &FeatureTable::placement_remedy, view_, job_, homeless_);
-        !remedy.empty())
-      out_.problem->remedy = std::move(remedy);
-    else if (const auto alloc = first.kind == CauseKind::node_lost ? view_.alloc(first.alloc) : nullptr;
-             alloc && model::may_return(*alloc) && model::absence(*alloc).awaits_reboot)
-      out_.problem->remedy = fmt::format(
-          "It has published ports, so it waits {} for its node. To replace it now: nomad alloc stop {}",
-          format_duration(limits::kRebootAwaited), job_argument({job_.ns, {alloc->id.text.substr(0, 8)}}));
+    if (first.kind != CauseKind::none && job_.parent_id.empty()) {
+      out_.problem = job_problem(view_, job_, out_, first, homeless_);
+      if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
+    }
+    for (auto& cause : out_.causes) cause.kind = known_to_servers(cause.kind, view_);
   }
 
   // The allocation that saw the change may have failed since, and been replaced.
@@ -173,7 +163,7 @@ class Judge {
     }
     if (!job_.ends()) {
       take(judge_emptiness(view_, job_, allocs, now_));
-      judge_routes();
+      take(judge_routes(view_, job_, allocs));
       return judge_deployment();
     }
     // A batch job is not deployed, and is not meant to have all its instances at any time.
@@ -182,18 +172,6 @@ class Judge {
     if (job_.status == model::JobStatus::dead) out_.health = Health::complete;
     if (std::ranges::none_of(findings_, [](const Finding& one) { return needs_attention(one.health); }))
       out_.ready = out_.wanted = 0;
-  }
-
-  // These are problems of their own, so their causes have no kind.
-  void judge_routes() {
-    if (std::ranges::none_of(job_.groups, [](const auto& group) { return model::asks_for_ingress(group); }))
-      return;
-    view_.each_record_in({model::RecordKind::problem, route_problems_of(key(job_))},
-                         [&](const model::RecordPtr& record) {
-                           if (const auto* problem = model::contents_of<Problem>(*record);
-                               problem != nullptr && problem->name == job_.id.text)
-                             find(Health::degraded, {.text = problem->object_id + ": " + problem->detail});
-                         });
   }
 
   // The allocations that stand for an instance: running ones, and those that ended badly and have no
@@ -246,6 +224,7 @@ class Judge {
     auto instance = examine(*alloc, now_);
     if (instance.changes_at) recheck_at(*instance.changes_at);
     take(judge_firewall(view_, *alloc));
+    take(judge_disk_use(view_, *alloc, now_));
     if (!alloc->terminal()) take(judge_disk(view_, *alloc, now_));
     if (instance.held && instance.condition == Condition::starting) note_hold(*alloc, instance);
     if (instance.condition == Condition::ready && instance.text.empty() && !job_.ends())

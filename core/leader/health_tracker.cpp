@@ -2,6 +2,7 @@
 #include "core/leader/health_tracker.h"
 
 #include "core/health/waits.h"
+#include "core/model/node/disk_report.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
@@ -65,6 +66,7 @@ void HealthTracker::on_change(const model::Change& change, Instant now) {
     const auto& id = one->node->id;
     if (health::lacks_firewall(*one->node) ? unwalled_.insert(id).second : unwalled_.erase(id) > 0)
       dirty_nodes_.insert(id);
+    if (model::DiskReport::of(*one->node).consumer) dirty_nodes_.insert(id);
   }
   if (const auto* record = model::record_in(change))
     if (const auto* problem = model::contents_of<health::Problem>(*record);

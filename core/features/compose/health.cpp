@@ -4,6 +4,7 @@
 
 #include "core/features/compose/job_kind.h"
 #include "core/health/feature_table.h"
+#include "core/health/placement.h"
 #include "core/health/problems.h"
 
 namespace core {
@@ -49,12 +50,20 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
              "If services swap their ports, run `nomad compose down` before `up`.";
     case update_failed:
     case update_outage:
-      return "Correct the Compose file, or go back to one that worked, and run `nomad compose up`. Its "
-             "output: " +
-             logs;
+      return "Remove that cause, or correct the Compose file, and run `nomad compose up`. `nomad job "
+             "history " +
+             argument + "` lists the versions for `nomad job revert`. Its output: " + logs;
     case scaled_to_zero:
       return "Set deploy.replicas or scale again. If nothing is meant to run: " +
              compose_command("down", job, "");
+    case disk_filling:
+      if (cause.task.empty()) return "Let the service log less: " + logs;
+      return "Delete those files with `nomad compose exec`, and give the service a volume for data that "
+             "grows, or "
+             "let it log to stdout. `nomad compose up --force-recreate " +
+             health::as_shell_word(cause.task) + "` drops all its files outside of volumes.";
+    case prestart_stuck:
+    case run_failed:
     case task_failed:
     case crash_loop:
     case recurring_crash:
@@ -64,8 +73,19 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
   }
 }
 
+std::string compose_placement_remedy(const model::StateView& view, const model::Job& job,
+                                     const std::vector<const model::TaskGroup*>& unplaced) {
+  const auto port = is_compose_project(job) ? health::port_of_ingress(view, job, unplaced) : 0;
+  if (port == 0) return {};
+  return fmt::format(
+      "The ingress has port {} on its nodes. Remove it from the service's ports, give the service x-ingress "
+      "instead, and run `nomad compose up`.",
+      port);
+}
+
 }  // namespace
 
-extern const health::FeatureTable kComposeHealth{.remedy = compose_remedy};
+extern const health::FeatureTable kComposeHealth{.remedy = compose_remedy,
+                                                 .placement_remedy = compose_placement_remedy};
 
 }  // namespace core

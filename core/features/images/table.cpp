@@ -7,6 +7,7 @@ namespace core {
 namespace model {
 extern const FeatureTable kImagesTable;
 }
+extern const health::FeatureTable kImagesHealth;
 namespace server {
 extern const FeatureTable kImagesTable;
 }
@@ -14,6 +15,7 @@ extern const FeatureTable kImagesTable;
 extern const Feature kImagesFeature{
     .name = "images",
     .model = &model::kImagesTable,
+    .health = &kImagesHealth,
     .server = &server::kImagesTable,
 };
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/health/disks.h"
 #include "core/health/machines.h"
 #include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
@@ -71,6 +72,31 @@ Problem overload_problem(const ServerContact& server) {
        .detail = detail + "writes waited " + rounded(load.unapplied) + " to be applied.",
        .remedy = "Send fewer requests, or give it more processor time or a faster "
                  "disk: see docs/reference/overload.md"});
+}
+
+// A server knows only its own directory. The node of the same machine knows what fills the disk.
+std::vector<Problem> problems_of_conditions(const model::StateView& view, const Problem& machine,
+                                            const model::TroubledServer& server) {
+  constexpr auto kDisk = model::ConditionKind::disk_full;
+  const auto* own = model::find_condition(server.conditions, kDisk);
+  model::NodePtr informed;
+  if (own != nullptr)
+    view.each_node([&](const model::NodePtr& node) {
+      const auto* known =
+          node->name == server.name ? model::find_condition(node->conditions, kDisk) : nullptr;
+      if (known != nullptr && !node->away()) informed = node;
+    });
+  if (!informed) return health::condition_problems(machine, server.conditions);
+  auto conditions = server.conditions;
+  std::optional disk = *model::find_condition(informed->conditions, kDisk);
+  // The server's directory may be on another disk, which is worse off.
+  if (own->severe && !disk->severe) return health::condition_problems(machine, conditions);
+  if (health::disk_stays_with_node(*informed, conditions)) disk.reset();
+  model::set_condition(conditions, kDisk, std::move(disk));
+  auto out = health::condition_problems(machine, conditions);
+  for (auto& problem : out)
+    if (problem.cause == CauseKind::disk_full) health::add_disk_cause(*informed, problem);
+  return out;
 }
 
 std::optional<Problem> backup_problem(const ServerFacts& facts,
@@ -169,9 +195,10 @@ std::vector<health::Suspicion> server_problems(const model::StateView& view, con
     if (down.contains(id) ||
         std::ranges::find(facts.servers, ServerId{id}, &ServerContact::id) == facts.servers.end())
       continue;
-    for (auto& problem : health::condition_problems(
+    for (auto& problem : problems_of_conditions(
+             view,
              {.kind = health::ObjectKind::server, .name = server.name + "." + facts.region, .object_id = id},
-             server.conditions))
+             server))
       out.push_back({std::move(problem)});
   }
   for (const auto& server : facts.servers)

@@ -123,6 +123,46 @@ def engine_disk(results: Results) -> None:
     results.equal('the conditions', machine_conditions(api), {'node': ['disk_full']})
 
 
+def disk_problems(api: Agent) -> dict[str, Any]:
+    return {one['Kind']: one for one in api.get('/v1/problems') or [] if 'disk' in one['Cause']}
+
+
+def growing_volume(results: Results) -> None:
+    """The machine has both roles, and its disk is full after five minutes."""
+    disk = host.WORK / 'node'
+    host.shell(f'mkdir {disk}; mount -t tmpfs -o size=800m tmpfs {disk}; mkdir {disk}/uploads {disk}/archive;'
+               f'fallocate -l 200M {disk}/archive/old')
+    api = containers.node('builtin', name='node', client=''.join(
+        f'host_volume "{name}" {{ path = "{disk}/{name}" }}\n' for name in ('uploads', 'archive')))
+    writer = host.start('writer', 'sh', '-c', f'while sleep 1; do head -c 2000000 /dev/zero >>{disk}/uploads/file; done')
+    early = host.until('the disk is announced', lambda: disk_problems(api), 150)['node']
+    results.check(os.statvfs(disk).f_bavail > os.statvfs(disk).f_blocks / 4, 'the disk is announced when it is almost full')
+    results.check('volume uploads' in early['Detail'] and 'will be full at' in early['Detail'], f'the problem is {early}')
+    results.check(f'{disk}/uploads' in early['Remedy'] and 'system gc' not in early['Remedy'], f'the remedy is {early["Remedy"]}')
+    writer.kill()
+    host.shell(f'fallocate -l {os.statvfs(disk).f_bavail * os.statvfs(disk).f_frsize - (40 << 20)} {disk}/uploads/more')
+    host.until('the disk is nearly full', lambda: any('nearly full' in one['Summary'] for one in disk_problems(api).values()))
+    host.until('one problem names the volume', lambda: ['volume uploads' in one['Detail'] for one in disk_problems(api).values()] == [True])
+    host.shell(f'rm {disk}/uploads/*')
+    host.until('the problem has ended', lambda: not disk_problems(api), 120)
+
+
+def full_container(results: Results, engine: str) -> None:
+    containers.push_tools()
+    disk = host.WORK / ('docker' if engine == 'docker' else 'node')
+    host.shell(f'mkdir {disk}; mount -t tmpfs -o size=500m tmpfs {disk}')
+    if engine == 'docker':
+        host.start_dockerd()
+    api = containers.node(engine, name='node')
+    submit(api, containers.container('quiet', 'exec sleep 1000'))
+    submit(api, containers.container('chatty', 'head -c 450m /dev/zero >/application.log; exec sleep 1000', memory=600))
+    problem = host.until('a job is named', lambda: disk_problems(api).get('job'), 90)
+    results.equal('the job, and its cause', (problem['Name'], problem['Cause']), ('chatty', 'disk_filling'))
+    results.check('outside its volumes' in problem['Detail'], f'the problem is {problem}')
+    results.check('chatty' not in json.dumps(api.get('/v1/node/' + api.get('/v1/nodes')[0]['ID'])), 'the node names the job')
+    stop_jobs(api, 'quiet', 'chatty')
+
+
 def restart(member: Member, clock: str = '+0') -> None:
     member.stop()
     library = host.shell('faketime -f +0 printenv LD_PRELOAD').strip()
@@ -228,5 +268,8 @@ SCENARIOS = [
     Scenario('hidden-faults-vault', ['vault'], sealed_vault),
     Scenario('machine-conditions', ['faketime'], machines),
     Scenario('engine-disk', ['dockerd'], engine_disk),
+    Scenario('growing-volume', [], growing_volume),
+    Scenario('full-container-builtin', containers.NEEDS, functools.partial(full_container, engine='builtin')),
+    Scenario('full-container-docker', [*containers.NEEDS, 'dockerd'], functools.partial(full_container, engine='docker')),
     Scenario('past-usage', [], past_usage),
 ]

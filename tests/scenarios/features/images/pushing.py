@@ -206,6 +206,12 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     results.equal('the logout', api.command('registry', 'logout', guarded.address)[0], 0)
     batch(api, 'logout', 'echo fine', NO_NETWORK + '\nforce_pull = true', on(nodes[0][0]), image=f'{guarded.address}/private:1')
     results.check('status 401' in (said := outcome(api, 'logout')), said)
+    for node, driver in nodes:
+        api.command('registry', 'login', '-u', 'me', '-p', 'expired', guarded.address)
+        name = f'expired-{node.name}'
+        batch(api, name, 'echo fine', NO_NETWORK + '\nforce_pull = true', on(node), image=f'{guarded.address}/private:1', driver=driver)
+        problem = host.until('the pull has failed', lambda name=name: (api.get(f'/v1/job/{name}/health') or {}).get('Problem'))
+        results.check(problem['Cause'] == 'login_refused' and f'nomad registry login {guarded.address}' in problem['Remedy'], str(problem))
 
 
 def engines(results: Results) -> None:
