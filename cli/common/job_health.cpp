@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/common/job_health.h"
 
-#include <set>
-
 #include "cli/common/alloc_files.h"
 #include "cli/common/history_answers.h"
 #include "cli/moment.h"
 #include "cli/text/plain_text.h"
-#include "cli/text/readable_error.h"
 #include "core/base/text/ascii.h"
 #include "core/model/alloc/check.h"
 
@@ -19,6 +16,7 @@ using TextLines = std::vector<std::string>;
 
 constexpr std::size_t kLogLinesShown = 10, kCheckLinesShown = 5;
 constexpr core::Duration kNodeTimeout = std::chrono::seconds(3);
+constexpr std::size_t kSilentNodesTried = 2;
 
 void add_quoted(std::string_view text, std::size_t lines, TextLines& out) {
   const auto safe = plain_lines(last_lines(text, lines));
@@ -26,24 +24,18 @@ void add_quoted(std::string_view text, std::size_t lines, TextLines& out) {
     out.push_back("    | " + std::string(line.substr(0, 300)));
 }
 
-// Many programs write their errors to stdout.
-void add_log(const Api& api, const Cause& cause, TextLines& out) {
-  for (const char* type : {"stderr", "stdout"}) {
-    std::string text;
-    const auto read = api.stream(
-        "/v1/client/fs/logs/" + path_id(cause.alloc.text),
-        {{"task", cause.task}, {"type", type}, {"origin", "end"}, {"offset", "4096"}, {"plain", "true"}},
-        [&](std::string_view bytes) {
-          text += bytes;
-          return true;
-        });
-    if (!read.ok() && read.error().code != core::Errc::not_found)
-      return out.push_back("  Its logs cannot be read: " +
-                           (api.columns() > 0 ? readable_error(read.error().detail) : read.error().detail));
-    if (text.empty()) continue;
-    out.push_back(std::string("  The last lines of its ") + type + ":");
-    return add_quoted(text, kLogLinesShown, out);
-  }
+// Not by Api::stream(), which waits without a limit. Empty if there is no such log.
+core::Result<std::string> end_of_log(const Api& api, const Cause& cause, const std::string& type) {
+  TRY(const auto response,
+      api.raw(net::http::Method::get,
+              "/v1/client/fs/logs/" + path_id(cause.alloc.text) + "?task=" + path_id(cause.task) +
+                  "&type=" + type + "&origin=end&offset=4096&plain=true",
+              "", {}));
+  const std::string text(response.body.text());
+  if (response.status == 200) return text;
+  if (response.status == 404) return std::string();
+  if (response.status == 403) return core::Error{core::Errc::denied, "the token lacks read-logs"};
+  return core::Error{core::Errc::rejected, plain_word(core::ascii::trim(text).substr(0, 300))};
 }
 
 void add_checks(const Api& api, const Cause& cause, TextLines& out) {
@@ -87,6 +79,33 @@ void add_change(const Api& api, const core::model::TemplateChange& change, TextL
 
 }  // namespace
 
+LastLines::LastLines(Api api) : api_(std::move(api)) { api_.use_timeout(kNodeTimeout); }
+
+// Many programs write their errors to stdout.
+TextLines LastLines::of(const std::string& ns, const Cause& cause) {
+  if (cause.task.empty() || denied_.contains(ns) || !shown_.emplace(cause.alloc, cause.task).second)
+    return {};
+  const auto unread = [](const std::string& why) { return TextLines{"  Its logs cannot be read: " + why}; };
+  const auto silent = "node " + cause.node_name + " does not answer";
+  if (silent_nodes_.contains(cause.node)) return unread(silent);
+  if (silent_nodes_.size() >= kSilentNodesTried) return {};
+  api_.use_namespace(ns);
+  for (const std::string type : {"stderr", "stdout"}) {
+    const auto text = end_of_log(api_, cause, type);
+    if (!text.ok() && text.error().code == core::Errc::denied) denied_.insert(ns);
+    if (!text.ok() && text.error().code == core::Errc::unavailable) {
+      silent_nodes_.insert(cause.node);
+      return unread(silent);
+    }
+    if (!text.ok()) return unread(text.error().detail);
+    if (text->empty()) continue;
+    TextLines out{"  The last lines of its " + type + ":"};
+    add_quoted(*text, kLogLinesShown, out);
+    return out;
+  }
+  return {};
+}
+
 std::optional<core::health::Verdict> health_of(const Api& api, const core::model::JobKey& job) {
   auto asked = api;
   asked.use_namespace(job.ns);
@@ -110,13 +129,14 @@ TextLines cause_lines(const Api& given, const std::string& ns, const std::vector
   api.use_timeout(kNodeTimeout);
   TextLines out;
   std::set<std::string> explained;
+  LastLines logs(api);
   for (const auto& cause : causes) {
     out.push_back(cause_text(cause) +
                   (cause.restarts == 0 ? "" : " (restarts: " + std::to_string(cause.restarts) + ")"));
     if (!explained.insert(cause.task + (cause.check_fails ? "" : cause.text)).second) continue;
     if (cause.template_change) add_change(api, *cause.template_change, out);
     if (cause.check_fails) add_checks(api, cause, out);
-    if (!cause.task.empty()) add_log(api, cause, out);
+    for (auto& line : logs.of(ns, cause)) out.push_back(std::move(line));
   }
   return out;
 }

@@ -7,6 +7,7 @@
 #include "cli/moment.h"
 #include "cli/text/plain_text.h"
 #include "core/base/json_members.h"
+#include "core/health/routes.h"
 #include "core/server/cluster/peer_api.h"
 
 namespace cli {
@@ -19,6 +20,9 @@ using core::health::Problem;
 using core::health::Verdict;
 using core::history::HistoryEntry;
 
+// The list gives so many problems their last lines. Each costs requests, and a dozen lines.
+constexpr std::size_t kProblemsFollowed = 5;
+
 std::string moment_text(const Call& call, core::WallTime at) {
   return call.has("verbose") ? core::format_rfc3339(at) : local_time(at);
 }
@@ -27,31 +31,14 @@ std::string span_text(core::Duration span) {
   return core::format_duration(std::chrono::floor<std::chrono::seconds>(span));
 }
 
-void show_problem(const Call& call, const Problem& problem) {
+void show_problem(const Call& call, const Problem& problem, const std::vector<std::string>& evidence = {}) {
   const auto since = problem.since.at;
   const auto now = call.context.now();
   call.say(std::string(core::to_word(problem.severity)) + ": " + problem.summary +
            (since.set() && since <= now ? ", for " + span_text(now - since) : ""));
   if (!problem.detail.empty()) call.say("  " + problem.detail);
+  for (const auto& line : evidence) call.out(line);
   call.say("  -> " + problem.remedy);
-}
-
-core::Result<int> show_all(Call& call) {
-  constexpr auto kFailing = "Error querying the problems";
-  if (call.given("at"))
-    return call.misused("-at needs an object. `nomad history` lists the alerts of the past");
-  if (!call.given("namespace")) call.api.use_namespace("*");
-  const auto reply = call.get(kFailing, "/v1/problems");
-  if (!reply.ok() && reply.error().code == core::Errc::not_found)
-    return core::Error{
-        core::Errc::unsupported,
-        "This agent is of an earlier release, and has no list of problems. Name a job or an allocation."};
-  if (!reply.ok()) return reply.error();
-  if (call.as_data()) return call.show_data(reply->body.root());
-  TRY(const auto problems, call.shown<std::vector<Problem>>(kFailing, reply->body.root()));
-  if (problems.empty()) call.say("No problems.");
-  for (const auto& problem : problems) show_problem(call, problem);
-  return 0;
 }
 
 // The job's verdict with the causes of this allocation alone; nothing if it has none.
@@ -146,6 +133,54 @@ std::string lead_line(const Call& call, const std::string& ns, const Lead& lead)
   return std::string(core::to_word(lead.kind)) + ": " + lead.text + when;
 }
 
+// Whether the output of a task may tell the cause.
+bool shows_in_output(const Problem& problem) {
+  using enum core::health::CauseKind;
+  constexpr core::health::CauseKind kOfTasks[] = {
+      task_failed, crash_loop, recurring_crash, prestart_stuck, check_failing,
+      port_closed, run_failed, run_stuck,       update_failed,  update_outage};
+  return problem.kind == core::health::ObjectKind::route || std::ranges::count(kOfTasks, problem.cause) > 0;
+}
+
+// The last lines of the instance behind a problem. The detail of a job's own problem names its release
+// already.
+std::vector<std::string> evidence_of(const Call& call, const Problem& problem, LastLines& logs) {
+  const auto verdict = health_of(call.api, {problem.ns, {problem.name}});
+  if (!verdict) return {};
+  const bool of_route = problem.kind == core::health::ObjectKind::route;
+  const auto cause = std::ranges::find_if(verdict->causes, [&](const core::health::Cause& one) {
+    return !one.task.empty() && (!of_route || one.text == core::health::route_cause_text(problem));
+  });
+  auto out = cause == verdict->causes.end() ? std::vector<std::string>() : logs.of(problem.ns, *cause);
+  for (const auto& lead : verdict->leads)
+    if (lead.kind == LeadKind::dependency || (of_route && lead.kind == LeadKind::change))
+      out.push_back("  " + lead_line(call, problem.ns, lead));
+  return out;
+}
+
+core::Result<int> show_all(Call& call) {
+  constexpr auto kFailing = "Error querying the problems";
+  if (call.given("at"))
+    return call.misused("-at needs an object. `nomad history` lists the alerts of the past");
+  if (!call.given("namespace")) call.api.use_namespace("*");
+  const auto reply = call.get(kFailing, "/v1/problems");
+  if (!reply.ok() && reply.error().code == core::Errc::not_found)
+    return core::Error{
+        core::Errc::unsupported,
+        "This agent is of an earlier release, and has no list of problems. Name a job or an allocation."};
+  if (!reply.ok()) return reply.error();
+  if (call.as_data()) return call.show_data(reply->body.root());
+  TRY(const auto problems, call.shown<std::vector<Problem>>(kFailing, reply->body.root()));
+  if (problems.empty()) call.say("No problems.");
+  LastLines logs(call.api);
+  std::size_t followed = 0;
+  for (const auto& problem : problems) {
+    const bool follows = shows_in_output(problem) && ++followed <= kProblemsFollowed;
+    show_problem(call, problem, follows ? evidence_of(call, problem, logs) : std::vector<std::string>());
+  }
+  return 0;
+}
+
 void show_verdict(const Call& call, const Verdict& verdict) {
   auto headline = static_cast<const core::model::JobHealth&>(verdict);
   headline.reason.clear();
@@ -153,6 +188,13 @@ void show_verdict(const Call& call, const Verdict& verdict) {
   for (const auto& line : cause_lines(call.api, verdict.ns, verdict.causes)) call.out("  " + line);
   for (const auto& lead : verdict.leads) call.out("  " + lead_line(call, verdict.ns, lead));
   if (verdict.problem) call.say("  -> " + verdict.problem->remedy);
+  if (verdict.problem || verdict.causes.empty()) return;
+  // A route that degrades the job has the remedy.
+  if (const auto listed = read_problems(call.api, verdict.ns); listed.ok())
+    for (const auto& one : *listed)
+      if (one.name == verdict.job_id.text &&
+          core::health::route_cause_text(one) == verdict.causes.front().text)
+        call.say("  -> " + one.remedy);
 }
 
 void show_chain(const Call& call, const std::vector<HistoryEntry>& chain) {
@@ -207,7 +249,8 @@ Commands why_commands() {
         "Lists the cluster's problems, or explains the state of one object",
         {"[object]"},
         {kVerbose, kJson, kTemplate},
-        "Without an object, lists all problems that the token may read, each with its cause and "
+        "Without an object, lists all problems that the token may read, each with its cause, the last lines "
+        "of the task behind it, and its "
         "remedy.\n\nFor a "
         "job or an allocation, prints the health and its causes: the exit code and last lines of a task that "
         "fails, the output of a failing check, what changed a template, what a task waits for. Adds a job "

@@ -2,10 +2,13 @@
 """The one list of problems: the route, `why`, `doctor`, SQL, metrics and the webhook show the same."""
 import itertools
 import json
+import signal
+import time
 
-from harness import host
+from harness import host, rebooting
 from harness.agent import Agent
 from harness.fleet import Fleet, Receiver, health, job, running, site, submit
+from harness.machines import join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 from kernel.loading import log
 
@@ -132,6 +135,54 @@ def machines(results: Results) -> None:
     host.until('why answers without a leader', lambda: 'the servers have no leader\n' in (said := fleet.api.command('why')[1]) and 'job web' in said)
 
 
+def rebooted_alone(results: Results) -> None:
+    plug_in_switch()
+    a, b, c = everyone = [rebooting.Computer(name, number, False) for number, name in enumerate('abc', 1)]
+    join = join_command(a.set_up('nomad cluster init'), 'server')
+    for other in (b, c):
+        other.set_up(join)
+    host.until('three vote', lambda: sum(one['Voter'] for one in (a.get('/v1/operator/raft/configuration') or {}).get('Servers', [])) == 3)
+    a.write('job.hcl', job('web', top='type = "system"', driver='exec', memory=128))
+    a.ok('nomad job run -detach job.hcl')
+    host.until('it runs everywhere', lambda: [one['ClientStatus'] for one in a.get('/v1/job/web/allocations') or []] == ['running'] * 3)
+    for machine in everyone:
+        machine.power_off()
+    a.boot()
+    said = host.until('why answers', lambda: 'no leader' in (text := a.run('nomad why')[1]) and 'of this machine' in text and text)
+    results.check('1 allocation of this machine does not run' in said and 'run on' not in said, f'why: {said}')
+    b.boot()
+    host.until('the remedy has helped', lambda: a.run('pgrep -f "^sleep 1000"')[0] == 0 and 'no leader' not in a.run('nomad why')[1])
+
+
+def last_lines(results: Results) -> None:
+    hooks = Receiver()
+    fleet = Fleet(1, 1, hooks.block(), token=TOKEN, patient=True)
+    api, again = fleet.api, 'restart {\nattempts = 1000\ninterval = "1h"\ndelay = "1s"\nmode = "delay"\n}\n'
+    submit(api, job('worker', 'sleep 3', top=QUICK, group=again))
+    submit(api, job('shop', top=QUICK))
+    host.until('the first version runs', lambda: health(api, 'shop') == 'healthy')
+    submit(api, job('shop', r"printf 'wrong pass%s\033[2J\n' word >&2; exit 1", top=QUICK, group=again))
+    host.until('the worker has started afresh', lambda: api.allocations('worker')[0]['TaskStates']['t']['Restarts'] >= 3)
+    await_causes(results, api, {'shop': 'crash_loop'})
+    said = api.command('why')[1]
+    results.check('| wrong password' in said and 'release of version 1' in said and '\x1b' not in said, f'why: {said!r}')
+    host.until('the problem is announced', hooks.alerts)
+    results.equal('the alerts', set(hooks.alerts()), {'shop'})
+    results.check('wrong password' not in str(hooks.taken) + str(api.get('/v1/problems')), 'stderr has left the node')
+
+    fleet.clients[0].process.send_signal(signal.SIGSTOP)
+    began = time.monotonic()
+    for words in (['why'], ['why', 'shop']):
+        results.check('node c0 does not answer' in (said := api.command(*words)[1]), f'{words} with a silent node: {said}')
+    results.check(time.monotonic() - began < 30, 'why waits for a silent node')
+    fleet.clients[0].process.send_signal(signal.SIGCONT)
+
+    api.ask('/v1/acl/policy/reader', {'Name': 'reader', 'Rules': 'namespace "default" { capabilities = ["read-job", "list-jobs"] }'})
+    api.token = api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['reader']})[1]['SecretID']
+    said = api.command('why')[1]
+    results.check('read-logs' in said and 'wrong password' not in said, f'why, without the right to read logs: {said}')
+
+
 def older_than_history(results: Results) -> None:
     """A server that has caught up by a snapshot has no history of the allocations in it."""
     fleet = Fleet(3, 1, settings='snapshot_every = 20\ntrailing_logs = 1')
@@ -153,5 +204,6 @@ def older_than_history(results: Results) -> None:
     results.check(code == 0 and 'Exit Code: 4' in said, f'why of an allocation without a history: {said}')
 
 
-SCENARIOS = [Scenario('older-than-history', [], older_than_history),
+SCENARIOS = [Scenario('older-than-history', [], older_than_history), Scenario('last-lines', [], last_lines),
+             Scenario('rebooted-alone', rebooting.NEEDS, rebooted_alone),
              Scenario('waiting', [], waiting), Scenario('hidden', [], hidden), Scenario('missed', [], machines)]
