@@ -178,12 +178,8 @@ Problem job_problem(const model::StateView& view, const model::Job& job, const m
 }
 
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now) {
-  const bool of_route = problem.kind == ObjectKind::route;
-  const auto job =
-      of_route || problem.kind == ObjectKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
+  const auto job = problem.kind == ObjectKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
   if (!job) return problem.detail;
-  const bool released = may_come_from_release(problem.cause) && follows_release(*job, problem.since.at);
-  if (of_route) return problem.detail + (released ? "\n" + release_clause(*job) : "");
   std::vector<std::string> lines;
   const auto add = [&](const std::string& line) {
     lines.push_back(utf8::repaired(line.substr(0, limits::kAlertCauseBytesMax)));
@@ -196,7 +192,7 @@ std::string describe(const Problem& problem, const model::StateView& view, WallT
   }
   if (lines.empty())
     add(problem.detail);  // a crash loop may be between two crashes by now
-  else if (released)
+  else if (may_come_from_release(problem.cause) && follows_release(*job, problem.since.at))
     add(release_clause(*job));
   for (const auto& lead : verdict.leads)
     if (lead.kind == LeadKind::dependency) add(lead.text);

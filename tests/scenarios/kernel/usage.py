@@ -154,7 +154,7 @@ def full_container(results: Results, engine: str) -> None:
     if engine == 'docker':
         host.start_dockerd()
     api = containers.node(engine, name='node')
-    submit(api, containers.container('quiet', 'exec sleep 1000'))
+    submit(api, containers.container('quiet', 'exec sleep 1000', group='ephemeral_disk { size = 110 }'))
     submit(api, containers.container('chatty', 'head -c 450m /dev/zero >/application.log; exec sleep 1000', memory=600))
     problem = host.until('a job is named', lambda: disk_problems(api).get('job'), 90)
     results.equal('the job, and its cause', (problem['Name'], problem['Cause']), ('chatty', 'disk_filling'))

@@ -206,12 +206,27 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     results.equal('the logout', api.command('registry', 'logout', guarded.address)[0], 0)
     batch(api, 'logout', 'echo fine', NO_NETWORK + '\nforce_pull = true', on(nodes[0][0]), image=f'{guarded.address}/private:1')
     results.check('status 401' in (said := outcome(api, 'logout')), said)
-    for node, driver in nodes:
-        api.command('registry', 'login', '-u', 'me', '-p', 'expired', guarded.address)
-        name = f'expired-{node.name}'
-        batch(api, name, 'echo fine', NO_NETWORK + '\nforce_pull = true', on(node), image=f'{guarded.address}/private:1', driver=driver)
-        problem = host.until('the pull has failed', lambda name=name: (api.get(f'/v1/job/{name}/health') or {}).get('Problem'))
-        results.check(problem['Cause'] == 'login_refused' and f'nomad registry login {guarded.address}' in problem['Remedy'], str(problem))
+
+
+def expired_login(results: Results) -> None:
+    registry.start()
+    host.start_docker()
+    api = Fleet(1, 0, token=TOKEN).api
+    nodes = [client(api, 0), client(api, 1, settings=f'endpoint = "{host.DOCKER}"')]
+    valid = 'Basic ' + base64.b64encode(b'me:renewed').decode()
+    address = Proxy(lambda asked: asked.headers['Authorization'] != valid and asked.answer(401, WWW_Authenticate='Basic realm="r"')).address
+    registry.push('private', [registry.base()])
+    api.command('registry', 'login', '-u', 'me', '-p', 'expired', address)
+    for node in nodes:
+        submit(api, container(node.name, 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{address}/private:1', group=on(node)))
+        problem = host.until('the pull has failed', lambda node=node: (api.get(f'/v1/job/{node.name}/health') or {}).get('Problem'))
+        results.check(problem['Cause'] == 'login_refused' and 'has expired' in problem['Detail'], str(problem))
+        results.check(f'nomad registry login {address}' in problem['Remedy'], str(problem))
+    api.command('registry', 'login', '-u', 'me', '-p', 'renewed', address)
+    for node in nodes:
+        api.command('job', 'eval', '-force-reschedule', '-detach', node.name)
+        host.until('the remedy has helped', lambda node=node: 'running' in [one['ClientStatus'] for one in api.allocations(node.name)])
+        stop(api, node.name)
 
 
 def engines(results: Results) -> None:
@@ -278,4 +293,5 @@ def builds(results: Results) -> None:
 
 SCENARIOS = [Scenario('pushed-images', NEEDS, pushed_images),
              Scenario('pushed-engines', [*NEEDS, 'dockerd', 'podman'], engines),
+             Scenario('expired-login', [*NEEDS, 'dockerd'], expired_login),
              Scenario('builds', [*NEEDS, 'dockerd', 'podman', 'buildah'], builds)]
