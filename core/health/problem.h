@@ -241,16 +241,6 @@ inline Problem identified(Problem problem) {
 }
 
 // No leader can list this one: each server says it for itself.
-inline Problem no_leader_problem() {
-  return identified(
-      {.kind = ObjectKind::server,
-       .name = "leader",
-       .severity = Severity::critical,
-       .cause = CauseKind::no_leader,
-       .summary = "the servers have no leader",
-       .detail = "Tasks run on, but nothing is scheduled until a majority of the servers is in contact.",
-       .remedy =
-           "Start the servers that are down, or repair the network between them: nomad server members"});
-}
+Problem no_leader_problem();
 
 }  // namespace core::health
