@@ -2,7 +2,8 @@
 // Where allocations and their services can be reached.
 import m from 'mithril';
 
-import {allocLink, badge, nodeLink, outside, section} from './parts.js';
+import {jobProblems} from './cluster.js';
+import {allocLink, badge, nodeLink, outside, section, toneOf} from './parts.js';
 import {Table} from './table.js';
 
 // The addresses of the ports, by name.
@@ -18,7 +19,8 @@ export function ports(alloc) {
 }
 
 // An instance without checks counts as passing.
-export const instanceHealth = (one) => badge(one.Failing ? 'failing' : 'passing');
+export const instanceHealth = (one) =>
+    (one.Failing ? badge('failing', toneOf(jobProblems(one.JobID, one.Namespace))) : badge('passing'));
 
 // Of a job's running allocations; nothing if they have no address. services: instances in the catalogue.
 export function addresses(allocs, services) {

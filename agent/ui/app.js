@@ -4,8 +4,9 @@ import './licenses.js';
 
 import m from 'mithril';
 
-import {change, signInOnce, token} from './api.js';
+import {signInOnce, token} from './api.js';
 import {deepLinks} from './deep_links.js';
+import {clusterLabel, frame} from './frame.js';
 import {Access} from './pages/access.js';
 import {Alerts} from './pages/alerts.js';
 import {Allocation} from './pages/allocation.js';
@@ -21,15 +22,15 @@ import {Overview} from './pages/overview.js';
 import {Policy} from './pages/policy.js';
 import {Procedures} from './pages/procedures.js';
 import {Run} from './pages/run.js';
-import {Search, SearchField} from './pages/search.js';
+import {Search} from './pages/search.js';
 import {Servers} from './pages/servers.js';
 import {Services} from './pages/services.js';
 import {NewVariable, Variable} from './pages/variable.js';
 import {Variables} from './pages/variables.js';
 import {Volume} from './pages/volume.js';
 import {Volumes} from './pages/volumes.js';
-import {kRoot, link} from './parts.js';
-import {returnFromProvider} from './sign_in.js';
+import {inSpace, kRoot} from './parts.js';
+import {returnFromProvider, signIn} from './sign_in.js';
 
 const kRoutes = {
   '/': [Overview, 'Overview'],
@@ -59,48 +60,11 @@ const kRoutes = {
   '/search/:id': [Search, 'Search'],
 };
 addHistory(kRoutes);
-const kSections = [
-  '/', '/alerts', '/jobs', '/domains', '/storage', '/images', '/clients', '/servers', '/services',
-  '/evaluations', '/variables', '/access-control'
-];
-
-const sectionOf = (route) => (route.startsWith('/allocations') ? '/jobs' : '/' + route.split('/')[1]);
-
-// The cluster's label, from the agent's configuration: it takes a token that may read that.
-const label = {};
-function readLabel() {
-  if (label.changes === token.changes) return;
-  label.changes = token.changes;
-  change('GET', '/v1/agent/self')
-      .then((agent) => (Object.assign(label, agent.config.UI?.Label), m.redraw()), () => {});
-}
-
-const frame = (route, page) =>
-    [m('header',
-       [
-         m('a.skip', {href: '#page'}, 'To the page'),
-         link(
-             '/',
-             [
-               m('img', {src: `${kRoot}/icon.svg`, alt: 'Nomad'}), m('span', {'aria-hidden': 'true'}, 'Nomad')
-             ],
-             {class: 'brand', tabindex: -1}),
-         label.Text &&
-             m('span.badge.label', {style: {backgroundColor: label.BackgroundColor, color: label.TextColor}},
-               label.Text),
-         m('nav', {'aria-label': 'Pages'},
-           kSections.map(
-               (path) => link(
-                   path, kRoutes[path][1], {'aria-current': sectionOf(route) === path ? 'page' : 'false'}))),
-         m(SearchField),
-         token.get() && m('button', {type: 'button', onclick: () => token.set('')}, 'Forget token'),
-       ]),
-     m('main#page', {tabindex: -1}, page),
-];
 
 // A new page takes the focus, so that people who hear the pages are told its name.
 function announce(name, id) {
-  document.title = `${id ? id.replace(/@default$/, '') + ' – ' : ''}${name} – ${label.Text || 'Nomad'}`;
+  document.title =
+      `${id ? id.replace(/@default$/, '') + ' – ' : ''}${name} – ${clusterLabel().Text || 'Nomad'}`;
 }
 let first = true;
 const takeFocus = ({dom}) => {
@@ -112,20 +76,15 @@ const takeFocus = ({dom}) => {
 const resolver = ([page, name], route) => ({
   // The key makes a new page for another object of the same kind, and for another token.
   render: ({attrs}) => {
-    readLabel();
     announce(name, attrs.id);
-    return m(
-        '#frame',
-        frame(
-            route,
-            m('.page', {
-              key: `${token.changes} ${route} ${attrs.id}`,
-              tabindex: -1,
-              role: 'region',
-              'aria-label': name,
-              oncreate: takeFocus
-            },
-              m(page, attrs))));
+    const region = {
+      key: `${token.changes} ${route} ${inSpace(attrs.id || '', attrs.namespace)}`,
+      tabindex: -1,
+      role: 'region',
+      'aria-label': name,
+      oncreate: takeFocus
+    };
+    return frame(route, m('.page', region, m(page, attrs)));
   },
 });
 
@@ -136,5 +95,5 @@ m.route.prefix(kRoot);
 const start = () => m.route(document.body, '/', Object.fromEntries([
   ...Object.entries(kRoutes).map(([route, page]) => [route, resolver(page, route)]), ...deepLinks
 ]));
-// If the secret has expired, the pages ask for the token as they do without one.
-signInOnce().then(returnFromProvider).then(start, start);
+const expired = () => (signIn.error = new Error('This link has expired, or was used. Run `nomad ui` again.'));
+signInOnce().catch(expired).then(returnFromProvider).then(start, start);

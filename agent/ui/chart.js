@@ -22,8 +22,9 @@ function stretches(points, step, end) {
 
 // points: [milliseconds, value], oldest first. say: a value in words. from, to, step: the time that is shown,
 // in milliseconds; by default that of the points. limit: what the dashed line stands for; none if empty.
-// marks: [milliseconds, words], drawn as upright lines.
-export function chart(name, points, reserved, say, {from, to, step, limit = 'reserved', marks = []} = {}) {
+// marks: [milliseconds, words], drawn as upright lines. fault: the figure counts something bad.
+export function chart(
+    name, points, reserved, say, {from, to, step, limit = 'reserved', marks = [], fault} = {}) {
   const values = points.map(([, value]) => value);
   const peak = Math.max(...values), top = 1.08 * Math.max(peak, reserved) || 1;
   const end = to ?? points.at(-1)[0], length = Math.max(end - (from ?? points[0][0]), kShortest);
@@ -49,7 +50,7 @@ export function chart(name, points, reserved, say, {from, to, step, limit = 'res
     m('span.none', `at most ${say(peak)}${limit ? `; ${say(reserved)} ${limit}` : ''}`),
   ];
   const label = (time) => (length > kHalfDay ? dated : clock)(time * 1e6);
-  return m('figure.chart', [
+  return m('figure.chart', {class: fault ? 'fault' : ''}, [
     m('figcaption', caption),
     m('svg', drawing,
       [

@@ -4,9 +4,11 @@
 import m from 'mithril';
 
 import {address} from './api.js';
+import {jobProblems} from './cluster.js';
 import {Live} from './live.js';
-import {badge, section} from './parts.js';
+import {badge, section, toneOf} from './parts.js';
 import {Table} from './table.js';
+import {colourless} from './text.js';
 
 const kEvery = 3000;
 const kWords = {
@@ -31,15 +33,24 @@ export const Checks = {
     const rows = rowsOf(alloc, state.live.data.results);
     return !rows.length ?
         null :
-        section('Checks', m(Table, {
-                  name: 'checks',
-                  rows,
-                  key: (row) => row.ID || `${row.Service} ${row.Check}`,
-                  columns: [
-                    ['Service', (row) => row.Service], ['Check', (row) => row.Check],
-                    ['State', (row) => badge(row.state)],
-                    ['Output', (row) => (row.state === 'passing' ? '' : row.Output?.slice(0, 500))]
-                  ],
-                }));
+        section(
+            'Checks', m(Table, {
+              name: 'checks',
+              rows,
+              key: (row) => row.ID || `${row.Service} ${row.Check}`,
+              columns: [
+                ['Service', (row) => row.Service], ['Check', (row) => row.Check],
+                [
+                  'State',
+                  (row) => badge(
+                      row.state,
+                      row.state === 'failing' ? toneOf(jobProblems(alloc.JobID, alloc.Namespace)) : undefined)
+                ],
+                [
+                  'Output',
+                  (row) => (row.state === 'passing' ? '' : colourless(row.Output || '').slice(0, 500))
+                ]
+              ],
+            }));
   },
 };

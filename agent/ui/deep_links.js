@@ -6,11 +6,12 @@ import m from 'mithril';
 import {address} from './api.js';
 
 const kElsewhere = {
-  '/jobs/:id/:rest...': ({id, namespace}) =>
-      address`/jobs/${namespace && !id.includes('@') ? `${id}@${namespace}` : id}`,
-  '/exec/:id/:rest...': ({id}) => address`/jobs/${id}`,
+  '/jobs/:id/:rest...': ({id, namespace, rest}) =>
+      address`/jobs/${namespace && !id.includes('@') ? `${id}@${namespace}` : id}` +
+      (['versions', 'deployments'].includes(rest) ? '?tab=versions' : ''),
+  '/exec/:id/:rest...': ({id}) => address`/jobs/${id}?tab=shell`,
   '/exec/:id': ({id, allocation}) =>
-      (allocation ? address`/allocations/${allocation}` : address`/jobs/${id}`),
+      (allocation ? address`/allocations/${allocation}` : address`/jobs/${id}?tab=shell`),
   '/allocations/:id/:rest...': ({id}) => address`/allocations/${id}`,
   '/clients/:id/:rest...': ({id}) => address`/clients/${id}`,
   '/servers/:rest...': () => '/servers',

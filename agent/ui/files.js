@@ -7,6 +7,7 @@ import {inShell, problem, when} from './parts.js';
 import {Table} from './table.js';
 
 import {short} from './words.js';
+import {coloured} from './text.js';
 
 const kShown = 100000;
 
@@ -41,7 +42,7 @@ export const Files = {
       state.error && problem(state.error),
       typeof state.text === 'string' ?
           [
-            m('pre.log', {tabindex: 0, 'aria-label': state.path}, state.text),
+            m('pre.log', {tabindex: 0, 'aria-label': state.path}, coloured(state.text)),
             state.text.length >= kShown && m('p.none', 'Only the beginning is shown.')
           ] :
           state.files && m(Table, {

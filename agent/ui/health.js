@@ -2,8 +2,10 @@
 // The servers' verdict on a job, and its causes. The pages judge nothing themselves.
 import m from 'mithril';
 
-import {allocLink, badge, nodeLink, when} from './parts.js';
-import {count, lasted} from './words.js';
+import {jobProblems} from './cluster.js';
+import {allocLink, badge, nodeLink, rated, toneOf, when} from './parts.js';
+import {prose} from './text.js';
+import {count, lasted, sum} from './words.js';
 
 const kBad = ['down', 'crash loop', 'last run failed', 'degraded', 'blocked'];
 
@@ -19,9 +21,34 @@ export const readiness = (health) =>
     (health?.Wanted > 0 ? `${health.Ready.toLocaleString('en')} of ${health.Wanted.toLocaleString('en')}` :
                           '');
 
+// Without a verdict: "dead" says neither whether a job ended well nor whether somebody stopped it.
+export function statusOf(job, health) {
+  if (health) return health.Health;
+  if (job.Status !== 'dead') return job.Status;
+  if (job.Stop) return 'stopped';
+  return allocCount(job, 'Failed') + allocCount(job, 'Lost') > 0 && !allocCount(job, 'Complete') ? 'failed' :
+                                                                                                   'complete';
+}
+
+const allocCount = (job, state) =>
+    sum(Object.values(job.JobSummary?.Summary || {}).map((group) => group[state]));
+
+// "2 of 3", or for work that ends "2 running, 1 queued". Old failures do not count.
+export function allocations(job, health) {
+  const children = job.JobSummary?.Children;
+  if ((job.Periodic || job.ParameterizedJob) && !job.ParentID)
+    return `${children.Running + children.Pending} running, ${children.Dead} finished`;
+  return readiness(health) ||
+      ['Running', 'Starting', 'Queued', ...(job.Type.endsWith('batch') ? ['Complete'] : [])]
+          .map((state) => [allocCount(job, state), state.toLowerCase()])
+          .filter(([n]) => n > 0)
+          .map(([n, state]) => `${n.toLocaleString('en')} ${state}`)
+          .join(', ');
+}
+
 const cause = (one) => m('li', [
   one.AllocID && ['Allocation ', allocLink(one.AllocID), ' on ', nodeLink(one.NodeID, one.NodeName), ': '],
-  one.Text,
+  prose(one.Text),
   one.Restarts > 0 && ` (${count(one.Restarts, 'restart')})`,
   one.TemplateChange &&
       m('div',
@@ -33,8 +60,9 @@ const cause = (one) => m('li', [
 
 export const causes = (list) => m('ul.causes', list.map(cause));
 
-export const verdict =
-    (health) => [badge(health.Health), ` ${readiness(health)} for ${lasted(health.Since)}`];
+export const verdict = (health) =>
+    [rated(health.Health, jobProblems(health.JobID, health.Namespace)),
+     ` ${readiness(health)} for ${lasted(health.Since)}`];
 
 // "running" says only that a process exists. Lists of a job's allocations have no task states, but its
 // verdict.
@@ -50,4 +78,12 @@ export function allocState(alloc, health) {
   return alloc.ClientStatus === 'running' && health?.Health === 'healthy' && health.Wanted > 0 ?
       'healthy' :
       alloc.ClientStatus;
+}
+
+// The fault of an instance has the severity of its job's problem. An instance that was replaced is history.
+export function allocBadge(alloc, health) {
+  const state = allocState(alloc, health);
+  if (!['failing checks', 'restarting', 'failed', 'lost', 'unknown'].includes(state)) return badge(state);
+  if (alloc.NextAllocation) return badge(state, 'plain');
+  return badge(state, toneOf(jobProblems(alloc.JobID, alloc.Namespace)));
 }

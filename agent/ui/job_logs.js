@@ -7,17 +7,21 @@ import {readStream} from './live.js';
 import {outputBox} from './logs.js';
 import {inShell, problem} from './parts.js';
 import {clock, inNamespace, short} from './words.js';
+import {coloured} from './text.js';
 
 const kTail = 20, kLinesKept = 500;
 
 function take(state, line) {
   if (line.Event === 'no answer') state.silent.set(line.Node, line.Text);
-  if (line.Event === 'gone') state.lines.push(`(${line.Text})`);
+  if (line.Event === 'gone') state.lines.push({source: '', text: `(${line.Text})`});
   if (line.Event || !line.AllocID) return;
   state.silent.delete(line.Node);
-  state.lines.push(`${clock(line.Time)} ${short(line.AllocID)} ${line.Task} | ${line.Text}`);
+  state.lines.push({source: `${clock(line.Time)} ${short(line.AllocID)} ${line.Task} | `, text: line.Text});
   if (state.lines.length > 2 * kLinesKept) state.lines.splice(0, kLinesKept);
 }
+
+// Each line has its own colours, since the next may be from another task.
+const drawLine = ({source, text}, i) => [m('span.none', (i ? '\n' : '') + source), ...coloured(text || '')];
 
 async function follow(state, {id, namespace}) {
   state.stopping?.abort();
@@ -72,7 +76,8 @@ export const JobLogs = {
       [...state.silent].map(([node, why]) => m('p.none', `No logs from node ${node}: ${why}.`)),
       outputBox(
           `Output of ${attrs.id}`,
-          state.lines.slice(-kLinesKept).join('\n') || (state.error ? '' : 'Nothing yet.')),
+          state.lines.length ? state.lines.slice(-kLinesKept).flatMap(drawLine) :
+                               (state.error ? '' : 'Nothing yet.')),
       inShell(
           'nomad', 'job', 'logs', inNamespace(attrs.namespace), '-f', state.type && `-${state.type}`,
           state.grep && `-grep=${state.grep}`, attrs.id),

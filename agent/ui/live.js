@@ -9,7 +9,7 @@ import {change, request} from './api.js';
 const kNewestEvent = Number.MAX_SAFE_INTEGER;
 const kRetry = {
   first: 1000,
-  most: 30000
+  most: 10000
 };
 
 export const pause = (ms, signal) => new Promise((resolve) => {
@@ -37,10 +37,11 @@ export async function readStream(answer, each, lines = true) {
 // paths: {name: path}; the answers are in data[name], errors in errors[name]. The first one is what the page
 // is about: without it there is no page. topics: of the event stream, "Job" or "Job:web". every: milliseconds
 // between reads where the agent cannot tell of changes; otherwiseEvery: the same where the first path cannot
-// block, for want of a stream.
+// block, for want of a stream. patience: milliseconds after which a reading that hangs counts as a lost
+// connection.
 export class Live {
-  constructor(paths, {topics, namespace = '*', every, otherwiseEvery}) {
-    Object.assign(this, {paths, topics, namespace, every, otherwiseEvery});
+  constructor(paths, {topics, namespace = '*', every, otherwiseEvery, patience}) {
+    Object.assign(this, {paths, topics, namespace, every, otherwiseEvery, patience});
     this.main = Object.keys(paths)[0];
     this.data = {};
     this.errors = {};
@@ -143,26 +144,25 @@ export class Live {
     const begun = performance.now(), turn = ++this.asked;
     const data = {}, errors = {};
     let index = 0;
+    const late = this.patience && setTimeout(() => this.show(signal, {connected: false}), this.patience);
     await Promise.all(
         Object.entries(this.paths).map(async ([name, path]) => {
           try {
             const answer = await request('GET', `${path}${joint(path)}stale=true`, {signal});
-            if (name === this.main) {
-              index = indexOf(answer);
-              this.leaderless = answer.headers.get('X-Nomad-KnownLeader') === 'false';
-            }
+            if (name === this.main) index = indexOf(answer);
             data[name] = await answer.json();
           } catch (error) {
             errors[name] = error;
           }
         }),
     );
+    clearTimeout(late);
     this.took = performance.now() - begun;
     const lost = errors[this.main];
     if (lost && !lost.status) throw lost;  // the page keeps what it has
     if (turn < this.answered) return;      // a later reading has overtaken this one
     this.answered = turn;
-    this.show(signal, {data, errors, index, ready: true, connected: true});
+    this.show(signal, {data, errors, index, ready: true, connected: true, readAt: Date.now()});
   }
 
   show(signal, news) {

@@ -4,16 +4,17 @@
 import m from 'mithril';
 
 import {address, request} from './api.js';
-import {pause, readStream} from './live.js';
+import {readStream} from './live.js';
 import {inShell, problem} from './parts.js';
 
 import {short} from './words.js';
+import {coloured} from './text.js';
 
 const kFirst = 20000, kKept = 200000;
 
 // A reader who scrolled up is not moved to the end.
 const atEnd = (dom) => dom.scrollHeight - dom.scrollTop - dom.clientHeight < 40;
-export const outputBox = (name, text) =>
+export const outputBox = (name, content) =>
     m('pre.log', {
       tabindex: 0,
       role: 'log',
@@ -23,7 +24,7 @@ export const outputBox = (name, text) =>
       onbeforeupdate: (vnode, old) => ((vnode.state.stay = !atEnd(old.dom)), true),
       onupdate: ({dom, state: {stay}}) => stay || (dom.scrollTop = dom.scrollHeight),
     },
-      text);
+      content);
 
 export const Logs = {
   oninit({state, attrs}) {
@@ -77,7 +78,8 @@ export const Logs = {
               m('button', {type: 'button', onclick: () => Logs.follow(state, alloc)}, 'Read again'),
         ]),
       state.error && problem(state.error),
-      outputBox(`Output of ${state.task}`, state.text || (state.error ? '' : 'Nothing yet.')),
+      outputBox(
+          `Output of ${state.task}`, state.text ? coloured(state.text) : (state.error ? '' : 'Nothing yet.')),
       inShell('nomad', 'alloc', 'logs', '-f', state.type === 'stderr' && '-stderr', short(alloc), state.task),
     ];
   },

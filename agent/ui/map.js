@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
-// Nodes by how much of them is reserved. A few are tiles with their names. Many are squares in the order of
-// their use, drawn as one shape for each colour, so that thousands cost little and read as a distribution.
+// The nodes. A few are tiles with what is in use of them. Many are squares in the order of what is reserved,
+// drawn as one shape for each colour, so that thousands cost little and read as a distribution.
 import m from 'mithril';
 
-import {badge, link, nodePath, share} from './parts.js';
-import {count, percent, sum} from './words.js';
+import {address, request} from './api.js';
+import {nodeProblems, staleness} from './cluster.js';
+import {pause} from './live.js';
+import {link, nodePath, rated, share} from './parts.js';
+import {count, percent} from './words.js';
 
 const kTilesMost = 24, kDatacentersMost = 8;
 const kSide = {
@@ -12,6 +15,12 @@ const kSide = {
   most: 24
 };                    // of a square, in pixels of a page at its usual size
 const kHeight = 260;  // that the squares fill if their side allows
+
+// Only a node knows how much of it is in use.
+const kUse = {
+  every: 5000,
+  patience: 3000
+};
 
 const part = (name) => (node) => node.Allocated[name] / (node.Capacity[name] || 1);
 const [cpu, memory, disk] = ['CPU', 'MemoryMB', 'DiskMB'].map(part);
@@ -52,24 +61,47 @@ function arranged(nodes, measure) {
 const inWords = (node) => `${node.Name}: ${stateOf(node)}; CPU ${percent(cpu(node))}, memory ${
     percent(memory(node))}, disk ${percent(disk(node))} reserved`;
 
-// What of these nodes is in use, by their own statistics; nothing unless all of them have answered.
-export function realUse(nodes, hosts) {
-  const all = nodes.map((node) => hosts.get(node.ID));
-  if (!all.length || !all.every((host) => host?.Memory)) return {};
-  const total = (amount) => sum(all.map(amount));
-  return {
-    cpu: total((host) => host.CPUTicksConsumed) / sum(nodes.map((node) => node.Capacity.CPU)),
-    memory: total((host) => host.Memory.Used) / total((host) => host.Memory.Total),
-    disk: total((host) => host.AllocDirStats.Used) /
-        total(({AllocDirStats: disk}) => disk.Used + disk.Available),
-  };
+// By the statistics of a node.
+const usedParts = (node, host) =>
+    (host?.Memory ? {
+      cpu: host.CPUTicksConsumed / (node.Capacity.CPU || 1),
+      memory: host.Memory.Used / host.Memory.Total,
+      disk: host.AllocDirStats.Used / (host.AllocDirStats.Used + host.AllocDirStats.Available),
+    } :
+                    {});
+
+// One node at a time, since a browser has few connections. `hosts` gets null for one that does not answer.
+async function watchUse(state, signal) {
+  while (!signal.aborted) {
+    const asked = document.hidden || state.nodes.length > kTilesMost ? [] : state.nodes;
+    for (const {ID: id} of asked.filter((node) => node.Status === 'ready')) {
+      if (signal.aborted) return;
+      await request(
+          'GET', address`/v1/client/stats?node_id=${id}`, {signal: AbortSignal.timeout(kUse.patience)})
+          .then((answer) => answer.json())
+          .then(
+              (stats) => state.hosts.set(id, stats),
+              (error) => state.hosts.set(id, error.status === 403 ? {} : null));
+      m.redraw();
+    }
+    await pause(kUse.every, signal);
+  }
 }
 
-const tile = (hosts) => ({node}) => m('li.card', {key: node.ID}, [
-  m('.name', [link(nodePath(node.ID), node.Name), stateOf(node) !== 'ready' && badge(stateOf(node))]),
-  share('CPU', cpu(node), realUse([node], hosts).cpu),
-  share('Memory', memory(node), realUse([node], hosts).memory),
-]);
+// Tiles keep their places while their use changes.
+const troubleFirst = ({node: a}, {node: b}) =>
+    (stateOf(a) === 'ready') - (stateOf(b) === 'ready') || a.Name.localeCompare(b.Name);
+
+const tile = (hosts) => ({node}) => {
+  const host = hosts.get(node.ID), ready = node.Status === 'ready', used = usedParts(node, ready && host);
+  const state = ready && host === null && staleness() !== 'unreachable' ? 'no answer' : stateOf(node);
+  return m('li.card', {key: node.ID, class: ready && host !== null ? '' : 'silent'}, [
+    m('.name', [link(nodePath(node.ID), node.Name), rated(state, nodeProblems(node.Name))]),
+    share('CPU', used.cpu, cpu(node)),
+    share('Memory', used.memory, memory(node)),
+    share('Disk', used.disk),
+  ]);
+};
 
 // The pointer or the arrow keys choose a node; a click or Enter opens its page.
 function squares(state, name, cells, columns) {
@@ -136,7 +168,12 @@ function many(state, groups, total) {
 }
 
 export const NodeMap = {
-  oninit: ({state}) => Object.assign(state, {measure: 'CPU or memory', width: 1000}),
+  oninit({state, attrs: {nodes}}) {
+    Object.assign(
+        state,
+        {measure: 'CPU or memory', width: 1000, nodes, hosts: new Map(), stopping: new AbortController()});
+    watchUse(state, state.stopping.signal);
+  },
   oncreate({state, dom}) {
     state.room = new ResizeObserver(() => {
       const zoom = parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
@@ -145,13 +182,16 @@ export const NodeMap = {
     });
     state.room.observe(dom);
   },
-  onremove: ({state}) => state.room.disconnect(),
-  view({state, attrs: {nodes, hosts}}) {
+  onremove: ({state}) => (state.room.disconnect(), state.stopping.abort()),
+  view({state, attrs: {nodes}}) {
+    state.nodes = nodes;
     const groups = arranged(nodes, kMeasures[state.measure]);
     if (nodes.length > kTilesMost) return m('.map', many(state, groups, nodes.length));
     return m(
         '.map',
         groups.map(
-            ([name, cells]) => [groups.length > 1 && m('h3', name), m('ul.tiles', cells.map(tile(hosts)))]));
+            ([name, cells]) =>
+                [groups.length > 1 && m('h3', name),
+                 m('ul.tiles', cells.sort(troubleFirst).map(tile(state.hosts)))]));
   },
 };

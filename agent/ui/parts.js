@@ -4,7 +4,9 @@ import m from 'mithril';
 
 import {token} from './api.js';
 import {leaveForProvider, oidcMethods, signIn} from './sign_in.js';
-import {ago, command, dated, hostPort, percent, short} from './words.js';
+import {ago, causeName, command, dated, hostPort, percent, short} from './words.js';
+import {staleness} from './cluster.js';
+import {prose} from './text.js';
 
 export const kRoot = '/ui';
 
@@ -42,32 +44,53 @@ export const onDate = (time) => m('time', {title: ago(time)}, dated(time));
 
 // What has merely started is not yet good, and what has finished has no colour.
 const kColours = {
-  good:
-      ['ready', 'alive', 'successful', 'passing', 'eligible', 'healthy', 'leader', 'routed', 'valid', 'done'],
-  started: ['running', 'pending', 'starting', 'initializing', 'deploying', 'ordering'],
+  good: [
+    'ready', 'alive', 'successful', 'passing', 'eligible', 'healthy', 'leader', 'routed', 'valid', 'done',
+    'passed', 'kept'
+  ],
+  started: ['running', 'pending', 'starting', 'initializing', 'deploying', 'ordering', 'judging'],
   bad: [
     'failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader', 'behind', 'crash loop', 'last run failed',
     'failing', 'failing checks', 'restarting', 'unavailable', 'critical', 'expired'
   ],
   odd: [
     'degraded', 'draining', 'ineligible', 'disconnected', 'unknown', 'paused', 'left', 'needs promotion',
-    'warning'
+    'no answer', 'over-budget', 'warning'
   ],
 };
-// A state as a word with a colour: the word alone says all.
-export function badge(word) {
-  const colour = Object.keys(kColours).find((name) => kColours[name].includes(word)) || 'plain';
+const colourOf = (word) => Object.keys(kColours).find((name) => kColours[name].includes(word)) || 'plain';
+// What has ended stays true when the state is old.
+const kOutcomes = ['successful', 'done', 'passed'];
+
+// A state as a word with a colour: the word alone says all. old: the state may have changed since, so it is
+// not shown as good.
+export function badge(word, colour = colourOf(word), old = staleness()) {
+  if (old && ['good', 'started'].includes(colour) && !kOutcomes.includes(word))
+    return m('span.badge.old', `was ${word}`);
   return m('span.badge', {class: colour}, word);
+}
+
+// The colour of the worst of these problems; undefined if there is none.
+export const toneOf = (problems) =>
+    (problems.some((one) => one.Severity === 'critical') ? 'bad' :
+         problems.length                                 ? 'odd' :
+                                                           undefined);
+
+// The state of an object that may have problems, the worst first. They decide its colour, and their cause
+// replaces a word that tells of no fault.
+export function rated(word, problems) {
+  if (!problems.length) return badge(word);
+  return badge(['bad', 'odd'].includes(colourOf(word)) ? word : causeName(problems[0]), toneOf(problems));
 }
 
 // A part of a whole, from 0 to 1.
 export const bar = (name, part, attrs) =>
     m('progress', {max: 1, value: Math.min(part, 1) || 0, 'aria-label': name, ...attrs});
 const fullness = (name, part) => bar(name, part, {class: part >= 0.9 ? 'full' : ''});
-// used: what of the whole is really in use, if that is known.
-export const share = (name, part, used) => m('.share', [
-  m('span', name), fullness(name, part), m('span', percent(part)),
-  used >= 0 && m('span.none', ` ${percent(used)} used`)
+// What is in use of something, or undefined if that is not known, and what is reserved of it.
+export const share = (name, used, reserved) => m('.share', [
+  m('span', name), used >= 0 ? fullness(name, used) : m('span.none', 'not known'),
+  m('span', used >= 0 && percent(used)), reserved >= 0 && m('small', `${percent(reserved)} reserved`)
 ]);
 // How much of something is taken, as a pair for facts().
 export const meter =
@@ -85,7 +108,7 @@ export const section = (name, ...content) => m('section', {'aria-label': name}, 
 export const events = (list) =>
     m('ul.events', {tabindex: 0, 'aria-label': 'Events'},
       list.reverse().map(
-          ([time, kind, text]) => m('li', [when(time), m('span', [m('strong', kind), ' ', text])])));
+          ([time, kind, text]) => m('li', [when(time), m('span', [m('strong', kind), ' ', prose(text)])])));
 
 // A labelled field that edits given[name].
 export const field = (given, name, label, more, tag = 'input') => m('label', [
@@ -113,10 +136,18 @@ export const inShell = (...words) =>
     m('p.shell',
       [m('span', 'The same in a shell: '), m('code', words.length > 1 ? command(...words) : words[0])]);
 
-export const problem = (error) => m('p.problem', {role: 'alert'}, error.message || String(error));
+export const problem = (error) => m('p.problem', {role: 'alert'}, prose(error.message || String(error)));
 // Of an answer: a text, or a list of them.
 export const warnings = (said) =>
-    said?.length > 0 && m('p.warning', {role: 'status'}, [said].flat().join('\n'));
+    said?.length > 0 && m('p.warning', {role: 'status'}, prose([said].flat().join('\n')));
+
+// Somebody who has not signed in yet has done nothing wrong, and is told of no refusal.
+function tokenTrouble(error) {
+  if (!error || !token.get()) return null;
+  return warnings(
+      /not found|expired/i.test(error.message) ? 'The cluster does not know this token, or it has expired.' :
+                                                 `This page needs another token. ${error.message}.`);
+}
 
 // attrs: the refusal that a token may change, if there was one.
 export const TokenForm = {
@@ -124,14 +155,20 @@ export const TokenForm = {
   view({state, attrs}) {
     const use = (event) => {
       event.preventDefault();
+      signIn.error = null;
       token.set((state.secret || '').trim());
     };
     const leave = (name) => () =>
         leaveForProvider(name).catch((error) => ((signIn.error = error), m.redraw()));
-    return m('form.token', {onsubmit: use}, [
-      title('Access token'),
-      m('p', attrs.error ? `The agent says: ${attrs.error.message}. ` : 'You are anonymous. ',
-        'Enter the secret id of a token; this tab keeps it until it is closed.'),
+    return m('form.token.card', {onsubmit: use}, [
+      title('Sign in'),
+      tokenTrouble(attrs.error),
+      m('p.shell',
+        [
+          'Where your commands reach this cluster, this opens the pages and signs you in: ',
+          m('code', 'nomad ui')
+        ]),
+      m('p', 'Or enter the secret id of a token. This tab keeps it until it is closed.'),
       m('label',
         [
           'Secret id ', m('input', {
@@ -150,24 +187,19 @@ export const TokenForm = {
                    }) => m('button.main', {type: 'button', onclick: leave(name)}, `Sign in with ${name}`)),
         ]),
       signIn.error && problem(signIn.error),
-      inShell('nomad acl token self'),
     ]);
   },
 };
 
 // The page once its data is there; until then, or if it cannot be had, what is known.
 export function once(live, draw) {
-  if (!live.ready)
-    return m(
-        'p', {role: 'status'}, live.connected ? 'Loading …' : 'The agent does not answer; trying again.');
+  if (!live.ready) return m('p.none', {role: 'status'}, 'Loading …');
   const error = live.errors[live.main];
   if (error?.needsToken) return m(TokenForm, {error});
   if (error) return [title('Not available'), problem(error)];
   return [
-    live.leaderless &&
-        m('p.problem', {role: 'alert'},
-          'The servers have no leader: what you see may be old, and nothing can be changed.'),
-    !live.connected && m('p.problem', {role: 'status'}, 'The connection to the agent is lost; trying again.'),
+    !live.connected && !staleness() &&
+        warnings('This page has lost its connection, and may be old; trying again.'),
     draw(live.data),
   ];
 }

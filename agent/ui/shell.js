@@ -89,6 +89,7 @@ class Session {
     if (exited) this.end(`It ended with exit code ${result?.exit_code || 0}.`);
   }
   resize(dom) {
+    if (!dom.clientWidth) return;  // another tab of the page is shown
     const [cols, rows] = sizeOf(dom);
     if (cols === this.terminal.cols && rows === this.terminal.rows) return;
     this.terminal.resize(cols, rows);

@@ -2,8 +2,10 @@
 // The URLs that the ingress serves, and their requests.
 import m from 'mithril';
 
+import {problemsOf, urlProblems} from './cluster.js';
 import {Live} from './live.js';
-import {badge} from './parts.js';
+import {badge, rated, toneOf} from './parts.js';
+import {prose} from './text.js';
 import {count, sum} from './words.js';
 
 // A server asks all nodes for each reading.
@@ -17,16 +19,23 @@ export const urlLink = (url) =>
     (/^https?:\/\/[^*]+$/.test(url) ? m('a', {href: url, rel: 'noreferrer noopener', target: '_blank'}, url) :
                                       url);
 
-export const served = ({Trouble: trouble}) => (trouble ? [badge('warning'), ` ${trouble}`] : badge('routed'));
+// route: a URL as the ingress reports it, of the job with this id. What keeps a URL from working may be a
+// problem of the whole job.
+export function served(id, namespace, {URL: url, Trouble: trouble}) {
+  const own = urlProblems(id, namespace, url), ofJob = problemsOf(['job'], id, namespace);
+  if (own.length) return [rated('routed', own), ' ', prose(trouble || own[0].Detail)];
+  return trouble ? [badge('not served', toneOf(ofJob) || 'odd'), ' ', prose(trouble)] : badge('routed');
+}
 
-// Those of the last hour, in words. live: from liveTraffic(). `about` chooses among the routes.
-export function requests(live, about) {
+// Those of the last hour, in words. live: from liveTraffic(). `about` chooses among the routes. Errors have
+// the severity of the job's problems.
+export function requests(live, about, problems) {
   if (!live?.ready) return '';
   if (!live.data.usage) return m('span.none', {title: live.errors.usage.message}, 'not known');
   const all = (live.data.usage.Routes || []).filter((one) => about(one.Route)).map((one) => one.Traffic);
   const errors = sum(all.map((one) => one.Errors));
   return [
     `${count(sum(all.map((one) => one.Requests)), 'request')}, `,
-    errors ? m('span.badge.bad', count(errors, 'error')) : 'no errors',
+    errors ? badge(count(errors, 'error'), toneOf(problems) || 'odd') : 'no errors',
   ];
 }

@@ -3,6 +3,7 @@
 import m from 'mithril';
 
 import {address, change} from './api.js';
+import {prose} from './text.js';
 import {count, obstacles} from './words.js';
 
 // failed: the scheduler's figures by group. remedies: those of a plan, by group.
@@ -10,8 +11,8 @@ export const reasons = (failed, remedies) =>
     Object.entries(failed || {})
         .map(([group, metric]) => m('.reason', [
                m('strong', `${count(1 + metric.CoalescedFailures, 'allocation')} of ${group}. `),
-               obstacles(metric).join(' '),
-               remedies?.[group] && m('div', `What would help: ${remedies[group].join('; or ')}.`),
+               prose(obstacles(metric).join(' ')),
+               remedies?.[group] && m('div', prose(`What would help: ${remedies[group].join('; or ')}.`)),
              ]));
 
 // An evaluation does not say by how much nodes are short; a plan of the job as it is does.

@@ -79,11 +79,11 @@ const firstIn = (report) => Math.min(...[report.Tasks, report.Nodes, report.Rout
 const timesOf = (report) =>
     ({from: firstIn(report), to: Date.parse(report.To), step: report.Step / 1e6, marks: report.marks});
 
-// `figure`: the value of a point's Use.
+// `figure`: the value of a point's Use. A figure without a limit is that of a fault.
 function pastChart(report, name, points, figure, reserved, say, limit) {
   return chart(
       name, points.map((one) => [Date.parse(one.Time), figure(one.Use)]), reserved, say,
-      {...timesOf(report), limit});
+      {...timesOf(report), limit, fault: limit === ''});
 }
 
 // A shorter range has finer steps. So it is the first choice if it has all that was measured.
@@ -150,7 +150,7 @@ function routeCharts(report, {Route: {URL: url}, Points: points, Traffic: all}) 
   const draw = (figure) => chart(
       `${figure} of ${url}`,
       steps.map((time) => [time, (known.get(time)?.[figure] || 0) * 60e3 / times.step]), 0, perMinute,
-      {...times, limit: ''});
+      {...times, limit: '', fault: figure === 'Errors'});
   return m('.charts', [draw('Requests'), all.Errors > 0 && draw('Errors')]);
 }
 

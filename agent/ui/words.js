@@ -49,12 +49,17 @@ export function ago(time) {
   const text = span(Math.abs(seconds));
   return seconds < 0 ? `in ${text}` : `${text} ago`;
 }
-export const lasted = (since) => span(Math.max(0, Math.round((Date.now() - moment(since)) / 1000)));
+// Empty if the beginning is not known.
+export const lasted = (since) =>
+    (moment(since) ? span(Math.max(0, Math.round((Date.now() - moment(since)) / 1000))) : '');
 export function span(seconds) {
   for (const [unit, length] of [['d', 86400], ['h', 3600], ['min', 60]])
     if (seconds >= 2 * length) return `${Math.floor(seconds / length)} ${unit}`;
   return `${seconds} s`;
 }
+
+// Of a problem: "disk full".
+export const causeName = (problem) => problem.Cause?.replaceAll('_', ' ') || problem.Severity;
 
 const kResources = {
   memory: 'too little memory left',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A dev agent on loopback, with ports and a directory of its own.
+// An agent on loopback, with ports and a directory of its own.
 import {spawn} from 'node:child_process';
 import {mkdtempSync, openSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {createServer} from 'node:net';
@@ -38,8 +38,35 @@ export async function eventually(what, look, good, more = () => '') {
 
 export class Agent {
   static async start(program, settings = '') {
+    const agent = await Agent.launch(program, () => settings, ['-dev']);
+    await agent.until('/v1/status/leader', (leader) => leader !== '');
+    return agent;
+  }
+
+  // Each is a server and a client, and has a name of the list.
+  static async startCluster(program, names) {
+    const agents = [];
+    for (const name of names) {
+      const joins = agents.map((one) => `"127.0.0.1:${one.serf}"`);
+      agents.push(await Agent.launch(
+          program,
+          ({folder, rpc, serf}) => `name = "${name}"
+        data_dir = "${folder}/data"
+        advertise { rpc = "127.0.0.1:${rpc}" serf = "127.0.0.1:${serf}" }
+        server { enabled = true bootstrap_expect = ${names.length} server_join { retry_join = [${
+              joins}] retry_interval = "1s" } }
+        client { enabled = true }`));
+    }
+    await agents[0].until(
+        '/v1/nodes', (all) => all.filter((one) => one.Status === 'ready').length === names.length);
+    return agents;
+  }
+
+  // settings: makes further configuration for the agent.
+  static async launch(program, settings, flags = []) {
     const agent = new Agent();
     const [http, rpc, serf] = await freePorts(3);
+    Object.assign(agent, {rpc, serf});
     agent.folder = mkdtempSync(join(tmpdir(), 'nomad-web-agent-'));
     agent.url = `http://${kAddress}:${http}`;
     const config = join(agent.folder, 'agent.hcl');
@@ -50,12 +77,13 @@ export class Agent {
       plugin "raw_exec" { config { enabled = true } }
       // Leaves the host's own Consul and container engines alone.
       consul { address = "unix://${agent.folder}/none.sock" }
-      client { options = { "driver.denylist" = "docker,podman" } }
-      ${settings}`);
+      client { options = { "driver.denylist" = "docker,podman" } }`);
+    const more = join(agent.folder, 'more.hcl');
+    writeFileSync(more, settings(agent));
     const log = openSync(join(agent.folder, 'log'), 'w');
-    agent.process = spawn(program, ['agent', '-dev', `-config=${config}`], {stdio: ['ignore', log, log]});
+    agent.process = spawn(
+        program, ['agent', ...flags, `-config=${config}`, `-config=${more}`], {stdio: ['ignore', log, log]});
     agent.ended = new Promise((resolve) => agent.process.once('exit', resolve));
-    await agent.until('/v1/status/leader', (leader) => leader !== '');
     return agent;
   }
 
@@ -96,7 +124,10 @@ export class Agent {
     await this.until(
         '/v1/allocations', (all) => all.every((one) => !['running', 'pending'].includes(one.ClientStatus)),
         token);
-    this.process.kill();
+    await this.end('SIGTERM');
+  }
+  async end(signal) {
+    this.process.kill(signal);
     await this.ended;
     rmSync(this.folder, {recursive: true, force: true});
   }

@@ -164,6 +164,7 @@ class Tab {
     const page = await this.value('location.href + "\\n" + document.body.innerText.slice(0, 3000)');
     throw new Error(`not in time: ${expression}\n${last.error || ''}\n${page}`);
   }
+  matches(pattern) { return this.until(`${pattern}.test(document.body.innerText)`); }
   shows(text) { return this.until(`document.body.innerText.includes(${JSON.stringify(text)})`); }
 
   // Waits for an element, and does something with it. Both are one step in the page, which could else be
@@ -172,6 +173,12 @@ class Tab {
   click(element) { return this.act(element, 'one => one.click()'); }
   // Presses the button or link with exactly this text, the topmost dialog's if one is open.
   press(text) { return this.click(named(text, `(${kDialog} || document)`)); }
+  // Presses a tab of a job's page, and waits until that is shown.
+  async turnTo(text) {
+    await this.click(named(text, 'document.querySelector(".tabs")'));
+    await this.until(
+        `document.querySelector(".tabs [aria-current=page]").innerText === ${JSON.stringify(text)}`);
+  }
   // Presses an action's button once no dialog is open, and the same in the dialog that asks.
   async confirm(text) {
     await this.click(`!${kDialog} && ${named(text, 'document')}`);

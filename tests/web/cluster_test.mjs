@@ -32,11 +32,13 @@ export default {
   async 'servers, services, and that access control is disabled'({tab, url}) {
     await tab.open(`${url}/ui/servers`);
     await tab.shows('leader\thealthy');
+    await tab.press('Applications');
     await tab.press('Services');
     await tab.shows(kBold);
     await tab.press('front');
     await tab.shows('nomad service info front');
     await tab.until(`!!document.querySelector("td td a[target=_blank]")`);
+    await tab.press('Cluster');
     await tab.press('Access');
     await tab.shows('Access control is disabled');
   },
@@ -121,6 +123,7 @@ export default {
       await agent.ask('PUT', '/v1/jobs', {Job: parsed}, secret);
       await tab.shows('late');
       // Who may manage access makes a policy, and a token with it.
+      await tab.press('Cluster');
       await tab.press('Access');
       await tab.press('Create a policy');
       await tab.type('form label input', 'watcher');
@@ -153,7 +156,7 @@ export default {
       const reader = await agent.ask('PUT', '/v1/acl/token', {Type: 'client', Policies: ['reader']}, secret);
       await tab.type('input[type=password]', reader.SecretID);
       await tab.press('Use this token');
-      await tab.press('Jobs');
+      await tab.press('Applications');
       await tab.press('late');
       await tab.confirm('Stop');
       const refusal = 'Permission denied: the request needs the capability submit-job';

@@ -19,7 +19,7 @@ export default {
       await tab.press('Add a domain');
     };
     await agent.run(job('guarded', group('g', {count: 0, more})));
-    await tab.open(`${url}/ui/jobs/guarded`);
+    await tab.open(`${url}/ui/jobs/guarded?tab=domains`);
     await tab.shows('the ingress is off');
     await add();
     await tab.shows('a new domain would bypass');
@@ -43,7 +43,7 @@ export default {
     await agent.run(project('copy', 'copy.example.com'));
     await tab.open(`${url}/ui/domains`);
     await tab.shows('live.example.com');
-    await tab.open(`${url}/ui/jobs/copy`);
+    await tab.open(`${url}/ui/jobs/copy?tab=domains`);
     await tab.press('Add a domain');
     await tab.type('dialog input', 'live.example.com');
     await tab.press('Add a domain');
@@ -53,5 +53,42 @@ export default {
     await tab.press('Add a domain');
     await tab.shows('Version 1, submitted');
     for (const name of ['live', 'copy']) await agent.ask('DELETE', `/v1/job/${name}?purge=true`);
+  },
+
+  async 'a pasted URL is accepted or refused in a sentence, and a path or wildcard of another job needs a question'(
+      {tab, url, agent}) {
+    const site = (name, block) => job(name, group('g', {
+                                        count: 0,
+                                        more: `network { port "http" {} }
+      service { name = "${name}" port = "http" provider = "nomad" ${block} }`
+                                      }));
+    await agent.run(site('pathed', 'ingress { host = "api.example.com" path = "/v1" }'));
+    await agent.run(site('wild', 'ingress { host = "*.blogs.example.com" }'));
+    await agent.run(site('pasted', ''));
+    await agent.until(
+        '/v1/ingress', (all) => ['pathed', 'wild'].every((id) => all.Jobs?.some((one) => one.JobID === id)));
+    await tab.open(`${url}/ui/jobs/pasted?tab=domains`);
+    await tab.press('Add a domain');
+    const refusals = {
+      'https://new.example.com/cart?id=1':
+          'Enter only the domain, new.example.com: a path, a port or a password can be set only in your file.',
+      'two words': 'This is no domain: enter a name such as shop.example.com.',
+      'http://api.example.com/':
+          'pathed serves api.example.com, and pasted would get a part of its visitors.',
+      'under_score.example.com': 'This is no domain: enter a name such as shop.example.com.',
+      'anna.blogs.example.com':
+          'wild serves *.blogs.example.com, and pasted would get a part of its visitors.',
+    };
+    for (const [typed, refusal] of Object.entries(refusals)) {
+      await tab.type('dialog input', typed);
+      await tab.press('Add a domain');
+      await tab.until(`document.querySelector("dialog [role=alert]").innerText === "${refusal}"`);
+    }
+    assert.equal((await agent.ask('GET', '/v1/job/pasted')).Version, 0);
+    await tab.type('dialog input', ' https://Bücher.example.com/ ');
+    await tab.press('Add a domain');
+    const added = await agent.until('/v1/job/pasted', (one) => one.Version === 1);
+    assert.equal(added.TaskGroups[0].Services[0].Ingress[0].Host, 'xn--bcher-kva.example.com');
+    for (const name of ['pathed', 'wild', 'pasted']) await agent.ask('DELETE', `/v1/job/${name}?purge=true`);
   },
 };

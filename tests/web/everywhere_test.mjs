@@ -88,6 +88,23 @@ export default {
     await tab.until('!document.querySelector("dialog") && document.activeElement.innerText === "Stop"');
   },
 
+  async 'six entries of the navigation lead to all lists'({tab, url}) {
+    await tab.open(`${url}/ui/`);
+    const links = (selector) => `[...document.querySelectorAll("header ${selector}")]`;
+    const entries = await tab.until(`${links('.entry > a')}.map(one => one.pathname).join(" ")`);
+    assert.equal(entries.split(' ').length, 6);
+    const reached = new Set(entries.split(' '));
+    for (const path of entries.split(' ')) {
+      await tab.click(`${links('.entry > a')}.find(one => one.pathname === "${path}")`);
+      await tab.until(`${links('[aria-current=true]')}[0].pathname === "${path}"`);
+      for (const below of await tab.value(`${links('.below a')}.map(one => one.pathname)`))
+        reached.add(below);
+    }
+    const lists =
+        'access-control alerts clients domains evaluations history images jobs procedures servers services storage variables';
+    assert.deepEqual([...reached].sort(), ['', ...lists.split(' ')].map((name) => `/ui/${name}`));
+  },
+
   async 'the pages are small, and run no script but their own'({tab, url}) {
     let bytes = 0;
     for (const name of ['', 'app.js', 'app.css', 'icon.svg']) {
@@ -114,7 +131,11 @@ export default {
     const pages = {
       overview: ['', 'What would help'],
       jobs: ['jobs', 'steady'],
-      job: ['jobs/web@default', 'Versions'],
+      job: ['jobs/web@default', 'Addresses'],
+      logs: ['jobs/web@default?tab=logs', 'tick'],
+      shell: ['jobs/web@default?tab=shell', 'Open a shell'],
+      usage: ['jobs/web@default?tab=usage', 'Last '],
+      versions: ['jobs/web@default?tab=versions', 'current'],
       blocked: ['jobs/huge', 'What would help'],
       run: ['jobs/run', 'Plan'],
       allocation: [`allocations/${alloc}`, 'MB reserved'],

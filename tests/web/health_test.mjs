@@ -17,17 +17,20 @@ export default {
     await agent.run(
         job('looping', group('g', {command: `echo 'no database ${kBold}' >&2; echo calm; exit 7`, more})));
     await tab.open(`${url}/ui/`);
-    await tab.shows('Job looping\tcritical\ttask g keeps failing: Exit Code: 7');
+    await tab.matches(/critical\s+job looping: crash loop[^]*task g keeps failing: Exit Code: 7/);
     await lookAt(tab, 'overview-broken');
     await tab.press('looping');
     await tab.until(`${heading}.includes("crash loop")`);
-    await tab.shows(`| no database ${kBold}`);
-    assert.deepEqual(
-        await tab.value('[...document.querySelectorAll("h2")].slice(0, 2).map(one => one.innerText)'),
-        ['What is wrong', 'Output']);
+    await tab.until(`document.querySelector(".stderr").innerText.includes("no database ${kBold}")`);
+    assert.doesNotMatch(await tab.value('document.querySelector(".stderr").innerText'), /calm/);
+    assert.equal(await tab.value('document.querySelector("h2").innerText'), 'What is wrong');
+    assert.equal(
+        await tab.value('document.querySelector(".remedy code").innerText'), 'nomad job logs looping');
     assert.equal(await tab.value('document.querySelectorAll("main b").length'), 0);
     await lookAt(tab, 'crash-loop');
-    await tab.type('[aria-label=Output] input', 'ca+lm');
+    await tab.turnTo('Logs');
+    await tab.shows(`| no database ${kBold}`);
+    await tab.type('.tab input', 'ca+lm');
     await tab.key('Enter');
     await tab.until('/^[^<]+calm$/.test(document.querySelector(".log").innerText)');
     await agent.ask('DELETE', '/v1/job/looping?purge=true');
@@ -72,14 +75,28 @@ export default {
     await tab.until(`${heading}.includes("last run failed")`);
     await tab.shows('0 3 1 1 *');
     await tab.shows('Next run');
-    await tab.shows('| disk full');
     await lookAt(tab, 'periodic');
+    await tab.turnTo('Logs');
+    await tab.shows('| disk full');
     await tab.press('Overview');
     await tab.until(`${attention}.includes("nightly")`);
     await agent.run(nightly('true'));
     await agent.ask('PUT', '/v1/job/nightly/periodic/force');
     await tab.until(`!${attention}.includes("nightly")`);
     await agent.ask('DELETE', '/v1/job/nightly?purge=true');
+  },
+
+  async 'a failed update shows the stderr of the instance that it has rejected'({tab, url, agent}) {
+    const release = (command) => agent.run(job(
+        'rejected', `update { canary = 1 min_healthy_time = "2s" }\n${group('g', {command, more: kOnce})}`));
+    await release('echo old >&2; sleep 1000');
+    await agent.deployed('rejected');
+    await release('echo no such table >&2; echo no such table >&2; exit 1');
+    await agent.until(
+        '/v1/problems', (all) => all.some((one) => one.Name === 'rejected' && one.Cause === 'update_failed'));
+    await tab.open(`${url}/ui/jobs/rejected`);
+    await tab.until('document.querySelector(".stderr .log").innerText === "no such table (repeated)"');
+    await agent.ask('DELETE', '/v1/job/rejected?purge=true');
   },
 
   async 'a plan has durations as a job file has them'({tab, url}) {
@@ -99,6 +116,8 @@ export default {
       'csi/volumes': 'storage',
       'settings/tokens': 'access-control',
     };
+    await tab.open(`${url}/ui/jobs/steady/versions`);
+    await tab.shows('nomad job history steady');
     for (const [from, to] of Object.entries(leads)) {
       await tab.open(`${url}/ui/${from}`);
       await tab.until(`location.pathname === "/ui/${to}" && !!document.querySelector("h1")`);

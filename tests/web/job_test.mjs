@@ -2,6 +2,7 @@
 // Jobs: running, changing and stopping them.
 import assert from 'node:assert/strict';
 
+import {lookAt} from './everywhere_test.mjs';
 import {group, job, kWeb} from './jobs.mjs';
 
 export default {
@@ -47,6 +48,7 @@ export default {
     await tab.confirm('Promote');
     await agent.until('/v1/job/web/deployment', (one) => one.Status === 'successful');
     await tab.until(`!document.body.innerText.includes("Deployment in progress")`);
+    await tab.turnTo('Versions');
     await tab.click(`[...document.querySelectorAll("summary")]
       .find(one => one.innerText.startsWith("Version ${before + 1},"))`);
     await tab.shows('tock');
@@ -170,24 +172,72 @@ export default {
     await register('second-sesame');
     await tab.open(`${url}/ui/jobs/timed`);
     await tab.shows('scheduled: 0 3 * * *');
-    await tab.until('document.body.textContent.includes("Env[PASSWORD]")');
-    assert.doesNotMatch(await tab.value('document.body.textContent'), /sesame/);
     const buttons = () =>
         tab.value('[...document.querySelectorAll("main button")].map(one => one.textContent).join()');
-    assert.doesNotMatch(await buttons(), /\b(Scale|Change)\b/);
+    assert.doesNotMatch(await buttons(), /\bScale\b/);
+    await tab.turnTo('Environment');
+    await tab.shows('only with compose up');
+    assert.doesNotMatch(await buttons(), /\bChange\b/);
+    assert.doesNotMatch(await tab.value('document.body.textContent'), /sesame/);
+    await tab.turnTo('Versions');
+    await tab.until('document.body.textContent.includes("Env[PASSWORD]")');
+    assert.doesNotMatch(await tab.value('document.body.textContent'), /sesame/);
     assert.match(await buttons(), /Return to version 0/);
     await tab.press('Stop');
     await tab.shows('Its scheduled services go on');
     await tab.press('Cancel');
     await register('second-sesame', {compose_renewing: 'volume'});
     await tab.shows('Version 2, submitted');
-    await tab.until('!document.body.textContent.includes("Return to version")');
+    await tab.until('!/Return to version|Roll back/.test(document.body.textContent)');
     await agent.ask('DELETE', '/v1/job/timed?purge=true');
+  },
+
+  async 'logs, a shell and the rollback are on the first screen, and the rollback skips a bad version'(
+      {tab, url, agent}) {
+    const version = (n, more) => agent.run(
+        job('undone', `update { min_healthy_time = "0s" ${more} }\n${group('g', {memory: 20 + n})}`));
+    await version(0, '');
+    await agent.deployed('undone');
+    await version(1, 'canary = 1');
+    await version(2, 'canary = 1');
+    await tab.size(375, 667);
+    await tab.open(`${url}/ui/jobs/undone`);
+    await tab.until(
+        `["Logs", "Shell", "Roll back"].every(text => [...document.querySelectorAll("main a, main button")]
+      .find(one => one.innerText === text).getBoundingClientRect().bottom < 400)`);
+    await tab.press('Roll back');
+    await tab.shows('nomad job revert undone 0');
+    await lookAt(tab, 'roll-back');
+    // What was deployed while the dialog is open is not undone unseen.
+    await version(3, 'canary = 1');
+    await tab.press('Roll back');
+    await tab.until('/version/.test(document.querySelector("dialog [role=alert]").innerText)');
+    await tab.press('Cancel');
+    await tab.shows('Version 3, submitted');
+    await tab.confirm('Roll back');
+    const now = await agent.until('/v1/job/undone', (one) => one.Version === 4);
+    assert.equal(now.TaskGroups[0].Tasks[0].Resources.MemoryMB, 20);
+    await agent.ask('DELETE', '/v1/job/undone?purge=true');
+  },
+
+  async 'the shell of a job goes on behind its other tabs'({tab, url}) {
+    const enter = async (line) => {
+      await tab.act('document.querySelector(".terminal textarea")', 'one => one.focus()');
+      await tab.keys(`${line}\r`);
+    };
+    await tab.open(`${url}/ui/jobs/steady?tab=shell`);
+    await tab.press('Open a shell');
+    await enter('kept=$((6 * 7))');
+    await tab.turnTo('Logs');
+    await tab.shows('| tick');
+    await tab.turnTo('Shell');
+    await enter('echo $kept $NOMAD_JOB_NAME');
+    await tab.until('/42\\ssteady/.test(document.querySelector(".terminal").innerText)');
   },
 
   async 'a job returns to a version that is chosen from its list'({tab, url, agent}) {
     for (const memory of [20, 21, 22]) await agent.run(job('thrice', group('g', {count: 0, memory})));
-    await tab.open(`${url}/ui/jobs/thrice`);
+    await tab.open(`${url}/ui/jobs/thrice?tab=versions`);
     await tab.click(`[...document.querySelectorAll("summary")]
       .find(one => one.innerText.startsWith("Version 1,"))`);
     await tab.shows('Return to version 1');

@@ -14,6 +14,9 @@ import {group, job, kWeb} from './jobs.mjs';
 import overview from './overview_test.mjs';
 import {finish, runTests} from './runner.mjs';
 import signIn from './sign_in_test.mjs';
+import stale from './stale_test.mjs';
+import texts from './text_test.mjs';
+import upkeep from './upkeep_test.mjs';
 import usage from './usage_test.mjs';
 
 const tests = {
@@ -26,6 +29,9 @@ const tests = {
   ...alerts,
   ...domains,
   ...usage,
+  ...stale,
+  ...texts,
+  ...upkeep,
   ...signIn,
   ...everywhere
 };

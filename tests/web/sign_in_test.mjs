@@ -6,6 +6,7 @@ import {createServer} from 'node:http';
 
 import {Agent} from './agent.mjs';
 import {lookAt} from './everywhere_test.mjs';
+import {group, job} from './jobs.mjs';
 
 // It refuses the first visit and lets in the others. The code is the nonce, so nothing is remembered.
 async function startProvider() {
@@ -55,6 +56,63 @@ async function startProvider() {
 }
 
 export default {
+  async 'the sign-in names `nomad ui`, and tells of a refusal only after a token was given'({tab, program}) {
+    const agent = await Agent.start(program, 'acl { enabled = true }');
+    const {SecretID: secret} = await agent.ask('PUT', '/v1/acl/bootstrap');
+    try {
+      for (const path
+               of ['jobs/web', 'clients', 'servers', 'storage', 'domains', 'alerts', 'search/web',
+                   'access-control', '']) {
+        await tab.open(`${agent.url}/ui/${path}`);
+        await tab.shows('signs you in: nomad ui');
+        assert.doesNotMatch(await tab.value('document.body.innerText'), /denied/i, path);
+      }
+      await lookAt(tab, 'sign-in');
+      await tab.open(`${agent.url}/ui/?ott=00000000-0000-4000-8000-000000000000`);
+      await tab.shows('This link has expired, or was used. Run nomad ui again.');
+      await tab.type('input[type=password]', '00000000-0000-4000-8000-000000000000');
+      await tab.press('Use this token');
+      await tab.shows('The cluster does not know this token');
+      await tab.type('input[type=password]', secret);
+      await tab.press('Use this token');
+      await tab.shows('No job yet.');
+      await tab.shows('Nothing: all is well.');
+      await lookAt(tab, 'overview-empty');
+    } finally {
+      await agent.stop(secret);
+    }
+  },
+
+  async 'a problem has lines of stderr only for a token with read-logs'({tab, program}) {
+    const agent = await Agent.start(program, 'acl { enabled = true }');
+    const {SecretID: secret} = await agent.ask('PUT', '/v1/acl/bootstrap');
+    const ask = (path, body) => agent.ask('PUT', path, body, secret);
+    const signIn = async (name, rights) => {
+      await ask(
+          `/v1/acl/policy/${name}`,
+          {Name: name, Rules: `namespace "default" { capabilities = ${JSON.stringify(rights)} }`});
+      const {SecretID: own} = await ask('/v1/acl/token', {Type: 'client', Policies: [name]});
+      await tab.type('input[type=password]', own);
+      await tab.press('Use this token');
+    };
+    try {
+      const more = 'restart { attempts = 0 mode = "fail" }\n reschedule { attempts = 0 unlimited = false }';
+      const JobHCL = job('shop', group('g', {command: 'echo wrong password >&2; exit 1', more}));
+      await ask('/v1/jobs', {Job: await ask('/v1/jobs/parse', {JobHCL, Canonicalize: true})});
+      await tab.open(`${agent.url}/ui/`);
+      await signIn('jobs', ['list-jobs', 'read-job']);
+      await tab.shows('nomad job logs shop');
+      await tab.until('performance.getEntriesByType("resource").some(one => one.name.includes("/fs/logs/"))');
+      assert.doesNotMatch(
+          await tab.value('document.querySelector(".troubles").innerText'), /stderr|password|denied/);
+      await tab.press('Forget token');
+      await signIn('logs', ['list-jobs', 'read-job', 'read-logs']);
+      await tab.matches(/Last lines of stderr of g in \w{8}\s+wrong password/);
+    } finally {
+      await agent.stop(secret);
+    }
+  },
+
   async 'a provider signs a user in, who is back at the page and sees the cluster\'s label'({tab, program}) {
     const provider = await startProvider();
     const agent = await Agent.start(

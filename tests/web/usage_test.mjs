@@ -6,7 +6,7 @@ export default {
     await agent.until('/v1/usage', (all) => all.Nodes && all.Tasks?.some((task) => task.JobID === 'steady'));
     const drawn = (label) =>
         `document.querySelector('[aria-label^="${label}"] polyline')?.points.length >= 2`;
-    await tab.open(`${url}/ui/jobs/steady@default`);
+    await tab.open(`${url}/ui/jobs/steady@default?tab=usage`);
     await tab.until(drawn('Peak memory of g.g'));
     await tab.shows('20 MB reserved');
     await tab.act(`document.querySelector('[aria-label="Time shown"]')`, `one => {

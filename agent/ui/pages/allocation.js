@@ -6,14 +6,16 @@ import {ports} from '../addresses.js';
 import {address, change} from '../api.js';
 import {Checks} from '../checks.js';
 import {Files} from '../files.js';
-import {allocState, causes, needsAttention, verdict} from '../health.js';
+import {allocBadge, causes, needsAttention, verdict} from '../health.js';
 import {keyOf, Live} from '../live.js';
 import {Logs} from '../logs.js';
-import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
+import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, section, title, toneOf, when} from '../parts.js';
 import {Shell} from '../shell.js';
 import {Use} from '../use.js';
 
 import {command, count, short} from '../words.js';
+import {jobProblems, staleness} from '../cluster.js';
+import {prose} from '../text.js';
 
 const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== null &&
     status.Healthy !== undefined && (status.Healthy ? 'it was found healthy' : badge('unhealthy'));
@@ -22,7 +24,13 @@ function tasks(alloc, restart) {
   return Object.entries(alloc.TaskStates || {})
       .sort()
       .map(([name, task]) => m('article.card', {key: name}, [
-             m('h3', [name, ' ', badge(task.Failed ? 'failed' : task.State)]),
+             m('h3',
+               [
+                 name, ' ',
+                 badge(
+                     task.Failed ? 'failed' : task.State, undefined,
+                     staleness() || ['lost', 'unknown'].includes(alloc.ClientStatus))
+               ]),
              m('p',
                [
                  task.StartedAt && ['Started ', when(task.StartedAt)],
@@ -59,15 +67,16 @@ function draw(live, alloc, health) {
   const running = names.filter((name) => alloc.TaskStates[name].State === 'running');
   const open = ports(alloc);
   return [
-    title(alloc.Name, badge(allocState(alloc, health))),
-    own.length > 0 && m('.problem', causes(own)),
+    title(alloc.Name, allocBadge(alloc, health)),
+    own.length > 0 &&
+        m(toneOf(jobProblems(alloc.JobID, alloc.Namespace)) === 'odd' ? '.warning' : '.problem', causes(own)),
     facts([
       ['Id', m('span.id', alloc.ID)],
       ['Job', jobLink(alloc.JobID, alloc.Namespace)],
       ['Health of the job', health && verdict(health)],
       ['Node', nodeLink(alloc.NodeID, alloc.NodeName)],
       ['Wanted', [alloc.DesiredStatus, alloc.DesiredDescription && `: ${alloc.DesiredDescription}`]],
-      ['State', alloc.ClientDescription],
+      ['State', prose(alloc.ClientDescription)],
       ['Deployment', healthy(alloc)],
       ['Addresses', open.length > 0 && open],
       ['Created', when(alloc.CreateTime)],
@@ -91,10 +100,10 @@ function draw(live, alloc, health) {
     section('Tasks', names.length ? tasks(alloc, restart) : m('p.none', 'Not started yet.')),
     names.length > 0 &&
         [
-          section('Use in the last hour', m(Use, {alloc})),
           section('Output', m(Logs, {alloc: alloc.ID, tasks: names})),
-          section('Files', m(Files, {alloc: alloc.ID})),
           running.length > 0 && section('Shell', m(Shell, {alloc: alloc.ID, tasks: running})),
+          section('Use in the last hour', m(Use, {alloc})),
+          section('Files', m(Files, {alloc: alloc.ID})),
         ],
     inShell('nomad', 'alloc', 'status', short(alloc.ID)),
   ];

@@ -2,7 +2,7 @@
 // The list of allocations of a job or a node.
 import m from 'mithril';
 
-import {allocState} from '../health.js';
+import {allocBadge} from '../health.js';
 import {allocLink, badge, jobLink, nodeLink, when} from '../parts.js';
 import {Table} from '../table.js';
 
@@ -27,8 +27,7 @@ export const allocTable = (allocs, {of, health}) => m(Table, {
     [
       'Status',
       (alloc) =>
-          [badge(allocState(alloc, health)), ending(alloc),
-           alloc.DeploymentStatus?.Canary && [' ', badge('canary')]]
+          [allocBadge(alloc, health), ending(alloc), alloc.DeploymentStatus?.Canary && [' ', badge('canary')]]
     ],
     ...(of === 'node' ? [['Job', (alloc) => jobLink(alloc.JobID, alloc.Namespace)]] : []),
     ['Group', (alloc) => alloc.TaskGroup],

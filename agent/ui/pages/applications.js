@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: MPL-2.0
-// The top of the overview: the Compose projects, and the other jobs that have a URL.
+// The jobs as their owner sees them: the worst first, with their URLs, requests and backups.
 import m from 'mithril';
 
+import {applicationProblems, jobProblems, staleness} from '../cluster.js';
+import {allocations, needsAttention, statusOf, verdicts} from '../health.js';
 import {Live} from '../live.js';
-import {badge, facts, jobLink, link, section, when} from '../parts.js';
+import {jobLink, link, rated, when} from '../parts.js';
 import {deployHint, isProject} from '../project.js';
+import {Table} from '../table.js';
 import {liveTraffic, requests, urlLink} from '../traffic.js';
 import {count} from '../words.js';
 
-import {allocations, brokenFirst, statusOf} from './jobs.js';
 import {dataOf, kHostVolumes} from './volumes.js';
 
 // No event tells of certificates and backups.
 const kEvery = 5000;
-const kShown = 12, kUrlsShown = 3;
+const kShown = 12, kUrlsShown = 2;
+// That of the proxies, and of the orders of certificates.
+const kIngressNamespace = 'nomad-ingress';
 // The first is open to all, since a token may see only one of the others.
 const kPaths = {
   leader: '/v1/status/leader',
@@ -22,48 +26,106 @@ const kPaths = {
 };
 
 // An application's data is as safe as that of its least safe volume.
-function newestCopy(volumes) {
+function newestBackup({volumes}) {
   const without = volumes.filter((one) => !one.NewestBackup);
-  if (!volumes.length) return 'no volumes in use';
+  if (!volumes.length) return null;
   if (!without.length) return when(volumes.map((one) => one.NewestBackup).sort()[0]);
+  const none = without.every((one) => one.HasBackups) ? 'none yet' : 'none';
   return link(
-      '/storage', without.length === volumes.length ? 'none' : `none of ${count(without.length, 'volume')}`,
+      '/storage', without.length === volumes.length ? none : `none of ${count(without.length, 'volume')}`,
       {class: 'badge odd', title: without.map((one) => one.Name).join(', ')});
 }
 
-function card({live: {data}, traffic}, job, health, urls) {
-  const own = (route) => route.JobID === job.ID && route.Namespace === job.Namespace;
-  return m('li.card', {key: `${job.ID}@${job.Namespace}`}, [
-    m('.name', [jobLink(job.ID, job.Namespace), badge(statusOf(job, health))]),
-    urls.slice(0, kUrlsShown)
-        .map((one) => m('div', [urlLink(one.URL), one.Trouble && m('.none', one.Trouble)])),
-    urls.length > kUrlsShown && link('/domains', `and ${urls.length - kUrlsShown} more`),
-    facts([
-      ['Instances', allocations(job, health)],
-      ['Last hour', urls.length > 0 && requests(traffic, own)],
-      ['Deployed', when(job.SubmitTime)],
-      ['Newest backup', data.volumes && newestCopy(dataOf(job, data.volumes))],
-    ]),
-  ]);
+const isApplication = ({job, urls}) => isProject(job) || urls.length > 0;
+// The verdict counts too, since a token may not see the problems.
+const isBroken = ({problems, health}) => problems.length > 0 || needsAttention(health);
+
+function rank(row) {
+  const ranks = [
+    row.problems[0]?.Severity === 'critical', isBroken(row), row.health?.Health === 'deploying',
+    !row.job.Stop && isApplication(row), row.job.Status !== 'dead', true
+  ];
+  return ranks.indexOf(true);
 }
 
-// jobs: with their meta. health: from verdicts().
+function rowsOf(jobs, healths, {ingress, volumes = []}) {
+  const health = verdicts(healths);
+  const routed = new Map((ingress?.Jobs || []).map((one) => [`${one.JobID}@${one.Namespace}`, one.URLs]));
+  const rows = jobs.filter((job) => !job.ParentID).map((job) => {
+    const key = `${job.ID}@${job.Namespace}`, urls = routed.get(key) || [], own = dataOf(job, volumes);
+    return {key, job, urls, volumes: own, health: health(job), problems: applicationProblems(job, urls, own)};
+  });
+  // Among equals, a site has visitors who notice.
+  return rows.sort((a, b) => rank(a) - rank(b) || !a.urls.length - !b.urls.length);
+}
+
+function kindOf(job) {
+  if (isProject(job)) return 'Compose project';
+  return (job.Periodic ? 'periodic ' : job.ParameterizedJob ? 'parameterized ' : '') + job.Type;
+}
+
+const name = ({job}) =>
+    [m('strong', jobLink(job.ID, job.Namespace)),
+     job.Namespace !== 'default' && m('span.none', ` in ${job.Namespace}`)];
+
+const addresses = ({urls}) =>
+    [urls.slice(0, kUrlsShown).map((one) => m('div', {title: one.Trouble}, urlLink(one.URL))),
+     urls.length > kUrlsShown && link('/domains', `and ${urls.length - kUrlsShown} more`),
+];
+
+function columns(rows, traffic, all) {
+  const lastHour = ({job, urls}) => urls.length > 0 &&
+      requests(traffic, (route) => route.JobID === job.ID && route.Namespace === job.Namespace,
+               jobProblems(job.ID, job.Namespace));
+  const routed = rows.some((row) => row.urls.length);
+  return [
+    ['Name', name],
+    ['Health', ({job, health, problems}) => rated(statusOf(job, health), problems)],
+    ['Instances', ({job, health}) => allocations(job, health)],
+    routed && ['URL', addresses],
+    routed && !all && ['Last hour', lastHour],
+    (all || !routed) && ['Type', ({job}) => kindOf(job)],
+    ['Deployed', ({job}) => when(job.SubmitTime)],
+    rows.some((row) => row.volumes.length) && ['Backup', newestBackup],
+  ].filter(Boolean);
+}
+
+const nothingYet = () => m('.card.empty', [
+  m('h3', staleness() ? 'No job is known.' : 'No job yet.'),
+  deployHint('deploy a project'),
+  m('p.shell', ['Or paste a job file: ', link('/jobs/run', 'open the editor')]),
+]);
+
+// jobs: with their meta. all: every job, with a search; else the first few, and every broken one.
 export const Applications = {
   oninit: ({state}) => void (state.live = new Live(kPaths, {every: kEvery})),
   onremove: ({state}) => [state.live, state.traffic].forEach((live) => live?.stop()),
-  view({state, attrs: {jobs, health, problems}}) {
+  view({state, attrs: {jobs, healths, all}}) {
     const {ingress} = state.live.data;
-    const urls =
-        new Map((ingress?.Jobs || []).map((one) => [`${one.JobID}@${one.Namespace}`, one.URLs || []]));
-    const urlsOf = (job) => urls.get(`${job.ID}@${job.Namespace}`) || [];
-    if (ingress?.Enabled && urls.size && !state.traffic) state.traffic = liveTraffic();
-    const all = jobs.filter((job) => isProject(job) || urlsOf(job).length).sort((a, b) => a.Stop - b.Stop);
-    const shown = brokenFirst(all, problems).slice(0, kShown);
-    return section(
-        'Applications',
-        all.length > 0 &&
-            m('ul.tiles.applications', shown.map((job) => card(state, job, health(job), urlsOf(job)))),
-        all.length > kShown && m('p', link('/jobs', `${all.length - kShown} more are among the jobs`)),
-        deployHint('deploy a project'));
+    if (!all && ingress?.Enabled && ingress.Jobs?.length && !state.traffic) state.traffic = liveTraffic();
+    const rows = rowsOf(jobs, healths, state.live.data)
+                     .filter((row) => all || isBroken(row) || row.job.Namespace !== kIngressNamespace);
+    if (!rows.length) return nothingYet();
+    const shown = all ? rows : rows.slice(0, Math.max(kShown, rows.filter(isBroken).length));
+    const words = ({
+      job,
+      health,
+      urls
+    }) => [job.ID, job.Name, job.Namespace, statusOf(job, health), ...urls.map((one) => one.URL)].join(' ');
+    return m('.applications', [
+      m(Table, {
+        name: all ? 'jobs' : 'applications',
+        rows: shown,
+        most: all ? undefined : shown.length,
+        key: (row) => row.key,
+        text: all && words,
+        columns: columns(shown, state.traffic, all),
+      }),
+      shown.length < rows.length &&
+          m('p',
+            link(
+                '/jobs',
+                `${(rows.length - shown.length).toLocaleString('en')} more, without known problems`)),
+    ]);
   },
 };

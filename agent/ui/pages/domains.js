@@ -4,9 +4,11 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {address} from '../api.js';
+import {jobProblems, problemsOf, urlProblems} from '../cluster.js';
 import {Live} from '../live.js';
-import {badge, facts, field, inShell, jobLink, once, section, title, when} from '../parts.js';
+import {facts, field, inShell, jobLink, once, rated, section, title, toneOf, when} from '../parts.js';
 import {Table} from '../table.js';
+import {prose} from '../text.js';
 import {liveTraffic, requests, served, urlLink} from '../traffic.js';
 import {command} from '../words.js';
 
@@ -19,20 +21,26 @@ export const routesOf = (ingress) =>
             (job) => (job.URLs ||
                       []).map((one, i) => ({...job, ...one, key: `${i} ${job.JobID}@${job.Namespace}`})));
 
+function gravity({JobID: id, Namespace: namespace, URL: url, Trouble: trouble}) {
+  const tone = toneOf([...urlProblems(id, namespace, url), ...(trouble ? jobProblems(id, namespace) : [])]);
+  return tone === 'bad' ? 2 : Number(Boolean(tone || trouble));
+}
+
 const routes = (traffic, ingress) => m(Table, {
   name: 'domains',
-  rows: routesOf(ingress),
+  rows: routesOf(ingress).sort((a, b) => gravity(b) - gravity(a)),
   none: 'No job has a domain.',
   key: (one) => one.key,
   text: (one) => `${one.URL} ${one.JobID} ${one.Namespace}`,
   columns: [
     ['URL', (one) => urlLink(one.URL)],
     ['Job', (one) => jobLink(one.JobID, one.Namespace)],
-    ['State', served],
+    ['State', (one) => served(one.JobID, one.Namespace, one)],
     [
       'Last hour',
       (one) => requests(
-          traffic, (route) => ['URL', 'JobID', 'Namespace'].every((name) => route[name] === one[name]))
+          traffic, (route) => ['URL', 'JobID', 'Namespace'].every((name) => route[name] === one[name]),
+          jobProblems(one.JobID, one.Namespace))
     ],
   ],
 });
@@ -78,7 +86,7 @@ const certificates = (live, all) => m(Table, {
   text: (one) => `${one.Name} ${one.Issued?.Names.join(' ')} ${one.State}`,
   columns: [
     ['Names', (one) => one.Issued?.Names.join(', ') || one.Name],
-    ['State', (one) => [badge(one.State), one.Failure && ` ${one.Failure}`]],
+    ['State', (one) => [rated(one.State, problemsOf(['certificate'], one.Name)), ' ', prose(one.Failure)]],
     ['Issuer', (one) => [one.Issued?.Issuer, one.Own && ' (your own)']],
     ['Expires', (one) => one.Issued && when(one.Issued.NotAfter)],
     ['Next order', (one) => !one.Own && when(one.NextOrder)],
@@ -102,7 +110,7 @@ function proxies({
     ['Proxies', `${ready} of ${ready + starting} ready`],
     ['Ports', `${settings.HTTPPort}, ${settings.HTTPSPort}`],
     ['CA', settings.Email ? settings.ACMEDirectory : 'none'],
-    ['Last change taken back', reverted],
+    ['Last change taken back', prose(reverted)],
   ]);
 }
 

@@ -9,6 +9,7 @@ import {Table} from '../table.js';
 import {inNamespace, short} from '../words.js';
 
 import {variablePath} from './variables.js';
+import {prose} from '../text.js';
 
 const kAtOnce = 500;
 // No event tells of alerts.
@@ -47,8 +48,8 @@ const changes = (list) => m(Table, {
   key: (one) => one.key,
   text: (one) => `${one.Kind || 'job'} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
   columns: [
-    ['When', (one) => onDate(one.Time)], ['Object', object], ['What', (one) => one.What], ['Asked by', asker],
-    ['Entry', (one) => one.Index]
+    ['When', (one) => onDate(one.Time)], ['Object', object], ['What', (one) => prose(one.What)],
+    ['Asked by', asker], ['Entry', (one) => one.Index]
   ],
 });
 
@@ -56,7 +57,9 @@ const chain = (links) =>
     m('ol', links.map((one, i) => m('li', [
                         i > 0 && 'because ',
                         object(one),
-                        ` ${one.What}, `,
+                        ' ',
+                        prose(one.What),
+                        ', ',
                         onDate(one.Time),
                         i === links.length - 1 && asker(one) && `, as asked by ${asker(one)}`,
                       ])));

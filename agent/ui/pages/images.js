@@ -5,14 +5,16 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {address} from '../api.js';
 import {Live} from '../live.js';
-import {field, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
+import {badge, field, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
+import {prose} from '../text.js';
 import {bytes, command, inNamespace} from '../words.js';
 
 // No event tells of images.
 const kEvery = 5000;
 const kPaths = {
   images: '/v1/images?namespace=*',
+  kept: '/v1/images/kept?namespace=*',
   logins: '/v1/registry/logins?namespace=*',
 };
 
@@ -42,6 +44,21 @@ const images = (live, all) => m(Table, {
     ['Copies', (one) => one.Copies?.map(copy)],
     ['Namespace', (one) => one.Namespace],
     ['Change', (one) => one.name && removeImage(live, one)],
+  ],
+});
+
+const kept = (rows) => m(Table, {
+  name: 'kept images',
+  rows,
+  none: 'None yet. The cluster keeps copies of the registry images that its jobs run.',
+  key: (one) => `${one.Namespace} ${one.Name} ${one.Architecture}`,
+  text: (one) => `${one.Name} ${one.Namespace} ${one.Jobs || ''}`,
+  columns: [
+    ['Image', (one) => m('span', {title: one.Name}, one.Name.replace(/(@sha256:.{12}).*/, '$1'))],
+    ['State', (one) => [badge(one.State, one.State === 'failed' ? 'odd' : undefined), ' ', prose(one.Error)]],
+    ['Size', (one) => one.Bytes > 0 && bytes(one.Bytes)],
+    ['Used by', (one) => one.Jobs?.map((job) => [jobLink(job, one.Namespace), ' '])],
+    ['Copies', (one) => one.Copies?.map(copy)],
   ],
 });
 
@@ -94,6 +111,7 @@ const draw = (live, data) =>
          'Pushed images', images(live, data.images || []),
          m('p.shell',
            ['A project pushes the images that it builds. For others: ', m('code', 'nomad image push NAME')])),
+     !live.errors.kept && section('Copies of registry images', kept(data.kept || [])),
      section(
          'Registry logins',
          live.errors.logins ? m('p.none', `Not shown: ${live.errors.logins.message}.`) :

@@ -4,22 +4,29 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {addresses} from '../addresses.js';
 import {address} from '../api.js';
-import {changes} from '../diff.js';
+import {applicationProblems} from '../cluster.js';
+import {allocations, statusOf, verdicts} from '../health.js';
+import {JobLogs} from '../job_logs.js';
 import {Live} from '../live.js';
-import {badge, bar, facts, inShell, inSpace, jobLink, once, section, title, warnings, when} from '../parts.js';
-import {deployHint, isProject, isRenewing, isScheduled, revision} from '../project.js';
+import {badge, facts, inShell, inSpace, jobLink, jobPath, link, once, rated, section, title, warnings, when} from '../parts.js';
+import {deployHint, isProject, revision} from '../project.js';
 import {Table} from '../table.js';
-import {Unplaced} from '../unplaced.js';
+import {urlLink} from '../traffic.js';
 import {JobUsage} from '../use.js';
-import {command, count, inNamespace} from '../words.js';
+import {command, inNamespace} from '../words.js';
 
 import {allocTable, inOrder} from './allocations.js';
 import {jobActions} from './job_actions.js';
-import {domains} from './job_domains.js';
-import {output, Schedule, showOutput, why} from './job_health.js';
-import {jobTable, statusOf} from './jobs.js';
+import {domains, takesDomains} from './job_domains.js';
+import {Schedule, why} from './job_health.js';
+import {JobShell} from './job_shell.js';
+import {deployment, releases, rollBack, versions} from './job_versions.js';
+import {UnderWay} from './procedures.js';
 import {environment, services} from './project.js';
-import {jobVolumes} from './volumes.js';
+import {dataOf, JobVolumes} from './volumes.js';
+
+// No event tells of certificates, backups and procedures.
+const kRelatedEvery = 3000;
 
 class View {
   constructor([id, namespace]) {
@@ -48,9 +55,23 @@ class View {
           namespace
         },
     );
+    // The first is open to all, since a token may see only some of the others.
+    this.related = new Live(
+        {
+          leader: '/v1/status/leader',
+          ingress: own('/ingress'),
+          volumes: address`/v1/volumes?type=host&namespace=${namespace}`
+        },
+        {every: kRelatedEvery});
   }
+  urls() { return this.related.data.ingress?.URLs || []; }
+  volumes() { return dataOf(this.live.data.job, this.related.data.volumes || []); }
+  problems() { return applicationProblems(this.live.data.job, this.urls(), this.volumes()); }
   path(part) { return address`/v1/job/${this.id}` + part; }
-  change(method, path, body) { return this.live.change(method, path, body); }
+  async change(method, path, body) {
+    await this.live.change(method, path, body);
+    await this.related.reload();
+  }
   async revise(job, groups, edit) {
     await this.change(
         'PUT', address`/v1/jobs?namespace=${this.namespace}`, await revision(job, groups, edit));
@@ -102,140 +123,115 @@ function groups(view, {job, summary}) {
       }));
 }
 
-const revert = (view, job, label, version) => m(Action, {
-  label,
-  class: 'danger',
-  absent: job.TaskGroups.some(isRenewing),
-  question: `Version ${
-      version} is registered again, as the newest. Tasks that it replaces lose their files outside of volumes.${
-      job.TaskGroups.some(isScheduled) ? ' Scheduled services stay as they are.' : ''}`,
-  shell: view.shell('job revert', view.id, String(version)),
-  run: () => view.change('PUT', view.own('/revert'), {JobID: view.id, JobVersion: version}),
-});
-
-function deployment(view, {job, deployment: one, versions: list}) {
-  if (!one || !['running', 'paused', 'pending', 'blocked'].includes(one.Status)) return null;
-  const groups = Object.entries(one.TaskGroups || {});
-  const canaries = groups.some(([, group]) => group.DesiredCanaries > 0 && !group.Promoted);
-  const stable = list?.Versions?.find((job) => job.Stable && job.Version < one.JobVersion);
-  const action = (label, question, verb, body = {}) => m(Action, {
-    label,
-    question,
-    class: {promote: 'main', fail: 'danger'}[verb],
-    shell: view.shell(`deployment ${verb}`, one.ID.slice(0, 8)),
-    run: () => view.change(
-        'PUT', address`/v1/deployment/${verb === 'resume' ? 'pause' : verb}/${one.ID}`,
-        {DeploymentID: one.ID, ...body}),
-  });
-  return section(
-      'Deployment in progress', m('.card', [
-        m('p', [`Version ${one.JobVersion}: `, badge(one.Status), ` ${one.StatusDescription}.`]),
-        groups.map(
-            ([name, group]) =>
-                m('p',
-                  [
-                    `${name}: `,
-                    bar(`Healthy allocations of ${name}`, group.HealthyAllocs / group.DesiredTotal),
-                    ` ${group.HealthyAllocs} of ${group.DesiredTotal} healthy`,
-                    group.UnhealthyAllocs > 0 && `, ${group.UnhealthyAllocs} unhealthy`,
-                    group.DesiredCanaries > 0 &&
-                        `, ${count(group.DesiredCanaries, 'canary', 'canaries')} ${
-                            group.Promoted ? 'promoted' : 'to be promoted'}`,
-                  ])),
-        m('.buttons',
-          [
-            canaries &&
-                action(
-                    'Promote', 'The canaries take their places, and the other allocations are replaced.',
-                    'promote', {All: true}),
-            one.Status === 'paused' ?
-                action('Resume', 'The deployment goes on.', 'resume', {Pause: false}) :
-                action(
-                    'Pause', 'Nothing more is replaced until the deployment is resumed.', 'pause',
-                    {Pause: true}),
-            action(
-                'Fail', 'The deployment ends. A group with auto_revert returns to its last good version.',
-                'fail'),
-            stable && revert(view, job, 'Revert', stable.Version),
-          ])
-      ]));
-}
-
-const placement = (evals) => evals?.length > 0 &&
-    section('Not placed',
-            evals.map((evaluation) => m('.problem', {key: evaluation.ID}, m(Unplaced, {evaluation}))));
-
 // The links that the job's author gave. Other addresses than those of web pages could run scripts here.
 const links = (job) =>
     (job.UI?.Links || [])
         .filter((link) => /^https?:\/\//i.test(link.Url))
         .map((link) => [m('a', {href: link.Url, rel: 'noreferrer'}, link.Label || link.Url), ' ']);
 
-function versions(view, job, list) {
-  return list?.Versions &&
-      section(
-             'Versions',
-             list.Versions.map(
-                 (version, i) => m('details', {key: version.Version}, [
-                   m('summary',
-                     [
-                       `Version ${version.Version}, submitted `,
-                       when(version.SubmitTime),
-                       version.Stable && [' ', badge('stable')],
-                       version.VersionTag && [' ', badge(version.VersionTag.Name)],
-                     ]),
-                   i < list.Versions.length - 1 ?
-                       changes(list.Diffs?.[i], isProject(job) && !view.showsValues) :
-                       m('p.none', 'The first version that is kept.'),
-                   version.Version !== job.Version &&
-                       m('.buttons',
-                         revert(view, job, `Return to version ${version.Version}`, version.Version)),
-                 ])));
-}
+const about = (job) => section('About', facts([
+                                 ['Description', job.UI?.Description],
+                                 ['Links', links(job).length > 0 && links(job)],
+                                 ['Type', isProject(job) ? 'Compose project' : job.Type],
+                                 ['Priority', job.Priority],
+                                 ['Namespace', job.Namespace],
+                                 ['Datacenters', (job.Datacenters || []).join(', ')],
+                                 ['Node pool', job.NodePool],
+                                 ['Part of', job.ParentID && jobLink(job.ParentID, job.Namespace)],
+                               ]));
 
-function draw(view, data) {
-  const {job, health, healths, allocs = [], evals, children = [], versions: history} = data;
-  const template = (job.Periodic || job.ParameterizedJob) && !job.Dispatched;
-  const project = isProject(job);
+const runTable = (runs, health) => m(Table, {
+  name: 'runs',
+  rows: runs,
+  none: 'Not started yet.',
+  key: (job) => job.ID,
+  text: (job) => `${job.ID} ${statusOf(job, health(job))}`,
+  columns: [
+    ['Run', (job) => jobLink(job.ID, job.Namespace)],
+    ['Health', (job) => badge(statusOf(job, health(job)))],
+    ['Instances', (job) => allocations(job, health(job))],
+    ['Submitted', (job) => when(job.SubmitTime)],
+  ],
+});
+
+const isTemplate = (job) => (job.Periodic || job.ParameterizedJob) && !job.Dispatched;
+
+function status(view, data) {
+  const {job, health, healths, allocs = [], children = []} = data;
+  const template = isTemplate(job), project = isProject(job);
   const runs =
       children.filter((child) => child.ParentID === job.ID).sort((a, b) => b.CreateIndex - a.CreateIndex);
   return [
-    title(job.Name, badge(statusOf({...job, JobSummary: data.summary}, health))),
-    why(view, health),
-    output(view, health),
-    facts([
-      ['About', job.UI?.Description],
-      ['Links', links(job).length > 0 && links(job)],
-      ['Type', project ? 'Compose project' : job.Type],
-      ['Version', job.Version],
-      ['Priority', job.Priority],
-      ['Namespace', job.Namespace],
-      ['Datacenters', (job.Datacenters || []).join(', ')],
-      ['Node pool', job.NodePool],
-      ['Part of', job.ParentID && jobLink(job.ParentID, job.Namespace)],
-      ['Submitted', when(job.SubmitTime)],
-    ]),
-    jobActions(view, job, allocs, showOutput(view)),
-    project && deployHint('deploy or edit this project', job.Namespace),
-    warnings(view.live.warnings),
-    template && job.Periodic && m(Schedule, {view, job, runs: runs[0]?.ID}),
-    placement(evals),
+    why(view, data),
     deployment(view, data),
-    project && domains(view, job),
+    releases(view, data, true),
+    m(UnderWay, {
+      about: (one) => one.Namespace === job.Namespace &&
+          [job.ID, ...view.volumes().map((volume) => volume.Name)].includes(one.Subject)
+    }),
+    template && job.Periodic && m(Schedule, {view, job, runs: runs[0]?.ID}),
     !template && (project ? services : groups)(view, data),
-    !project && [domains(view, job), addresses(inOrder(allocs), data.services || [])],
-    jobVolumes(job),
-    project && environment(view, data),
-    template ? section('Last runs', jobTable(runs, healths, 'Not started yet.')) :
+    !project && addresses(inOrder(allocs), data.services || []),
+    template ? section('Last runs', runTable(runs, verdicts(healths))) :
                section('Allocations', allocTable(inOrder(allocs), {of: 'job', health})),
-    section('Usage', m(JobUsage, {id: view.id, namespace: view.namespace, versions: history?.Versions})),
-    versions(view, job, history),
+    about(job),
+    project && deployHint('deploy or edit this project', job.Namespace),
     inShell(view.shell('job status', view.id)),
+  ];
+}
+
+// Each has its name, whether a job has it, and its content. The address names one as ?tab=logs.
+const kTabs = {
+  status: ['Status', () => true, status],
+  logs: ['Logs', () => true, ({id, namespace}) => m(JobLogs, {id, namespace})],
+  shell: ['Shell', (job) => !isTemplate(job), () => null],
+  domains: ['Domains', takesDomains, (view, {job}) => domains(view, job)],
+  volumes: [
+    'Volumes', (job) => job.TaskGroups.some((group) => Object.keys(group.Volumes || {}).length),
+    (view) => m(JobVolumes, {view})
+  ],
+  environment: ['Environment', isProject, environment],
+  usage: [
+    'Usage', () => true,
+    ({id, namespace}, data) => m(JobUsage, {id, namespace, versions: data.versions?.Versions})
+  ],
+  versions: [
+    'Versions', () => true,
+    (view, data) => [releases(view, data), versions(view, data), inShell(view.shell('job history', view.id))]
+  ],
+};
+
+const kUrlsShown = 3;
+
+function draw(view, data, wanted) {
+  const {job, health, allocs = []} = data;
+  const tabs = Object.keys(kTabs).filter((name) => kTabs[name][1](job));
+  const shown = tabs.includes(wanted) ? wanted : 'status';
+  const tab = (name) => link(
+      jobPath(view.id, view.namespace) + (name === 'status' ? '' : `?tab=${name}`), kTabs[name][0],
+      {'aria-current': name === shown ? 'page' : 'false'});
+  view.hasShell ||= shown === 'shell';
+  return [
+    m('.top',
+      [
+        title(job.Name, rated(statusOf({...job, JobSummary: data.summary}, health), view.problems())),
+        jobActions(view, job, allocs, rollBack(view, data)),
+      ]),
+    m('p.tally',
+      [
+        view.urls().slice(0, kUrlsShown).map((one) => m('span', urlLink(one.URL))),
+        m('span.none', [`Version ${job.Version}, submitted `, when(job.SubmitTime)]),
+      ]),
+    m('nav.tabs', {'aria-label': `Parts of ${job.Name}`}, tabs.map(tab)),
+    warnings(view.live.warnings),
+    m('div', [m('.tab', {key: shown, class: shown}, kTabs[shown][2](view, data))]),
+    // A shell goes on behind the other tabs.
+    view.hasShell && m('div', {hidden: shown !== 'shell'}, m(JobShell, {job, allocs})),
   ];
 }
 
 export const Job = {
   oninit: ({state, attrs}) => (state.job = new View(inSpace(attrs.id, attrs.namespace))),
-  onremove: ({state}) => state.job.live.stop(),
-  view: ({state}) => once(state.job.live, (data) => draw(state.job, data)),
+  onremove: ({state}) => [state.job.live, state.job.related].forEach((live) => live.stop()),
+  view: ({state, attrs}) => once(state.job.live, (data) => draw(state.job, data, attrs.tab)),
 };

@@ -3,15 +3,14 @@
 import m from 'mithril';
 
 import {Action} from '../action.js';
-import {address, request} from '../api.js';
-import {Live} from '../live.js';
-import {check, choice, field, link, section} from '../parts.js';
+import {change} from '../api.js';
+import {hostIn} from '../cluster.js';
+import {domainOf, rivalOf} from '../domain_name.js';
+import {check, choice, field, link, problem, section} from '../parts.js';
 import {composeCommand, isProject} from '../project.js';
 import {Table} from '../table.js';
 import {served, urlLink} from '../traffic.js';
 
-// No event tells of certificates.
-const kEvery = 3000;
 // So that no request goes to a container that does not listen yet.
 const kListens = {
   Name: 'listens',
@@ -48,7 +47,7 @@ function serviceAt(job, group, name, port) {
   return all.at(-1);
 }
 
-const hostOf = (given) => (given.host || '').trim().toLowerCase();
+const hostOf = (given) => domainOf(given.host).host;
 
 function keeping(job, given) {
   const host = hostOf(given) || 'HOST', project = isProject(job);
@@ -65,21 +64,16 @@ function keeping(job, given) {
 const deployCommand = (view, job) =>
     (isProject(job) ? composeCommand(job.Namespace, 'up') : view.shell('job run', 'FILE'));
 
-// Another job that serves the whole host. Other namespaces cannot share it.
-async function otherServer(job, host) {
-  const {Jobs} = await (await request('GET', '/v1/ingress')).json();
-  const serves = ({URL}) => /^https?:\/\/([^/:]+)(:\d+)?\/?$/.exec(URL)?.[1] === host;
-  return Jobs
-      ?.find((one) => one.Namespace === job.Namespace && one.JobID !== job.ID && one.URLs?.some(serves))
-      ?.JobID;
-}
-
 // Stops at the first attempt, after which the dialog offers a box to tick.
 async function confirmSharing(job, given, host) {
-  const other = await otherServer(job, host);
-  if (!other || (given.shares && given.taken === host)) return;
+  const rival = rivalOf(await change('GET', '/v1/ingress'), job, host);
+  if (!rival || (given.shares && given.taken === host)) return;
+  const theirs = hostIn(rival.URL);
+  if (rival.Namespace !== job.Namespace && theirs === host)
+    throw new Error(`${rival.JobID} in the namespace ${rival.Namespace} serves ${
+        host}, and two namespaces cannot share a domain.`);
   Object.assign(given, {taken: host, shares: false});
-  throw new Error(`${other} serves ${host}, and ${job.ID} would get a part of its visitors.`);
+  throw new Error(`${rival.JobID} serves ${theirs}, and ${job.ID} would get a part of its visitors.`);
 }
 
 function addDomain(view, job) {
@@ -99,19 +93,20 @@ function addDomain(view, job) {
                  given, 'port', 'Port in the container',
                  {type: 'number', min: 1, max: 65535, required: true}),
          check(given, 'https', 'HTTPS, with a certificate'),
-         given.taken === hostOf(given) && check(given, 'shares', 'Share the visitors'),
+         given.taken && given.taken === hostOf(given) && check(given, 'shares', 'Share the visitors'),
          keeping(job, given),
   ],
     shell: () => deployCommand(view, job),
     async run(given) {
-      const [name, group] = all[given.target], host = hostOf(given);
+      const [name, group] = all[given.target], {host, refusal} = domainOf(given.host);
+      if (refusal) throw new Error(refusal);
       // A second block would share the requests of the first.
       if (job.TaskGroups.flatMap(blocksIn).some((one) => one.Host === host && !one.Path))
         throw new Error(`${job.ID} has the domain ${host} already.`);
       if (servicesIn(group).some(isGuarded))
         throw new Error(`${
             name} has a guard, such as a password, that a new domain would bypass. Add the domain in your file.`);
-      if (isProject(job)) await confirmSharing(job, given, host);
+      await confirmSharing(job, given, host);
       return view.revise(job, [group.Name], (next) => {
         const service = isProject(job) ? serviceAt(job, next, name, given.port) :
                                          servicesIn(next).find((one) => one.Name === name && one.PortLabel);
@@ -123,7 +118,7 @@ function addDomain(view, job) {
 
 // With all its paths, since one that is left might have been guarded by another. Routers of tags stay.
 function removeDomain(view, job, url) {
-  const host = /^https?:\/\/([^/:]+)/.exec(url)?.[1];
+  const host = hostIn(url);
   const groups = job.TaskGroups.filter((group) => host && blocksIn(group).some((one) => one.Host === host));
   return m(Action, {
     label: 'Remove',
@@ -143,29 +138,22 @@ function removeDomain(view, job, url) {
   });
 }
 
-const Domains = {
-  oninit: ({state, attrs: {job}}) => void (
-      state.live =
-          new Live({report: address`/v1/job/${job.ID}/ingress?namespace=${job.Namespace}`}, {every: kEvery})),
-  onremove: ({state}) => state.live.stop(),
-  view({state: {live: {data: {report}, errors, ready}}, attrs: {view, job}}) {
-    return section(
-        'Domains',
-        errors.report ? m('p.none', `Not shown: ${errors.report.message}.`) :
-                        ready && m(Table, {
-                          name: 'domains',
-                          rows: (report.URLs || []).map((one, i) => ({...one, key: `${i} ${one.URL}`})),
-                          most: 10,
-                          key: (one) => one.key,
-                          columns: [
-                            ['URL', (one) => urlLink(one.URL)], ['State', served],
-                            ['Change', (one) => removeDomain(view, job, one.URL)]
-                          ],
-                        }),
-        (report?.Faults || []).map((fault) => m('p.problem', `Not accepted: ${fault}`)),
-        m('.buttons', [addDomain(view, job), link('/domains', 'All domains and certificates')]));
-  },
-};
+export const takesDomains = (job) => ['service', 'system'].includes(job.Type) && targets(job).length > 0;
 
-export const domains = (view, job) => ['service', 'system'].includes(job.Type) && targets(job).length > 0 &&
-    m(Domains, {view, job});
+export function domains(view, job) {
+  const {data: {ingress: report}, errors, ready} = view.related;
+  const table = () => m(Table, {
+    name: 'domains',
+    rows: view.urls().map((one, i) => ({...one, key: `${i} ${one.URL}`})),
+    none: 'No domain yet.',
+    key: (one) => one.key,
+    columns: [
+      ['URL', (one) => urlLink(one.URL)], ['State', (one) => served(job.ID, job.Namespace, one)],
+      ['Change', (one) => removeDomain(view, job, one.URL)]
+    ],
+  });
+  return section(
+      'Domains', errors.ingress ? m('p.none', `Not shown: ${errors.ingress.message}.`) : ready && table(),
+      (report?.Faults || []).map((fault) => problem(`Not accepted: ${fault}`)),
+      m('.buttons', [addDomain(view, job), link('/domains', 'All domains and certificates')]));
+}

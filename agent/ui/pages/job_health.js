@@ -1,32 +1,30 @@
 // SPDX-License-Identifier: MPL-2.0
-// The top of a job's page: what is wrong with it, and what it writes. view: that of its page.
+// The top of a job's page: what is wrong with it, and when it runs next. view: that of its page.
 import m from 'mithril';
 
 import {change} from '../api.js';
 import {causes, needsAttention, verdict} from '../health.js';
-import {JobLogs} from '../job_logs.js';
-import {facts, inShell, section, when} from '../parts.js';
+import {facts, section, when} from '../parts.js';
+import {prose} from '../text.js';
+import {Unplaced} from '../unplaced.js';
 
-import {OwnProblems} from './troubles.js';
+import {ownProblems} from './troubles.js';
 
-export function why(view, health) {
-  const about = (one) => one.Kind === 'job' && one.Name === view.id && one.Namespace === view.namespace;
-  if (!needsAttention(health))
-    return [health?.Reason && m('p', {role: 'status'}, health.Reason), m(OwnProblems, {about})];
-  return section(
-      'What is wrong',
-      m('.problem',
-        [m('p', verdict(health)), health.Causes?.length > 0 ? causes(health.Causes) : health.Reason]),
-      inShell(view.shell('why', view.id)));
+// The list of problems follows the verdict by a moment, and a run of a periodic job is not in it.
+export function why(view, {health, evals = []}) {
+  const problems = view.problems(), own = problems.find((one) => one.Kind === 'job');
+  const reasons = needsAttention(health) && health.Causes?.length > 0 && causes(health.Causes);
+  const unplaced = (evaluation) => m('.card', {key: evaluation.ID}, m(Unplaced, {evaluation}));
+  const more = (one) => one === own && one.Cause !== 'unplaced' && reasons;
+  return [
+    ownProblems(problems, {blocked: evals, more}),
+    !problems.length && needsAttention(health) &&
+        section('What is wrong', m('.card', [m('p', verdict(health)), reasons || prose(health.Reason)])),
+    !problems.length && !needsAttention(health) && health?.Reason &&
+        m('p', {role: 'status'}, prose(health.Reason)),
+    evals.length > 0 && own?.Cause !== 'unplaced' && section('Not placed', evals.map(unplaced)),
+  ];
 }
-
-// It takes a connection to each node, so a job that is well shows it on request.
-export function output(view, health) {
-  if (needsAttention(health) && health.Health !== 'blocked') view.showsOutput = true;
-  return view.showsOutput ? section('Output', m(JobLogs, {id: view.id, namespace: view.namespace})) : null;
-}
-export const showOutput = (view) => !view.showsOutput &&
-    m('button', {type: 'button', onclick: () => (view.showsOutput = true)}, 'Show output');
 
 // Only a plan says when the next run is; a token that may not plan the job does without.
 async function findNext(state, {view, job, runs}) {

@@ -12,7 +12,9 @@ import {bytes, command, count, dated, mhz, releaseOf, short, size, sum} from '..
 import {allocTable, inOrder} from './allocations.js';
 import {states} from './nodes.js';
 import {UnderWay} from './procedures.js';
-import {OwnProblems} from './troubles.js';
+import {ownProblems} from './troubles.js';
+import {nodeProblems, staleness} from '../cluster.js';
+import {prose} from '../text.js';
 
 const kEnded = ['complete', 'failed', 'lost'];
 // By the flag of the command: in words, and in nanoseconds.
@@ -139,7 +141,7 @@ function draw(live, {node, allocs = []}) {
   const volumes = Object.entries(node.HostVolumes || {});
   return [
     title(node.Name, states(node)),
-    m(OwnProblems, {about: (one) => one.Kind === 'node' && one.Name === node.Name}),
+    ownProblems(nodeProblems(node.Name)),
     facts([
       ['Id', m('span.id', node.ID)],
       ['Address', node.HTTPAddr],
@@ -155,8 +157,8 @@ function draw(live, {node, allocs = []}) {
     warnings(live.warnings),
     drain(node, allocs),
     node.DrainStrategy && m(UnderWay),
-    node.NodeResources && use(node, allocs),
     node.Status === 'ready' && m(InUse, {id: node.ID, cpu: node.NodeResources?.Cpu.CpuShares}),
+    node.NodeResources && use(node, allocs),
     node.Status === 'ready' && section('Usage', m(NodeUsage, {id: node.ID})),
     section('Allocations', allocTable(inOrder(allocs), {of: 'node'})),
     section('Drivers', m(Table, {
@@ -167,8 +169,9 @@ function draw(live, {node, allocs = []}) {
                 ['Driver', ([name]) => name],
                 [
                   'State',
-                  ([, driver]) => (
-                      driver.Healthy ? badge('healthy') : [badge('unhealthy'), ' ', driver.HealthDescription])
+                  ([, driver]) =>
+                      (driver.Healthy ? badge('healthy', 'good', staleness() || node.Status !== 'ready') :
+                                        [badge('unhealthy', 'odd'), ' ', prose(driver.HealthDescription)])
                 ],
               ],
             })),

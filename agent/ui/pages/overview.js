@@ -1,128 +1,75 @@
 // SPDX-License-Identifier: MPL-2.0
-// The cluster at a glance: the applications, what needs somebody, and then how much there is of everything.
+// The cluster at a glance: what needs somebody, the applications, and the machines.
 import m from 'mithril';
 
-import {address, request} from '../api.js';
-import {verdicts} from '../health.js';
-import {Live, pause} from '../live.js';
-import {NodeMap, realUse, stateOf} from '../map.js';
-import {badge, inShell, jobLink, link, once, section, share, title} from '../parts.js';
-import {count, sum} from '../words.js';
+import {allProblems, serverProblems, staleness} from '../cluster.js';
+import {Live} from '../live.js';
+import {NodeMap, stateOf} from '../map.js';
+import {inShell, link, once, section, title} from '../parts.js';
+import {count} from '../words.js';
 
 import {Applications} from './applications.js';
-import {allocations, brokenFirst, statusOf} from './jobs.js';
+import {kJobs} from './jobs.js';
 import {UnderWay} from './procedures.js';
-import {liveHealth} from './servers.js';
-import {liveProblems, troubles} from './troubles.js';
+import {troubles} from './troubles.js';
 
 const kBlockedAsked = 200;
-const kJobsShown = 12;
-// Only a node knows how much of it is in use.
-const kHosts = {
-  asked: 25,
-  every: 20000
-};
+// No event tells of changes among servers.
+const kServersEvery = 5000;
 
 const kPaths = {
-  jobs: '/v1/jobs?namespace=*&meta=true',
-  healths: '/v1/jobs/health?namespace=*',
+  ...kJobs,
   nodes: '/v1/nodes/use',
   blocked: `/v1/evaluations?namespace=*&status=blocked&per_page=${kBlockedAsked}`,
 };
 const kTopics = ['Job', 'JobHealth', 'Evaluation', 'Allocation', 'Node'];
 
-// Asks the nodes that have most of their disk reserved, one at a time.
-async function watchHosts({live, hosts, stopping: {signal}}) {
-  const taken = (node) => node.Allocated.DiskMB / (node.Capacity.DiskMB || 1);
-  while (!signal.aborted) {
-    const ready = document.hidden ? [] : (live.data.nodes || []).filter((node) => node.Status === 'ready');
-    for (const {ID: id} of ready.sort((a, b) => taken(b) - taken(a)).slice(0, kHosts.asked))
-      await request('GET', address`/v1/client/stats?node_id=${id}`, {signal})
-          .then((answer) => answer.json())
-          .then((stats) => hosts.set(id, stats), () => hosts.delete(id));
-    m.redraw();
-    await pause(kHosts.every, signal);
-  }
-}
+const some = (list, name, state, has) =>
+    `${list.filter(has).length.toLocaleString('en')} of ${count(list.length, name)} ${state}`;
 
-// "3 running, 1 pending" below a link to the list.
-function tally(path, name, states) {
-  const counts = new Map();
-  for (const state of states) counts.set(state, (counts.get(state) || 0) + 1);
-  return m('.card', [
-    m('h2', link(path, count(states.length, name))),
-    m('ul.tally',
-      [...counts]
-          .sort((a, b) => b[1] - a[1])
-          .map(([state, n]) => m('li', [n.toLocaleString('en'), ' ', badge(state)]))),
+// The servers are those of the gossip, which goes on without a leader. One that the leader has dropped has
+// "left", and counts while it is a problem.
+function machines(nodes, members) {
+  const servers = (members?.Members || [])
+                      .filter(
+                          (one) => one.Tags.region === members.ServerRegion &&
+                              (one.Status !== 'left' || serverProblems(one).length));
+  const stale = staleness();
+  return m('p.tally', [
+    link(
+        '/clients',
+        some(nodes, 'node', stale ? 'last known as ready' : 'ready', (one) => stateOf(one) === 'ready')),
+    servers.length > 0 && stale !== 'unreachable' &&
+        link('/servers', some(servers, 'server', 'alive', (one) => one.Status === 'alive')),
   ]);
 }
 
-function reserved(nodes, hosts) {
-  const ready = nodes.filter((node) => node.Status === 'ready');
-  const of = (name) =>
-      sum(ready.map((node) => node.Allocated[name])) / (sum(ready.map((node) => node.Capacity[name])) || 1);
-  const used = realUse(ready, hosts);
-  return m('.card', [
-    m('.none', 'Reserved'), share('CPU', of('CPU'), used.cpu), share('Memory', of('MemoryMB'), used.memory),
-    share('Disk', of('DiskMB'), used.disk)
-  ]);
-}
-
-const attention = ({live: {data, errors}, problems}) => section(
-    'Needs attention', troubles(problems, data.blocked),
-    Object.entries(errors).map(([name, error]) => m('p.none', `Not shown (${name}): ${error.message}.`)));
-
-function newest(jobs, health, problems) {
-  const tile = (job) => m('li.card', [
-    m('.name', [jobLink(job.ID, job.Namespace), badge(statusOf(job, health(job)))]),
-    m('.none', allocations(job, health(job)) || 'no allocations'),
-  ]);
-  const shown =
-      brokenFirst([...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime), problems).slice(0, kJobsShown);
-  return section(
-      jobs.length > kJobsShown ? 'Broken and newest jobs' : 'Jobs',
-      jobs.length ? m('ul.tiles', shown.map(tile)) :
-                    m('p', ['No job yet. ', link('/jobs/run', 'Run a job')]));
-}
-
-function draw(state, {jobs: all, healths, nodes}) {
-  const health = verdicts(healths);
-  const jobs = all.filter((job) => !job.ParentID);
-  const servers = state.servers.data.health?.Servers;
-  state.watching ||= watchHosts(state);
+function problemTally() {
+  const n = (severity) => allProblems().filter((one) => one.Severity === severity).length;
+  const [critical, warnings] = [n('critical'), n('warning')];
   return [
-    title('Overview'),
-    m(Applications, {jobs, health, problems: state.problems.data.problems}),
-    attention(state),
-    m(UnderWay),
-    m('.cards',
-      [
-        tally('/jobs', 'job', jobs.map((job) => statusOf(job, health(job)))),
-        nodes && tally('/clients', 'node', nodes.map(stateOf)),
-        servers && tally('/servers', 'server', servers.map((one) => (one.Healthy ? 'healthy' : 'unhealthy'))),
-        nodes && reserved(nodes, state.hosts),
-      ]),
-    nodes?.length > 0 && section('Nodes by use', m(NodeMap, {nodes, hosts: state.hosts})),
-    newest(jobs, health, state.problems.data.problems),
-    m('p', link('/history', 'History: the changes and alerts of the cluster')),
-    inShell('nomad', 'status'),
+    critical > 0 && m('span.badge.bad', `${critical.toLocaleString('en')} critical`),
+    warnings > 0 && m('span.badge.odd', count(warnings, 'warning')),
   ];
 }
+
+const draw = ({live, servers}, {jobs, healths, nodes, blocked}) =>
+    [title('Overview', problemTally()),
+     section('Needs attention', troubles(blocked)),
+     m(UnderWay),
+     section('Applications', m(Applications, {jobs, healths})),
+     nodes &&
+         section('Machines', machines(nodes, servers.data.members), nodes.length > 0 && m(NodeMap, {nodes})),
+     Object.entries(live.errors).map(([name,
+                                       error]) => m('p.none', `Not shown (${name}): ${error.message}.`)),
+     inShell('nomad', 'why'),
+];
 
 export const Overview = {
   oninit: ({state}) => Object.assign(state, {
     live: new Live(kPaths, {topics: kTopics}),
-    servers: liveHealth(),
-    problems: liveProblems(),
-    hosts: new Map(),
-    stopping: new AbortController(),
+    servers: new Live({members: '/v1/agent/members'}, {every: kServersEvery}),
   }),
-  onremove({state}) {
-    state.live.stop();
-    state.servers.stop();
-    state.problems.stop();
-    state.stopping.abort();
-  },
+  onremove: ({state}) => [state.live, state.servers].forEach((live) => live.stop()),
   view: ({state}) => once(state.live, (data) => draw(state, data)),
 };

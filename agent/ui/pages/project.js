@@ -4,7 +4,7 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {ports} from '../addresses.js';
-import {allocState} from '../health.js';
+import {allocBadge, allocState} from '../health.js';
 import {allocLink, badge, check, field, section} from '../parts.js';
 import {composeCommand, endOf, isRenewing, isScheduled} from '../project.js';
 import {Table} from '../table.js';
@@ -40,11 +40,11 @@ const scale = (view, job, group) => m(Action, {
 export function services(view, {job, health, allocs = []}) {
   const live = (group) => allocs.filter(
       (one) => one.TaskGroup === group.Name && one.DesiredStatus === 'run' &&
-          ['pending', 'running'].includes(one.ClientStatus));
+          ['pending', 'running', 'unknown'].includes(one.ClientStatus));
   const running = (group) => live(group).filter((one) => one.ClientStatus === 'running');
   const state = ({group}) => {
-    const states = [...new Set(live(group).map((one) => allocState(one, health)))];
-    if (states.length) return states.map((one) => [badge(one), ' ']);
+    const states = new Map(live(group).map((one) => [allocState(one, health), one]));
+    if (states.size) return [...states.values()].map((one) => [allocBadge(one, health), ' ']);
     if (isScheduled(group)) return ['scheduled: ', m('code', group.Meta.compose_schedule)];
     return badge(job.Stop || !group.Count ? 'stopped' : endOf(job, group, allocs) || 'waiting');
   };
@@ -135,24 +135,22 @@ export function environment(view, data) {
       (isScheduled(one.group) ? m('span.none', 'only with compose up') :
                                 !data.job.Stop && changeValue(view, data, one, changeable));
   const toggle = {type: 'button', onclick: () => (view.showsValues = !view.showsValues)};
-  return all.length > 0 &&
-      section(
-             'Environment', m(Table, {
-               name: 'environment',
-               rows: all,
-               most: 10,
-               key: (one) => `${one.task.Name} ${one.name} ${one.attachment}`,
-               text: (one) => `${one.task.Name} ${one.name}`,
-               columns: [
-                 ['Service', (one) => one.task.Name],
-                 ['Variable', (one) => m('code', one.name)],
-                 ['From', (one) => (one.attachment ? '.env or the shell' : 'the Compose file')],
-                 ['Value', value],
-                 ['Change', button],
-               ],
-             }),
-             all.some((one) => !one.attachment) &&
-                 m('.buttons',
-                   m('button', toggle,
-                     `${view.showsValues ? 'Hide' : 'Show'} the values of the Compose file`)));
+  return section(
+      'Environment', m(Table, {
+        name: 'environment',
+        rows: all,
+        none: 'No service has a variable.',
+        key: (one) => `${one.task.Name} ${one.name} ${one.attachment}`,
+        text: (one) => `${one.task.Name} ${one.name}`,
+        columns: [
+          ['Service', (one) => one.task.Name],
+          ['Variable', (one) => m('code', one.name)],
+          ['From', (one) => (one.attachment ? '.env or the shell' : 'the Compose file')],
+          ['Value', value],
+          ['Change', button],
+        ],
+      }),
+      all.some((one) => !one.attachment) &&
+          m('.buttons',
+            m('button', toggle, `${view.showsValues ? 'Hide' : 'Show'} the values of the Compose file`)));
 }

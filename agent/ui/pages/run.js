@@ -8,6 +8,7 @@ import {changes} from '../diff.js';
 import {JobEditor} from '../job_editor.js';
 import {facts, inShell, inSpace, jobPath, problem, section, title, TokenForm} from '../parts.js';
 import {deployHint, isProject} from '../project.js';
+import {prose} from '../text.js';
 import {reasons} from '../unplaced.js';
 import {attachmentsIn, refuseUnread} from '../unread.js';
 
@@ -35,7 +36,7 @@ const planned =
              facts(Object.entries(notes?.DesiredTGUpdates || {})
                        .map(([group, updates]) => [group, inGroup(updates) || 'nothing to do']))),
          failed && section('Cannot be placed now', m('.problem', reasons(failed, remedies))),
-         warnings && section('Warnings', m('pre', warnings)),
+         warnings && section('Warnings', m('pre', prose(warnings))),
 ];
 
 const kExample = `job "hello" {

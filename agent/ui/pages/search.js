@@ -3,7 +3,7 @@
 import m from 'mithril';
 
 import {address, change, token} from '../api.js';
-import {allocLink, inShell, jobLink, link, nodeLink, problem, section, title} from '../parts.js';
+import {allocLink, inShell, jobLink, link, nodeLink, problem, section, title, TokenForm} from '../parts.js';
 import {urlLink} from '../traffic.js';
 import {short} from '../words.js';
 
@@ -11,6 +11,7 @@ import {policyPath} from './access.js';
 import {routesOf} from './domains.js';
 import {variablePath} from './variables.js';
 import {kHostVolumes, volumeLink} from './volumes.js';
+import {cluster} from '../cluster.js';
 
 const ofJob = ({ID: name, Scope: [namespace, job]}) => [name, ' of ', jobLink(job, namespace)];
 // How each kind is named and shown. Scope says where a name belongs.
@@ -85,6 +86,8 @@ export const Search = {
   view: ({state, attrs: {id: text}}) => {
     if (!state.found) return m('p', {role: 'status'}, 'Searching …');
     const kinds = Object.entries(kKinds).filter(([kind]) => state.found[kind]?.length);
+    // The search refuses nobody: it finds nothing for somebody who may read nothing.
+    if (!kinds.length && !token.get() && cluster().errors.problems?.needsToken) return m(TokenForm);
     return [
       title(`Search for “${text}”`),
       state.error && problem(state.error),

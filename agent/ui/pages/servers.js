@@ -2,13 +2,16 @@
 import m from 'mithril';
 
 import {kHealth} from '../api.js';
+import {allProblems, serverProblems, staleness} from '../cluster.js';
 import {Live} from '../live.js';
-import {badge, inShell, once, problem, title} from '../parts.js';
+import {badge, inShell, once, rated, title, toneOf} from '../parts.js';
 import {Table} from '../table.js';
 import {count, hostPort, releaseOf, secondsIn, span} from '../words.js';
 
+import {ownProblems} from './troubles.js';
+
 // Nothing tells of changes among servers, and they are rare.
-const kEvery = 10000;
+const kEvery = 5000;
 
 const kPaths = {
   members: '/v1/agent/members',
@@ -17,7 +20,7 @@ const kPaths = {
 };
 
 // By itself, because it takes more rights than the list, and a leader.
-export const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
+const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
 
 // How far a server is from the leader.
 function lag(server, {Servers: all}) {
@@ -26,9 +29,16 @@ function lag(server, {Servers: all}) {
       span(secondsIn(server.LastContact))} ago.`;
 }
 
-function healthOf(place, health) {
-  const server = health?.Servers.find((one) => one.Address === place);
-  return server && (server.Healthy ? badge('healthy') : [badge('behind'), ' ', lag(server, health)]);
+// The gossip goes on without a leader.
+const stateOf = (one) => badge(
+    one.Status, one.Status !== 'alive' ? toneOf(serverProblems(one)) : undefined,
+    staleness() === 'unreachable');
+
+function healthOf(member, health) {
+  const server = health?.Servers.find((one) => one.Address === placeOf(member));
+  return server &&
+      (server.Healthy ? rated('healthy', serverProblems(member)) :
+                        [rated('behind', serverProblems(member)), ' ', lag(server, health)]);
 }
 
 const tolerance = ({FailureTolerance: n}) =>
@@ -50,17 +60,17 @@ export const Servers = {
       live,
       (data) =>
           [title('Servers'),
-           !data.leader && problem('The servers have no leader: nothing can be changed.'),
-           health && tolerance(health),
+           ownProblems(allProblems().filter((one) => one.Kind === 'server')),
+           health && !staleness() && tolerance(health),
            m(Table, {
              name: 'servers',
              rows: data.members.Members || [],
              key: (one) => one.Name,
              columns: [
                ['Server', (one) => one.Name],
-               ['State', (one) => badge(one.Status)],
+               ['State', stateOf],
                ['Role', (one) => one.Tags.region === data.members.ServerRegion && roleOf(placeOf(one), data)],
-               ['Health', (one) => healthOf(placeOf(one), health)],
+               ['Health', (one) => healthOf(one, health)],
                ['Address', placeOf],
                ['Region', (one) => one.Tags.region],
                ['Datacenter', (one) => one.Tags.dc],

@@ -4,8 +4,9 @@ import m from 'mithril';
 
 import {instanceHealth} from '../addresses.js';
 import {address} from '../api.js';
+import {jobProblems} from '../cluster.js';
 import {Live} from '../live.js';
-import {allocLink, badge, inShell, jobLink, nodeLink, once, outside, title} from '../parts.js';
+import {allocLink, badge, inShell, jobLink, nodeLink, once, outside, title, toneOf} from '../parts.js';
 import {Table} from '../table.js';
 import {inNamespace} from '../words.js';
 
@@ -25,7 +26,9 @@ const Health = {
       badge(
           !passing                  ? 'failing' :
               passing < list.length ? 'degraded' :
-                                      'passing'),
+                                      'passing',
+          passing < list.length ? toneOf(list.flatMap((one) => jobProblems(one.JobID, one.Namespace))) :
+                                  undefined),
       ` ${passing} of ${list.length}`
     ];
   },
@@ -68,7 +71,10 @@ export const Services = {
         const turn = (one) => () => (state.open = state.open === id(one) ? null : id(one));
         return [
           title('Services'),
-          m('p', 'Services that jobs register with provider = "nomad". Others are in Consul.'),
+          m('p.none',
+            [
+              'Services that jobs register with ', m('code', 'provider = "nomad"'), '. Others are in Consul.'
+            ]),
           m(Table, {
             name: 'services',
             rows: services,

@@ -7,6 +7,7 @@ import {address} from '../api.js';
 import {nodeLink, when} from '../parts.js';
 import {Table} from '../table.js';
 import {ago, bytes, command, dated, inNamespace, short} from '../words.js';
+import {prose} from '../text.js';
 
 export const kTrash = '/v1/volumes/trash?namespace=*';
 
@@ -40,7 +41,7 @@ function actions(
   ]);
 }
 
-const kept = (one) => one.Error ||
+const kept = (one) => prose(one.Error) ||
     (one.Erasing                      ? 'being erased' :
          ago(one.Expires) === 'never' ? 'until erased' :
                                         ['expires ', when(one.Expires)]);

@@ -5,13 +5,17 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
 import {Live} from '../live.js';
-import {badge, choice, facts, inShell, inSpace, jobLink, nodeLink, once, onDate, section, title, warnings, when} from '../parts.js';
+import {choice, facts, inShell, inSpace, jobLink, nodeLink, once, onDate, problem, section, title, warnings, when} from '../parts.js';
 import {Table} from '../table.js';
 import {ago, bytes, command, dated, duration, inNamespace, short} from '../words.js';
 
 import {kProcedures, kProceduresEvery, procedureTable} from './procedures.js';
 import {kTrash, trashTable} from './trash.js';
-import {newestBackup, Size, users} from './volumes.js';
+import {newestBackup, Size, users, volumeState} from './volumes.js';
+import {volumeProblems} from '../cluster.js';
+import {prose} from '../text.js';
+import {ownProblems} from './troubles.js';
+import {copies} from './copies.js';
 
 const pathOf = ({ID: id, Namespace: namespace}, part = '') =>
     address`/v1/volume/host/${id}` + part + address`?namespace=${namespace}`;
@@ -93,6 +97,12 @@ function wayOut(volume) {
                                          'A backup can be restored on another node.';
 }
 
+const bestCopy = ({NewestCopy: copy}) => copy && [
+  `\nIts newest copy is ${copy.Name}`, Date.parse(copy.Time) > 0 && ` of ${dated(copy.Time)}`,
+  copy.Doubt ? [', but ', prose(copy.Doubt), '.'] :
+               copy.Command && ['. This makes it the volume: ', m('code.command', copy.Command)]
+];
+
 const failOver = (live, volume) => m(Action, {
   label: 'Fail over',
   class: 'danger',
@@ -119,7 +129,8 @@ function backups(live, {volume, backups: all, nodes = []}) {
     ]);
   if (!all) return m('p.none', `Not shown: ${live.errors.backups.message}.`);
   return [
-    all.Error && m('p.problem', `The last attempt has failed: ${all.Error}`),
+    all.Error && !volumeProblems(volume).some((one) => one.Cause === 'backup_failed') &&
+        warnings(`The last attempt has failed: ${all.Error}`),
     Object.entries(kAdvice)
         .filter(([name]) => all[name])
         .map(([, [text, verb]]) => m('p.problem', [text, m('code', shell(volume, verb))])),
@@ -154,9 +165,10 @@ function draw(live, data) {
   const earlier =
       trash.filter((one) => one.Volume.Name === volume.Name && one.Volume.Namespace === volume.Namespace);
   return [
-    title(volume.Name, badge(volume.State)),
-    volume.Lost && m('p.problem', ['Its node is down or gone. ', wayOut(volume)]),
-    volume.Failure && m('p.problem', volume.Failure),
+    title(volume.Name, volumeState(volume)),
+    ownProblems(volumeProblems(volume)),
+    volume.Lost && m('p.problem', ['Its node is down or gone. ', wayOut(volume), bestCopy(volume)]),
+    volume.Failure && problem(volume.Failure),
     facts([
       ['Node', nodeLink(volume.NodeID, nodes.find((node) => node.ID === volume.NodeID)?.Name)],
       ['Size', m(Size, {volume})],
@@ -166,7 +178,7 @@ function draw(live, data) {
       ['Created by', volume.CreatedByJob && jobLink(volume.CreatedByJob, volume.Namespace)],
       ['Namespace', volume.Namespace],
       ['Plugin', volume.PluginID],
-      ['Held', volume.Hold && `it ${volume.Hold}`],
+      ['Held', volume.Hold && prose(`it ${volume.Hold}`)],
       ['Path', volume.HostPath],
     ]),
     m('.buttons',
@@ -177,6 +189,7 @@ function draw(live, data) {
     warnings(live.warnings),
     own.length > 0 && section('Procedures', procedureTable(live, own, 5)),
     section('Backups', backups(live, data)),
+    data.copies && copies(volume, data.copies, (verb, flag) => shell(volume, verb, flag)),
     earlier.length > 0 && section('In the trash', trashTable(live, earlier, [volume])),
     inShell(shell(volume, 'status -type=host')),
   ];
@@ -189,6 +202,7 @@ export const Volume = {
         {
           volume: pathOf({ID, Namespace}),
           backups: pathOf({ID, Namespace}, '/backups'),
+          copies: pathOf({ID, Namespace}, '/copies'),
           procedures: kProcedures,
           trash: kTrash,
           nodes: '/v1/nodes/use',

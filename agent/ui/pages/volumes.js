@@ -3,8 +3,9 @@
 import m from 'mithril';
 
 import {address, change} from '../api.js';
+import {volumeProblems} from '../cluster.js';
 import {Live} from '../live.js';
-import {badge, inShell, jobLink, link, nodeLink, once, section, title, when} from '../parts.js';
+import {badge, inShell, jobLink, link, nodeLink, once, rated, section, title, TokenForm, when} from '../parts.js';
 import {Table} from '../table.js';
 import {bytes} from '../words.js';
 
@@ -18,6 +19,8 @@ const kPaths = {
   leader: '/v1/status/leader',
   host: kHostVolumes,
   nodes: '/v1/nodes/use',
+  csi: '/v1/volumes?type=csi&namespace=*',
+  trash: kTrash,
 };
 
 export const volumeLink = (one) =>
@@ -27,6 +30,16 @@ export const volumeLink = (one) =>
 export const dataOf = (job, volumes) => volumes.filter(
     (one) => one.Namespace === job.Namespace && !one.Name.endsWith('.node') &&
         (one.CreatedByJob === job.ID || one.UsedByJobs?.includes(job.ID)));
+
+// The stored state of a volume stays "ready" when its node goes down.
+export const volumeState = (one) => rated(one.Lost ? 'unavailable' : one.State, volumeProblems(one));
+
+const isTroubled = (one) => Boolean(one.Lost) || volumeProblems(one).length > 0;
+
+const otherCopies = ({
+  Snapshots: snapshots,
+  StandbyStatus: standby
+}) => [snapshots && 'snapshots', standby && `standby (${standby.State})`].filter(Boolean).join(', ');
 
 export const users = (one) =>
     one.UsedByJobs?.map((job) => [jobLink(job, one.Namespace), ' ']) || m('span.none', 'no job');
@@ -75,14 +88,17 @@ function listed(name, rows, error, columns) {
 
 function hostVolumes(name, rows, error, nodes = []) {
   const names = new Map(nodes.map((node) => [node.ID, node.Name]));
-  return listed(name, rows && [...rows].sort((a, b) => a.Name.localeCompare(b.Name)), error, [
-    ['Volume', volumeLink],
-    ['State', (one) => badge(one.State)],
-    ['Node', (one) => nodeLink(one.NodeID, names.get(one.NodeID))],
-    ['Size', (volume) => m(Size, {volume})],
-    ['Used by', users],
-    ['Backup', newestBackup],
-  ]);
+  return listed(
+      name, rows && [...rows].sort((a, b) => isTroubled(b) - isTroubled(a) || a.Name.localeCompare(b.Name)),
+      error, [
+        ['Volume', volumeLink],
+        ['State', volumeState],
+        ['Node', (one) => nodeLink(one.NodeID, names.get(one.NodeID))],
+        ['Size', (volume) => m(Size, {volume})],
+        ['Used by', users],
+        ['Backup', newestBackup],
+        ...(rows?.some(otherCopies) ? [['Also has', otherCopies]] : []),
+      ]);
 }
 
 const draw = (live, {host, csi, trash, nodes}) =>
@@ -105,20 +121,19 @@ const draw = (live, {host, csi, trash, nodes}) =>
 ];
 
 export const Volumes = {
-  oninit: ({state}) =>
-      (state.live =
-           new Live({...kPaths, csi: '/v1/volumes?type=csi&namespace=*', trash: kTrash}, {every: kEvery})),
-  onremove: ({state}) => state.live.stop(),
-  view: ({state}) => once(state.live, (data) => draw(state.live, data)),
-};
-
-const OfJob = {
   oninit: ({state}) => (state.live = new Live(kPaths, {every: kEvery})),
   onremove: ({state}) => state.live.stop(),
-  view({state: {live: {data: {host = [], nodes}}}, attrs: {job}}) {
-    const own = dataOf(job, host);
-    return own.length ? hostVolumes('Volumes', own, null, nodes) : null;
+  view({state: {live}}) {
+    const {host, csi} = live.errors;
+    return host?.needsToken && csi?.needsToken ? m(TokenForm, {error: host}) :
+                                                 once(live, (data) => draw(live, data));
   },
 };
-export const jobVolumes = (job) =>
-    job.TaskGroups?.some((group) => Object.keys(group.Volumes || {}).length) && m(OfJob, {job});
+
+// view: that of the job's page.
+export const JobVolumes = {
+  oninit: ({state}) => (state.live = new Live({nodes: kPaths.nodes}, {topics: ['Node']})),
+  onremove: ({state}) => state.live.stop(),
+  view: ({state, attrs: {view}}) =>
+      hostVolumes('Volumes', view.volumes(), view.related.errors.volumes, state.live.data.nodes),
+};

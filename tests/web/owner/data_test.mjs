@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 
 import {lookAt} from '../everywhere_test.mjs';
 
-import {agree, fill, matches, pressIn, tick} from './site.mjs';
+import {agree, fill, pressIn, tick} from './site.mjs';
 
 const kShop = 'shop.example.com';
 
@@ -21,7 +21,7 @@ export default {
         'nomad compose exec -T web sh -c "echo first >/data/note; head -c 3000000 /dev/urandom >/data/big; ln /data/big /data/same; ln -s / /data/root"');
     await settled(site);
     await openVolume(tab, site);
-    await matches(tab, /Size\s+2.9 MB\s+Used by\s+shop/);
+    await tab.matches(/Size\s+2.9 MB\s+Used by\s+shop/);
     await tab.confirm('Back up now');
     await tab.until('!document.querySelector("dialog")');
     await settled(site);
@@ -33,16 +33,21 @@ export default {
     await lookAt(tab, 'owner-restore');
     await agree(tab);
     await site.serves(kShop, '/data/note', '200 first');
-    await matches(tab, /restore of volume "shop_data".*\s+done/);
+    await tab.matches(/restore of volume "shop_data".*\s+done/);
     await tab.shows('until erased');
+    await tab.shows('x-snapshots: 48h');
     await lookAt(tab, 'owner-volume');
     await tab.press('Overview');
-    await matches(tab, /Newest backup\s+\d+ \w+ ago/);
+    await tab.matches(/Deployed\s+Backup\s+shop\s[^]*\d+ \w+ ago\s+\d+ \w+ ago/);
+    await tab.press('shop');
+    await tab.turnTo('Volumes');
+    await tab.matches(/shop_data\s+ready\s+one/);
     await tab.press('Volumes');
-    await matches(tab, /shop_data\s+ready\s+one\s+[\d.]+ MB\s+shop\s+\d+ \w+ ago/);
+    await tab.shows('Host volumes');
+    await tab.matches(/shop_data\s+ready\s+one\s+[\d.]+ MB\s+shop\s+\d+ \w+ ago/);
     await lookAt(tab, 'owner-volumes');
     await pressIn(tab, 'trash', 'replaced', 'Erase');
-    await matches(tab, /is lost for good: [\d.]+ MB/);
+    await tab.matches(/is lost for good: [\d.]+ MB/);
     await agree(tab);
     await site.until('/v1/volumes/trash', (all) => !all.length);
   },
@@ -53,7 +58,7 @@ export default {
     const command = await tab.until('document.querySelector(".joining .card code").innerText');
     await lookAt(tab, 'owner-add-machine');
     site.startOnSecond(command.replace('sudo nomad cluster join', 'exec nomad cluster join -foreground'));
-    await matches(tab, /two\s+ready/);
+    await tab.matches(/two\s+ready/);
     await tab.confirm('Revoke the ticket');
     await tab.until('!document.querySelector(".joining .card")');
   },
@@ -79,8 +84,8 @@ export default {
     await tab.press('Move');
     await fill(tab, 'To', 'two');
     await agree(tab);
-    await matches(tab, /move of volume "shop_data" from one to two\s+done/);
-    await matches(tab, /Node\s+two/);
+    await tab.matches(/move of volume "shop_data" from one to two\s+done/);
+    await tab.matches(/Node\s+two/);
     await site.serves(kShop, '/data/note', '200 first');
   },
 
@@ -122,7 +127,7 @@ export default {
     await site.open(tab, 'storage');
     await pressIn(tab, 'trash', 'deleted', 'Bring back');
     await agree(tab);
-    await matches(tab, /shop_data\s+ready/);
+    await tab.matches(/shop_data\s+ready/);
     await site.open(tab, 'jobs/shop');
     await tab.confirm('Start again');
     await site.serves(kShop, '/data/note', '200 first');

@@ -5,21 +5,19 @@ import {readFileSync} from 'node:fs';
 
 import {lookAt} from '../everywhere_test.mjs';
 
-import {agree, fill, matches, pressIn, tick} from './site.mjs';
+import {agree, fill, pressIn, tick} from './site.mjs';
 
 const kShop = 'shop.example.com', kAdmin = 'admin.example.com';
 
 export default {
-  async 'the overview begins with the application, its requests and errors, and leads to its site'(
-      {tab, site}) {
+  async 'the overview has the application, its requests and errors, and leads to its site'({tab, site}) {
     await site.serves(kShop, '/', '200 Hello');
     await site.until('/v1/ingress', (all) => all.Certificates?.[0].State === 'valid');
     await site.serves(kShop, '/cgi-bin/broken', '500');
     await site.until('/v1/usage?only_routes=true', (all) => all.Routes?.[0].Traffic.Errors > 0);
     await site.open(tab, '');
-    await matches(tab, /^Overview\s+Applications\s+shop\s+healthy\s+https:\/\/shop.example.com/m);
-    await matches(tab, /Last hour\s+\d+ requests,\s+\d+ errors?\s+Deployed\s+\d+ \w+ ago\s+Newest backup/);
-    await tab.shows('run this in the folder of its Compose file: nomad compose up');
+    await tab.matches(
+        /shop\s+healthy\s+\d of \d\s+https:\/\/shop.example.com\S*\s+\d+ requests,\s+\d+ errors?\s+\d+ \w+ ago/);
     await lookAt(tab, 'owner-overview');
     await tab.open(await tab.value('document.querySelector(".applications a[target]").href'));
     await tab.shows('Hello red');
@@ -28,18 +26,24 @@ export default {
   async 'a project shows its services, output and charts, and names the command that deploys it'(
       {tab, site}) {
     await site.open(tab, 'jobs/shop');
-    await matches(tab, /migrate\s+complete\s+0 of 1\s+shop:1/);
-    await matches(tab, /web\s+healthy\s+1 of 1\s+shop:1/);
+    await tab.matches(/migrate\s+complete\s+0 of 1\s+shop:1/);
+    await tab.matches(/web\s+healthy\s+1 of 1\s+shop:1/);
     await tab.shows(
         'To deploy or edit this project, run this in the folder of its Compose file: nomad compose up');
+    await lookAt(tab, 'owner-project');
+    await tab.turnTo('Usage');
     await tab.shows('nomad job usage -since 1h shop');
     for (const name of ['Requests of https://shop', 'Errors of https://shop', 'Peak memory of web'])
       await tab.until(`document.querySelector('[aria-label^="${name}"] polyline').points.length >= 2`);
-    await tab.press('Show output');
+    assert.deepEqual(
+        await tab.value(
+            '[...document.querySelectorAll(".chart.fault svg")].map(one => one.ariaLabel.split(" ")[0])'),
+        ['Errors']);
+    await lookAt(tab, 'owner-usage');
+    await tab.turnTo('Logs');
     await tab.shows('web is <i>open</i>');
     assert.deepEqual(
         await tab.value('[...document.querySelectorAll("a[target]")].map(one => one.host)'), [kShop]);
-    await lookAt(tab, 'owner-project');
     await tab.press('Jobs');
     await tab.press('Run a job');
     await tab.type('textarea', await site.shell('cat compose.yaml'));
@@ -54,7 +58,7 @@ export default {
 
   async 'a value of .env is changed and stays hidden, until compose up brings the old one back'({tab, site}) {
     const before = await site.version();
-    await site.open(tab, 'jobs/shop');
+    await site.open(tab, 'jobs/shop?tab=environment');
     await pressIn(tab, 'environment', 'web\tGREETING', 'Change');
     await tab.shows('The next "nomad compose up" brings back what the project\'s files say');
     await fill(tab, 'New value', 'Grüß ${dich}');
@@ -73,12 +77,16 @@ export default {
         await site.shell('nomad compose exec -T web sh -c \'echo "$PASSWORD"; cat /data/migrations\''),
         'hunter2\nran\n');
 
-    await site.open(tab, 'jobs/shop');
-    await tab.press('Show the values of the Compose file');
-    await tab.shows('<b>red</b>');
+    await site.open(tab, 'jobs/shop?tab=versions');
+    await tab.matches(new RegExp(`Check of the release[^]*web\\s+${before + 1}\\s+passed`));
+    await lookAt(tab, 'owner-versions');
+    await tab.turnTo('Usage');
     await tab.until(
         `document.querySelector(".chart line.mark:last-of-type").textContent.startsWith("version ${
             before + 1}")`);
+    await tab.turnTo('Environment');
+    await tab.press('Show the values of the Compose file');
+    await tab.shows('<b>red</b>');
     assert.doesNotMatch(await tab.value('document.body.outerHTML'), /hunter2|Hello|dich/);
     await pressIn(tab, 'environment', 'COLOUR', 'Change');
     await fill(tab, 'New value', '${node.datacenter} $&');
@@ -96,7 +104,7 @@ export default {
   },
 
   async 'a domain is added, gets a certificate, is found and is removed'({tab, site}) {
-    await site.open(tab, 'jobs/shop');
+    await site.open(tab, 'jobs/shop?tab=domains');
     await tab.press('Add a domain');
     await fill(tab, 'Domain', kShop);
     await tab.press('Add a domain');
@@ -110,9 +118,10 @@ export default {
     await site.open(tab, 'search/admin.ex');
     await tab.shows(`https://${kAdmin}`);
     await tab.press('Domains');
-    await matches(tab, /admin.example.com\/?\s+shop\s+routed/);
-    await matches(tab, /admin.example.com\s+valid\s+.*Pebble.*\s+in \d+ h/);
+    await tab.matches(/admin.example.com\/?\s+shop\s+routed/);
+    await tab.matches(/admin.example.com\s+valid\s+.*Pebble.*\s+in \d+ h/);
     await tab.press('shop');
+    await tab.turnTo('Domains');
     await pressIn(tab, 'domains', kAdmin, 'Remove');
     await tab.shows(`Visitors no longer reach shop at ${kAdmin}`);
     await agree(tab);
@@ -128,7 +137,7 @@ export default {
     await tab.until('/key/.test(document.querySelector("dialog [role=alert]").innerText)');
     await fill(tab, 'Its key', readFileSync(`${site.folder}/own.key`, 'utf8'));
     await agree(tab);
-    await matches(tab, /own.example.com\s+valid\s+.*\(your own\)\s+in \d+ d/);
+    await tab.matches(/own.example.com\s+valid\s+.*\(your own\)\s+in \d+ d/);
     await lookAt(tab, 'owner-domains');
     await pressIn(tab, 'certificates', 'own.example.com', 'Remove');
     await tab.shows('and its key are deleted for good');
@@ -143,12 +152,12 @@ export default {
     await fill(tab, 'Containers', '2');
     await tab.shows('nomad compose scale admin=2');
     await agree(tab);
-    await matches(tab, /admin\s+healthy\s+2 of 2/);
+    await tab.matches(/admin\s+healthy\s+2 of 2/);
   },
 
   async 'images are listed and deleted, and a login is stored and removed'({tab, site}) {
     await site.open(tab, 'images');
-    await matches(tab, /shop:1\s+[\d.]+ MB\s+\d+ \w+ ago\s+shop\s+one/);
+    await tab.matches(/shop:1\s+[\d.]+ MB\s+\d+ \w+ ago\s+shop\s+one/);
     await pressIn(tab, 'images', 'spare:1', 'Delete');
     await tab.shows('Only a new push brings it back');
     await agree(tab);

@@ -18,7 +18,7 @@ export class Site extends Agent {
   async open(tab, path) {
     const {OneTimeToken: {OneTimeSecretID: secret}} = await this.ask('PUT', '/v1/acl/token/onetime');
     await tab.size(1280, 800);
-    await tab.open(`${this.url}/ui/${path}?ott=${secret}`);
+    await tab.open(`${this.url}/ui/${path}${path.includes('?') ? '&' : '?'}ott=${secret}`);
   }
 
   // On the first machine, it runs in the project's folder.
@@ -80,5 +80,3 @@ export async function agree(tab) {
   await tab.click('document.querySelector("dialog[open] button.main:enabled")');
   await tab.until('!document.querySelector("dialog")');
 }
-
-export const matches = (tab, pattern) => tab.until(`${pattern}.test(document.body.innerText)`);
