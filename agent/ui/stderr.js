@@ -10,7 +10,7 @@ import {outputBox} from './logs.js';
 import {allocLink} from './parts.js';
 import {coloured, colourless} from './text.js';
 
-const kEvery = 10000, kPatience = 5000;
+const kEvery = 10000, kPatience = 15000;
 const kBytes = 4000, kLines = 4;
 
 // The instance that the problem names, or else the newest that serves its URL.
