@@ -37,6 +37,7 @@ export default {
     await tab.shows('until erased');
     await tab.shows('x-snapshots: 48h');
     await lookAt(tab, 'owner-volume');
+    await tab.size(1280, 800);
     await tab.press('Overview');
     await tab.matches(/Deployed\s+Backup\s+shop\s[^]*\d+ \w+ ago\s+\d+ \w+ ago/);
     await tab.press('shop');
