@@ -33,7 +33,8 @@ export function requests(live, about, problems) {
   if (!live?.ready) return '';
   if (!live.data.usage) return m('span.none', {title: live.errors.usage.message}, 'not known');
   const all = (live.data.usage.Routes || []).filter((one) => about(one.Route)).map((one) => one.Traffic);
-  const errors = sum(all.map((one) => one.Errors));
+  const errors =
+      sum(all.flatMap((one) => [one.Errors, one.Looped, one.Broken, one.Unrouted].filter(Boolean)));
   return [
     `${count(sum(all.map((one) => one.Requests)), 'request')}, `,
     errors ? badge(count(errors, 'error'), toneOf(problems) || 'odd') : 'no errors',
