@@ -145,12 +145,14 @@ def pipes(shell: Shell) -> None:
             text = '\n'.join(re.findall(r'^\w.*:$|^    (?:run|stop|status|acl|compose|why) ', text, re.M))
         return [*(' '.join(CHANGING.sub('N', one).split()) for one in text.splitlines()), f'exit {code}']
 
+    def differences(line: str) -> list[str]:
+        # The state may change between the two commands.
+        return until(lambda: list(difflib.unified_diff(lines(line, RELEASED), lines(line, PROGRAM), lineterm=''))[2:], lambda found: not found)
+
     for line in ('help', 'status', 'job status', 'node status', 'node-status', 'node status one', 'volume status', 'volume status made',
                  'doctor', 'compose -p notes ps', 'compose -p notes images', 'compose -p notes logs', 'volume move made', 'volume delete none',
                  'job inspect -namespace none site', 'job status -token 11111111-1111-1111-1111-111111111111', 'job scale site g 1000000000'):
-        # The state may change between the two commands.
-        differences = until(lambda: list(difflib.unified_diff(lines(line, RELEASED), lines(line, PROGRAM), lineterm=''))[2:], lambda found: not found)
-        shell.count.check(f'in a pipe: {line}', differences)
+        shell.count.check(f'in a pipe: {line}', differences(line))
 
 
 def volume_types(shell: Shell) -> None:
