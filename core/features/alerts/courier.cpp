@@ -31,6 +31,17 @@ auto subject_of(const health::Alert& alert) {
   return std::tuple<health::AlertKind, std::string_view, std::string_view>(alert.kind, alert.ns, alert.name);
 }
 
+// Whether a later message waits for the one at `at`.
+bool holds_up_another(const std::vector<health::Message>& outbox,
+                      std::vector<health::Message>::const_iterator at) {
+  std::set<decltype(subject_of({}))> subjects;
+  for (const auto& alert : at->alerts) subjects.insert(subject_of(alert));
+  return std::any_of(std::next(at), outbox.end(), [&](const health::Message& later) {
+    return std::ranges::any_of(later.alerts,
+                               [&](const health::Alert& one) { return subjects.contains(subject_of(one)); });
+  });
+}
+
 // Replaces a message by one with the alerts before `middle`, and one with the rest. Their ids follow from
 // that of the whole, so that the next leader gives them the same.
 void split_message(std::vector<health::Message>& outbox, std::size_t position, std::ptrdiff_t middle) {
@@ -102,8 +113,9 @@ bool Courier::untangle(health::Ledger& ledger) const {
   return false;
 }
 
+// The recipients that have an e-mail already would get its halves too.
 bool Courier::can_halve(const health::Message& message) const {
-  return message.alerts.size() > 1 && halved_ < kHalvings;
+  return message.alerts.size() > 1 && halved_ < kHalvings && reached(message.id).empty();
 }
 
 bool Courier::is_refused_for_good(const health::Message& message, const Posted& answer) {
@@ -121,8 +133,9 @@ bool Courier::is_refused_for_good(const health::Message& message, const Posted& 
 
 void Courier::give_up(std::size_t position, const std::string& error, health::Ledger& ledger) {
   const auto& message = ledger.outbox[position];
+  const bool halves = can_halve(message);
   failed_.erase(message.id);
-  if (can_halve(message)) {
+  if (halves) {
     ++halved_;
     return split_message(ledger.outbox, position, std::ssize(message.alerts) / 2);
   }
@@ -140,13 +153,20 @@ bool Courier::on_posted(const std::string& message, const Posted& answer, health
   bool left = found != ledger.outbox.end();
   if (left && !answer.reached.empty())
     std::ranges::copy(answer.reached, std::back_inserter(failed_[message].reached));
+  // A mail server may defer one recipient for good, such as one whose domain it cannot find. That must not
+  // keep later messages from the others.
+  const auto starves_others = [&] {
+    const auto& attempts = failed_[message];
+    return answer.status != 0 && !attempts.reached.empty() &&
+           attempts.backoff.failures() >= kStrikesIfFailed && holds_up_another(ledger.outbox, found);
+  };
   if (is_accepted(answer)) {
     if (left) ledger.outbox.erase(found);
     failed_.erase(message);
     halved_ = 0;
     for (auto& [id, attempts] : failed_)
       if (!std::exchange(attempts.overtaken, true)) attempts.next = {};
-  } else if (left && is_refused_for_good(*found, answer)) {
+  } else if (left && (is_refused_for_good(*found, answer) || starves_others())) {
     give_up(static_cast<std::size_t>(found - ledger.outbox.begin()), answer.error, ledger);
   } else {
     if (std::exchange(left, false)) failed_[message].next = now + failed_[message].backoff.next();

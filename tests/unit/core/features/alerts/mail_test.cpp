@@ -139,3 +139,21 @@ TEST_CASE("a recipient that is refused or deferred keeps the message from no oth
   CHECK(courier.reached("1") ==
         (code == "450" ? std::vector<std::string>{"b@x"} : std::vector<std::string>{}));
 }
+
+TEST_CASE("a recipient that is always deferred keeps later messages from no other", "[alerts]") {
+  const bool others_have_it = GENERATE(true, false), one_waits = GENERATE(true, false);
+  core::health::Ledger ledger;
+  ledger.outbox = {{"firing", false, {{.name = "web"}, {.name = "db"}}},
+                   {"later", true, {{.name = one_waits ? "web" : "cache"}}}};
+  core::server::alert::Courier courier;
+  core::server::alert::Posted deferred{.status = 429, .error = "450 domain not found"};
+  if (others_have_it) deferred.reached = {"b@x"};
+  for (int i = 0; i < 11; ++i) {
+    REQUIRE(ledger.outbox.front().id == "firing");
+    courier.on_posted("firing", deferred, core::health::AlertFormat::email, ledger, {});
+    deferred.reached.clear();
+  }
+  const bool yields = others_have_it && one_waits;
+  CHECK(ledger.outbox.front().id == (yields ? "later" : "firing"));
+  CHECK(ledger.dropped == (yields ? 1U : 0U));
+}
