@@ -2,6 +2,7 @@
 #include "agent/client/disk_survey.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
@@ -27,6 +28,13 @@ core::Result<std::string> mounts_of_process(const std::string& proc) {
   TRY(const auto directory, paths::open_root(proc));
   TRY(const auto file, paths::open_file(directory.number(), "mountinfo", O_RDONLY));
   return paths::read_all(file.number(), 1 << 20, proc + "/mountinfo");
+}
+
+bool is_same_inode(const std::string& a, const std::string& b) {
+  struct stat first {};
+  struct stat second {};
+  return ::stat(a.c_str(), &first) == 0 && ::stat(b.c_str(), &second) == 0 && first.st_dev == second.st_dev &&
+         first.st_ino == second.st_ino;
 }
 
 class Surveyor {
@@ -62,8 +70,12 @@ class Surveyor {
     if (paths::open_root(own).ok() || process == of.processes.end()) return add(consumer, own);
     // An engine has the files in a place of its own. Without overlayfs they cannot be told from the image's.
     const auto proc = "/proc/" + std::to_string(process->second);
+    // The container has ended, and a process of the host has its number now.
+    if (is_same_inode(proc + "/root", "/")) return;
     const auto mounts = mounts_of_process(proc);
-    if (const auto upper = mounts.ok() ? upper_directory_in(*mounts) : ""; !upper.empty())
+    // In a user namespace a task may mount its own root, and so name any path of the host as its layer.
+    const bool trusted = mounts.ok() && is_same_inode(proc + "/ns/user", "/proc/self/ns/user");
+    if (const auto upper = trusted ? upper_directory_in(*mounts) : ""; !upper.empty())
       return add(consumer, upper);
     add(consumer, proc + "/root", metrics::disk_space({request_.directory, proc + "/root"}));
   }
