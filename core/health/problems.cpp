@@ -27,7 +27,7 @@ using model::Health;
 constexpr Duration kReleaseWindow = 15min;
 
 // `job`: as commands take it.
-std::string job_remedy(const Cause& cause, const std::string& job) {
+std::string job_remedy(const Cause& cause, const std::string& ns, const std::string& job) {
   using enum CauseKind;
   switch (cause.kind) {
     case out_of_memory:
@@ -56,10 +56,9 @@ std::string job_remedy(const Cause& cause, const std::string& job) {
     case firewall_failed:
       return "Repair that node, or drain it: nomad why " + as_shell_word(cause.node_name);
     case disk_filling:
-      return "Delete those files, and keep data that grows in a volume. A new allocation begins without any "
-             "of "
-             "its files: nomad job restart -reschedule " +
-             job;
+      return "Delete those files, and keep data that grows in a volume. To replace the allocation, which "
+             "drops all its files outside of volumes: nomad alloc stop " +
+             job_argument({ns, {cause.alloc.text.substr(0, 8)}});
     case unplaced:
       return "Add or free a node that fits, or let the job ask for less.";
     case unscheduled:
@@ -102,7 +101,7 @@ std::string remedy_of(const model::StateView& view, const model::Job& job, const
     return "max_run_duration ends such runs by itself. To stop this one: nomad job stop " +
            job_argument(alloc->job_key());
   auto remedy = first_text(&Feature::health, &FeatureTable::remedy, job, cause);
-  return remedy.empty() ? job_remedy(cause, job_argument(key(job))) : remedy;
+  return remedy.empty() ? job_remedy(cause, job.ns, job_argument(key(job))) : remedy;
 }
 
 // False for the faults of machines, and for causes whose texts have the version already.

@@ -200,6 +200,14 @@ TEST_CASE("a container that fills the disk is named by its job's problem alone",
   CHECK_THAT(shop.of_node().at(0).problem.remedy, Contains("nomad system gc"));
 }
 
+TEST_CASE("the remedy for files that fill the disk replaces only their allocation", "[health]") {
+  Shop shop;
+  const auto alloc = shop.run(steady());
+  shop.fill_disk({true, DiskConsumer{DiskConsumer::Kind::allocation, alloc.text}});
+  CHECK_THAT(shop.verdict().problem.value().remedy,
+             Catch::EndsWith("nomad alloc stop " + alloc.text.substr(0, 8)));
+}
+
 TEST_CASE("the disk of a machine with both roles is one problem, in the words of its node", "[health]") {
   Shop shop;
   const bool foreseen = GENERATE(false, true);
