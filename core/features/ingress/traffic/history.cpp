@@ -220,11 +220,12 @@ bool RouteHistory::has_ended(const RouteFault& fault, const Facts& facts, Instan
   if (!fault.instance.empty() && !facts.addresses.empty() && !facts.addresses.contains(fault.instance))
     return true;
   const auto* track = track_of(fault);
-  if (track == nullptr) return false;
+  const auto asked_at = track != nullptr ? track->last_request() : Instant::min();
   // A release may have removed the path, so that nobody will ever ask for it again.
   if (fault.version != versions_.current &&
-      now - std::max(version_seen_at_, track->last_request()) >= kUnaskedAfterRelease)
+      now - std::max(version_seen_at_, asked_at) >= kUnaskedAfterRelease)
     return true;
+  if (track == nullptr) return false;
   auto window = track->tally();
   const auto traffic = track->traffic();
   if (!fault.path.empty() && is_always_bad(fault.symptom) && window.hurt(Symptom::not_found) == 0)
@@ -269,7 +270,9 @@ void RouteHistory::open(RouteFault fault, const TrafficTrack& track, bool first_
     return one.symptom == fault.symptom && one.path == fault.path && one.instance == fault.instance;
   });
   if (same != faults_.end() && !same->adopted) {
-    same->unavailable = fault.unavailable;
+    // Each change is an entry in the log, so an even mix of statuses keeps its first text.
+    same->unavailable = ratio_of(window.unavailable, window.hurt(Symptom::errors)) >
+                        (same->unavailable ? kMajority / 2 : 1 - kMajority / 2);
     return;
   }
   std::erase_if(faults_, [](const RouteFault& one) { return one.adopted; });

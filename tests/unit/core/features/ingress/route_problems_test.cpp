@@ -133,6 +133,23 @@ TEST_CASE("a few errors on all paths are a problem for a site that had none", "[
   CHECK_THAT(site.problem().detail, Catch::StartsWith("some requests get a status of 5xx"));
 }
 
+TEST_CASE("an even mix of 500 and 502 does not keep changing the text of its problem", "[ingress]") {
+  VisitedSite site;
+  site.pass(30s, browsing(site));
+  // Of ten requests, four or six get 502. That changes every half minute.
+  const auto failing = [&](int second) {
+    for (int i = 0; i < 10; ++i)
+      site.visit({.path = scanned_path(i), .status = i < (second / 30 % 2 == 0 ? 4 : 6) ? 502 : 500});
+  };
+  site.pass(90s, failing);
+  REQUIRE(site.problem().cause == CauseKind::requests_failing);
+  const auto first = site.problem().detail;
+  for (int round = 0; round < 8; ++round) {
+    site.pass(15s, failing);
+    CHECK(site.problem().detail == first);
+  }
+}
+
 TEST_CASE("what is normal for a site is no problem", "[ingress]") {
   VisitedSite site;
   const auto many = [&](const SiteVisit& one) {
