@@ -20,6 +20,7 @@ constexpr std::int64_t kSurveyRestFactor = 20;  // times the duration of the las
 // Pulls, builds and copies fill a disk for a while, and are no consumers.
 constexpr Duration kUnexplainedLoss = 16min;
 constexpr Duration kForecastsApart = 10min;
+constexpr Duration kResumedChecksApart = 1min;
 // Less growth between two surveys is noise.
 constexpr std::uint64_t kGrowthNoticed = 256 << 10;
 // A consumer that does not grow is named if it has a fifth of the used space.
@@ -69,6 +70,27 @@ bool is_same_disk(const DiskSpace& a, const DiskSpace& b) {
          std::max(a.free_bytes, b.free_bytes) - std::min(a.free_bytes, b.free_bytes) <= kSameDiskSlack;
 }
 
+void DiskCause::resume(const DiskForecast& forecast, Instant now) {
+  suspect_ = Suspect{forecast.directory, now};
+  suspect_->announced = Announced{forecast.bytes_per_second, forecast.full_at.at, now};
+  suspect_->resumed = Resumed{now};
+  if (forecast.kind)
+    suspect_->named = Named{{{*forecast.kind, forecast.name, forecast.task}, forecast.bytes}, true};
+}
+
+std::optional<DiskForecast> DiskCause::forecast() const {
+  if (!suspect_ || !suspect_->announced) return std::nullopt;
+  DiskForecast out{
+      suspect_->directory, suspect_->announced->bytes_per_second, {suspect_->announced->full_at}};
+  if (const auto& named = suspect_->named; named && named->grows) {
+    out.kind = named->size.consumer.kind;
+    out.name = named->size.consumer.name;
+    out.task = named->size.consumer.task;
+    out.bytes = named->size.bytes;
+  }
+  return out;
+}
+
 std::optional<std::string> DiskCause::on_disks(const std::vector<DiskSpace>& disks,
                                                const model::Condition* shortage, Instant now, WallTime wall) {
   auto earlier = std::exchange(trends_, {});
@@ -78,6 +100,7 @@ std::optional<std::string> DiskCause::on_disks(const std::vector<DiskSpace>& dis
   }
   shortage_ = shortage != nullptr ? std::optional(*shortage) : std::nullopt;
   choose_suspect(disks, now);
+  if (suspect_ && suspect_->resumed) follow_resumed(disks, now);
   if (suspect_) follow_forecast(now, wall);
   if (suspect_ && !shortage_ && !suspect_->filling.active()) suspect_.reset();
   if (!suspect_ || surveying_since_ || now < suspect_->survey_at) return std::nullopt;
@@ -103,10 +126,24 @@ void DiskCause::choose_suspect(const std::vector<DiskSpace>& disks, Instant now)
     suspect_ = Suspect{chosen->directory, now};
 }
 
+// A quarter of the announced loss is enough, since writers pause.
+void DiskCause::follow_resumed(const std::vector<DiskSpace>& disks, Instant now) {
+  auto& resumed = suspect_->resumed;
+  if (resumed->free_bytes && now - resumed->at < kResumedChecksApart) return;
+  const auto free_bytes = std::ranges::find(disks, suspect_->directory, &DiskSpace::directory)->free_bytes;
+  const auto expected =
+      suspect_->announced->bytes_per_second * static_cast<std::uint64_t>(kResumedChecksApart / 1s);
+  if (resumed->free_bytes && free_bytes + expected / 4 >= *resumed->free_bytes)
+    resumed.reset();
+  else
+    resumed = Resumed{now, free_bytes};
+}
+
 void DiskCause::follow_forecast(Instant now, WallTime wall) {
   auto& suspect = *suspect_;
   const auto forecast = trends_.at(suspect.directory).forecast(suspect.filling.active());
-  suspect.filling.observe(forecast.has_value(), now);
+  if (forecast) suspect.resumed.reset();
+  suspect.filling.observe(forecast || suspect.resumed, now);
   if (!suspect.filling.active()) suspect.announced.reset();
   if (!forecast) return;
   const auto& told = suspect.announced;
@@ -148,9 +185,11 @@ std::optional<model::Condition> DiskCause::condition() const {
   if (!suspect_ || (!shortage_ && !suspect_->announced)) return shortage_;
   auto out = shortage_.value_or(
       model::Condition{.kind = model::ConditionKind::disk_full, .subject = suspect_->directory});
+  // The directory only stands for its disk, and may be that of another volume.
+  const auto disk = suspect_->named ? "its disk" : "the disk of " + out.subject;
   if (const auto& told = suspect_->announced)
     out.detail += fmt::format(
-        "{} loses {}/s, and will be full at about {}", shortage_ ? "; it" : "the disk of " + out.subject,
+        "{} loses {}/s, and will be full at about {}", shortage_ ? "; it" : disk,
         format_size(told->bytes_per_second),
         format_rfc3339(WallTime{} + std::chrono::round<std::chrono::minutes>(told->full_at - WallTime{})));
   if (const auto& named = suspect_->named)

@@ -30,8 +30,34 @@ struct DiskSurvey {
   std::vector<Size> sizes = {};
 };
 
+// An announced forecast, for the next run of the agent. That would need up to hours to find the trend again.
+struct DiskForecast {
+  std::string directory;
+  std::uint64_t bytes_per_second = 0;
+  Timestamp full_at = {};
+  // The consumer that grows, if one was found.
+  std::optional<model::DiskConsumer::Kind> kind = {};
+  std::string name = {};
+  std::uint64_t task = 0, bytes = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Directory", &DiskForecast::directory);
+    visit("BytesPerSecond", &DiskForecast::bytes_per_second);
+    visit("FullAt", &DiskForecast::full_at);
+    visit("Kind", &DiskForecast::kind);
+    visit("Name", &DiskForecast::name);
+    visit("Task", &DiskForecast::task);
+    visit("Bytes", &DiskForecast::bytes);
+  }
+  friend bool operator==(const DiskForecast&, const DiskForecast&) = default;
+};
+
 class DiskCause {
  public:
+  // Before the first on_disks(). The forecast stands while the disk goes on losing space.
+  void resume(const DiskForecast& forecast, Instant now);
+  std::optional<DiskForecast> forecast() const;
+
   // `shortage`: the condition `disk_full` as MachineWatch has it, or null. Returns a directory if the
   // consumers on its disk are to be measured now; on_survey() must follow.
   std::optional<std::string> on_disks(const std::vector<DiskSpace>& disks, const model::Condition* shortage,
@@ -52,6 +78,11 @@ class DiskCause {
     WallTime full_at;
     Instant at;
   };
+  // Stands in for the trend after resume(), until that has a forecast again.
+  struct Resumed {
+    Instant at;
+    std::optional<std::uint64_t> free_bytes = {};
+  };
   // The disk that is short of space, or fills.
   struct Suspect {
     std::string directory;
@@ -60,9 +91,11 @@ class DiskCause {
     std::optional<DiskSurvey> last = {};
     std::optional<Named> named = {};
     std::optional<Announced> announced = {};
+    std::optional<Resumed> resumed = {};
   };
 
   void choose_suspect(const std::vector<DiskSpace>& disks, Instant now);
+  void follow_resumed(const std::vector<DiskSpace>& disks, Instant now);
   void follow_forecast(Instant now, WallTime wall);
   void name_consumer(const DiskSurvey& before, const DiskSurvey& after);
 

@@ -8,6 +8,7 @@
 #include "agent/client/feature_table.h"
 #include "agent/client/networks/firewall.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/usage/forecast_file.h"
 #include "agent/client/usage/host_use.h"
 #include "agent/metrics/disk_space.h"
 #include "core/model/job/containers.h"
@@ -123,6 +124,8 @@ NodeWatch::NodeWatch(net::uv::Loop& loop, NodeDriver& driver, const config::Clie
   driver_.follow_tasks(lifetime_.guard([this](const core::client::TaskTransition& transition) {
     if (transition.kind == core::client::TaskTransition::Kind::exited) on_exit(transition);
   }));
+  saved_forecast_ = load_forecast(state_dir_);
+  if (saved_forecast_) disk_cause_.resume(*saved_forecast_, loop.now());
   timer_.arm(loop.now());
 }
 
@@ -200,9 +203,18 @@ void NodeWatch::take(const Round& round) {
         core::model::set_condition(node.conditions, ConditionKind::disk_full, disk_cause_.condition());
     return disk_cause_.report().put_into(node) || changed;
   });
+  keep_forecast();
   watch_network();
   if (now - flushed_at_ >= core::usage::kTiers.front().interval) flush();
   timer_.arm(tasks_.next_deadline());
+}
+
+// If the write fails, as on a full disk, the next run only has to find the trend again.
+void NodeWatch::keep_forecast() {
+  const auto forecast = disk_cause_.forecast();
+  if (std::exchange(saved_forecast_, forecast) == forecast) return;
+  surveyor_.submit([directory = state_dir_, forecast] { return save_forecast(directory, forecast); },
+                   net::uv::Done<core::Unit>([](const core::Status&) {}));
 }
 
 void NodeWatch::survey(const std::string& directory, const Round& round) {

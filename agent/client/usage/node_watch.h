@@ -51,6 +51,7 @@ class NodeWatch {
   void take(const Round& round);
   void on_exit(const core::client::TaskTransition& exit);
   std::optional<core::model::TaskState> state_of(const core::client::TaskId& task) const;
+  void keep_forecast();
   void survey(const std::string& directory, const Round& round);
   void watch_network();
   void publish();
@@ -67,6 +68,7 @@ class NodeWatch {
   core::client::TaskWatch tasks_;
   core::watch::MachineWatch machine_;
   core::watch::DiskCause disk_cause_;
+  std::optional<core::watch::DiskForecast> saved_forecast_;
   core::watch::NetworkWatch network_;
   std::shared_ptr<ClosedPortReader> closed_ports_;  // only firewall_reader_ looks into it
   core::usage::Recorder recorder_;

@@ -75,6 +75,23 @@ TEST_CASE("a small disk is announced within two minutes, until the growth ends",
   CHECK_FALSE(d.cause.condition());
 }
 
+TEST_CASE("a forecast outlasts a restart, until the growth ends", "[watch][disk]") {
+  FillingDisk d(36'000);
+  const auto grow = [&] { d.small += 2 * kMega; };
+  d.pass(70min, grow);
+  const auto announced = d.detail();
+  const auto stored = from_json<DiskForecast>(to_json(d.cause.forecast().value()));
+  REQUIRE(stored.ok());
+  d.cause = {};
+  d.cause.resume(*stored, d.now);
+  d.pass(GENERATE(1min, 90min), grow);
+  CHECK(d.detail() == announced);
+  CHECK(d.changes == 1);
+  d.pass(stored->full_at.at - (WallTime{} + d.now.time_since_epoch()));
+  CHECK_FALSE(d.cause.condition());
+  CHECK_FALSE(d.cause.forecast());
+}
+
 TEST_CASE("a sound disk is not surveyed, and neither a burst nor a pull is announced", "[watch][disk]") {
   FillingDisk d(36'000);
   d.pass(10h, [&] { d.large += 10'000; });
