@@ -6,6 +6,8 @@
 
 #include "core/base/limits.h"
 #include "core/health/problems.h"
+#include "core/model/alloc/kept_container.h"
+#include "core/model/job/depends_on.h"
 #include "core/model/job/properties.h"
 
 namespace core::ingress {
@@ -37,6 +39,18 @@ class Advice {
     return is_project_ ? "service " + about_.group + " is stopped"
                        : "group " + about_.group + " has a count of 0";
   }
+  // Empty if there is none. One that may end by itself, such as a migration, counts only if another
+  // waits for it to run.
+  std::string stopped_neighbour() const {
+    if (!is_project_) return {};
+    for (const auto& group : about_.job->groups)
+      if (model::stopped_count(group) > 0 && (!model::may_complete(group) || must_run(group.name)))
+        return group.name;
+    return {};
+  }
+  std::string start_service(const std::string& name) const {
+    return compose("start") + " " + health::as_shell_word(name);
+  }
   std::string correct() const {
     return is_project_ ? "Correct the project and run `nomad compose up`"
                        : "Correct the job and run it again";
@@ -51,6 +65,14 @@ class Advice {
   }
 
  private:
+  bool must_run(const std::string& name) const {
+    for (const auto& group : about_.job->groups)
+      for (const auto& text : group.depends_on)
+        if (const auto on = model::read_dependency(text);
+            on && on->group == name && on->state != model::GroupState::complete)
+          return true;
+    return false;
+  }
   std::string compose(const char* verb) const {
     return fmt::format("nomad compose {} {}-p {}", verb,
                        about_.key.ns == "default" ? "" : "-namespace " + about_.key.ns + " ",
@@ -126,10 +148,16 @@ ProblemTexts fault_texts(const TroubledRoute& about, const std::vector<RouteFaul
     out.remedy =
         "Read its output, and replace it: nomad alloc stop " + health::job_argument({about.key.ns, {id}});
   }
-  if (!fault.good_version || !fault.version) return out;
-  out.detail += fmt::format("; it began with version {}", *fault.version);
-  if (const auto revert = advice.revert(fault.good_version); !revert.empty())
-    out.remedy = "Its output is in `" + advice.logs() + "`. " + revert;
+  if (fault.good_version && fault.version) {
+    out.detail += fmt::format("; it began with version {}", *fault.version);
+    if (const auto revert = advice.revert(fault.good_version); !revert.empty())
+      out.remedy = "Its output is in `" + advice.logs() + "`. " + revert;
+  }
+  if (const auto stopped = advice.stopped_neighbour(); !stopped.empty()) {
+    out.detail += "; service " + stopped + " is stopped";
+    out.remedy =
+        "If the site needs that service, start it: `" + advice.start_service(stopped) + "`. " + out.remedy;
+  }
   return out;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Routes that are judged against their own past: sites that break, and healthy ones that only look so.
 #include "core/features/ingress/traffic/paths.h"
+#include "core/model/alloc/kept_container.h"
 #include "core/model/job/properties.h"
 #include "tests/unit/core/features/ingress/visited_site.h"
 
@@ -255,6 +256,25 @@ TEST_CASE("a job that is purged leaves no problem and no record", "[ingress]") {
   site.pass(6s, browsing(site));
   CHECK(site.problem().cause == CauseKind::none);
   site.state.each<ingress::RouteMemory>([](const auto& memory) { FAIL(memory.route.url); });
+}
+
+TEST_CASE("a failing route names a stopped service, but no migration that has ended", "[ingress]") {
+  auto job = site_job("default", {{.host = "shop.example.com", .https = false}});
+  job.meta[kProjectMeta] = "site";
+  for (const std::string name : {"migrate", "db"}) {
+    auto other = job.groups[0];
+    other.name = name;
+    other.services.clear();
+    other.count = 0;
+    other.meta[kStoppedMeta] = "1";
+    other.tasks.at(0).may_complete = name == "migrate";
+    job.groups.push_back(other);
+  }
+  VisitedSite site(job);
+  site.pass(10s, browsing(site));
+  site.pass(1min, browsing(site, {.status = 500}));
+  CHECK_THAT(site.problem().detail, Catch::EndsWith("; service db is stopped"));
+  CHECK_THAT(site.problem().remedy, Contains("`nomad compose start -p site db`"));
 }
 
 TEST_CASE("a stopped service is a problem while it has visitors", "[ingress]") {
