@@ -143,7 +143,8 @@ std::string hint(const core::Error& error, const Api& api) {
   if (says("certificate has expired"))
     return "\nThe agent needs a new certificate, which it reads after a SIGHUP; 'nomad tls cert create' "
            "makes one. If the certificate is new, check the clocks.";
-  if (says("server gave HTTP response to HTTPS client"))
+  // In an agent's answer, these words are about another server, such as a webhook's.
+  if (says("server gave HTTP response to HTTPS client") && !says("Unexpected response code"))
     return "\nThis agent speaks plain HTTP: the address must begin with http://.";
   if (says("Client sent an HTTP request to an HTTPS server"))
     return "\nThis agent speaks https: the address must begin with https://.";

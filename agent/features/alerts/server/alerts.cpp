@@ -166,7 +166,8 @@ core::Status Alerts::send_test(const std::string& name, const net::uv::Done<core
   const auto rules = alert::rules_of(configured_, *deps_.driver.view());
   const auto rule = std::ranges::find(rules, name, [](const alert::Rule& one) { return one.sender.rule; });
   if (rule == rules.end())
-    return core::Error{core::Errc::not_found, "this server has no alert block " + core::quoted(name)};
+    return core::Error{core::Errc::not_found, "this server has no alert block " + core::quoted(name) +
+                                                  ", and no stored receiver of that name"};
   TRY(const auto to, destination_of(name));
   const auto finish = [done](const std::string& error) {
     done(error.empty() ? core::ok_status() : core::Error{core::Errc::unavailable, error});
