@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/model/alloc/hand_over.h"
+#include "core/model/alloc/kept_container.h"
 #include "core/model/job/containers.h"
 #include "core/model/job/job_records.h"
 #include "core/model/settings/cluster_level.h"
@@ -142,7 +143,9 @@ Findings judge_emptiness(const model::StateView& view, const model::Job& job,
                               return event.count == 0 && event.create_index >= job.job_modify_index;
                             });
                           });
-  const bool doubtful = !scaled && std::ranges::any_of(allocs, stopped_by_it) &&
+  const bool stopped =
+      std::ranges::any_of(job.groups, [](const auto& group) { return model::stopped_count(group) > 0; });
+  const bool doubtful = !scaled && !stopped && std::ranges::any_of(allocs, stopped_by_it) &&
                         !out.reached(job.submit_time + kEmptinessShown, now);
   out.all.push_back({model::Health::healthy,
                      {.text = fmt::format("nothing runs: version {} has a count of 0", job.version),

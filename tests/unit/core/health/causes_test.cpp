@@ -5,6 +5,8 @@
 #include "core/health/leads.h"
 #include "core/health/machines.h"
 #include "core/health/problems.h"
+#include "core/health/waits.h"
+#include "core/model/alloc/kept_container.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/node/disk_report.h"
 #include "core/model/settings/cluster_level.h"
@@ -246,4 +248,17 @@ TEST_CASE("a project that wants a port of the ingress is not told to add a node"
                      })
                      .share());
   CHECK_THAT(shop.verdict().problem.value().remedy, Contains("port 80") && Contains("x-ingress"));
+}
+
+TEST_CASE("counts of 0 from a file are doubted, and those of a stopped service are not", "[health]") {
+  const bool stopped = GENERATE(false, true);
+  Shop shop([&](Job& job) {
+    job.groups[0].count = 0;
+    if (stopped) job.groups[0].meta[kStoppedMeta] = "1";
+  });
+  auto alloc = test::AllocBuilder(shop.job, shop.node).index(50, 50).build();
+  alloc.alloc_modify_index = Index{50};
+  const auto found = health::judge_emptiness(shop.state, *shop.job,
+                                             {std::make_shared<const Allocation>(alloc)}, kReleased + 1min);
+  CHECK(found.all.at(0).cause.kind == (stopped ? CauseKind::none : CauseKind::scaled_to_zero));
 }
