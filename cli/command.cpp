@@ -132,8 +132,10 @@ int unknown(const Context& context, const std::vector<std::string>& arguments) {
 // Hints for errors that most new users run into.
 std::string hint(const core::Error& error, const Api& api) {
   const auto says = [&](std::string_view part) { return error.detail.find(part) != std::string::npos; };
+  // In an agent's answer, words about a connection are about another server, such as a webhook's.
+  const bool has_answered = says("Unexpected response code");
   if (!api.address().empty() && says("connection refused") && error.code != core::Errc::rejected &&
-      !says("Unexpected response code"))
+      !has_answered)
     return "\nIs an agent running at " + api.address() +
            "? Start one with 'nomad agent -dev', or name another with -address or NOMAD_ADDR.";
   if (says("certificate signed by unknown authority"))
@@ -143,8 +145,7 @@ std::string hint(const core::Error& error, const Api& api) {
   if (says("certificate has expired"))
     return "\nThe agent needs a new certificate, which it reads after a SIGHUP; 'nomad tls cert create' "
            "makes one. If the certificate is new, check the clocks.";
-  // In an agent's answer, these words are about another server, such as a webhook's.
-  if (says("server gave HTTP response to HTTPS client") && !says("Unexpected response code"))
+  if (says("server gave HTTP response to HTTPS client") && !has_answered)
     return "\nThis agent speaks plain HTTP: the address must begin with http://.";
   if (says("Client sent an HTTP request to an HTTPS server"))
     return "\nThis agent speaks https: the address must begin with https://.";
