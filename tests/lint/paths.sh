@@ -30,6 +30,7 @@ allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.
 allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
 allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
 allowed="$allowed|alloc_dir/alloc_data.cpp:.*::open\(dir.path\(\).c_str|client_role_node.cpp:.*::stat\(state_dir"
+allowed="$allowed|disk_survey.cpp:.*::stat\(a.c_str" # only compares two entries of /proc
 allowed="$allowed|executor/lease/[a-z]*.cpp:.*\"/proc/"
 allowed="$allowed|executor/supervisor.cpp:.*::open\(begun|(executor/lease/|drivers/docker/lease_)guard.cpp:.*\(mark" # in the control directory
 allowed="$allowed|artifacts/authorities.h:"
