@@ -67,6 +67,7 @@ struct PathResolver {
 
 // `wanted` is the name of the variable. Without such a variable, `target` stays as it is.
 Status fill_from(Node& target, std::string_view wanted, const Variables& variables, Reading& reading) {
+  reading.looked_up.emplace(wanted);
   const auto found = variables.find(wanted);
   if (found == variables.end()) return ok_status();
   TRY(reading.spend(0, found->second.value.size(), target.place, target.key));

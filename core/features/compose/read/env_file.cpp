@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/read/env_file.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
@@ -98,6 +100,7 @@ class EnvParser {
   }
 
   Status inherit(std::string_view name) {
+    reading_.looked_up.emplace(name);
     const auto* variable = outer_(name);
     if (variable == nullptr) return ok_status();
     TRY(reading_.spend(0, variable->value.size(), place_, name));
@@ -132,7 +135,8 @@ class EnvParser {
     const auto own = lookup_in(out_);
     const Lookup both = [&](std::string_view wanted) {
       const auto* found = outer_(wanted);
-      return found != nullptr ? found : own(wanted);
+      if (found == nullptr) found = own(wanted);
+      return found == nullptr && file_.fallback != nullptr ? lookup_in(*file_.fallback)(wanted) : found;
     };
     TRY(auto expanded,
         interpolate_text(quote == 0 ? value : without_escapes(value), both, begin, name, reading_));
@@ -169,6 +173,28 @@ class EnvParser {
 };
 
 }  // namespace
+
+bool is_env_name(std::string_view name) {
+  return !name.empty() && std::ranges::all_of(name, fits_env_name) &&
+         utf8::find_invalid(name) == std::string_view::npos;
+}
+
+std::string env_line(std::string_view name, std::string_view value) {
+  constexpr std::string_view kSpecial = "\n\r\t\"\\$", kLetters = "nrt\"\\$";
+  const auto is_plain = [](char c) { return fits_env_name(c) || c == '/' || c == ':' || c == '@'; };
+  auto out = std::string(name) + "=";
+  if (std::ranges::all_of(value, is_plain)) return out.append(value);
+  out += '"';
+  for (const char c : value) {
+    if (const auto known = kSpecial.find(c); known != std::string_view::npos)
+      out += {'\\', kLetters[known]};
+    else if (const auto code = static_cast<unsigned char>(c); code < 0x20 || code == 0x7f)
+      out += fmt::format("\\0{:03o}", code);
+    else
+      out += c;
+  }
+  return out + '"';
+}
 
 Status parse_env_file(const EnvFile& file, const Lookup& outer, Variables& out, Reading& reading) {
   return EnvParser(file, outer, out, reading).parse();

@@ -97,10 +97,11 @@ struct Interpolation {
   }
 
   Status replace(const Reference& reference, Variable& out, std::size_t depth) const {
+    reading.looked_up.emplace(reference.name);
     const auto* variable = lookup(reference.name);
     const bool set = variable != nullptr && !(reference.empty_is_unset && variable->value.empty());
     if (reference.operation == (set ? '+' : '-')) return expand(reference.argument, out, depth + 1);
-    if (reference.operation == '?' && !set) {
+    if (reference.operation == '?' && !set && !reading.tolerates_unset) {
       Variable message;
       TRY(expand(reference.argument, message, depth + 1));
       return fault_at(place, path,

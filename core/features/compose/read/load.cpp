@@ -52,19 +52,19 @@ Result<std::string> Loader::text_of(const std::string& path, const Mention& ment
 }
 
 Status Loader::load_env_file(const std::string& path, Source source, bool raw, const Mention& mention,
-                             const Lookup& outer, Variables& out) {
+                             const Lookup& outer, Variables& out, const Variables* fallback) {
   TRY(const auto text, text_of(path, mention));
-  TRY(parse_env_file({text, shown(path), source, raw}, outer, out, reading_));
+  TRY(parse_env_file({text, shown(path), source, raw, fallback}, outer, out, reading_));
   for (auto& [name, variable] : out)
     if (variable.file.empty()) variable.file = path;
   return ok_status();
 }
 
 Status Loader::add_dot_env(const std::vector<std::string>& paths, const Mention& mention,
-                           Variables& variables) {
+                           Variables& variables, const Variables* fallback) {
   Variables found;
   for (const auto& path : paths)
-    TRY(load_env_file(path, Source::dot_env, false, mention, lookup_in(variables), found));
+    TRY(load_env_file(path, Source::dot_env, false, mention, lookup_in(variables), found, fallback));
   variables.merge(found);
   return ok_status();
 }

@@ -26,9 +26,10 @@ class Loader {
 
   // Reads a file of variables into `out`; see parse_env_file().
   Status load_env_file(const std::string& path, Source source, bool raw, const Mention& mention,
-                       const Lookup& outer, Variables& out);
+                       const Lookup& outer, Variables& out, const Variables* fallback = nullptr);
   // Adds the variables of `.env` files, unless `variables` has them already. Later files win.
-  Status add_dot_env(const std::vector<std::string>& paths, const Mention& mention, Variables& variables);
+  Status add_dot_env(const std::vector<std::string>& paths, const Mention& mention, Variables& variables,
+                     const Variables* fallback = nullptr);
 
   // The path as messages show it.
   std::string shown(const std::string& path) const;

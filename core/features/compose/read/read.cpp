@@ -11,6 +11,7 @@
 #include "core/features/compose/read/load.h"
 #include "core/features/compose/read/scalars.h"
 #include "core/features/compose/read/yaml.h"
+#include "core/features/compose/stored_env.h"
 
 namespace core::compose {
 namespace {
@@ -67,11 +68,33 @@ class ProjectReader {
   ProjectReader(const ReadOptions& options, const Files& files)
       : options_(options), files_(files), loader_(options, files, reading_) {
     reading_.keeps_variables = !options.interpolate;
+    for (const auto& [name, value] : options.stored)
+      if (!is_compose_setting(name)) stored_[name] = {value, Source::dot_env};
+    expects_stored_ = !stored_.empty();
+  }
+
+  // Ignores the errors that stored values may cure. read() reports those that remain.
+  Result<StoredDemand> demand() {
+    expects_stored_ = true;
+    TRY(find_files());
+    TRY(find_name());
+    reading_.looked_up.clear();
+    auto root = add_stored().ok() ? loader_.load(out_.files, out_.directory, out_.variables, {}) : Node();
+    if (auto* services = root.ok() ? root->find("services") : nullptr; services && options_.resolve_env_files)
+      for (auto& service : services->children) (void)read_env_files(service);
+    StoredDemand out{out_.name, passes_dot_env_, passes_dot_env_};
+    for (const auto& name : reading_.looked_up) {
+      if (is_compose_setting(name)) continue;
+      out.has_variables = true;
+      out.lacks_values = out.lacks_values || !out_.variables.contains(name);
+    }
+    return out;
   }
 
   Result<Project> read() {
     TRY(find_files());
     TRY(find_name());
+    if (expects_stored_) TRY(add_stored());
     TRY(out_.root, loader_.load(out_.files, out_.directory, out_.variables, {}));
     auto& root = out_.root;
     if (root.children.empty()) return fault_at(root.place, "", "the Compose file is empty");
@@ -110,12 +133,32 @@ class ProjectReader {
     return options_.working_directory;
   }
 
+  // The files may refer to stored values. Then this is a first, silent reading, which add_stored() repeats.
+  Status read_dot_env(const std::vector<std::string>& paths) {
+    if (!expects_stored_) return loader_.add_dot_env(paths, {}, out_.variables);
+    dot_envs_.push_back(paths);
+    Reading silent;
+    silent.tolerates_unset = true;
+    return Loader(options_, files_, silent).add_dot_env(paths, {}, out_.variables);
+  }
+
+  // The stored values belong to the project's name, so the settings that have led to it stay as they are.
+  Status add_stored() {
+    std::erase_if(out_.variables, [](const auto& one) {
+      return one.second.source != Source::shell && !is_compose_setting(one.first);
+    });
+    if (options_.stored_first) out_.variables.insert(stored_.begin(), stored_.end());
+    for (const auto& paths : dot_envs_) TRY(loader_.add_dot_env(paths, {}, out_.variables, &stored_));
+    out_.variables.insert(stored_.begin(), stored_.end());
+    return ok_status();
+  }
+
   Status read_usual_dot_env() {
     const auto path = joined_path(directory(), ".env");
     const auto off = setting("COMPOSE_DISABLE_ENV_FILE");
     if (off == "1" || parse_flag(off).value_or(false) || files_.entry(path) != Files::Entry::file)
       return ok_status();
-    return loader_.add_dot_env({path}, {}, out_.variables);
+    return read_dot_env({path});
   }
 
   // Adds to the project's files the first of `names` that exists in `folder`.
@@ -158,7 +201,7 @@ class ProjectReader {
     if (const auto listed = setting("COMPOSE_ENV_FILES"); env_files.empty())
       for (const auto file : ascii::fields(listed, ",")) env_files.push_back(absolute(file));
     const auto first_directory = directory();
-    TRY(env_files.empty() ? read_usual_dot_env() : loader_.add_dot_env(env_files, {}, out_.variables));
+    TRY(env_files.empty() ? read_usual_dot_env() : read_dot_env(env_files));
     const auto listed = setting("COMPOSE_FILE"), separator = setting("COMPOSE_PATH_SEPARATOR");
     if (out_.files.empty())
       for (const auto file : ascii::fields(listed, separator.empty() ? ":" : separator))
@@ -227,6 +270,14 @@ class ProjectReader {
                       [&](const Node& dependency) { return !kept.contains(dependency.key); });
   }
 
+  Status assign_stored(const std::string& path, const Mention& mention, Variables& out) {
+    for (const auto& [name, variable] : stored_) {
+      TRY(reading_.spend(1, name.size() + variable.value.size(), mention.place, mention.path));
+      out[name] = {variable.value, Source::env_file, path};
+    }
+    return ok_status();
+  }
+
   Status read_env_files(Node& service) {
     const auto listed = service.take("env_file");
     if (listed.children.empty()) return ok_status();
@@ -240,9 +291,14 @@ class ProjectReader {
     };
     for (const auto& file : listed.children) {
       const auto path = joined_path(out_.directory, file["path"].text);
-      if (!file["required"].is_true() && files_.entry(path) == Files::Entry::absent) continue;
-      TRY(loader_.load_env_file(path, Source::env_file, file["format"].text == "raw",
-                                {file.place, "services." + service.key + ".env_file"}, outer, found));
+      const Mention mention{file.place, "services." + service.key + ".env_file"};
+      const bool is_dot_env = path == joined_path(out_.directory, ".env");
+      passes_dot_env_ = passes_dot_env_ || is_dot_env;
+      if (is_dot_env) TRY(assign_stored(path, mention, found));
+      const bool required = file["required"].is_true() && (!is_dot_env || stored_.empty());
+      if (!required && files_.entry(path) == Files::Entry::absent) continue;
+      TRY(loader_.load_env_file(path, Source::env_file, file["format"].text == "raw", mention, outer, found));
+      if (is_dot_env && options_.stored_first) TRY(assign_stored(path, mention, found));
     }
     add_missing(service, "environment", found, listed.place);
     return ok_status();
@@ -265,12 +321,21 @@ class ProjectReader {
   Reading reading_;
   Loader loader_;
   Project out_;
+  Variables stored_;
+  bool expects_stored_ = false;
+  std::vector<std::vector<std::string>> dot_envs_;  // the arguments of read_dot_env()
+  bool passes_dot_env_ = false;                     // an `env_file` names the project's `.env`
 };
 
 }  // namespace
 
 Result<Project> read_project(const ReadOptions& options, const Files& files) {
   return ProjectReader(options, files).read();
+}
+
+Result<StoredDemand> stored_demand(ReadOptions options, const Files& files) {
+  options.stored.clear();
+  return ProjectReader(options, files).demand();
 }
 
 bool looks_like_compose(std::string_view text) {

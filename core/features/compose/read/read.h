@@ -36,10 +36,24 @@ struct ReadOptions {
   // printing.
   bool interpolate = true, normalize = true, resolve_paths = true, resolve_env_files = true, check = true;
   bool all_resources = false;  // keep the networks, volumes, secrets and configs that no service uses
+
+  // The values that the cluster stores for the project (stored_env.h). They act like lines of its `.env`, but
+  // are literal. They never choose the files, the project's name or another COMPOSE_* setting.
+  std::map<std::string, std::string> stored = {};
+  bool stored_first = false;  // they win over `.env`; the shell always wins over both
 };
 
 // Errc::not_found if no Compose file is named and none is found. Other errors begin with file, line and key.
 Result<Project> read_project(const ReadOptions& options, const Files& files);
+
+// What stored values could do for a project.
+struct StoredDemand {
+  std::string project;
+  bool has_variables = false;  // some service, active or not, may take a stored value
+  bool lacks_values = false;   // and neither the shell nor `.env` is sure to have its own
+};
+// Fails only if the project's name cannot be found, so not for a required variable that has no value.
+Result<StoredDemand> stored_demand(ReadOptions options, const Files& files);
 
 // Whether the text is YAML with `services` or `include` at its top, and so no job file.
 bool looks_like_compose(std::string_view text);

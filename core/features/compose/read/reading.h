@@ -28,6 +28,8 @@ class Reading {
   // True if interpolation is off. A string that contains a variable then cannot be converted to its long form
   // or type.
   bool keeps_variables = false;
+  bool tolerates_unset = false;                  // `${NAME:?}` without a value is empty, and no error
+  std::set<std::string, std::less<>> looked_up;  // the names of variables, set or not
 
  private:
   std::size_t values_ = 0, bytes_ = 0;
