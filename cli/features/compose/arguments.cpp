@@ -19,8 +19,13 @@ class Rewriter {
     while (at_ < typed_.size() && is_flag(typed_[at_])) take_flag();
     if (at_ == typed_.size()) return with_flags({"compose"}, false);
     command_ = typed_[at_++];
-    const auto name = at_ == 1 ? Words{command_} : Words{"compose", command_};
-    const auto whole_name = at_ == 1 ? command_ : "compose " + command_;
+    auto name = at_ == 1 ? Words{command_} : Words{"compose", command_};
+    auto whole_name = at_ == 1 ? command_ : "compose " + command_;
+    if (whole_name == "compose env") {
+      while (at_ < typed_.size() && is_flag(typed_[at_])) take_flag();
+      if (at_ == typed_.size()) return with_flags(name, false);
+      whole_name += " " + name.emplace_back(typed_[at_++]);
+    }
     const auto& all = commands();
     const auto known =
         std::find_if(all.begin(), all.end(), [&](const Command& one) { return one.spec.name == whole_name; });
@@ -84,7 +89,9 @@ class Rewriter {
     const auto text = word.substr(word.starts_with("--") ? 2 : 1);
     const auto name = text.substr(0, text.find('='));
     if (const auto* flag = declared(name)) return write(*flag, text.substr(name.size()));
-    if (word.starts_with("--") || text.starts_with("no-") || !is_cluster(text))
+    // Before the command that declares it, -previews would be read as "-p reviews".
+    const bool is_previews = name == "previews" && std::ranges::count(typed_, "env") > 0;
+    if (word.starts_with("--") || text.starts_with("no-") || is_previews || !is_cluster(text))
       return written_.push_back(word);
     for (std::size_t i = 0; i < text.size(); ++i) {
       const auto& flag = *by_letter(text[i]);

@@ -344,6 +344,7 @@ Commands compose_commands() {
        compose::restart}};
   for (auto& one : compose::further_commands()) out.push_back(std::move(one));
   for (auto& one : compose::lifecycle_commands()) out.push_back(std::move(one));
+  for (auto& one : compose::env_commands()) out.push_back(std::move(one));
   out.push_back(compose::copy_command());
   out.push_back(compose::sync_command());
   out.insert(out.end(), {compose::events_command(), compose::stats_command(), compose::top_command()});

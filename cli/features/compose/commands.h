@@ -25,6 +25,7 @@ void print_warnings(const Call& call, const std::vector<std::string>& warnings);
 
 // Returns `own` plus those of project_flags() that it lacks.
 std::vector<Flag> with_project_flags(std::vector<Flag> own);
+Commands env_commands();
 Commands further_commands();
 Commands lifecycle_commands();
 Command copy_command();

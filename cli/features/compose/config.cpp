@@ -117,6 +117,7 @@ core::Result<int> convert(Call& call) {
   options.services = call.has("schedule") ? std::vector{scheduled} : call.words;
   options.keep = core::compose::ReadOptions::Keep::named_and_needed;
   const project::LocalFiles files;
+  TRY(project::add_stored_env(call, options, files, project::EnvUse::offline));
   TRY(const auto read, core::compose::read_project(options, files));
   const auto registered = registered_job(call, read.name);
   const bool known = registered.ok() && *registered && is_from_compose(**registered);
@@ -127,6 +128,10 @@ core::Result<int> convert(Call& call) {
                                     : "the cluster cannot be asked for the project") +
         ", so this job has no pinned tags and no volumes for the VOLUMEs of images. Do not run it over a "
         "project of 'compose up', whose services would lose these volumes");
+  if (!options.stored.empty())
+    translation.warnings.emplace_back(
+        "'nomad job run' of this text does not read the project's stored values; it needs them in the shell "
+        "or in the env files that the text names");
   print_warnings(call, translation.warnings);
   const auto all = core::compose::scheduled_services(translation.job);
   if (call.has("schedule")) {

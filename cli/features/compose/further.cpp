@@ -19,7 +19,9 @@ core::Result<int> build_services(Call& call) {
   TRY(auto options, read_options(call));
   options.services = call.words;
   options.keep = call.has("with-dependencies") ? Keep::named_and_needed : Keep::named;
-  TRY(const auto read, core::compose::read_project(options, project::LocalFiles()));
+  const project::LocalFiles files;
+  TRY(project::add_stored_env(call, options, files, project::EnvUse::deploy));
+  TRY(const auto read, core::compose::read_project(options, files));
   print_warnings(call, read.warnings);
   TRY(project::provide_images(
       call, read, {.pull = call.has("pull"), .quiet = call.has("quiet"), .no_cache = call.has("no-cache")}));
@@ -30,7 +32,9 @@ core::Result<int> pull_images(Call& call) {
   TRY(auto options, read_options(call));
   options.services = call.words;
   options.keep = call.has("include-deps") ? Keep::named_and_needed : Keep::named;
-  TRY(const auto read, core::compose::read_project(options, project::LocalFiles()));
+  const project::LocalFiles files;
+  TRY(project::add_stored_env(call, options, files, project::EnvUse::deploy));
+  TRY(const auto read, core::compose::read_project(options, files));
   TRY(const auto registered, registered_job(call, read.name));
   project::Pinning pinning(call, read, registered, {.quiet = call.has("quiet")});
   TRY(const auto draft, pinning.translate());
@@ -58,10 +62,10 @@ core::Result<int> scale_services(Call& call) {
       return call.misused("Write service=number, not " + core::quoted(word));
     set_scale(options, options.services.emplace_back(word.substr(0, equals)), word.substr(equals + 1));
   }
-  TRY(const auto done,
-      roll_out(
-          call, options, project::LocalFiles(),
-          {.builds = {project::Builds::Do::expect_pushed}, .remove_orphans = false, .until_started = true}));
+  const project::LocalFiles files;
+  Rollout how{.builds = {project::Builds::Do::expect_pushed}, .remove_orphans = false, .until_started = true};
+  TRY(how.env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
+  TRY(const auto done, roll_out(call, options, files, how));
   return done.code;
 }
 

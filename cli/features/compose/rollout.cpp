@@ -83,6 +83,8 @@ class Proposal {
       arrival->emplace(began, status_);
     }
     TRY(read_registered(settles));
+    TRY(project::check_env_access(call_, how_.env, registered_));
+    has_stored_env_ = !options.stored.empty();
     if (registered_ && !registered_->stop) {
       if (!is_from_compose(*registered_)) return foreign_job(project_.name);
       TRY(running_, progress_of(call_, *registered_));
@@ -263,6 +265,7 @@ class Proposal {
     const bool guards = how_.checks_checkout && !guard_;
     if (guards) TRY(guard_checkout());
     if (registered_) core::compose::carry_notes(*registered_, next_.job);
+    if (how_.env == project::EnvAccess::read) core::compose::note_stored_env(next_.job, has_stored_env_);
     if (registered_) core::compose::renew_removed(*registered_, next_.job);
     if (running_) TRY(merge_update(running_->job, update_, next_));
     if (registered_) TRY(keep_doubtful_orphans(*registered_, kept_orphans_, next_));
@@ -356,7 +359,7 @@ class Proposal {
   std::optional<project::Pinning> pinning_;
   core::compose::Translation next_;
   core::model::ProjectStatus status_;
-  bool waited_ = false;
+  bool waited_ = false, has_stored_env_ = false;
 };
 
 }  // namespace
@@ -370,7 +373,7 @@ core::Status check_placement(const Call& call, const core::compose::Project& pro
 core::Result<core::compose::Translation> job_for_cluster(Call& call,
                                                          const core::compose::ReadOptions& options,
                                                          const project::LocalFiles& files) {
-  const Rollout how{.checks_checkout = false, .dry_run = true};
+  const Rollout how{.checks_checkout = false, .dry_run = true, .env = project::EnvAccess::skipped};
   Proposal proposal(call, how);
   TRY(proposal.read(options, files, nullptr));
   TRY(proposal.pin());

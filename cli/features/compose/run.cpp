@@ -316,6 +316,12 @@ core::Result<int> run(Call& call) {
   TRY(auto options, read_options(call));
   options.services = {call.word(0)};
   options.keep = core::compose::ReadOptions::Keep::named;
+  // The flags may name variables too. The project's directory, which is not known yet, matters only to
+  // mounts.
+  options.overrides.set(call.word(0),
+                        flags_as_service(call, options.working_directory, options.working_directory));
+  TRY(const auto env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
+  options.overrides = {};
   TRY(const auto written, core::compose::read_project(options, files));
   options.overrides.set(call.word(0), flags_as_service(call, options.working_directory, written.directory));
   TRY(auto builds, read_build_flags(call, options, files));
@@ -344,8 +350,9 @@ core::Result<int> run(Call& call) {
   TRY(project::provide_images(call, read, builds));
   if (!call.has("no-deps")) {
     TRY(const int code,
-        start_dependencies(call, options, files,
-                           {.builds = builds, .warned = {draft.warnings.begin(), draft.warnings.end()}}));
+        start_dependencies(
+            call, options, files,
+            {.builds = builds, .warned = {draft.warnings.begin(), draft.warnings.end()}, .env = env}));
     if (code != 0) return code;
   }
   TRY(pinning.settle(draft, {call.word(0)}));

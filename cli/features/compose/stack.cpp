@@ -69,7 +69,10 @@ core::Result<Stack> find_stack(const Call& call, Profiles active) {
     if (active == Profiles::all) options.profiles = {"*"};
     options.all_resources = true;
     options.check = options.resolve_env_files = false;
-    auto read = core::compose::read_project(options, project::LocalFiles());
+    const project::LocalFiles files;
+    TRY(out.env, project::add_stored_env(call, options, files, project::EnvUse::inspect));
+    out.stored_env = options.stored;
+    auto read = core::compose::read_project(options, files);
     out.name = read.ok() ? read->name : call.context.env("COMPOSE_PROJECT_NAME");
     if (read.ok())
       out.files = std::move(*read);

@@ -6,6 +6,7 @@
 
 #include "cli/call.h"
 #include "cli/features/compose/project/requests.h"
+#include "cli/features/compose/project/stored_env.h"
 #include "core/features/compose/decisions/checkouts.h"
 #include "core/features/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/job/stopping.h"
@@ -36,6 +37,8 @@ struct Stack {
   std::optional<core::compose::Project> files;  // unset if only the name was given
   std::optional<core::model::Job> job;
   core::compose::CheckoutVerdict checkout = {};  // only find_own_stack() judges the files
+  project::EnvAccess env = project::EnvAccess::skipped;
+  std::map<std::string, std::string> stored_env = {};  // with which `files` was read
 };
 enum class Profiles : std::uint8_t { all, selected };
 // Finds the project for a command that acts on the running job. No files are needed if the project is named.

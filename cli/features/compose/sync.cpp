@@ -275,6 +275,12 @@ class FileSync {
   core::Result<Names> other_changes() const {
     const project::LocalFiles files;
     TRY(auto options, read_options(call_));
+    options.stored = stack_.stored_env;
+    // The stack was read without the services' env files, which may need stored values too.
+    if (stack_.env == project::EnvAccess::skipped) {
+      TRY(const auto env, project::add_stored_env(call_, options, files, project::EnvUse::inspect));
+      TRY(project::check_env_access(call_, env, job_));
+    }
     TRY(auto read, core::compose::read_project(options, files));
     auto services = project::selected_services(read);
     for (const auto& name : services_of(job_))
@@ -319,6 +325,7 @@ core::Result<std::optional<int>> try_sync(Call& call) {
   TRY(check_services(stack, call.words));
   if (!stack.job || stack.job->stop) return core::Error{core::Errc::rejected, not_running_text(stack.name)};
   if (!stack.files) return call.misused("This command needs the Compose file; name it with -f");
+  TRY(project::check_env_access(call, stack.env, stack.job));
   const auto registered = services_of(*stack.job);
   for (const auto& name : call.words)
     if (!registered.contains(name))

@@ -133,6 +133,7 @@ core::Result<int> up(Call& call) {
   TRY(const auto counts, call.pairs("scale"));
   for (const auto& [service, count] : counts) set_scale(options, service, count);
   Rollout how;
+  TRY(how.env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
   TRY(how.builds, read_build_flags(call, options, files));
   how.keep_running = call.has("no-recreate");
   how.renew_volumes = call.has("renew-anon-volumes");

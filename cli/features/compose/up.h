@@ -25,6 +25,7 @@ struct Rollout {
   bool take_over = false;      // see CheckoutGuard
   std::string data_from = {};  // the project whose volumes are copied
   mutable project::Questions questions = {};
+  project::EnvAccess env = project::EnvAccess::read;  // how the caller has got ReadOptions::stored
 
   // Whether only a line for each service is printed.
   bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }

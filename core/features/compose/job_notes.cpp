@@ -62,4 +62,12 @@ void carry_notes(const model::Job& registered, model::Job& next) {
   note_level(next, std::min(noted_level(registered), kOwnLevel));
 }
 
+bool uses_stored_env(const model::Job& job) {
+  return std::ranges::count(notes_of(job, kStoredEnvNote), "yes") > 0;
+}
+
+void note_stored_env(model::Job& job, bool used) {
+  if (used != uses_stored_env(job)) set_notes(job, kStoredEnvNote, {used ? "yes" : "no"});
+}
+
 }  // namespace core::compose

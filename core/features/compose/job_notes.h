@@ -17,6 +17,9 @@ inline constexpr std::string_view kOriginNote = "compose_origin";
 inline constexpr std::string_view kSharedRouteNote = "compose_shared_route";
 // In a submitted job: the command's feature level. In a stored one: the highest that has deployed it.
 inline constexpr std::string_view kLevelNote = "compose_level";
+// "yes" if the project was deployed with stored values (stored_env.h), "no" if it no longer is. A submitted
+// job without this note keeps that of the registered one.
+inline constexpr std::string_view kStoredEnvNote = "compose_stored_env";
 
 std::vector<std::string> notes_of(const model::Job& job, std::string_view key);
 void set_notes(model::Job& job, std::string_view key, const std::vector<std::string>& values);
@@ -28,5 +31,9 @@ FeatureLevel noted_level(const model::Job& job);
 void note_level(model::Job& job, FeatureLevel level);
 // Gives a command's next version the notes of the registered job, so that they are no change.
 void carry_notes(const model::Job& registered, model::Job& next);
+
+bool uses_stored_env(const model::Job& job);
+// Call it after carry_notes(). A project that has never had stored values gets no note.
+void note_stored_env(model::Job& job, bool used);
 
 }  // namespace core::compose

@@ -15,9 +15,11 @@ void complete_project(model::Job& job, const model::StateView& view) {
   const auto stored = view.job(model::key(job));
   if (stored && is_compose_project(*stored)) {
     const auto sender = noted_level(job), highest = std::max(sender, noted_level(*stored));
-    const auto origins = notes_of(job, kOriginNote);
+    const auto origins = notes_of(job, kOriginNote), stored_env = notes_of(job, kStoredEnvNote);
     if (sender < highest) keep_unknown_meta(*stored, sender, job);
     copy_notes(*stored, job);
+    // Unlike the other notes, this one alone makes a version: it guards the values against later commands.
+    if (!stored_env.empty()) set_notes(job, kStoredEnvNote, stored_env);
     if (!stored->stop && model::same_spec(*stored, job)) return;
     note_level(job, highest);
     if (!origins.empty()) set_notes(job, kOriginNote, origins);

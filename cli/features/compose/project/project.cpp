@@ -12,6 +12,7 @@
 #include "cli/features/compose/project/images.h"
 #include "cli/features/compose/project/requests.h"
 #include "cli/features/compose/project/seeds.h"
+#include "cli/features/compose/project/stored_env.h"
 #include "cli/features/compose/project/uploads.h"
 #include "cli/features/images/build.h"
 #include "cli/features/images/push.h"
@@ -318,6 +319,8 @@ core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style sty
   LocalFiles files;
   files.remember(path == "-" ? path : core::compose::joined_path(options.working_directory, path),
                  std::move(*given.text));
+  TRY(const auto env,
+      add_stored_env(call, options, files, purpose == Purpose::check ? EnvUse::offline : EnvUse::deploy));
   TRY(const auto project, core::compose::read_project(options, files));
   for (const auto& service : project.root["services"].children) {
     if (!core::compose::has_schedule(service)) continue;
@@ -329,6 +332,7 @@ core::Result<ReadJob> read_job_or_project(Call& call, Purpose purpose, Style sty
   }
   TRY(auto translation,
       purpose == Purpose::check ? job_of(call, project, false) : whole_job(call, project, purpose));
+  if (env == EnvAccess::read) core::compose::note_stored_env(translation.job, !options.stored.empty());
   for (const char* ending : {".override.yml", ".override.yaml"}) {
     const auto other = std::filesystem::path(path).replace_extension().string() + ending;
     if (struct stat found{}; ::stat(other.c_str(), &found) == 0)

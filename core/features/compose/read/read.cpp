@@ -213,9 +213,7 @@ class ProjectReader {
 
   Status find_name() {
     out_.name = options_.name.empty() ? setting("COMPOSE_PROJECT_NAME") : options_.name;
-    if (out_.name != project_name_from(out_.name))
-      return invalid("invalid project name " + core::quoted(out_.name) +
-                     ": use lower-case letters, digits, - and _, and begin with a letter or a digit");
+    TRY(check_project_name(out_.name));
     if (out_.name.empty()) {
       TRY(const auto written, loader_.written_name(out_.files));
       TRY(const auto name,
@@ -353,6 +351,12 @@ bool looks_like_compose(std::string_view text) {
                        [&](std::string_view line) { return line.starts_with(word); });
   };
   return begins("services:") && !begins("job ") && !begins("job\"");
+}
+
+Status check_project_name(const std::string& name) {
+  if (name == project_name_from(name)) return ok_status();
+  return invalid("invalid project name " + core::quoted(name) +
+                 ": use lower-case letters, digits, - and _, and begin with a letter or a digit");
 }
 
 std::string name_after_folder(std::string_view directory) {

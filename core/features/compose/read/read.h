@@ -58,6 +58,8 @@ Result<StoredDemand> stored_demand(ReadOptions options, const Files& files);
 // Whether the text is YAML with `services` or `include` at its top, and so no job file.
 bool looks_like_compose(std::string_view text);
 
+Status check_project_name(const std::string& name);
+
 // The name of a project in this directory, if neither the command nor the files give it one.
 std::string name_after_folder(std::string_view directory);
 

@@ -21,6 +21,11 @@ TEST_CASE("Docker's flags become those of the other commands", "[cli][compose]")
       {"compose -f a", "compose"},
       {"compose -f a --help", "compose --help"},
       {"compose -f a upp -d", "compose upp"},
+      {"compose -p shop env -previews set A=-b -f a",
+       "compose env set --project-name=shop -previews --file=a -- A=-b"},
+      {"compose env import - -previews", "compose env import --previews -- -"},
+      {"compose env -p shop -h", "compose env -h"},
+      {"compose env sett -p shop", "compose env sett"},
       {"job logs -f a", "job logs -f a"},
   }));
   const auto words = core::ascii::fields(typed);

@@ -72,6 +72,23 @@ TEST_CASE("a project's origin replaces no task, and alone makes no new version",
   CHECK_FALSE(sched::needs_replacement(*stored, next, next.groups[0].name));
 }
 
+TEST_CASE("the note of stored values replaces no task, and lasts until a command withdraws it", "[compose]") {
+  ProjectCluster cluster;
+  auto sent = sent_by(kLevel6, "laptop");
+  const auto first = cluster.deploy(sent);
+  compose::note_stored_env(sent, false);
+  CHECK(same_spec(*first, sent));
+
+  compose::note_stored_env(sent, true);
+  const auto noted = cluster.deploy(sent);
+  CHECK(compose::uses_stored_env(*noted));
+  CHECK_FALSE(sched::needs_replacement(*first, *noted, sent.groups[0].name));
+  CHECK(same_spec(*noted, cluster.completed(GENERATE(site_project("shop"), sent_by(kLevel6, "ci")))));
+
+  compose::note_stored_env(sent, false);
+  CHECK_FALSE(compose::uses_stored_env(cluster.completed(sent)));
+}
+
 TEST_CASE("an older command keeps the notes and the keys that it does not know", "[compose]") {
   const auto [newer, older] =
       GENERATE(table<FeatureLevel, FeatureLevel>({{kLevel6, kLevel5}, {FeatureLevel{7}, kLevel6}}));
