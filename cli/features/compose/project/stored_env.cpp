@@ -21,6 +21,7 @@ core::Result<core::model::OpenVariable> exact_variable(const Call& call, const s
 
 core::Result<EnvAccess> add_stored_env(const Call& call, core::compose::ReadOptions& options,
                                        const core::compose::Files& files, EnvUse use) {
+  if (call.spec.asks != Asks::agent) return EnvAccess::skipped;  // `job validate`
   // read_project() reports such an error.
   const auto demand = core::compose::stored_demand(options, files);
   if (!demand.ok() || !(use == EnvUse::deploy ? demand->has_variables : demand->lacks_values))
