@@ -15,6 +15,7 @@ import overview from './overview_test.mjs';
 import {finish, runTests} from './runner.mjs';
 import signIn from './sign_in_test.mjs';
 import stale from './stale_test.mjs';
+import storedValues from './stored_values_test.mjs';
 import texts from './text_test.mjs';
 import upkeep from './upkeep_test.mjs';
 import usage from './usage_test.mjs';
@@ -28,6 +29,7 @@ const tests = {
   ...health,
   ...alerts,
   ...domains,
+  ...storedValues,
   ...usage,
   ...stale,
   ...texts,

@@ -23,6 +23,7 @@ import {JobShell} from './job_shell.js';
 import {deployment, releases, rollBack, versions} from './job_versions.js';
 import {UnderWay} from './procedures.js';
 import {environment, services} from './project.js';
+import {storedValues} from './stored_values.js';
 import {dataOf, JobVolumes} from './volumes.js';
 
 // No event tells of certificates, backups and procedures.
@@ -190,7 +191,7 @@ const kTabs = {
     'Volumes', (job) => job.TaskGroups.some((group) => Object.keys(group.Volumes || {}).length),
     (view) => m(JobVolumes, {view})
   ],
-  environment: ['Environment', isProject, environment],
+  environment: ['Environment', isProject, (view, data) => [environment(view, data), storedValues(data.job)]],
   usage: [
     'Usage', () => true,
     ({id, namespace}, data) => m(JobUsage, {id, namespace, versions: data.versions?.Versions})

@@ -145,7 +145,7 @@ export function environment(view, data) {
         columns: [
           ['Service', (one) => one.task.Name],
           ['Variable', (one) => m('code', one.name)],
-          ['From', (one) => (one.attachment ? '.env or the shell' : 'the Compose file')],
+          ['From', (one) => (one.attachment ? '.env, a stored value or the shell' : 'the Compose file')],
           ['Value', value],
           ['Change', button],
         ],
