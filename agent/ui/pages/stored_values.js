@@ -46,7 +46,7 @@ async function load(state, attrs) {
   try {
     Object.assign(state, {items: (await fetchValues(attrs)).items, error: null});
   } catch (error) {
-    state.error = error;
+    Object.assign(state, {error});
   }
   m.redraw();
 }

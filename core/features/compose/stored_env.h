@@ -17,7 +17,4 @@ inline std::string preview_env_variable(std::string_view project) {
   return "compose/" + std::string(project) + "/preview-env";
 }
 
-// Such a variable chooses the files, the name or the profiles of a project. It cannot be stored.
-inline bool is_compose_setting(std::string_view name) { return name.starts_with("COMPOSE_"); }
-
 }  // namespace core::compose

@@ -11,7 +11,6 @@
 #include "core/features/compose/read/load.h"
 #include "core/features/compose/read/scalars.h"
 #include "core/features/compose/read/yaml.h"
-#include "core/features/compose/stored_env.h"
 
 namespace core::compose {
 namespace {

@@ -46,6 +46,9 @@ struct ReadOptions {
 // Errc::not_found if no Compose file is named and none is found. Other errors begin with file, line and key.
 Result<Project> read_project(const ReadOptions& options, const Files& files);
 
+// Such a variable chooses the files, the name or the profiles of a project. It cannot be stored.
+inline bool is_compose_setting(std::string_view name) { return name.starts_with("COMPOSE_"); }
+
 // What stored values could do for a project.
 struct StoredDemand {
   std::string project;
