@@ -144,6 +144,9 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
   grants_.emplace(config.client.state_dir, log_);
   for (auto& driver : container_drivers(*containers_, settings, *grants_, log_))
     drivers.push_back(std::move(driver));
+  each_table([&](const FeatureTable& table) {
+    if (table.make_driver != nullptr) drivers.push_back(table.make_driver(loop_, *launcher_, config));
+  });
   for (auto& driver : drivers)
     if (!settings.drivers.has(driver->name())) driver = std::make_unique<Barred>(loop_, std::move(driver));
   return drivers;

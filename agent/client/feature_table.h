@@ -17,9 +17,15 @@ namespace agent::config {
 struct Config;
 }
 
+namespace net::uv {
+class Loop;
+}
+
 namespace agent::client {
 
+class Driver;
 class FeatureRole;
+class Launcher;
 struct NodeAdditions;
 struct RoleContext;
 
@@ -44,6 +50,8 @@ struct FeatureTable {
     int (*run)(int argc, char** argv) = nullptr;
   };
   Helper helper = {};
+  // A driver of tasks, beside those of the kernel. The arguments outlive it.
+  std::unique_ptr<Driver> (*make_driver)(net::uv::Loop&, Launcher&, const config::Config&) = nullptr;
 };
 
 // Calls `fn` with the table of each feature that has one.
