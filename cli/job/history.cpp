@@ -20,6 +20,8 @@ core::Result<int> show_version(const Call& call, core::json::Value value,
   std::vector<std::pair<std::string, std::string>> lines{{"Version", std::to_string(job.version)},
                                                          {"Stable", job.stable ? "true" : "false"},
                                                          {"Submit Date", absolute_time(job.submit_time)}};
+  if (job.ui && !job.ui->description.empty() && call.on_terminal())
+    lines.emplace_back("Description", job.ui->description);
   if (job.version_tag) {
     lines.emplace_back("Tag Name", job.version_tag->name);
     if (!job.version_tag->description.empty())

@@ -140,6 +140,10 @@ class Proposal {
   }
 
   core::Status copy_volumes() const {
+    if (how_.provide_volumes) {
+      TRY(check());
+      return how_.provide_volumes(next_.job);
+    }
     if (how_.data_from.empty()) return core::ok_status();
     if (registered_ && is_from_compose(*registered_) && !registered_->stop &&
         core::compose::copied_project(*registered_).empty())
@@ -270,6 +274,7 @@ class Proposal {
     if (running_) TRY(merge_update(running_->job, update_, next_));
     if (registered_) TRY(keep_doubtful_orphans(*registered_, kept_orphans_, next_));
     if (running_) start_groups(*running_, selected_, next_.job);
+    if (how_.adapt) how_.adapt(next_.job);
     if (guards) TRY(project::confirm_shared_routes(call_, registered_, next_.job, how_.questions));
     if (registered_)
       TRY(how_.questions.confirm(call_, core::compose::left_folder_warnings(*registered_, next_.job),

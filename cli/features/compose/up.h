@@ -26,6 +26,9 @@ struct Rollout {
   std::string data_from = {};  // the project whose volumes are copied
   mutable project::Questions questions = {};
   project::EnvAccess env = project::EnvAccess::read;  // how the caller has got ReadOptions::stored
+  std::function<void(core::model::Job&)> adapt = {};  // the last change of each version
+  // In place of `data_from`: makes volumes for the job, once that is known to be acceptable.
+  std::function<core::Status(const core::model::Job&)> provide_volumes = {};
 
   // Whether only a line for each service is printed.
   bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }

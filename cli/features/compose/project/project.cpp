@@ -14,7 +14,6 @@
 #include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/project/stored_env.h"
 #include "cli/features/compose/project/uploads.h"
-#include "cli/features/images/build.h"
 #include "cli/features/images/push.h"
 #include "core/features/compose/decisions/doubtful_orphans.h"
 #include "core/features/compose/decisions/platform.h"
@@ -132,6 +131,17 @@ core::Status check_builds(const Call& call, const Project& project, const std::v
     }
   }
   return refusals.empty() ? core::ok_status() : core::invalid(refusals);
+}
+
+std::vector<const Node*> services_to_build(const Project& project, const Builds& builds) {
+  std::vector<const Node*> services;
+  for (const auto& service : project.root["services"].children)
+    if (!service["build"].is_null() &&
+        (service["pull_policy"].text != "always" || service["image"].is_null()) &&
+        (builds.services.empty() ||
+         std::count(builds.services.begin(), builds.services.end(), service.key) > 0))
+      services.push_back(&service);
+  return services;
 }
 
 // Each with the first service that has it. Services with the same `build` share one, also if their images
@@ -272,13 +282,7 @@ core::Result<core::compose::Translation> job_of(const Call& call, const Project&
 }
 
 core::Status provide_images(Call& call, const Project& project, const Builds& builds) {
-  std::vector<const Node*> services;
-  for (const auto& service : project.root["services"].children)
-    if (!service["build"].is_null() &&
-        (service["pull_policy"].text != "always" || service["image"].is_null()) &&
-        (builds.services.empty() ||
-         std::count(builds.services.begin(), builds.services.end(), service.key) > 0))
-      services.push_back(&service);
+  const auto services = services_to_build(project, builds);
   core::compose::Facts facts;
   if (!services.empty() && builds.what != Builds::Do::expect_pushed) TRY(add_cluster_facts(call, facts));
   TRY(check_builds(call, project, services, builds, facts));
@@ -288,6 +292,15 @@ core::Status provide_images(Call& call, const Project& project, const Builds& bu
       return core::compose::fault_at((*service)["build"].place, "services." + service->key + ".build",
                                      built.error().detail);
   return core::ok_status();
+}
+
+core::Result<std::vector<image::Build>> builds_of(const Call& call, const Project& project) {
+  core::compose::Facts facts;
+  TRY(add_cluster_facts(call, facts));
+  std::vector<image::Build> out;
+  for (auto& [service, build] : distinct_builds(call, project, services_to_build(project, {}), {}, facts))
+    out.push_back(std::move(build));
+  return out;
 }
 
 ReadJob as_job_file(const Call& call, core::compose::Translation translation) {

@@ -4,6 +4,7 @@
 
 #include "cli/call.h"
 #include "cli/common/job_file.h"
+#include "cli/features/images/build.h"
 #include "core/features/compose/job/translate.h"
 #include "core/features/compose/read/read.h"
 
@@ -43,6 +44,8 @@ struct Builds {
 // Builds and pushes the images of the services that have `build`. It checks all of them before it builds one.
 // Warnings are printed.
 core::Status provide_images(Call& call, const core::compose::Project& project, const Builds& builds);
+// What provide_images() would build, unchecked.
+core::Result<std::vector<image::Build>> builds_of(const Call& call, const core::compose::Project& project);
 std::set<std::string> selected_services(const core::compose::Project& project);
 // The service's `image`, or the name that its build gets.
 std::string image_of(const core::compose::Project& project, const core::compose::Node& service);

@@ -327,7 +327,9 @@ class ProjectReader {
 }  // namespace
 
 Result<Project> read_project(const ReadOptions& options, const Files& files) {
-  return ProjectReader(options, files).read();
+  TRY(auto project, ProjectReader(options, files).read());
+  if (options.adapt) options.adapt(project);
+  return project;
 }
 
 Result<StoredDemand> stored_demand(ReadOptions options, const Files& files) {

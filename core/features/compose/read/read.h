@@ -2,6 +2,8 @@
 // Reads a Compose project as Docker Compose does. It does no I/O of its own.
 #pragma once
 
+#include <functional>
+
 #include "core/features/compose/read/project.h"
 
 namespace core::compose {
@@ -41,6 +43,8 @@ struct ReadOptions {
   // are literal. They never choose the files, the project's name or another COMPOSE_* setting.
   std::map<std::string, std::string> stored = {};
   bool stored_first = false;  // they win over `.env`; the shell always wins over both
+
+  std::function<void(Project&)> adapt = {};  // changes the project when all of it has been read
 };
 
 // Errc::not_found if no Compose file is named and none is found. Other errors begin with file, line and key.
