@@ -215,20 +215,8 @@ class BuildCommand {
   bool no_cache_ = false, pull_ = false, needs_buildkit_ = false;
 };
 
-}  // namespace
-
-std::vector<BuildFault> check_build(const Call& call, const Build& build) {
-  const auto builder = find_builder(call.context);
-  auto faults = BuildCommand(build, builder.ok() ? *builder : Builder{}, nullptr).faults;
-  if (!builder.ok())
-    faults.push_back(
-        {"", builder.error().detail +
-                 "\nInstall one, or build the image elsewhere, push its archive with \"nomad image "
-                 "push\", and use --no-build"});
-  return faults;
-}
-
-core::Result<std::string> build_and_push(Call& call, const Build& build) {
+// Returns the builder, which then has the image.
+core::Result<Builder> run_build(const Call& call, const Build& build) {
   TRY(const auto builder, find_builder(call.context));
   Scratch scratch;
   TRY(scratch.make(call.context));
@@ -246,15 +234,43 @@ core::Result<std::string> build_and_push(Call& call, const Build& build) {
   }
   if (const auto built = run_builder(call.context, words, build.quiet); !built.ok())
     return core::within(failing, built.error());
+  return builder;
+}
+
+}  // namespace
+
+std::vector<BuildFault> check_build(const Call& call, const Build& build) {
+  const auto builder = find_builder(call.context);
+  auto faults = BuildCommand(build, builder.ok() ? *builder : Builder{}, nullptr).faults;
+  if (!builder.ok())
+    faults.push_back(
+        {"", builder.error().detail +
+                 "\nInstall one, or build the image elsewhere, push its archive with \"nomad image "
+                 "push\", and use --no-build"});
+  return faults;
+}
+
+core::Result<std::string> build_and_push(Call& call, const Build& build) {
+  TRY(const auto builder, run_build(call, build));
   TRY(const auto archive, saved_by(call, builder, BuildCommand::local_name(build.name)));
-  auto names = command.tags;
+  TRY(push_build(call, build, archive));
+  return build.name;
+}
+
+core::Status build_archive(const Call& call, const Build& build, const std::string& path) {
+  TRY(const auto builder, run_build(call, build));
+  return run_builder(call.context, builder.saving(BuildCommand::local_name(build.name), path), true);
+}
+
+core::Status push_build(const Call& call, const Build& build, const OpenArchive& archive) {
+  auto names = BuildCommand(build, {}, nullptr).tags;
   names.insert(names.begin(), build.name);
   names.insert(names.end(), build.further_names.begin(), build.further_names.end());
   for (const auto& name : names) {
     TRY(const auto pushed, push(call, archive.images.front(), name, false));
     call.err(pushed.summary);
   }
-  return build.name;
+  return core::ok_status();
 }
 
 core::Result<std::string> pushed_digest(const Call& call, const std::string& name) {

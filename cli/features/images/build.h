@@ -15,6 +15,8 @@
 
 namespace cli::image {
 
+struct OpenArchive;
+
 struct Build {
   // The service's `image`, or else "<project>-<service>".
   std::string name;
@@ -26,6 +28,15 @@ struct Build {
   std::map<std::string, std::string> secret_files = {}, secret_values = {};
   bool no_cache = false, pull = false, quiet = false;  // flags of the command
   std::vector<std::string> further_names = {};         // of other services with the same build
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &Build::name);
+    visit("Build", &Build::json);
+    visit("Platform", &Build::platform);
+    visit("SecretFiles", &Build::secret_files);
+    visit("SecretValues", &Build::secret_values);
+    visit("FurtherNames", &Build::further_names);
+  }
 };
 
 struct BuildFault {
@@ -39,6 +50,9 @@ std::vector<BuildFault> check_build(const Call& call, const Build& build);
 // Builds the image, and pushes it to the namespace of `call.api`. Prints the builder's output and one line
 // about the push to stderr. Returns the text for the task's `image`.
 core::Result<std::string> build_and_push(Call& call, const Build& build);
+// Its two halves, for a builder that must not have the token.
+core::Status build_archive(const Call& call, const Build& build, const std::string& path);
+core::Status push_build(const Call& call, const Build& build, const OpenArchive& archive);
 
 // Empty if the namespace of `call.api` has no pushed image of that name.
 core::Result<std::string> pushed_digest(const Call& call, const std::string& name);
