@@ -169,15 +169,17 @@ core::Result<ChosenCopy> choose_copy(const Call& call, const HostVolumeStub& vol
   return ChosenCopy{{.doubt = nothing_before(copies, volume, at).detail}, at, volume.node_id, false};
 }
 
-core::Result<core::client::snapshots::Staged> ask_node_to_copy(
-    const Call& call, const char* route, const HostVolumeStub& volume, const std::string& node,
-    core::client::snapshots::StageRequest request) {
+core::Result<core::client::snapshots::Staged> ask_node_to_copy(const Call& call, const char* route,
+                                                               const HostVolumeStub& volume,
+                                                               const std::string& node,
+                                                               core::client::snapshots::StageRequest request,
+                                                               Api::Parameters parameters) {
   const auto failing = "Error copying from volume " + core::quoted(volume.name);
   request.id = net::secure::random_uuid();
   request.volume = volume.id;
+  parameters.insert(parameters.end(), {{"namespace", volume.ns}, {"node_id", node}, {"name", volume.name}});
   for (bool first = true;; first = false) {
-    TRY(const auto reply, call.put(failing, route, core::to_json(request),
-                                   {{"namespace", volume.ns}, {"node_id", node}, {"name", volume.name}}));
+    TRY(const auto reply, call.put(failing, route, core::to_json(request), parameters));
     TRY(auto staged, call.shown<core::client::snapshots::Staged>(failing, reply.body.root()));
     if (!staged.entry.empty()) return staged;
     if (first) call.say("==> Copying the files on their node");

@@ -58,7 +58,8 @@ void discard_staged(const Call& call, const StagedCopy& staged);
 core::Result<core::client::snapshots::Staged> ask_node_to_copy(const Call& call, const char* route,
                                                                const HostVolumeStub& volume,
                                                                const std::string& node,
-                                                               core::client::snapshots::StageRequest request);
+                                                               core::client::snapshots::StageRequest request,
+                                                               Api::Parameters parameters = {});
 
 // The value of -path without slashes at its ends.
 std::string typed_path(const Call& call);

@@ -65,7 +65,10 @@ core::Result<Stager::Attempt> Stager::begin(const Request& request, core::WallTi
                                                 request.permitted, body, now));
   Attempt out{snapshots::staged_entry(source, body.target, request.node, body.id, now), source.time};
   out.entry.volume.host_path = volumes_ + "/" + out.entry.volume.id;
-  if (snapshots::find_entry(*disk_, request.permitted, out.entry.id).ok()) return out;  // the answer was lost
+  if (!request.permitted.into.empty() && !body.target.name.empty())
+    out.entry.volume.ns = request.permitted.into;
+  if (snapshots::find_entry(*disk_, {out.entry.volume.ns, request.permitted.name}, out.entry.id).ok())
+    return out;  // the answer was lost
   auto pooled = body.kind == CopyKind::trash ? pool::target_of(trash_, body.entry)
                                              : pool::target_of(volumes_, source.volume.id);
   if (body.kind == CopyKind::snapshot || body.kind == CopyKind::standby) {

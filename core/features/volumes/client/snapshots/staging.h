@@ -54,6 +54,7 @@ struct Source {
 // The volume that the caller has rights for.
 struct Permitted {
   std::string ns, name;
+  std::string into = {};  // the namespace of a copy with a name of its own, if it is not `ns`
 };
 
 // Errc::not_found unless this node has that copy, and it is of the permitted volume.
