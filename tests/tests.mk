@@ -170,7 +170,7 @@ ifneq ($(words $(FEATURE))$(filter $(FEATURES),$(FEATURE)),1$(FEATURE))
 $(error No feature is named "$(FEATURE)"; choose one of: $(FEATURES))
 endif
 # The features that each simulator drives.
-IN_SERVER_SIM := alerts compose machines maintenance
+IN_SERVER_SIM := alerts compose git machines maintenance
 IN_CLIENT_SIM := ingress
 IN_CLUSTER_SIM := images ingress machines network volumes
 FEATURE_SEEDS := $(strip \

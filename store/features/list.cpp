@@ -11,10 +11,12 @@ extern const Feature kImagesFeature;
 extern const Feature kIngressFeature;
 extern const Feature kComposeFeature;
 extern const Feature kAlertsFeature;
+extern const Feature kGitFeature;
 
 std::span<const Feature* const> features() {
   static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature, &kImagesFeature,
-                                            &kIngressFeature,  &kComposeFeature, &kAlertsFeature};
+                                            &kIngressFeature,  &kComposeFeature, &kAlertsFeature,
+                                            &kGitFeature};
   return kAll;
 }
 

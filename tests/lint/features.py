@@ -17,6 +17,7 @@ import design
 FEATURES = {
     'alerts': r'alert|webhook',
     'compose': r'(?<!de)compose(?!d)',
+    'git': r'git.?(?:source|duty|stage)|nomad.git\b',
     'images': r'pushed.?image|image.?blob|node.?images|stamp.?images|images?.?stamp|registry.?login|depot',
     'ingress': r'ingress|traefik|\blego\b',
     'machines': r'join.?ticket|enrollment|ca.?rotation|rotate.?ca\b|cluster (?:init|join|remove)|::removal\b',

@@ -5,6 +5,7 @@
 #include "tests/sim/features/alerts/mail.h"
 #include "tests/sim/features/alerts/outages.h"
 #include "tests/sim/features/compose/projects.h"
+#include "tests/sim/features/git/pushes.h"
 #include "tests/sim/features/ingress/releases.h"
 #include "tests/sim/features/ingress/traffic.h"
 #include "tests/sim/features/machines/scheduled_backups.h"
@@ -30,10 +31,11 @@ std::unique_ptr<ClusterHistory> fleet_history(std::uint64_t seed, const Setup& s
 }  // namespace
 
 const FeatureList& feature_list() {
-  static const FeatureList list{.participants = all_participants,
-                                .server_checks = {check_projects, check_campaigns, check_outages, check_mail},
-                                .client_checks = {check_traffic, check_release},
-                                .cluster_history = fleet_history};
+  static const FeatureList list{
+      .participants = all_participants,
+      .server_checks = {check_projects, check_campaigns, check_outages, check_mail, check_pushes},
+      .client_checks = {check_traffic, check_release},
+      .cluster_history = fleet_history};
   return list;
 }
 

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the feature `git` adds to a server.
+#include "core/features/git/server/commands.h"
+#include "core/features/git/server/duty.h"
+#include "core/server/duties/usual.h"
+#include "core/server/feature_rows.h"
+
+namespace core::server {
+namespace {
+
+constexpr CommandRow kGitCommands[] = {command_row<FollowRepository>(), command_row<ChangeRepository>(),
+                                       command_row<ReportBranches>()};
+constexpr RpcRequest kGitRequests[] = {request_row<ListBuildCaches>()};
+constexpr QueryRow kGitQueries[] = {query_row<GetRepositories>()};
+constexpr Duty kGitDuties[] = {FeatureDuty<GitDuty>::duty()};
+
+}  // namespace
+
+extern const FeatureTable kGitTable{.commands = kGitCommands,
+                                    .requests = kGitRequests,
+                                    .queries = kGitQueries,
+                                    .duties = kGitDuties,
+                                    .check_job = check_git_job};
+
+}  // namespace core::server
