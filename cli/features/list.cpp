@@ -13,11 +13,12 @@ extern const Feature kIngressFeature;
 extern const Feature kAlertsFeature;
 extern const Feature kComposeFeature;
 extern const Feature kMaintenanceFeature;
+extern const Feature kGitFeature;
 
 std::span<const Feature* const> features() {
-  static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature,    &kImagesFeature,
-                                            &kNetworkFeature,  &kIngressFeature,    &kAlertsFeature,
-                                            &kComposeFeature,  &kMaintenanceFeature};
+  static constexpr const Feature* kAll[] = {&kMachinesFeature, &kVolumesFeature,     &kImagesFeature,
+                                            &kNetworkFeature,  &kIngressFeature,     &kAlertsFeature,
+                                            &kComposeFeature,  &kMaintenanceFeature, &kGitFeature};
   return kAll;
 }
 

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MPL-2.0
+// Does what `compose up --no-build` does. A new preview first gets its copies of production's volumes.
+#include "cli/features/compose/release_check.h"
+#include "cli/features/compose/up.h"
+#include "cli/features/git/stages/builds.h"
+#include "cli/features/git/stages/checkout.h"
+#include "cli/features/git/stages/stages.h"
+#include "cli/features/ingress/job_urls.h"
+#include "cli/features/volumes/copies.h"
+#include "cli/features/volumes/trash.h"
+#include "core/features/git/model/names.h"
+#include "core/features/git/previews/project.h"
+
+namespace cli::git {
+namespace {
+
+using core::git::Order;
+using core::git::Outcome;
+
+core::Result<std::string> stage_for_preview(const Call& call, const Order& order,
+                                            const HostVolumeStub& volume, const std::string& name) {
+  call.out("==> Copying volume " + volume.name + " to " + name);
+  if (!volume.snapshots && !volume.standby)
+    call.err("Warning: volume " + volume.name +
+             " has no x-snapshots, so files that were written during its copy may not fit together");
+  TRY(auto staged,
+      ask_node_to_copy(call, "/v1/client/git/copy", volume, volume.node_id,
+                       {.kind = core::model::CopyKind::live, .target = {name, {order.project}}, .live = true},
+                       {{"into", order.ns}}));
+  return std::move(staged.entry);
+}
+
+// Only those that production's project has created and the preview mounts, and each only once.
+core::Status copy_production_volumes(Call& call, const Order& order, const core::model::Job& job) {
+  TRY(const auto own, host_volumes(call, ""));
+  call.api.use_namespace(order.preview->production_ns);
+  const auto originals = host_volumes(call, "");
+  call.api.use_namespace(order.ns);
+  if (!originals.ok()) return originals.error();
+  std::vector<std::string> entries;
+  for (const auto& volume : *originals) {
+    const auto name = core::git::preview_volume(volume.name, order.source, order.project);
+    if (volume.created_by != order.source || core::model::creation_of(job, name) == nullptr ||
+        std::ranges::count(own, name, &HostVolumeStub::name) > 0)
+      continue;
+    TRY(entries.emplace_back(), stage_for_preview(call, order, volume, name));
+  }
+  return undelete_new_entries(call, entries, false);
+}
+
+core::Result<int> roll_out_commit(Call& call, const Order& order) {
+  TRY(const auto options, checkout_options(call, order));
+  TRY(push_built_images(call));
+  compose::Rollout how{.builds = {.what = project::Builds::Do::expect_pushed},
+                       .checks_checkout = !order.preview};
+  how.adapt = [&](core::model::Job& job) {
+    if (!job.ui) job.ui.emplace();
+    job.ui->description = describe(order.commit);
+    if (order.preview) job.priority = core::git::kPreviewPriority;
+  };
+  if (order.preview && order.preview->copies_data)
+    how.provide_volumes = [&](const core::model::Job& job) {
+      return copy_production_volumes(call, order, job);
+    };
+  TRY(const auto done, compose::roll_out(call, options, project::LocalFiles(), how));
+  TRY(const int code, compose::conclude_release(call, done, how));
+  if (const auto job = project::registered_job(call, order.project); code == 0 && job.ok() && *job)
+    for (const auto& url : job_urls(call, **job)) call.out("URL: " + url);
+  return code;
+}
+
+}  // namespace
+
+// The exit code 2 of `up` says that a container has no room yet, which a preview may be about to give up.
+StageResult deploy_stage(Call& call, const Order& order) {
+  const auto code = roll_out_commit(call, order);
+  if (!code.ok()) return failed_with(call, code.error(), Outcome::refused);
+  return *code == 0 ? Outcome::deployed : *code == 2 ? Outcome::interrupted : Outcome::deploy_failed;
+}
+
+}  // namespace cli::git

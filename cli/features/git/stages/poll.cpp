@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: MPL-2.0
+// Tells the leader the newest commit of each branch that matters.
+#include <sys/wait.h>
+
+#include "cli/common/progress.h"
+#include "cli/features/git/requests.h"
+#include "cli/features/git/stages/remote.h"
+#include "cli/features/git/stages/stages.h"
+#include "core/base/limits/git.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
+#include "core/features/git/model/names.h"
+
+namespace cli::git {
+namespace {
+
+using core::git::BranchReport;
+using core::git::Head;
+using core::git::Source;
+
+constexpr core::Duration kGitPatience = std::chrono::minutes(1), kPollAfterPoke = std::chrono::seconds(1),
+                         kPollAfterError = std::chrono::seconds(5);
+
+// Branches that the leader knows keep their place if there are too many.
+void choose_heads(const Source& source, std::string_view listing, BranchReport& out) {
+  constexpr std::string_view kPrefix = "refs/heads/";
+  for (const auto line : core::ascii::fields(listing, "\n")) {
+    const auto words = core::ascii::split(line, '\t');
+    if (words.size() != 2 || !core::git::is_commit_id(words[0]) || !words[1].starts_with(kPrefix)) continue;
+    const std::string branch(words[1].substr(kPrefix.size()));
+    // JSON would change a name that is not UTF-8.
+    const auto stored = core::from_json<std::string>(core::to_json(branch));
+    if (stored.ok() && *stored == branch && core::git::is_branch_name(branch) &&
+        (branch == source.settings.branch || core::git::may_get_preview(source.settings, branch)))
+      out.heads.push_back({branch, {std::string(words[0])}});
+  }
+  std::ranges::stable_sort(out.heads, {}, [&](const Head& head) {
+    return std::pair(head.branch != source.settings.branch, source.head(head.branch) == nullptr);
+  });
+  out.crowded = out.heads.size() > core::limits::kGitBranchesMax;
+  if (out.crowded) out.heads.resize(core::limits::kGitBranchesMax);
+  std::ranges::sort(out.heads, {}, &Head::branch);
+}
+
+// Fetches the new commits without their files. One that cannot be had goes without a subject.
+void add_subjects(const Remote& remote, const Source& source, std::vector<Head>& heads) {
+  const std::string folder = core::git::kCheckoutPath;
+  std::vector<std::string> fetch{"fetch", "-q", "--no-tags", "--depth=1", "--filter=tree:0", "origin"};
+  std::vector<Head*> fresh;
+  for (auto& head : heads) {
+    if (const auto* known = source.head(head.branch);
+        known != nullptr && known->commit.id == head.commit.id) {
+      head = *known;
+      continue;
+    }
+    fresh.push_back(&head);
+    fetch.push_back("refs/heads/" + head.branch);
+  }
+  if (fresh.empty() || !empty_folder(folder).ok()) return;
+  for (auto words : {core::git::init_words(fresh.front()->commit),
+                     {"remote", "add", "origin", source.settings.url},
+                     fetch})
+    if (!remote.git(folder, std::move(words), kGitPatience).ok()) return;
+  for (auto* head : fresh) {
+    const auto shown = remote.git(
+        folder, {"log", "-1", "--no-show-signature", "--format=%ct %s", head->commit.id}, kGitPatience);
+    const auto seconds =
+        shown.ok() ? core::parse_integer<std::uint32_t>(shown->substr(0, shown->find(' '))) : std::nullopt;
+    if (!seconds) continue;
+    head->pushed = {core::WallTime{} + std::chrono::seconds(*seconds)};
+    head->commit.subject =
+        core::git::one_line(shown->substr(shown->find(' ') + 1), core::limits::kCommitSubjectBytesMax);
+  }
+  (void)empty_folder(folder);
+}
+
+core::Result<BranchReport> look_at_repository(const Call& call, const Source& source) {
+  const auto& url = source.settings.url;
+  TRY(const auto remote, Remote::open(call.api, source.name, url, source.known_hosts, source.has_token));
+  BranchReport out{.revision = source.revision};
+  const auto listing = remote.git("/tmp", {"ls-remote", "--heads", url}, kGitPatience);
+  if (listing.ok()) {
+    choose_heads(source, *listing, out);
+    add_subjects(remote, source, out.heads);
+  } else {
+    out.error = core::git::one_line(listing.error().detail, core::limits::kGitErrorBytesMax);
+  }
+  out.known_hosts = remote.known_hosts();
+  while (::waitpid(-1, nullptr, WNOHANG) > 0)
+    continue;  // this is the first process, which inherits all orphans
+  return out;
+}
+
+bool is_news(const BranchReport& report, const Source& source) {
+  return report.error != source.error || report.known_hosts != source.known_hosts ||
+         (report.error.empty() &&
+          (report.heads != source.heads || report.crowded != source.crowded || !source.surveyed));
+}
+
+// Returns the record when `wait` has passed, or when the owner or the webhook asks for a poll.
+core::Result<Source> await_next_poll(const Call& call, const Source& last, core::Duration wait) {
+  const auto until = call.context.now() + wait;
+  std::uint64_t index = 0;
+  for (Api::Parameters blocking;;) {
+    TRY(auto report, exact_report(call.api, last.name, blocking, &index));
+    const auto left = std::min<core::Duration>(until - call.context.now(), wait);
+    if (left <= core::Duration::zero() || report.source.poked != last.poked ||
+        report.source.revision != last.revision)
+      return std::move(report.source);
+    blocking = {{"index", std::to_string(index)},
+                {"wait", core::format_duration(std::min<core::Duration>(left, kGitPatience))}};
+  }
+}
+
+}  // namespace
+
+StageResult poll_stage(Call& call, const core::git::Order& order) {
+  TRY(auto source, await_next_poll(call, {.name = order.source}, {}));
+  core::Timestamp poked = source.poked;
+  for (;;) {
+    TRY(const auto report, look_at_repository(call, source));
+    if (!report.error.empty() && report.error != source.error)
+      call.err("Cannot read the repository: " + report.error);
+    // The leader refuses a report while it changes the record itself, or during an election.
+    const bool is_told = !is_news(report, source) ||
+                         call.api.put(repository_path(source.name) + "/branches", core::to_json(report)).ok();
+    // A task that keeps failing is a problem, of which the owner is told.
+    if (!report.error.empty() && source.failing_since.at.set() &&
+        call.context.now() - source.failing_since.at > core::limits::kGitOutageMax)
+      return core::Error{core::Errc::unavailable, "Cannot read the repository: " + report.error};
+    const bool was_poked = std::exchange(poked, source.poked) != source.poked;
+    const auto wait = !is_told || was_poked  ? kPollAfterPoke
+                      : report.error.empty() ? source.settings.poll
+                                             : kPollAfterError;
+    // Servers that are away for a moment are no failure of this task.
+    const auto until = call.context.now() + wait + std::chrono::seconds(20);
+    TRY(poll_progress(kPollAfterPoke, [&]() -> core::Result<bool> {
+      auto next = await_next_poll(call, source, wait);
+      if (next.ok()) source = std::move(*next);
+      return next.ok() || call.context.now() < until ? core::Result<bool>(next.ok()) : next.error();
+    }));
+  }
+}
+
+}  // namespace cli::git
