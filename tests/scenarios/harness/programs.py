@@ -23,7 +23,7 @@ DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chro
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'wireguard-go': 'wireguard-go', 'wg': 'wireguard-tools', 'iperf3': 'iperf3', 'wrk': 'wrk', 'restic': 'restic',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd', 'sqlite3': 'sqlite3',
-          'aiosmtpd': 'python3-aiosmtpd', 'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
+          'aiosmtpd': 'python3-aiosmtpd', 'sshd': 'openssh-server', 'rsyslogd': 'rsyslog-openssl', 'systemd-journald': 'systemd',
           'btrfs': 'btrfs-progs', 'mkfs.btrfs': 'btrfs-progs', 'nft': 'nftables', 'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
 # Unpacked and not installed: Podman would take it, also on a machine that crun refuses.
 CRUN = ROOT / 'build/others/crun/usr/bin/crun'

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A branch's Dockerfile and Compose file get nothing of production. The repository is read over HTTPS with a token."""
+import json
+import re
+import shlex
+
+from features.git import forge
+from features.git.forge import PREVIEWS, REGISTRY, SHOP, Site
+from harness import host
+from harness.scenario import Results, Scenario
+
+SECRET = 'only-for-production'
+DOCKERFILE = f'FROM {REGISTRY}/app:1\nCOPY index.html /www/\nCMD ["httpd", "-f", "-p", "8000", "-h", "/www"]\n'
+COMPOSE = f"""services:
+  web:
+    build: .
+    init: true
+    env_file: .env
+    volumes: [data:/data]
+    deploy: {{update_config: {{monitor: 100ms}}}}
+    x-ingress: {{host: {SHOP}, port: 8000, https: false}}
+volumes: {{data: }}
+"""
+GREEDY = f"""name: shop
+services:
+  web:
+    build: {{context: ., args: [SECRET, NOMAD_TOKEN]}}
+    init: true
+    environment: {{SECRET: "${{SECRET:-unset}}", TOKEN: "${{NOMAD_TOKEN:-unset}}", BRANCH: "${{GIT_BRANCH}}"}}
+    privileged: true
+    cap_add: [NET_ADMIN]
+    pid: host
+    ports: ["8080:8000"]
+    volumes: [data:/data, /var/lib:/node]
+    networks: [live]
+    deploy: {{replicas: 3, update_config: {{monitor: 100ms}}}}
+    labels: [traefik.enable=true, traefik.http.routers.shop.entrypoints=web, "traefik.http.routers.shop.rule=Host(`{SHOP}`)"]
+  cron: {{image: {REGISTRY}/app:1, x-schedule: "* * * * *", network_mode: host}}
+volumes:
+  data: {{external: true, name: shop_data}}
+networks:
+  live: {{external: true, name: shop_default}}
+"""
+BRANCH = 'try/${NOMAD_TOKEN}$(id);`id`<b>'
+
+
+def curious_dockerfile(production: str, machine: str) -> str:
+    """Its RUN reads what the build's own first process sees, which is all that an escape from buildah's chroot gets."""
+    return DOCKERFILE + f"""ARG SECRET NOMAD_TOKEN
+RUN echo "users:" $(cat /proc/self/uid_map); echo "args: [$SECRET$NOMAD_TOKEN]"; \\
+    echo "tokens: $(cat /proc/[0-9]*/environ | grep -ac 'NOMAD_TOKEN=[^[:cntrl:]]')"; echo "agents: $(cat /proc/[0-9]*/cmdline | grep -ac 'agen[t]')"; \\
+    echo "root:" $(ls /proc/1/root); echo "etc:" $(ls /proc/1/root/etc); echo "sockets: [$(find /proc/1/root/run /proc/1/root/tmp -type s)]"; \\
+    echo "routes: $(ip route | grep -c '^unreachable 169.254.169.0/24')"; touch /proc/1/root/src/mark 2>/dev/null || echo "checkout: read-only"; \\
+    for target in "{production} 8000" "{machine} 4646" "{forge.REGISTRY.replace(':', ' ')}"; do nc -w 2 $target </dev/null 2>/dev/null && echo "reached: $target"; done; true
+"""
+
+
+def check_build(results: Results, log: str) -> None:
+    said = dict(re.findall(r'^(users|args|tokens|agents|root|etc|sockets|routes|checkout): (.*)$', log, re.M))
+    results.equal('what the build has', {key: said.get(key) for key in ('users', 'args', 'tokens', 'agents', 'sockets', 'routes', 'checkout')},
+                  {'users': '0 2013265920 65536', 'args': '[]', 'tokens': '0', 'agents': '0', 'sockets': '[]', 'routes': '1', 'checkout': 'read-only'})
+    results.check('src' in said.get('root', '') and not {'nomad.d', 'shadow', 'home', 'root'} & set(f'{said.get("root")} {said.get("etc")}'.split()),
+                  f'the build sees {said}')
+    results.equal('what the build reaches', re.findall(r'^reached: (\S+)', log, re.M), [REGISTRY.split(':')[0]])
+    results.check(SECRET not in log and forge.TOKEN not in log, f'the log has a secret: {log}')
+
+
+def greedy_branch(results: Results, site: Site, password: str) -> None:
+    admin = site.admin
+    admin.ok(f'nomad compose -namespace shop -p shop exec -T web sh -c "echo {SECRET} >/data/orders"')
+    production = admin.ok('nomad compose -namespace shop -p shop exec -T web ip -4 -o address show scope global').split()[3].split('/')[0]
+    site.deploy('Ask for everything', {'compose.yaml': GREEDY, 'Dockerfile': curious_dockerfile(production, admin.ip), 'index.html': 'greedy'}, BRANCH)
+    check_build(results, site.log(BRANCH))
+    results.check('services.web.privileged: is left out of previews' in site.log(BRANCH), f'no warning names what is left out: {site.log(BRANCH)}')
+    name = 'shop--try-nomad-token-id-id-b'
+    host.until('the preview answers', lambda: site.visit(f'{name[6:]}.{PREVIEWS}', password) == (200, 'greedy'))
+    results.equal('what production serves', {site.visit(SHOP) for _ in range(10)}, {(200, 'live')})
+    script = f"""echo "$SECRET $TOKEN $BRANCH"; ls -A /data /node 2>/dev/null; grep CapEff /proc/self/status; cat /proc/[0-9]*/cmdline | grep -ac 'agen[t]'
+        nc -w 2 {production} 8000 </dev/null && echo reached; true"""
+    results.equal('what the preview has', admin.ok(f'nomad compose -namespace {name} -p {name} exec -T web sh -c {shlex.quote(script)} 2>/dev/null').split(),
+                  ['unset', 'unset', BRANCH, '/data:', 'CapEff:', '00000000a80405fb', '0'])
+    results.equal("the preview's jobs", [(one['ID'], one['Priority']) for one in admin.get(f'/v1/jobs?namespace={name}')], [(name, 10)])
+    results.check(admin.run(f'curl -s -m 2 {admin.ip}:8080')[0] != 0, 'the preview has published a port')
+    check_servers_refuse(results, site, name)
+
+
+def check_servers_refuse(results: Results, site: Site, name: str) -> None:
+    admin = site.admin
+    job = admin.get(f'/v1/job/{name}?namespace={name}')
+    job['TaskGroups'][0]['Tasks'][0]['Config']['privileged'] = True
+    poller = admin.get('/v1/job/shop.poll?namespace=nomad-git')
+    poller['TaskGroups'][0]['Tasks'][0]['Env'] = {'OTHER': '1'}
+    for changed, refusal in ((job, 'a preview cannot have the option'), (poller, 'only the leader registers')):
+        admin.write('changed.json', json.dumps({'Job': changed}))
+        code, said = admin.run('nomad job run -json changed.json')
+        results.check(code == 1 and refusal in ' '.join(said.split()), f'a changed {changed["ID"]} gets {said}')
+    code, said = admin.run('nomad alloc exec -namespace nomad-git -job shop.poll id </dev/null')
+    results.check(code != 0 and 'uid=' not in said, f'a command in the task that polls: {said}')
+
+
+def paths_outside(results: Results, site: Site) -> None:
+    site.git('checkout -q -b outside main')
+    (site.clone / 'link').symlink_to('/etc/passwd')
+    for what, compose in (('env_file', COMPOSE.replace('env_file: .env', 'env_file: link')),
+                          ('a mount', COMPOSE.replace('env_file: .env', '').replace('data:/data', '../usr:/node:ro')),
+                          ('a link in a mount', COMPOSE.replace('env_file: .env', '').replace('data:/data', '.:/site:ro')),
+                          ('a context', COMPOSE.replace('env_file: .env', '').replace('build: .', 'build: /etc'))):
+        outcome = site.outcome(site.commit(what, {'compose.yaml': compose}, 'outside'), 'outside')
+        results.check(outcome == 'refused' and 'outside the repository' in site.log('outside'), f'{what} outside: {outcome}: {site.log("outside")}')
+    site.git('push -q origin :outside')
+
+
+def limits(results: Results, site: Site) -> None:
+    admin, plain = site.admin, COMPOSE.replace('env_file: .env', '')
+    admin.ok(f'nomad git follow {forge.HTTPS_URL} -build-memory 300 -preview-branches "main,slow,late" -preview-max 1')
+    hungry = site.commit('Eat memory', {'compose.yaml': plain, 'Dockerfile': DOCKERFILE + 'RUN head -c 600m /dev/zero | tail\n'}, 'slow')
+    results.equal('a build above its memory', site.outcome(hungry, 'slow'), 'build failed')
+    admin.ok(f'nomad git follow {forge.HTTPS_URL} -build-time 20s')
+    endless = site.commit('Never end', {'Dockerfile': DOCKERFILE + 'RUN sleep 4711\n'}, 'slow')
+    results.equal('a build above its time', site.outcome(endless, 'slow'), 'timed out')
+    results.equal("that build's processes", admin.run("grep -la '471[1]' /proc/[0-9]*/cmdline | xargs -r grep -la '^sleep'")[1], '')
+    site.commit('One too many', {}, 'late')
+    host.until('the second preview waits', lambda: (site.branch('late') or {}).get('State') == 'waits until another preview ends')
+    admin.ok(f'nomad git follow {forge.HTTPS_URL} -preview-ttl 1s')
+    host.until('the previews have expired', lambda: [one['Name'] for one in admin.get('/v1/namespaces') if '--' in one['Name']] == [])
+
+
+def branches(results: Results) -> None:
+    site = Site(['one'], with_database=False)
+    admin = site.admin
+    admin.ok('nomad node allow builds volumes privileged cap:NET_ADMIN pid:host')
+    admin.write('token', forge.TOKEN)
+    first = site.commit('Open the shop', {'Dockerfile': DOCKERFILE, 'compose.yaml': COMPOSE, 'index.html': 'live'})
+    admin.ok(f'nomad namespace apply shop; nomad compose env -namespace shop -p shop set SECRET={SECRET}')
+    said = admin.ok(f"nomad git follow {forge.HTTPS_URL} -token-file token -poll 5s -previews '*.{PREVIEWS}'")
+    outcome = site.outcome(first)
+    assert outcome == 'deployed', f'the first commit: {outcome}: {site.log()}'
+    results.equal("production's stored value", admin.ok('nomad compose -namespace shop -p shop exec -T web printenv SECRET').strip(), SECRET)
+    results.equal('the files of the server with the token', admin.run(f'grep -rlF {forge.TOKEN} /var/lib/nomad')[1], '')
+    greedy_branch(results, site, re.findall(r'^Password *= (\S+)', said, re.M)[0])
+    paths_outside(results, site)
+    limits(results, site)
+
+
+SCENARIOS = [Scenario('git-branches', forge.NEEDS, branches, seconds_max=1200)]
