@@ -72,7 +72,7 @@ model::Job poll_job(const Source& source) {
   const Order order{.source = source.name, .cache = source.cache, .memory_mb = 512};
   auto job = job_for_order(poll_job_id(source.name), model::JobType::service, encode_order(order), 16);
   auto& group = job.groups.front();
-  group.restart_policy = model::RestartPolicy{10, 1min, 10s, model::RestartMode::delay};
+  group.restart_policy = model::RestartPolicy{6, 1min, 5s, model::RestartMode::delay};
   group.update.emplace().max_parallel = 0;
   return job;
 }

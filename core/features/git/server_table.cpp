@@ -12,7 +12,14 @@ constexpr CommandRow kGitCommands[] = {command_row<FollowRepository>(), command_
                                        command_row<ReportBranches>()};
 constexpr RpcRequest kGitRequests[] = {request_row<ListBuildCaches>()};
 constexpr QueryRow kGitQueries[] = {query_row<GetRepositories>()};
-constexpr Duty kGitDuties[] = {FeatureDuty<GitDuty>::duty()};
+
+void advance_git(State& s, Output&) {
+  auto& duty = s.duties->features.get<GitDuty>();
+  auto context = setting(s);
+  propose_for(s, duty, duty.advance(context, s.log, s.now));
+}
+
+constexpr Duty kGitDuties[] = {FeatureDuty<GitDuty>::with(advance_git)};
 
 }  // namespace
 

@@ -63,18 +63,21 @@ GitEvents keep_git_policies(const git::Source& source, const model::StateView& v
 }
 
 // A job that the owner has stopped stays so. That of a superseded run must not start when a node has room.
-GitEvents keep_git_jobs(const git::Source& source, Setting& s) {
+GitEvents keep_git_jobs(const git::Source& source, Setting& s, const Logger& log) {
   GitEvents out;
-  for (auto& job : wanted_git_jobs(source))
-    if (const auto stored = s.view.job(model::key(job));
-        !stored || git::order_in(*stored) != git::order_in(job))
-      add_prepared(prepare_own_job(std::move(job), s), out);
+  for (auto& job : wanted_git_jobs(source)) {
+    const auto key = model::key(job);
+    if (const auto stored = s.view.job(key); stored && git::order_in(*stored) == git::order_in(job)) continue;
+    auto prepared = prepare_own_job(std::move(job), s);
+    if (!prepared.ok())
+      LOG(log, warn, "cannot register a job of a repository", {"job_id", key.id},
+          {"error", prepared.error()});
+    add_prepared(std::move(prepared), out);
+  }
   for (const auto* target : live_targets(source))
     if (const auto job = s.view.job(git::job_key(git::run_job_id(source.name, *target)));
-        job && !job->stop && !target->is_running() && job->status != model::JobStatus::dead &&
-        !target->runs.empty() && target->runs.front().outcome != git::Outcome::deployed &&
-        (target->runs.front().outcome == git::Outcome::superseded ||
-         !s.view.pick_of(model::key(*job), model::is_live).empty()))
+        job && !job->stop && !target->runs.empty() &&
+        target->runs.front().outcome == git::Outcome::superseded)
       add_prepared(prepare(DeregisterJob{.job = model::key(*job)}, s), out);
   return out;
 }
@@ -162,15 +165,15 @@ GitEvents GitDuty::make_room(const git::Source& source, Setting& s, Instant now)
   return out;
 }
 
-GitEvents GitDuty::next_events(const git::Source& source, Setting& s, Instant now) {
+GitEvents GitDuty::next_events(const git::Source& source, Setting& s, const Logger& log, Instant now) {
   auto out = store_decisions(source, s);
   if (out.empty()) out = keep_git_policies(source, s.view);
-  if (out.empty()) out = keep_git_jobs(source, s);
+  if (out.empty()) out = keep_git_jobs(source, s, log);
   if (out.empty()) out = make_room(source, s, now);
   return out.empty() ? remove_ended(source, s) : out;
 }
 
-GitEvents GitDuty::advance(Setting& s, Instant now) {
+GitEvents GitDuty::advance(Setting& s, const Logger& log, Instant now) {
   GitEvents out;
   for (const auto& name : agenda.take_due(now)) {
     const auto* source = s.view.get<git::Source>(name);
@@ -181,7 +184,7 @@ GitEvents GitDuty::advance(Setting& s, Instant now) {
     }
     namespaces_[name] = source->production.ns;
     agenda.look_by(name, now + until_next_look(*source, s.view, s.now));
-    auto events = next_events(*source, s, now);
+    auto events = next_events(*source, s, log, now);
     if (!events.empty()) agenda.await_outcome(name);
     std::ranges::move(events, std::back_inserter(out));
   }

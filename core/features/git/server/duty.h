@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/log.h"
 #include "core/features/git/model/source.h"
 #include "core/leader/agenda.h"
 #include "core/model/log/change.h"
@@ -19,14 +20,15 @@ class GitDuty {
  public:
   void rebuild(const model::StateView& view, Instant now);
   void on_change(const model::Change& change, Instant now);
-  std::vector<model::Event> advance(Setting& s, Instant now);
+  std::vector<model::Event> advance(Setting& s, const Logger& log, Instant now);
   std::optional<Instant> next_deadline() const { return agenda.next(); }
 
   leader::Agenda<std::string> agenda;  // by the name of the repository
 
  private:
   void on_job(const std::string& ns, const JobId& id, Instant now);
-  std::vector<model::Event> next_events(const git::Source& source, Setting& s, Instant now);
+  std::vector<model::Event> next_events(const git::Source& source, Setting& s, const Logger& log,
+                                        Instant now);
   std::vector<model::Event> make_room(const git::Source& source, Setting& s, Instant now);
 
   std::map<std::string, std::string> namespaces_;  // of production, by the name of the repository
