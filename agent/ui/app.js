@@ -7,6 +7,7 @@ import m from 'mithril';
 import {signInOnce, token} from './api.js';
 import {deepLinks} from './deep_links.js';
 import {clusterLabel, frame} from './frame.js';
+import {Repository} from './git/repository.js';
 import {Access} from './pages/access.js';
 import {Alerts} from './pages/alerts.js';
 import {Allocation} from './pages/allocation.js';
@@ -39,6 +40,7 @@ const kRoutes = {
   '/jobs/run': [Run, 'Run a job'],
   '/jobs/:id': [Job, 'Job'],
   '/jobs/:id/definition': [Run, 'Edit a job'],
+  '/repositories/:id': [Repository, 'Repository'],
   '/allocations/:id': [Allocation, 'Allocation'],
   '/clients': [Nodes, 'Nodes'],
   '/clients/:id': [Node, 'Node'],

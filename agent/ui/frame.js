@@ -24,7 +24,7 @@ const kEntries = {
   Alerts: {'/alerts': 'Open alerts', '/history': 'History'},
 };
 
-const listOf = (route) => (route.startsWith('/allocations') ? '/jobs' : '/' + route.split('/')[1]);
+const listOf = (route) => (/^\/(allocations|repositories)/.test(route) ? '/jobs' : '/' + route.split('/')[1]);
 
 // From the agent's configuration: it takes a token that may read that.
 const label = {};

@@ -11,29 +11,31 @@ import {coloured} from './text.js';
 
 const kTail = 20, kLinesKept = 500;
 
-function take(state, line) {
+function take(state, line, isRun) {
   if (line.Event === 'no answer') state.silent.set(line.Node, line.Text);
   if (line.Event === 'gone') state.lines.push({source: '', text: `(${line.Text})`});
   if (line.Event || !line.AllocID) return;
   state.silent.delete(line.Node);
-  state.lines.push({source: `${clock(line.Time)} ${short(line.AllocID)} ${line.Task} | `, text: line.Text});
+  const instance = isRun ? '' : `${short(line.AllocID)} ${line.Task} | `;
+  state.lines.push({source: `${clock(line.Time)} ${instance}`, text: line.Text});
   if (state.lines.length > 2 * kLinesKept) state.lines.splice(0, kLinesKept);
 }
 
 // Each line has its own colours, since the next may be from another task.
 const drawLine = ({source, text}, i) => [m('span.none', (i ? '\n' : '') + source), ...coloured(text || '')];
 
-async function follow(state, {id, namespace}) {
+async function follow(state, {id, namespace, from}) {
   state.stopping?.abort();
   const {signal} = (state.stopping = new AbortController());
   Object.assign(state, {lines: [], silent: new Map(), error: null, ended: false});
   // A search looks at all that the nodes have.
   const path = address`/v1/job/${id}/logs?namespace=${namespace}&follow=true&type=${state.type}` +
-      (state.grep ? address`&grep=${state.grep}` : `&tail=${kTail}`);
+      (state.grep ? address`&grep=${state.grep}` : `&tail=${from ? kLinesKept : kTail}`) +
+      (from ? `&from_index=${from}` : '');
   try {
     await readStream(await request('GET', path, {signal}), (text) => {
       if (text.length <= 2) return;
-      take(state, JSON.parse(text));
+      take(state, JSON.parse(text), Boolean(from));
       m.redraw();
     });
   } catch (error) {
@@ -44,6 +46,7 @@ async function follow(state, {id, namespace}) {
   m.redraw();
 }
 
+// from: only the run that was registered at this index. shell: the command that prints that.
 export const JobLogs = {
   oninit({state, attrs}) {
     Object.assign(state, {grep: '', type: ''});
@@ -78,9 +81,10 @@ export const JobLogs = {
           `Output of ${attrs.id}`,
           state.lines.length ? state.lines.slice(-kLinesKept).flatMap(drawLine) :
                                (state.error ? '' : 'Nothing yet.')),
-      inShell(
-          'nomad', 'job', 'logs', inNamespace(attrs.namespace), '-f', state.type && `-${state.type}`,
-          state.grep && `-grep=${state.grep}`, attrs.id),
+      attrs.shell ? inShell(attrs.shell) :
+                    inShell(
+                        'nomad', 'job', 'logs', inNamespace(attrs.namespace), '-f',
+                        state.type && `-${state.type}`, state.grep && `-grep=${state.grep}`, attrs.id),
     ];
   },
 };

@@ -7,6 +7,7 @@ import {Browser, onPath} from './browser.mjs';
 import cluster from './cluster_test.mjs';
 import domains from './domains_test.mjs';
 import everywhere from './everywhere_test.mjs';
+import git from './git_test.mjs';
 import health from './health_test.mjs';
 import history from './history_test.mjs';
 import jobs from './job_test.mjs';
@@ -30,6 +31,7 @@ const tests = {
   ...alerts,
   ...domains,
   ...storedValues,
+  ...git,
   ...usage,
   ...stale,
   ...texts,

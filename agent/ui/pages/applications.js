@@ -3,6 +3,8 @@
 import m from 'mithril';
 
 import {applicationProblems, jobProblems, staleness} from '../cluster.js';
+import {kGitNamespace} from '../git/branches.js';
+import {followButton} from '../git/settings.js';
 import {allocations, needsAttention, statusOf, verdicts} from '../health.js';
 import {Live} from '../live.js';
 import {jobLink, link, rated, when} from '../parts.js';
@@ -16,8 +18,8 @@ import {dataOf, kHostVolumes} from './volumes.js';
 // No event tells of certificates and backups.
 const kEvery = 5000;
 const kShown = 12, kUrlsShown = 2;
-// That of the proxies, and of the orders of certificates.
-const kIngressNamespace = 'nomad-ingress';
+// Those of the cluster's own jobs: proxies, orders of certificates, polls and builds.
+const kOwnNamespaces = ['nomad-ingress', kGitNamespace];
 // The first is open to all, since a token may see only one of the others.
 const kPaths = {
   leader: '/v1/status/leader',
@@ -90,22 +92,24 @@ function columns(rows, traffic, all) {
   ].filter(Boolean);
 }
 
-const nothingYet = () => m('.card.empty', [
+const nothingYet = (offersGit) => m('.card.empty', [
   m('h3', staleness() ? 'No job is known.' : 'No job yet.'),
+  offersGit && m('.buttons', followButton()),
   deployHint('deploy a project'),
   m('p.shell', ['Or paste a job file: ', link('/jobs/run', 'open the editor')]),
 ]);
 
 // jobs: with their meta. all: every job, with a search; else the first few, and every broken one.
+// offersGit: an empty list offers to follow a repository.
 export const Applications = {
   oninit: ({state}) => void (state.live = new Live(kPaths, {every: kEvery})),
   onremove: ({state}) => [state.live, state.traffic].forEach((live) => live?.stop()),
-  view({state, attrs: {jobs, healths, all}}) {
+  view({state, attrs: {jobs, healths, all, offersGit}}) {
     const {ingress} = state.live.data;
     if (!all && ingress?.Enabled && ingress.Jobs?.length && !state.traffic) state.traffic = liveTraffic();
     const rows = rowsOf(jobs, healths, state.live.data)
-                     .filter((row) => all || isBroken(row) || row.job.Namespace !== kIngressNamespace);
-    if (!rows.length) return nothingYet();
+                     .filter((row) => all || isBroken(row) || !kOwnNamespaces.includes(row.job.Namespace));
+    if (!rows.length) return nothingYet(offersGit);
     const shown = all ? rows : rows.slice(0, Math.max(kShown, rows.filter(isBroken).length));
     const words = ({
       job,

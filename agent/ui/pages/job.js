@@ -5,6 +5,7 @@ import {Action} from '../action.js';
 import {addresses} from '../addresses.js';
 import {address} from '../api.js';
 import {applicationProblems} from '../cluster.js';
+import {JobCommit} from '../git/job_commit.js';
 import {allocations, statusOf, verdicts} from '../health.js';
 import {JobLogs} from '../job_logs.js';
 import {Live} from '../live.js';
@@ -223,6 +224,7 @@ function draw(view, data, wanted) {
         view.urls().slice(0, kUrlsShown).map((one) => m('span', urlLink(one.URL))),
         m('span.none', [`Version ${job.Version}, submitted `, when(job.SubmitTime)]),
       ]),
+    isProject(job) && m(JobCommit, {job}),
     m('nav.tabs', {'aria-label': `Parts of ${job.Name}`}, tabs.map(tab)),
     warnings(view.live.warnings),
     m('div', [m('.tab', {key: shown, class: shown}, kTabs[shown][2](view, data))]),

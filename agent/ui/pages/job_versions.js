@@ -12,6 +12,9 @@ import {Table} from '../table.js';
 import {prose} from '../text.js';
 import {ago, count} from '../words.js';
 
+// An option of a menu cannot wrap.
+const kDescriptionOffered = 40;
+
 // A rollback does not undo a migration.
 function dataAfterRevert(view, version) {
   const volumes = view.volumes();
@@ -41,9 +44,14 @@ const revert = (view, job, label, version, choices) => m(Action, {
       {JobID: view.id, JobVersion: Number(given.version), EnforcePriorVersion: job.Version}),
 });
 
-function inWords({Version: n, SubmitTime: time, Stable: stable, VersionTag: tag}) {
+function inWords({Version: n, SubmitTime: time, Stable: stable, VersionTag: tag, UI: ui}) {
   return [
-    String(n), [`version ${n}`, ago(time), stable && 'was healthy', tag?.Name].filter(Boolean).join(', ')
+    String(n),
+    [
+      `version ${n}`, ago(time), stable && 'was healthy', tag?.Name,
+      ui?.Description?.slice(0, kDescriptionOffered)
+    ].filter(Boolean)
+        .join(', ')
   ];
 }
 
@@ -142,6 +150,7 @@ export function versions(view, {job, versions: list}) {
         version.Version === job.Version && [' ', badge('current')],
         version.Stable && [' ', badge('stable')],
         version.VersionTag && [' ', badge(version.VersionTag.Name, 'plain')],
+        version.UI?.Description && m('.description', version.UI.Description),
       ]),
     i < list.Versions.length - 1 ? changes(list.Diffs?.[i], isProject(job) && !view.showsValues) :
                                    m('p.none', 'The first version that is kept.'),

@@ -3,6 +3,8 @@
 import m from 'mithril';
 
 import {allProblems, serverProblems, staleness} from '../cluster.js';
+import {liveRepositories} from '../git/branches.js';
+import {repositories} from '../git/repositories.js';
 import {Live} from '../live.js';
 import {NodeMap, stateOf} from '../map.js';
 import {inShell, link, once, section, title} from '../parts.js';
@@ -53,11 +55,12 @@ function problemTally() {
   ];
 }
 
-const draw = ({live, servers}, {jobs, healths, nodes, blocked}) =>
+const draw = ({live, servers, git}, {jobs, healths, nodes, blocked}) =>
     [title('Overview', problemTally()),
      section('Needs attention', troubles(blocked)),
      m(UnderWay),
-     section('Applications', m(Applications, {jobs, healths})),
+     section('Applications', m(Applications, {jobs, healths, offersGit: Boolean(git.data.reports)})),
+     repositories(git.data.reports),
      nodes &&
          section('Machines', machines(nodes, servers.data.members), nodes.length > 0 && m(NodeMap, {nodes})),
      Object.entries(live.errors).map(([name,
@@ -69,7 +72,8 @@ export const Overview = {
   oninit: ({state}) => Object.assign(state, {
     live: new Live(kPaths, {topics: kTopics}),
     servers: new Live({members: '/v1/agent/members'}, {every: kServersEvery}),
+    git: liveRepositories(),
   }),
-  onremove: ({state}) => [state.live, state.servers].forEach((live) => live.stop()),
+  onremove: ({state}) => [state.live, state.servers, state.git].forEach((live) => live.stop()),
   view: ({state}) => once(state.live, (data) => draw(state, data)),
 };
