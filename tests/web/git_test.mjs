@@ -178,7 +178,7 @@ export default {
         await site.open('repositories/shop');
         await tab.shows('waits for the first poll');
         await site.push({main: kMain, [kOddBranch]: kOdd, true: kMain});
-        await tab.matches(/main production\s+running\s+1a2b3c4d Make the cart <b>bold/);
+        await tab.matches(/main production\s+waits for a node\s+1a2b3c4d Make the cart <b>bold/);
         await tab.shows(kOddBranch);
         await hasNoMarkup(tab);
 
@@ -218,7 +218,7 @@ export default {
         await site.deploy(kMain);
         await site.open('jobs/shop@shop?tab=versions');
         await tab.matches(
-            /1a2b3c4d Make the cart <b>bold<.b>\s+Branch main of shop, newest run: running 5e6f7a8b <img/);
+            /1a2b3c4d Make the cart <b>bold<.b>\s+Branch main of shop, newest run: waits for a node 5e6f7a8b <img/);
         await tab.matches(/Version 1.*\s+1a2b3c4d Make the cart[^]*Version 0.*\s+ffffffff Open the shop/);
         await hasNoMarkup(tab);
         await lookAt(tab, 'git-project');

@@ -2,6 +2,7 @@
 #include "agent/features/git/sandbox.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <grp.h>
 #include <poll.h>
 #include <sched.h>
@@ -90,8 +91,9 @@ class RootBuilder {
       TRY(checked(::chmod((root_ + "/etc/" + name).c_str(), 0644), "chmod"));
     }
     for (const auto* device : kSandboxDevices) TRY(bind(device, device, {.devices = true}));
+    const auto own = fmt::format("mode=755,uid={0},gid={0}", kSandboxFirstId);
     for (const auto* folder : {"/tmp", "/run", "/var", "/dev/shm"})
-      TRY(mount("tmpfs", folder, 0, "mode=1777"));
+      TRY(mount("tmpfs", folder, 0, own.c_str()));
     return core::ok_status();
   }
 

@@ -32,6 +32,7 @@ export const commitLine = ({ID: id, Subject: subject}) =>
 const kColours = {
   'deployed': 'good',
   'running': 'started',
+  'waits for a node': 'odd',
   'reverted': 'odd',
   'no such branch': 'odd'
 };

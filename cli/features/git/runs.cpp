@@ -30,12 +30,16 @@ core::Result<core::git::Target> target_of(const Call& call, const core::git::Sou
 // The version of the job that carries out the newest run. Errc::not_found if there is none.
 core::Result<core::model::Job> job_of_run(const Api& api, const std::string& source,
                                           const core::git::Target& target) {
-  TRY(const auto reply, api.get("/v1/job/" + path_id(core::git::run_job_id(source, target))));
-  core::model::Job job;
-  TRY(core::decode(reply.body.root(), job));
+  TRY(const auto reply, api.get("/v1/job/" + path_id(core::git::run_job_id(source, target)) + "/versions"));
+  std::vector<core::model::Job> versions;
+  TRY(core::decode(reply.body.root().find("Versions").value, versions));
+  // Stopping the job makes a further version, which is newer than the run's allocations.
+  const auto started = std::ranges::find(versions, false, &core::model::Job::stop);
+  if (started == versions.end()) return core::Error{core::Errc::not_found, "the run has not started"};
+  auto& job = *started;
   const auto order = core::git::decode_order(core::git::order_in(job));
   const auto& run = target.runs.front();
-  if (order.ok() && order->run == run.number && order->attempt == run.attempt) return job;
+  if (order.ok() && order->run == run.number && order->attempt == run.attempt) return std::move(job);
   return core::Error{core::Errc::not_found, "the run has not started"};
 }
 
@@ -68,19 +72,22 @@ core::Result<int> follow_run(const Call& call, const std::string& branch, std::u
     const auto waits = [&](const core::git::BranchStatus& one) {
       return one.branch == branch && one.job.empty();
     };
+    const auto lacks_node = [&](const core::git::BranchStatus& one) {
+      return one.branch == branch && one.unplaced;
+    };
     if (target == nullptr &&
         (report.source.head(branch) == nullptr || std::ranges::any_of(report.branches, waits)))
       return target_of(call, report, branch).error();
     if (target == nullptr || target->runs.empty() || target->runs.front().number <= before) return false;
     run = target->runs.front();
+    if (target->is_running() && std::ranges::any_of(report.branches, lacks_node)) {
+      if (report.can_build) return false;
+      print_source_warnings(call, report);
+      return core::Error{core::Errc::unavailable, "The run waits for a node that builds."};
+    }
     if (const auto job = job_of_run(api, name, *target); job.ok() && job->job_modify_index != printed) {
-      if (job->status == core::model::JobStatus::pending && !report.can_build) {
-        print_source_warnings(call, report);
-        return core::Error{core::Errc::unavailable, "The run waits for a node that builds."};
-      }
-      if (job->status == core::model::JobStatus::pending) return false;
       printed = job->job_modify_index;
-      if (const auto shown = print_run_log(call, api, *job, true); !shown.ok())
+      if (const auto shown = print_run_log(call, api, *job, target->is_running()); !shown.ok())
         call.err("Warning: cannot read the log: " + shown.error().detail);
     }
     return run.outcome != Outcome::running && !core::git::retry_time(*target);

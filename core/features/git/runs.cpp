@@ -11,15 +11,6 @@
 namespace core::git {
 namespace {
 
-// Those of the target's newest run, oldest first.
-std::vector<model::AllocPtr> allocs_of_run(const Source& source, const Target& target,
-                                           const model::StateView& view) {
-  auto out = view.allocs_of(job_key(run_job_id(source.name, target)));
-  std::erase_if(out, [&](const auto& alloc) { return !alloc->job || order_in(*alloc->job) != target.order; });
-  std::ranges::sort(out, {}, [](const auto& alloc) { return alloc->create_index; });
-  return out;
-}
-
 Outcome outcome_of_alloc(const model::Allocation& alloc) {
   if (alloc.server_terminal() || alloc.client_status == model::ClientStatus::lost)
     return Outcome::interrupted;
@@ -104,6 +95,14 @@ void begin_if_due(const Source& source, Target& target, WallTime now) {
 }
 
 }  // namespace
+
+std::vector<model::AllocPtr> allocs_of_run(const Source& source, const Target& target,
+                                           const model::StateView& view) {
+  auto out = view.allocs_of(job_key(run_job_id(source.name, target)));
+  std::erase_if(out, [&](const auto& alloc) { return !alloc->job || order_in(*alloc->job) != target.order; });
+  std::ranges::sort(out, {}, [](const auto& alloc) { return alloc->create_index; });
+  return out;
+}
 
 std::optional<WallTime> retry_time(const Target& target) {
   if (target.runs.empty()) return std::nullopt;

@@ -13,6 +13,10 @@ namespace core::git {
 // of its branch's newest commit. Previews take turns, and none begins while production's run goes on.
 void advance_runs(Source& source, const model::StateView& view, WallTime now);
 
+// Those of the target's newest run, oldest first.
+std::vector<model::AllocPtr> allocs_of_run(const Source& source, const Target& target,
+                                           const model::StateView& view);
+
 // When the newest run is repeated, if it was interrupted.
 std::optional<WallTime> retry_time(const Target& target);
 

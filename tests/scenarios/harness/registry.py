@@ -91,9 +91,9 @@ def put_manifest(name: str, tag: str, kind: str, **members: Any) -> dict[str, An
 
 
 def push(name: str, layers: list[bytes], *, architecture: str = ARCHITECTURE, pack: Callable[[bytes], bytes] | None = None,
-         **config: Any) -> str:
-    """The tag 1 is an index, and the tag `plain` the image's own manifest."""
-    text = json.dumps({'os': 'linux', 'architecture': architecture, 'config': config,
+         history: bool = False, **config: Any) -> str:
+    """The tag 1 is an index, and the tag `plain` the image's own manifest. buildah builds only on an image with a history."""
+    text = json.dumps({'os': 'linux', 'architecture': architecture, 'config': config, **({'history': [{'created': '2026-01-01T00:00:00Z'}] * len(layers)} if history else {}),
                        'rootfs': {'type': 'layers', 'diff_ids': [digest(one) for one in layers]}})
     blobs = [put_blob(name, f'{OCI}.layer.v1.tar+gzip', pack(one) if pack else gzip.compress(one, 1, mtime=0)) for one in layers]
     image = put_manifest(name, 'plain', f'{OCI}.manifest.v1+json', layers=blobs,

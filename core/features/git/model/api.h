@@ -47,6 +47,7 @@ struct BranchStatus {
   Commit commit = {};
   std::string state = {};
   bool failed = false;
+  bool unplaced = false;  // its run has no node yet
   Timestamp since = {};
   std::vector<std::string> urls = {};
   template <class Visit>
@@ -58,6 +59,7 @@ struct BranchStatus {
     visit("Commit", &BranchStatus::commit);
     visit("State", &BranchStatus::state);
     visit("Failed", &BranchStatus::failed);
+    visit("Unplaced", &BranchStatus::unplaced);
     visit("Since", &BranchStatus::since);
     visit("URLs", &BranchStatus::urls);
   }

@@ -36,7 +36,11 @@ git::BranchStatus status_of_target(const git::Source& source, const git::Target&
                         .job = git::run_job_id(source.name, target),
                         .state = state_of_target(source, target, project)};
   if (project && !project->stop) out.urls = ingress::urls_of(*project, ingress::settings_of(view).ports());
+  if (const auto* head = source.head(target.branch))
+    std::tie(out.commit, out.since) = std::tie(head->commit, head->pushed);
   if (target.runs.empty()) return out;
+  out.unplaced = target.is_running() && git::allocs_of_run(source, target, view).empty();
+  if (out.unplaced && !target.ending) out.state = "waits for a node";
   const auto& run = target.runs.front();
   out.commit = run.commit;
   out.since = target.is_running() ? run.began : run.ended;

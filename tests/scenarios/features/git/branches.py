@@ -135,7 +135,7 @@ def branches(results: Results) -> None:
     said = admin.ok(f"nomad git follow {forge.HTTPS_URL} -token-file token -poll 5s -previews '*.{PREVIEWS}'")
     outcome = site.outcome(first)
     assert outcome == 'deployed', f'the first commit: {outcome}: {site.log()}'
-    results.equal("production's stored value", admin.ok('nomad compose -namespace shop -p shop exec -T web printenv SECRET').strip(), SECRET)
+    results.equal("production's stored value", admin.ok('nomad compose -namespace shop -p shop exec -T web env').count(f'SECRET={SECRET}'), 1)
     results.equal('the files of the server with the token', admin.run(f'grep -rlF {forge.TOKEN} /var/lib/nomad')[1], '')
     greedy_branch(results, site, re.findall(r'^Password *= (\S+)', said, re.M)[0])
     paths_outside(results, site)

@@ -73,13 +73,14 @@ class Backend(http.server.BaseHTTPRequestHandler):
         if self.headers['Authorization'] != 'Basic ' + base64.b64encode(f'git:{TOKEN}'.encode()).decode():
             self.send_response(401)
             self.send_header('WWW-Authenticate', 'Basic realm="forge"')
+            self.send_header('Content-Length', '0')
             return self.end_headers()
         path, _, query = self.path.partition('?')
         answer = subprocess.run(['git', 'http-backend'], input=self.rfile.read(int(self.headers['Content-Length'] or 0)), stdout=subprocess.PIPE, env={
             'PATH': os.environ['PATH'], 'GIT_PROJECT_ROOT': f'{host.WORK}/forge', 'GIT_HTTP_EXPORT_ALL': '1', 'PATH_INFO': path, 'QUERY_STRING': query,
             'REQUEST_METHOD': self.command, 'CONTENT_TYPE': self.headers['Content-Type'] or '', 'GIT_PROTOCOL': self.headers['Git-Protocol'] or '',
             'HTTP_CONTENT_ENCODING': self.headers['Content-Encoding'] or ''}).stdout
-        self.wfile.write(b'HTTP/1.0 200 OK\r\n' + answer)
+        self.wfile.write(b'HTTP/1.0 200 OK\r\nContent-Length: %d\r\n%s' % (len(answer.partition(b'\r\n\r\n')[2]), answer))
 
     do_POST = do_GET
 
@@ -107,7 +108,7 @@ def push_images(with_database: bool) -> None:
     registry.start()
     postgres = pathlib.Path(max(glob.glob('/usr/lib/postgresql/*/bin')))
     path = f'PATH={postgres}:/usr/bin:/bin'
-    registry.push('app', [registry.base(), *(registry.installed(str(postgres / 'psql')) if with_database else [])], Env=[path])
+    registry.push('app', [registry.base(), *(registry.installed(str(postgres / 'psql')) if with_database else [])], history=True, Env=[path])
     if with_database:
         folders = registry.with_parents([registry.entry('var/lib/postgresql/data/', uid=70), registry.entry('var/run/postgresql/', uid=70)])
         registry.push('postgres', [registry.base(), *registry.installed(str(postgres.parent), '/usr/share/postgresql'), folders],
