@@ -2,6 +2,7 @@
 // A node's care for its builds: it applies `node allow builds`, and deletes the caches of branches that are
 // gone.
 #include <algorithm>
+#include <filesystem>
 
 #include "agent/client/client_role.h"
 #include "agent/client/feature_role.h"
@@ -49,10 +50,18 @@ class BuildsRole final : public client::FeatureRole {
   }
 
  private:
+  // Caches go before the node refuses images, which it does with a tenth free.
+  bool is_disk_short() const {
+    std::error_code failed;
+    const auto space = std::filesystem::space(folder_, failed);
+    return !failed && space.available < space.capacity / 8;
+  }
+
   void remove_unused(std::vector<std::string> caches, const core::Result<core::Bytes>& answer) {
     const auto used = answer.ok() ? core::from_json<std::vector<std::string>>(*answer) : answer.error();
-    std::erase_if(caches,
-                  [&](const std::string& name) { return !used.ok() || std::ranges::count(*used, name) > 0; });
+    if (!is_disk_short())
+      std::erase_if(
+          caches, [&](const std::string& name) { return !used.ok() || std::ranges::count(*used, name) > 0; });
     asking_ = !caches.empty();
     if (!asking_) return;
     if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "build-caches"});

@@ -130,8 +130,8 @@ bool is_signed_webhook(const Request& request, const std::string& secret) {
     return net::secure::same_secret(request.headers.find(header).value_or(""), value);
   };
   const auto signature = core::git::webhook_signature(secret, request.body);
-  return has("X-Hub-Signature-256", "sha256=" + signature) || has("X-Gitea-Signature", signature) ||
-         has("X-Gitlab-Token", secret);
+  return has("X-Hub-Signature-256", "sha256=" + signature) || has("X-Hub-Signature", "sha256=" + signature) ||
+         has("X-Gitea-Signature", signature) || has("X-Gitlab-Token", secret);
 }
 
 // The answer does not tell a stranger which repositories exist.

@@ -38,11 +38,13 @@ constexpr const char* kSystemFolders[] = {"/usr", "/bin", "/sbin", "/lib", "/lib
 constexpr const char* kSystemSettings[] = {"/etc/alternatives",    "/etc/ld.so.cache",  "/etc/ssl/certs",
                                            "/etc/ssl/openssl.cnf", "/etc/pki/ca-trust", "/etc/pki/tls/certs",
                                            "/etc/crypto-policies", "/etc/containers"};
-constexpr const char* kSandboxDevices[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random",
-                                           "/dev/urandom"};
-constexpr std::pair<const char*, const char*> kSandboxFiles[] = {{"passwd", "root:x:0:0::/tmp:/bin/sh\n"},
-                                                                 {"group", "root:x:0:\n"},
-                                                                 {"nsswitch.conf", "hosts: files dns\n"}};
+constexpr const char* kSandboxDevices[] = {"/dev/null",   "/dev/zero",    "/dev/full",
+                                           "/dev/random", "/dev/urandom", "/dev/tty"};
+// ssh looks up its user, and buildah the one that it believes has made the namespace.
+constexpr std::pair<const char*, const char*> kSandboxFiles[] = {
+    {"passwd", "root:x:0:0::/tmp:/bin/sh\nbuild:x:1:1::/tmp:/bin/sh\n"},
+    {"group", "root:x:0:\n"},
+    {"nsswitch.conf", "hosts: files dns\n"}};
 
 core::Status checked(int result, std::string_view what) {
   return result == 0 ? core::ok_status() : posix::failure(what);
@@ -68,8 +70,7 @@ class RootBuilder {
   core::Status mount(const char* type, const std::string& to, unsigned long flags,
                      const char* options) const {
     TRY(posix::make_directories(root_ + to, 0755));
-    return checked(::mount(type, (root_ + to).c_str(), type, flags | MS_NOSUID | MS_NODEV, options),
-                   "mount " + to);
+    return checked(::mount(type, (root_ + to).c_str(), type, flags, options), "mount " + to);
   }
 
   core::Status link(const std::string& text, const std::string& to) const {
@@ -90,16 +91,19 @@ class RootBuilder {
       TRY(posix::replace_file(root_ + "/etc", name, text, false));
       TRY(checked(::chmod((root_ + "/etc/" + name).c_str(), 0644), "chmod"));
     }
+    TRY(mount("tmpfs", "/dev", MS_NOSUID, "mode=755"));
     for (const auto* device : kSandboxDevices) TRY(bind(device, device, {.devices = true}));
     const auto own = fmt::format("mode=755,uid={0},gid={0}", kSandboxFirstId);
-    for (const auto* folder : {"/tmp", "/run", "/var", "/dev/shm"})
-      TRY(mount("tmpfs", folder, 0, own.c_str()));
+    for (const auto* folder : {"/tmp", "/run", "/var"}) TRY(mount("tmpfs", folder, 0, own.c_str()));
     return core::ok_status();
   }
 
   core::Status add_processes() const {
-    TRY(mount("proc", "/proc", MS_NOEXEC, nullptr));
-    TRY(mount("sysfs", "/sys", MS_NOEXEC | MS_RDONLY, nullptr));
+    TRY(mount("proc", "/proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr));
+    TRY(mount("sysfs", "/sys", MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY, nullptr));
+    TRY(mount("devpts", "/dev/pts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=666"));
+    TRY(mount("tmpfs", "/dev/shm", 0, "mode=1777"));
+    TRY(link("pts/ptmx", "/dev/ptmx"));
     TRY(link("/proc/self/fd", "/dev/fd"));
     TRY(link("/proc/self/fd/0", "/dev/stdin"));
     TRY(link("/proc/self/fd/1", "/dev/stdout"));
@@ -114,11 +118,13 @@ core::Status enter_sandbox_root(const Sandbox& sandbox) {
   TRY(checked(::unshare(CLONE_NEWNS | CLONE_NEWIPC), "unshare"));
   TRY(checked(::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr), "make mounts private"));
   const RootBuilder root(sandbox.root);
-  TRY(root.mount("tmpfs", "", 0, "mode=755"));
+  TRY(root.mount("tmpfs", "", MS_NOSUID | MS_NODEV, "mode=755"));
   TRY(root.add_system());
-  if (sandbox.sees_processes) TRY(root.add_processes());
+  if (sandbox.builds) TRY(root.add_processes());
+  // buildah cannot mount parts of these again if nosuid or nodev is locked. Neither is needed: the sandbox
+  // can make no device, and only its own users own files there.
   for (const auto& one : sandbox.mounts)
-    TRY(root.bind(one.from, one.to, {.read_only = !one.writable, .set_user_id = one.writable}));
+    TRY(root.bind(one.from, one.to, {.read_only = !one.writable, .set_user_id = true, .devices = true}));
   TRY(checked(::chdir(sandbox.root.c_str()), "enter the root"));
   TRY(checked(static_cast<int>(::syscall(SYS_pivot_root, ".", ".")), "pivot_root"));
   TRY(checked(::umount2(".", MNT_DETACH), "detach the node's root"));
@@ -139,7 +145,7 @@ core::Status become_sandbox(const Sandbox& sandbox, int program, int parent) {
   TRY(checked(::setresuid(0, 0, 0), "setresuid"));
   const rlimit processes{core::limits::kBuildProcessesMax, core::limits::kBuildProcessesMax};
   (void)::setrlimit(RLIMIT_NPROC, &processes);  // it fails if the limit is lower already
-  TRY(client::forbid_new_privileges());
+  if (!sandbox.builds) TRY(client::forbid_new_privileges());
   TRY(checked(::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0), "set parent death signal"));
   if (pollfd gone{parent, POLLRDHUP, 0}; ::poll(&gone, 1, 0) != 0) return core::invalid("the task has ended");
   ::fexecve(program, net::uv::exec_array(sandbox.args).data(), net::uv::exec_array(sandbox.env).data());

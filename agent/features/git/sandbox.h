@@ -24,7 +24,8 @@ struct Sandbox {
   };
   std::string root;  // an empty directory
   std::vector<Mount> mounts = {};
-  bool sees_processes = false;  // /proc and /sys, which a builder needs
+  // It gets /proc, /sys and terminals, and its own set-user-id programs work, such as the sudo of an image.
+  bool builds = false;
   std::vector<std::string> args = {}, env = {};
   std::optional<core::Duration> timeout = {};
 };

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/git/stages.h"
 
-#include <arpa/inet.h>
-#include <net/route.h>
 #include <sys/file.h>
-#include <sys/ioctl.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
@@ -24,28 +18,11 @@ namespace {
 namespace cg = core::git;
 using cg::Outcome;
 
-// A cloud's metadata service gives the machine's credentials to whoever asks. The route is in the group's own
-// network, where a sandbox has no rights.
-core::Status close_metadata_service() {
-  const net::uv::Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const auto address = [](in_addr_t ip, sockaddr& out) {
-    const sockaddr_in in{.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(ip)}, .sin_zero = {}};
-    std::memcpy(&out, &in, sizeof in);
-  };
-  rtentry route{};
-  address(0xa9fe'a900, route.rt_dst);  // 169.254.169.0/24
-  address(0xffff'ff00, route.rt_genmask);
-  route.rt_flags = RTF_UP | RTF_REJECT;
-  if (::ioctl(socket.number(), SIOCADDRT, &route) == 0 || errno == EEXIST) return core::ok_status();
-  return client::posix::failure("close the metadata service");
-}
-
 class Stages {
  public:
   Stages(StagesRequest request, cg::Order order) : request_(std::move(request)), order_(std::move(order)) {}
 
   core::Result<Outcome> run() {
-    TRY(close_metadata_service());
     TRY(client::posix::make_directories(folder("root"), 0700));
     TRY(const auto lock, client::posix::open_directory(request_.cache));
     if (::flock(lock.number(), LOCK_EX) != 0) return client::posix::failure("lock the cache");
@@ -109,15 +86,13 @@ class Stages {
     const char* const token = std::getenv("NOMAD_TOKEN");
     sandbox.env.push_back(std::string("NOMAD_TOKEN=") + (token != nullptr ? token : ""));
     sandbox.env.push_back(std::string("NOMAD_ADDR=unix://") + cg::kSocketPath);
-    // The rollout has time limits of its own, and a migration may take long.
-    if (std::string_view(stage) == "deploy") sandbox.timeout.reset();
     TRY(const auto exit, run_in_sandbox(sandbox));
     return exit.signal != 0 ? Outcome::interrupted : cg::outcome_of(exit.status);
   }
 
   core::Result<Outcome> build(Mounts mounts) const {
     auto sandbox = sandbox_for("build", std::move(mounts));
-    sandbox.sees_processes = true;
+    sandbox.builds = true;
     TRY(const auto exit, run_in_sandbox(sandbox));
     return exit.ok() ? Outcome::deployed : Outcome::build_failed;
   }

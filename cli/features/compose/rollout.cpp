@@ -121,6 +121,7 @@ class Proposal {
     builds.services.assign(update_.services.begin(), update_.services.end());
     // Check for errors before the build, because a push changes which image a name refers to.
     if (has_builds()) TRY(check());
+    if (how_.provide_images) return how_.provide_images();
     return builds.services.empty() ? core::ok_status() : project::provide_images(call_, project_, builds);
   }
 

@@ -27,6 +27,7 @@ struct Rollout {
   mutable project::Questions questions = {};
   project::EnvAccess env = project::EnvAccess::read;  // how the caller has got ReadOptions::stored
   std::function<void(core::model::Job&)> adapt = {};  // the last change of each version
+  std::function<core::Status()> provide_images = {};  // in place of the builds
   // In place of `data_from`: makes volumes for the job, once that is known to be acceptable.
   std::function<core::Status(const core::model::Job&)> provide_volumes = {};
 

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cli/common/job_file.h"
 #include "cli/features/images/push.h"
+#include "core/base/text/ascii.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/user_api.h"
 
@@ -41,6 +43,15 @@ bool is_remote_context(std::string_view context) {
          context.starts_with("github.com/");
 }
 
+// buildah's cache does not notice a change of the files that RUN mounts, and would give a release old code. A
+// mount without a type is a bind mount.
+bool has_bind_mount(std::string_view dockerfile) {
+  return std::ranges::any_of(core::ascii::fields(dockerfile, " \t\r\n"), [](std::string_view word) {
+    return word.starts_with("--mount=") &&
+           (word.find("type=") == word.npos || word.find("type=bind") != word.npos);
+  });
+}
+
 // Turns the keys of `build` into the builder's arguments.
 class BuildCommand {
  public:
@@ -68,7 +79,7 @@ class BuildCommand {
     if (is_docker() && needs_buildkit_) out = {"env", "DOCKER_BUILDKIT=1"};
     out.insert(out.end(), {builder_.program, builder_.kind == Builder::Kind::buildah ? "bud" : "build"});
     if (!is_docker()) out.insert(out.end(), {"--layers", "--format", "docker"});
-    if (build_.no_cache || no_cache_) out.emplace_back("--no-cache");
+    if (build_.no_cache || no_cache_ || (binds_files_ && !is_docker())) out.emplace_back("--no-cache");
     if (build_.pull || pull_) out.emplace_back(is_docker() ? "--pull" : "--pull-always");
     if (!platform_.empty()) out.insert(out.end(), {"--platform", platform_});
     out.insert(out.end(), options_.begin(), options_.end());
@@ -98,9 +109,15 @@ class BuildCommand {
     return path.ok() ? *path : "";
   }
 
+  void use_dockerfile(const std::filesystem::path& path) {
+    add("-f", path.string());
+    if (const auto text = read_file(path.string()); text.ok()) binds_files_ = has_bind_mount(*text);
+  }
+
   void read_dockerfile(Value root) {
     const auto text = build_member(root, "dockerfile_inline"), name = build_member(root, "dockerfile");
     if (!text.empty()) add("-f", file_with("dockerfile_inline", text));
+    binds_files_ = has_bind_mount(text);
     if (is_remote_context(context_)) {
       if (text.empty() && !name.empty()) add("-f", name);
       return;
@@ -110,12 +127,12 @@ class BuildCommand {
     if (!std::filesystem::is_directory(context_, ignored))
       faults.push_back({"context", "the folder " + context_ + " does not exist"});
     else if (text.empty() && std::filesystem::exists(path, ignored))
-      add("-f", path.string());
+      use_dockerfile(path);
     else if (text.empty() && (path.filename() != "Dockerfile" ||
                               !std::filesystem::exists(path.parent_path() / "Containerfile", ignored)))
       faults.push_back({name.empty() ? "" : "dockerfile", "the file " + path.string() + " does not exist"});
     else if (text.empty())
-      add("-f", (path.parent_path() / "Containerfile").string());
+      use_dockerfile(path.parent_path() / "Containerfile");
   }
 
   void read_secrets(Value list) {
@@ -212,7 +229,7 @@ class BuildCommand {
   const Scratch* scratch_;
   std::string context_, platform_;
   Words options_;
-  bool no_cache_ = false, pull_ = false, needs_buildkit_ = false;
+  bool no_cache_ = false, pull_ = false, needs_buildkit_ = false, binds_files_ = false;
 };
 
 // Returns the builder, which then has the image.

@@ -6,6 +6,7 @@
 #include "core/features/compose/stored_env.h"
 #include "core/features/git/model/names.h"
 #include "core/features/git/previews/project.h"
+#include "core/features/network/model/metadata_service.h"
 
 namespace core::git {
 namespace {
@@ -36,6 +37,7 @@ model::Job job_for_order(std::string id, model::JobType type, const std::string&
   job.type = type;
   job.node_pool = "all";
   job.groups.push_back(std::move(group));
+  model::close_metadata_service(job);
   return job;
 }
 
@@ -106,15 +108,17 @@ model::AclPolicy poll_policy(const Source& source) {
 
 model::AclPolicy run_policy(const Source& source, const Target& target) {
   const auto& settings = source.settings;
+  // A copy becomes a volume by leaving the trash. No run may register a path of a node as a volume.
+  const bool copies = target.is_preview() && settings.previews.copies_data;
   auto rules =
       login_rule(source) + "node { policy = \"read\" }\n" + volume_rule(target.project + "_*", "write");
   rules += namespace_rule(
       target.ns,
       std::string(R"("list-jobs", "read-job", "submit-job", "read-logs", "alloc-lifecycle", )") +
-          (target.is_preview() ? R"("host-volume-write")" : R"("host-volume-create")"),
+          (copies ? R"("host-volume-create", "host-volume-delete")" : R"("host-volume-create")"),
       variables_rule("compose/" + target.project + "/*", R"("read", "write")"));
   if (target.is_preview())
-    rules += namespace_rule(settings.ns, settings.previews.copies_data ? R"("host-volume-read")" : "",
+    rules += namespace_rule(settings.ns, copies ? R"("host-volume-read")" : "",
                             variables_rule(compose::preview_env_variable(source.name), R"("read")"));
   else
     for (const auto& pattern : settings.volumes) rules += volume_rule(pattern, "write");

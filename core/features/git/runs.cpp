@@ -42,10 +42,13 @@ void settle_run(const Source& source, Target& target, const model::StateView& vi
 // A version of the project has its commit as its description.
 void notice_revert(Target& target, const model::StateView& view) {
   const auto job = view.job({target.ns, {target.project}});
-  if (target.runs.empty() || target.runs.front().outcome != Outcome::deployed || !job || !job->ui) return;
+  if (target.runs.empty() || !job || !job->ui) return;
   const auto is_live = [&](const Run& run) { return describe(run.commit) == job->ui->description; };
-  if (!is_live(target.runs.front()) && std::ranges::any_of(target.runs, is_live))
-    target.runs.front().outcome = Outcome::reverted;
+  auto& newest = target.runs.front();
+  newest.registered |= is_live(newest);
+  if (newest.registered && (newest.outcome == Outcome::deployed || newest.outcome == Outcome::interrupted) &&
+      !is_live(newest) && std::ranges::any_of(target.runs, is_live))
+    newest.outcome = Outcome::reverted;
 }
 
 bool is_due(const Target& target, const Commit& commit, WallTime now) {
@@ -116,7 +119,8 @@ void advance_runs(Source& source, const model::StateView& view, WallTime now) {
   for (auto& preview : source.previews)
     if (!preview.ending) previews.push_back(&preview);
   const auto settle = [&](Target& target) {
-    target.is_running() ? settle_run(source, target, view, now) : notice_revert(target, view);
+    if (target.is_running()) settle_run(source, target, view, now);
+    notice_revert(target, view);
   };
   settle(source.production);
   for (auto* preview : previews) settle(*preview);

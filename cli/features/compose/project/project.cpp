@@ -92,7 +92,8 @@ image::Build build_of(const Project& project, const Node& service, const Builds&
       .json = core::compose::node_json(service["build"]),
       .platform = build_platform(service, facts.nodes.value_or(std::vector<core::compose::NodeFacts>()),
                                  image::this_architecture())};
-  for (const auto& secret : project.root["secrets"].children) {
+  for (const auto& use : service["build"]["secrets"].children) {
+    const auto& secret = project.root["secrets"][use["source"].text];
     if (!secret["file"].is_null()) out.secret_files[secret.key] = secret["file"].text;
     if (!secret["content"].is_null()) out.secret_values[secret.key] = secret["content"].text;
   }

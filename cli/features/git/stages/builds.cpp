@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/git/stages/builds.h"
 
+#include <fmt/format.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
@@ -36,28 +38,35 @@ core::Result<std::vector<image::Build>> planned_builds() {
 // gets the newest base images.
 bool can_keep_storage(core::WallTime now) {
   struct stat made {};
-  std::error_code failed;
-  const auto space = std::filesystem::space(core::git::kStoragePath, failed);
   return ::stat(in_storage("driver").c_str(), &made) == 0 &&
-         (failed || space.available > space.capacity / 10) &&
+
          now - (core::WallTime{} + std::chrono::seconds(made.st_mtime)) < core::limits::kBuildCacheKept;
 }
 
 // buildah takes itself for rootless, as after `buildah unshare`, and isolates RUN only by chroot. The sandbox
 // is the boundary.
-void set_up_buildah() {
+core::Status set_up_buildah() {
+  ::setenv("TMPDIR", in_storage("tmp").c_str(), 1);  // it has the cache mounts of RUN
   for (const auto& [name, value] : {std::pair{"NOMAD_BUILDER", "buildah"},
                                     {"BUILDAH_ISOLATION", "chroot"},
                                     {"_CONTAINERS_USERNS_CONFIGURED", "done"},
                                     {"_CONTAINERS_ROOTLESS_UID", "1"},
                                     {"_CONTAINERS_ROOTLESS_GID", "1"},
                                     {"XDG_RUNTIME_DIR", "/run"},
-                                    {"TMPDIR", "/var/tmp"},
+                                    {"CONTAINERS_CONF", "/tmp/containers.conf"},
                                     {"CONTAINERS_STORAGE_CONF", "/tmp/storage.conf"}})
     ::setenv(name, value, 1);
+  // Before version 1.35, RUN would get only 1,024 open files.
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  return write_whole("/tmp/containers.conf",
+                     fmt::format("[containers]\ndefault_ulimits = [\"nofile={0}:{0}\"]\n", files.rlim_max),
+                     0644);
 }
 
 core::Status use_storage_driver(const std::string& driver) {
+  std::error_code ignored;
+  std::filesystem::create_directory(in_storage("tmp"), ignored);
   const auto graph = core::quoted(in_storage("graph"));
   return write_whole("/tmp/storage.conf",
                      "[storage]\ndriver = " + core::quoted(driver) +
@@ -71,7 +80,10 @@ core::Status open_storage(const Call& call) {
   if (!can_keep_storage(call.context.now())) {
     TRY(empty_folder(core::git::kStoragePath));
     TRY(use_storage_driver("overlay"));
-    const bool has_overlay = image::run_builder(call.context, {"buildah", "images"}, true).ok();
+    const bool has_overlay =
+        image::run_builder(call.context,
+                           {"sh", "-ec", "c=$(buildah from scratch); buildah mount $c; buildah rm $c"}, true)
+            .ok();
     if (!has_overlay) TRY(empty_folder(core::git::kStoragePath));
     TRY(write_whole(in_storage("driver"), has_overlay ? "overlay" : "vfs", 0644));
   }
@@ -99,23 +111,24 @@ StageResult plan_stage(Call& call, const core::git::Order& order) {
   TRY(const auto options, checkout_options(call, order));
   const auto project = read_within_checkout(options);
   if (!project.ok()) return call.err(project.error().detail), Outcome::refused;
-  const auto builds = project::builds_of(call, *project);
-  if (!builds.ok()) return failed_with(call, builds.error(), Outcome::refused);
-  TRY(write_whole(plan_file(), builds->empty() ? "[]" : core::to_json(*builds), 0600));
+  TRY(const auto builds, project::builds_of(call, *project));
+  TRY(write_whole(plan_file(), builds.empty() ? "[]" : core::to_json(builds), 0600));
   return Outcome::deployed;
 }
 
 StageResult build_stage(Call& call, const core::git::Order& order) {
   TRY(const auto builds, planned_builds());
   if (builds.empty()) return Outcome::deployed;
-  set_up_buildah();
+  TRY(set_up_buildah());
   TRY(open_storage(call));
   move_in_storage("driver", "in-use");
   const auto built = build_archives(call, builds);
   move_in_storage("in-use", "driver");
   if (built.ok()) return Outcome::deployed;
-  call.err(built.error().detail + "\nA build may use " + std::to_string(order.memory_mb) +
-           " MB of memory. If a step was killed, raise -build-memory of `nomad git follow`.");
+  call.err(
+      fmt::format("{}\nA step that was killed may need more than the {} MB of -build-memory. For syntax that "
+                  "only Docker takes, see docs/reference/git.md#builds.",
+                  built.error().detail, order.memory_mb));
   return Outcome::build_failed;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/git/stages/checkout.h"
 
+#include <cstdlib>
 #include <filesystem>
 
 #include "cli/features/compose/project/project.h"
@@ -64,6 +65,10 @@ core::Result<core::compose::ReadOptions> checkout_options(Call& call, const core
       .files = order.files,
       .name = order.project,
       .stored_first = true};
+  // `compose up` runs git in mounted folders. One that looks like a repository could name a command in its
+  // settings.
+  ::setenv("GIT_DIR", (out.working_directory + "/.git").c_str(), 1);
+  ::setenv("GIT_WORK_TREE", core::git::kCheckoutPath, 1);
   const auto& preview = order.preview;
   call.api.use_namespace(preview ? preview->production_ns : order.ns);
   TRY(auto values, project::exact_variable(call, preview ? core::compose::preview_env_variable(order.source)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Does what `compose up --no-build` does. A new preview first gets its copies of production's volumes.
+// Does what `compose up` does, with the images that were built. A new preview first gets its copies of
+// production's volumes.
 #include "cli/features/compose/release_check.h"
 #include "cli/features/compose/up.h"
 #include "cli/features/git/stages/builds.h"
@@ -48,15 +49,20 @@ core::Status copy_production_volumes(Call& call, const Order& order, const core:
   return undelete_new_entries(call, entries, false);
 }
 
+bool may_pass(const core::Error& error) {
+  using enum core::Errc;
+  return error.code == unavailable || error.code == busy || error.code == timeout || error.code == io;
+}
+
 core::Result<int> roll_out_commit(Call& call, const Order& order) {
   TRY(const auto options, checkout_options(call, order));
-  TRY(push_built_images(call));
-  compose::Rollout how{.builds = {.what = project::Builds::Do::expect_pushed},
-                       .checks_checkout = !order.preview};
+  // The owner has named the project, so no other checkout has a claim to it.
+  compose::Rollout how{.take_over = true, .provide_images = [&] { return push_built_images(call); }};
+  how.checks_checkout = !order.preview;
   how.adapt = [&](core::model::Job& job) {
     if (!job.ui) job.ui.emplace();
     job.ui->description = describe(order.commit);
-    if (order.preview) job.priority = core::git::kPreviewPriority;
+    if (order.preview) core::git::make_preview(job);
   };
   if (order.preview && order.preview->copies_data)
     how.provide_volumes = [&](const core::model::Job& job) {
@@ -71,10 +77,18 @@ core::Result<int> roll_out_commit(Call& call, const Order& order) {
 
 }  // namespace
 
-// The exit code 2 of `up` says that a container has no room yet, which a preview may be about to give up.
+// The servers' refusal of a job and their lack of a leader are the same kind of error, but only the refusal
+// is repeated. The exit code 2 of `up` says that a container has no room yet, which a preview may be about to
+// give up.
 StageResult deploy_stage(Call& call, const Order& order) {
-  const auto code = roll_out_commit(call, order);
-  if (!code.ok()) return failed_with(call, code.error(), Outcome::refused);
+  auto code = roll_out_commit(call, order);
+  if (!code.ok() && code.error().code == core::Errc::rejected) {
+    const auto first = std::exchange(code, roll_out_commit(call, order)).error();
+    if (!code.ok() && code.error().detail != first.detail) return code.error();
+  }
+  if (!code.ok() || *code != 0) TRY(call.get("Error asking the servers", "/v1/jobs"));
+  if (!code.ok() && may_pass(code.error())) return code.error();
+  if (!code.ok()) return call.err(code.error().detail), Outcome::refused;
   return *code == 0 ? Outcome::deployed : *code == 2 ? Outcome::interrupted : Outcome::deploy_failed;
 }
 

@@ -29,14 +29,6 @@ core::Result<int> run_stage(Call& call) {
 
 }  // namespace
 
-core::git::Outcome failed_with(const Call& call, const core::Error& error, core::git::Outcome outcome) {
-  call.err(error.detail);
-  using enum core::Errc;
-  return error.code == unavailable || error.code == busy || error.code == timeout || error.code == io
-             ? core::git::Outcome::interrupted
-             : outcome;
-}
-
 Commands stage_commands() {
   return {{{"git stage", "Is run by nodes, as a step of a build", {"stage", "order"}, {}}, run_stage}};
 }

@@ -17,7 +17,4 @@ StageResult plan_stage(Call& call, const core::git::Order& order);
 StageResult build_stage(Call& call, const core::git::Order& order);
 StageResult deploy_stage(Call& call, const core::git::Order& order);
 
-// Prints the error, and blames the commit for it unless it is one of the cluster's that may pass.
-core::git::Outcome failed_with(const Call& call, const core::Error& error, core::git::Outcome outcome);
-
 }  // namespace cli::git

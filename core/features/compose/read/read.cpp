@@ -292,7 +292,8 @@ class ProjectReader {
       const bool is_dot_env = path == joined_path(out_.directory, ".env");
       passes_dot_env_ = passes_dot_env_ || is_dot_env;
       if (is_dot_env) TRY(assign_stored(path, mention, found));
-      const bool required = file["required"].is_true() && (!is_dot_env || stored_.empty());
+      const bool required =
+          file["required"].is_true() && (!is_dot_env || (stored_.empty() && !options_.stored_first));
       if (!required && files_.entry(path) == Files::Entry::absent) continue;
       TRY(loader_.load_env_file(path, Source::env_file, file["format"].text == "raw", mention, outer, found));
       if (is_dot_env && options_.stored_first) TRY(assign_stored(path, mention, found));

@@ -42,7 +42,7 @@ struct ReadOptions {
   // The values that the cluster stores for the project (stored_env.h). They act like lines of its `.env`, but
   // are literal. They never choose the files, the project's name or another COMPOSE_* setting.
   std::map<std::string, std::string> stored = {};
-  bool stored_first = false;  // they win over `.env`; the shell always wins over both
+  bool stored_first = false;  // they win over `.env`, which may then be missing; the shell wins over both
 
   std::function<void(Project&)> adapt = {};  // changes the project when all of it has been read
 };

@@ -107,6 +107,7 @@ struct Run {
   Commit commit = {};
   Outcome outcome = Outcome::running;
   Timestamp began = {}, ended = {};
+  bool registered = false;  // the project has had a version of its commit
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Number", &Run::number);
@@ -115,6 +116,7 @@ struct Run {
     visit("Outcome", &Run::outcome);
     visit("Began", &Run::began);
     visit("Ended", &Run::ended);
+    visit("Registered", &Run::registered);
   }
   friend bool operator==(const Run&, const Run&) = default;
 };

@@ -6,6 +6,7 @@
 #include "core/base/limits/git.h"
 #include "core/features/git/model/names.h"
 #include "core/features/ingress/records.h"
+#include "core/features/ingress/requested_routes.h"
 
 namespace core::git {
 namespace {
@@ -25,10 +26,17 @@ bool lacks_certificates(const Source& source, const model::StateView& view, Wall
   return ordered >= limits::kPreviewCertificatesMax;
 }
 
+// Also while production is stopped, and so has no claim to its domains.
+bool is_label_of_production(const Source& source, const std::string& label, const model::StateView& view) {
+  const auto job = view.job({source.production.ns, {source.name}});
+  return job && ingress::requested_routes(*job).hosts.contains(label + "." + source.settings.previews.domain);
+}
+
 std::string free_label(const Source& source, const std::string& branch, const model::StateView& view) {
   for (const bool distinct : {false, true}) {
     auto label = label_of(branch, distinct);
     if (std::ranges::count(source.previews, label, &Target::label) == 0 &&
+        !is_label_of_production(source, label, view) &&
         !view.record({model::RecordKind::name_space, preview_name(source.name, label)}))
       return label;
   }
@@ -69,7 +77,8 @@ void choose_previews(Source& source, const model::StateView& view, Rng& rng, Wal
   for (auto& preview : source.previews) {
     const auto* head = source.head(preview.branch);
     preview.ending = preview.ending || source.ending || !may_get_preview(source.settings, preview.branch) ||
-                     head == nullptr || is_idle(source, *head, now) || ++kept > source.settings.previews.most;
+                     (head == nullptr ? source.surveyed : is_idle(source, *head, now)) ||
+                     ++kept > source.settings.previews.most;
   }
   auto heads = source.heads;
   std::ranges::stable_sort(heads, std::greater(), &Head::pushed);

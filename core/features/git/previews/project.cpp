@@ -8,6 +8,7 @@
 #include "core/base/text/ascii.h"
 #include "core/features/git/model/names.h"
 #include "core/features/ingress/requested_routes.h"
+#include "core/features/network/model/metadata_service.h"
 
 namespace core::git {
 namespace {
@@ -203,6 +204,11 @@ class PreviewMaker {
 
 void make_preview(compose::Project& project, const std::string& source, const PreviewRules& rules) {
   PreviewMaker(project, source, rules).make();
+}
+
+void make_preview(model::Job& job) {
+  job.priority = kPreviewPriority;
+  model::close_metadata_service(job);
 }
 
 }  // namespace core::git

@@ -82,10 +82,10 @@ GitEvents keep_git_jobs(const git::Source& source, Setting& s, const Logger& log
   return out;
 }
 
-GitEvents remove_ended(const git::Source& source, Setting& s) {
+GitEvents remove_ended(const git::Source& source, bool repeats_failed, Setting& s) {
   for (const auto& preview : source.previews) {
     if (!preview.ending) continue;
-    auto step = next_in_removal(source, preview, s);
+    auto step = next_in_removal(source, preview, repeats_failed, s);
     if (!step.events.empty()) return std::move(step.events);
     if (!step.done) continue;
     auto next = source;
@@ -170,7 +170,10 @@ GitEvents GitDuty::next_events(const git::Source& source, Setting& s, const Logg
   if (out.empty()) out = keep_git_policies(source, s.view);
   if (out.empty()) out = keep_git_jobs(source, s, log);
   if (out.empty()) out = make_room(source, s, now);
-  return out.empty() ? remove_ended(source, s) : out;
+  if (!out.empty()) return out;
+  const bool repeats_failed = next_repetition_[source.name] <= now;
+  if (repeats_failed) next_repetition_[source.name] = now + kGitLooksApart;
+  return remove_ended(source, repeats_failed, s);
 }
 
 GitEvents GitDuty::advance(Setting& s, const Logger& log, Instant now) {
@@ -180,6 +183,7 @@ GitEvents GitDuty::advance(Setting& s, const Logger& log, Instant now) {
     // A trial of a backup is to show that state, and not what has been pushed since.
     if (source == nullptr || model::is_trial(s.view)) {
       namespaces_.erase(name);
+      next_repetition_.erase(name);
       continue;
     }
     namespaces_[name] = source->production.ns;

@@ -31,7 +31,8 @@ class GitDuty {
                                         Instant now);
   std::vector<model::Event> make_room(const git::Source& source, Setting& s, Instant now);
 
-  std::map<std::string, std::string> namespaces_;  // of production, by the name of the repository
+  std::map<std::string, std::string> namespaces_;   // of production, by the name of the repository
+  std::map<std::string, Instant> next_repetition_;  // of deletions that have failed, likewise
   Instant next_yield_;  // the room that a preview has given up takes a moment to be used
 };
 

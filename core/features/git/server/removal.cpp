@@ -31,21 +31,25 @@ class GitRemover {
   }
 
   // The data may be a copy of production's, so the removal waits for a node that is down.
-  bool volumes_in(const std::string& ns) {
+  bool volumes_in(const std::string& ns, bool repeats_failed) {
     bool left = false;
     s_.view.each<model::DynamicHostVolume>([&](model::DynamicHostVolume volume) {
       if (volume.ns != ns) return;
       left = true;
       const bool is_gone = !s_.view.node(volume.node);
+      if (!volume.failure.empty() && !repeats_failed) return;
       volume.purge = !is_gone;
       if (is_gone || volume.state != model::DynamicHostVolumeState::deleting)
         add_prepared(prepare(ChangeHostVolume{HostVolumeOperation::remove, std::move(volume), is_gone}, s_),
                      events);
     });
-    for (const auto& entry : listed_trash(s_.view))
-      if (entry.volume.ns == ns && !entry.erasing)
+    for (const auto& entry : listed_trash(s_.view)) {
+      if (entry.volume.ns != ns || entry.reason == model::TrashReason::forgotten) continue;
+      left = true;
+      if (!entry.erasing && (entry.error.empty() || repeats_failed))
         add_prepared(prepare(EraseTrash{ns, entry.id}, s_), events);
-    return left || !events.empty();
+    }
+    return left;
   }
 
   // One name at a time, since several names share the record of an image.
@@ -86,11 +90,12 @@ void add_prepared(Result<Prepared> prepared, std::vector<model::Event>& out) {
 }
 
 // The policy goes first, so that a run that still goes on cannot bring anything back.
-RemovalStep next_in_removal(const git::Source& source, const git::Target& preview, Setting& s) {
+RemovalStep next_in_removal(const git::Source& source, const git::Target& preview, bool repeats_failed,
+                            Setting& s) {
   GitRemover remove(s);
   const bool left = remove.records({git_policy_key(git::run_policy_name(preview.project))}) ||
                     remove.job(git::job_key(git::run_job_id(source.name, preview))) ||
-                    remove.jobs_in(preview) || remove.volumes_in(preview.ns) ||
+                    remove.jobs_in(preview) || remove.volumes_in(preview.ns, repeats_failed) ||
                     remove.images_in(preview.ns) ||
                     remove.variables([&](const model::VariableKey& key) { return key.ns == preview.ns; }) ||
                     remove.records({{model::RecordKind::name_space, preview.ns}});

@@ -12,8 +12,10 @@ struct RemovalStep {
   bool done = false;
 };
 
-// Its jobs, volumes, images, variables, namespace and policy.
-RemovalStep next_in_removal(const git::Source& source, const git::Target& preview, Setting& s);
+// Its jobs, volumes, images, variables, namespace and policy. `repeats_failed`: also the volumes that a node
+// could not delete.
+RemovalStep next_in_removal(const git::Source& source, const git::Target& preview, bool repeats_failed,
+                            Setting& s);
 // Its jobs, policies and login, but not production's project. REQUIRES: it has no previews.
 RemovalStep next_in_removal(const git::Source& source, Setting& s);
 

@@ -10,7 +10,7 @@ from harness import host
 from harness.scenario import Results, Scenario
 
 SECRET = 'only-for-production'
-DOCKERFILE = f'FROM {REGISTRY}/app:1\nCOPY index.html /www/\nCMD ["httpd", "-f", "-p", "8000", "-h", "/www"]\n'
+DOCKERFILE = f'FROM {REGISTRY}/app:1\nRUN --mount=type=bind,source=index.html,target=/page mkdir /www && cp /page /www/index.html\nCMD ["httpd", "-f", "-p", "8000", "-h", "/www"]\n'
 COMPOSE = f"""services:
   web:
     build: .
@@ -31,7 +31,7 @@ services:
     cap_add: [NET_ADMIN]
     pid: host
     ports: ["8080:8000"]
-    volumes: [data:/data, /var/lib:/node]
+    volumes: [data:/data, /var/lib:/node, ./inner:/inner]
     networks: [live]
     deploy: {{replicas: 3, update_config: {{monitor: 100ms}}}}
     labels: [traefik.enable=true, traefik.http.routers.shop.entrypoints=web, "traefik.http.routers.shop.rule=Host(`{SHOP}`)"]
@@ -41,35 +41,49 @@ volumes:
 networks:
   live: {{external: true, name: shop_default}}
 """
+# A folder that git takes for a repository, with a command in its settings.
+INNER = {'inner/HEAD': 'ref: refs/heads/main\n', 'inner/objects/keep': '', 'inner/refs/keep': '',
+         'inner/config': '[core]\nrepositoryformatversion = 0\nbare = false\nworktree = .\nfsmonitor = "kill -STOP $PPID #"\n'}
 BRANCH = 'try/${NOMAD_TOKEN}$(id);`id`<b>'
 
 
 def curious_dockerfile(production: str, machine: str) -> str:
-    """Its RUN reads what the build's own first process sees, which is all that an escape from buildah's chroot gets."""
     return DOCKERFILE + f"""ARG SECRET NOMAD_TOKEN
-RUN echo "users:" $(cat /proc/self/uid_map); echo "args: [$SECRET$NOMAD_TOKEN]"; \\
-    echo "tokens: $(cat /proc/[0-9]*/environ | grep -ac 'NOMAD_TOKEN=[^[:cntrl:]]')"; echo "agents: $(cat /proc/[0-9]*/cmdline | grep -ac 'agen[t]')"; \\
-    echo "root:" $(ls /proc/1/root); echo "etc:" $(ls /proc/1/root/etc); echo "sockets: [$(find /proc/1/root/run /proc/1/root/tmp -type s)]"; \\
-    echo "routes: $(ip route | grep -c '^unreachable 169.254.169.0/24')"; touch /proc/1/root/src/mark 2>/dev/null || echo "checkout: read-only"; \\
-    for target in "{production} 8000" "{machine} 4646" "{forge.REGISTRY.replace(':', ' ')}"; do nc -w 2 $target </dev/null 2>/dev/null && echo "reached: $target"; done; true
+RUN echo "users:" $(cat /proc/self/uid_map); echo "args: [$SECRET$NOMAD_TOKEN]"; echo "daemons: $(cat /proc/[0-9]*/cmdline | grep -ac 'agen[t]')"; \\
+    for target in "{production} 8000" "{machine} 4646" "{REGISTRY.replace(':', ' ')}"; do nc -w 2 $target </dev/null 2>/dev/null && echo "reached: $target"; done; true
 """
 
 
 def check_build(results: Results, log: str) -> None:
-    said = dict(re.findall(r'^(users|args|tokens|agents|root|etc|sockets|routes|checkout): (.*)$', log, re.M))
-    results.equal('what the build has', {key: said.get(key) for key in ('users', 'args', 'tokens', 'agents', 'sockets', 'routes', 'checkout')},
-                  {'users': '0 2013265920 65536', 'args': '[]', 'tokens': '0', 'agents': '0', 'sockets': '[]', 'routes': '1', 'checkout': 'read-only'})
-    results.check('src' in said.get('root', '') and not {'nomad.d', 'shadow', 'home', 'root'} & set(f'{said.get("root")} {said.get("etc")}'.split()),
-                  f'the build sees {said}')
+    results.equal('what the build has', dict(re.findall(r'^(users|args|daemons): (.*)$', log, re.M)),
+                  {'users': '0 2013265920 65536', 'args': '[]', 'daemons': '0'})
     results.equal('what the build reaches', re.findall(r'^reached: (\S+)', log, re.M), [REGISTRY.split(':')[0]])
     results.check(SECRET not in log and forge.TOKEN not in log, f'the log has a secret: {log}')
+
+
+def check_sandbox(results: Results, site: Site) -> None:
+    """The first process of a build has all that an escape from buildah's chroot would get."""
+    admin = site.admin
+    host.until('the build runs', lambda: admin.run("pgrep -f '^sleep 4711'")[0] == 0)
+    process = '/proc/' + admin.ok("pgrep -f '^nomad git stage build'").strip()
+    seen = set(admin.ok(f'ls {process}/root {process}/root/etc').split())
+    results.check({'src', 'passwd'} <= seen and not {'nomad.d', 'shadow', 'home', 'root'} & seen, f'the build sees {seen}')
+    results.equal('its environment', sorted(re.findall(r'(\w+)=', admin.ok(f'cat {process}/environ'))), ['HOME', 'PATH'])
+    results.equal('its sockets and logins', admin.ok(f'cd {process}/root; find run tmp plan src -type s -o -name key -o -name credentials'), '')
+    results.check(' /src ro,' in admin.ok(f'cat {process}/mountinfo'), 'the build can write to the checkout')
+    results.check(' /usr ro,nosuid,nodev' in admin.ok(f'cat {process}/mountinfo'), "the node's programs are writable, or give privileges")
+    results.equal('its open files', admin.ok(f'ls -l {process}/fd | grep -v -e pipe: -e /dev/null -e ^total || true'), '')
+
+
+def address_of(site: Site, project: str) -> str:
+    return site.admin.ok(f'nomad compose -namespace {project} -p {project} exec -T web ip -4 -o address show scope global').split()[3].split('/')[0]
 
 
 def greedy_branch(results: Results, site: Site, password: str) -> None:
     admin = site.admin
     admin.ok(f'nomad compose -namespace shop -p shop exec -T web sh -c "echo {SECRET} >/data/orders"')
-    production = admin.ok('nomad compose -namespace shop -p shop exec -T web ip -4 -o address show scope global').split()[3].split('/')[0]
-    site.deploy('Ask for everything', {'compose.yaml': GREEDY, 'Dockerfile': curious_dockerfile(production, admin.ip), 'index.html': 'greedy'}, BRANCH)
+    production = address_of(site, 'shop')
+    site.deploy('Ask for everything', {'compose.yaml': GREEDY, 'Dockerfile': curious_dockerfile(production, admin.ip), 'index.html': 'greedy', **INNER}, BRANCH)
     check_build(results, site.log(BRANCH))
     results.check('services.web.privileged: is left out of previews' in site.log(BRANCH), f'no warning names what is left out: {site.log(BRANCH)}')
     name = 'shop--try-nomad-token-id-id-b'
@@ -81,7 +95,11 @@ def greedy_branch(results: Results, site: Site, password: str) -> None:
                   ['unset', 'unset', BRANCH, '/data:', 'CapEff:', '00000000a80405fb', '0'])
     results.equal("the preview's jobs", [(one['ID'], one['Priority']) for one in admin.get(f'/v1/jobs?namespace={name}')], [(name, 10)])
     results.check(admin.run(f'curl -s -m 2 {admin.ip}:8080')[0] != 0, 'the preview has published a port')
+    closed = admin.ok('nft list set inet nomad no_metadata_service')
+    results.check(address_of(site, name) in closed and production not in re.findall(r'[\d.]+', closed), f'the groups without a metadata service are {closed}')
     check_servers_refuse(results, site, name)
+    site.deploy('Change a file that RUN mounts', {'index.html': 'changed'}, BRANCH)
+    host.until('the preview has the changed file', lambda: site.visit(f'{name[6:]}.{PREVIEWS}', password) == (200, 'changed'))
 
 
 def check_servers_refuse(results: Results, site: Site, name: str) -> None:
@@ -117,8 +135,9 @@ def limits(results: Results, site: Site) -> None:
     results.equal('a build above its memory', site.outcome(hungry, 'slow'), 'build failed')
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -build-time 20s')
     endless = site.commit('Never end', {'Dockerfile': DOCKERFILE + 'RUN sleep 4711\n'}, 'slow')
+    check_sandbox(results, site)
     results.equal('a build above its time', site.outcome(endless, 'slow'), 'timed out')
-    results.equal("that build's processes", admin.run("grep -la '471[1]' /proc/[0-9]*/cmdline | xargs -r grep -la '^sleep'")[1], '')
+    results.equal("that build's processes", admin.run("pgrep -f '^sleep 4711'")[1], '')
     site.commit('One too many', {}, 'late')
     host.until('the second preview waits', lambda: (site.branch('late') or {}).get('State') == 'waits until another preview ends')
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -preview-ttl 1s')
@@ -139,6 +158,10 @@ def branches(results: Results) -> None:
     results.equal('the files of the server with the token', admin.run(f'grep -rlF {forge.TOKEN} /var/lib/nomad')[1], '')
     greedy_branch(results, site, re.findall(r'^Password *= (\S+)', said, re.M)[0])
     paths_outside(results, site)
+    site.deploy('Add a second file', {'live.yaml': COMPOSE.replace('init: true', 'init: true\n    working_dir: /www')})
+    admin.ok(f'nomad git follow {forge.HTTPS_URL} -file live.yaml; nomad git deploy shop')
+    results.equal('the folder by the other file', admin.ok('nomad compose -namespace shop -p shop exec -T web pwd'), '/www\n')
+    admin.ok(f"nomad git follow {forge.HTTPS_URL} -file ''")
     limits(results, site)
 
 

@@ -24,8 +24,9 @@ REGISTRY, TOKEN = f'{SWITCH}:5555', 'to/ken:of@ann'
 SSH_URL, HTTPS_URL = f'ssh://root@{SWITCH}:2222{host.WORK}/forge/shop.git', f'https://{SWITCH}:8443/shop.git'
 SHOP, PREVIEWS = 'shop.example.com', 'preview.example.com'
 DOCKERFILE = f"""FROM {REGISTRY}/app:1
-RUN adduser -D -u 999 shop && mkdir /www && chown shop /www
+RUN mkdir /www && chown 999:999 /www
 COPY . /www/cgi-bin/
+RUN --mount=type=cache,target=/cache echo >>/cache/builds; echo "build $(wc -l </cache/builds) with $(ulimit -n) files"
 CMD ["httpd", "-f", "-p", "8000", "-h", "/www"]
 """
 COMPOSE = f"""x-service: &service
@@ -148,6 +149,7 @@ class Site:
         if self.git('branch --list main'):
             self.git(f'checkout -q {shlex.quote(branch)} --' if self.git(f'branch --list {shlex.quote(branch)}') else f'checkout -q -b {shlex.quote(branch)} main')
         for name, text in files.items():
+            (self.clone / name).parent.mkdir(parents=True, exist_ok=True)
             (self.clone / name).write_text(text)
             (self.clone / name).chmod(0o755)
         self.git('add -A')
@@ -193,5 +195,5 @@ class Site:
             proxy.close()
 
 
-NEEDS = [*containers.NEEDS, *tunnels.NEEDS, *rebooting.NEEDS, *standby.NEEDS, 'traefik', 'lego', 'buildah', 'postgres', 'sshd', 'openssl', 'sqlite3']
+NEEDS = [*containers.NEEDS, *tunnels.NEEDS, *rebooting.NEEDS, *standby.NEEDS, 'traefik', 'lego', 'buildah', 'postgres', 'sshd', 'openssl', 'pgrep']
 SCENARIOS: list[Scenario] = []

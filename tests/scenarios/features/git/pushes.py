@@ -52,7 +52,7 @@ def good_commit(results: Results, site: Site) -> None:
     results.check(call_webhook(site, f'X-Hub-Signature-256: sha256={signature}'), "GitHub's webhook is refused")
     results.equal('the good commit', site.outcome(commit), 'deployed')
     admin.ok(f'nomad git follow {forge.SSH_URL} -poll 5s')
-    results.check('Using cache' in site.log(), f'the second build has no cache: {site.log()}')
+    results.check('Using cache' in site.log() and bool(re.search(r'^build 2 with (?!1024 )', site.log(), re.M)), f'the second build has no cache: {site.log()}')
     results.equal("the version's description", admin.get('/v1/job/shop?namespace=shop')['UI']['Description'], f'{commit[:8]} Say ${{NOMAD_TOKEN}} <b>v2</b>')
     host.until('the new version answers', lambda: site.visit(SHOP) == (200, 'v2 live tea'))
 

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/digests/digest.h"
+#include "core/features/network/model/metadata_service.h"
 
 namespace core::client::firewall {
 namespace {
@@ -75,9 +76,11 @@ class ClusterWriter {
       for (const auto address : addresses) elements[ipv4_text(address)];
     }
     auto& internal = declare("set", "internal_groups", "type ipv4_addr");
+    auto& no_metadata = declare("set", "no_metadata_service", "type ipv4_addr");
     auto& loops = declare("set", "loops", "type ipv4_addr . ipv4_addr");
     for (const auto& [address, group] : rules_.groups) {
       if (group.internal) internal[ipv4_text(address)];
+      if (group.no_metadata_service) no_metadata[ipv4_text(address)];
       loops[fmt::format("{0} . {0}", ipv4_text(address))];
     }
     auto& ports = declare("set", "open_ports", "type inet_service");
@@ -200,6 +203,7 @@ class ClusterWriter {
                      services_),
          known, "ip daddr @idle_names meta l4proto tcp reject with tcp reset", "ip daddr @idle_names reject",
          fmt::format("ip saddr @internal_groups ip daddr != {} goto refuse", range_),
+         fmt::format("ip saddr @no_metadata_service ip daddr {} reject", model::kMetadataServiceRange),
          fmt::format("ip daddr {} goto to_group", subnet_),
          fmt::format("ip daddr {} iifgroup != {} drop", range_, kClusterInterfaceGroup)});
     Texts to_node{known, "icmp type echo-request accept", "ct state invalid drop"};

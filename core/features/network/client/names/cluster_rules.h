@@ -28,6 +28,7 @@ struct ClusterRules {
     std::vector<Admitted> admitted;
     std::vector<std::int64_t> ingress_ports = {};  // open to all nodes
     bool internal = false;
+    bool no_metadata_service = false;
     friend bool operator==(const Group&, const Group&) = default;
   };
   ClusterSite site;

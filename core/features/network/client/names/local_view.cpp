@@ -8,6 +8,7 @@
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/features/network/model/admission.h"
+#include "core/features/network/model/metadata_service.h"
 #include "core/model/names/job_rules.h"
 #include "core/model/node/host_networks.h"
 
@@ -116,8 +117,11 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
                  const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules) {
   std::set<std::string> scopes{std::string(model::kServiceScopes)};
   for (const auto& [id, one] : local) {
-    auto& group = rules.groups[one.as.member.address] = {
-        {}, model::ingress_ports_of(*one.alloc), model::is_internal(*model::cluster_network_of(*one.alloc))};
+    auto& group =
+        rules.groups[one.as.member.address] = {{},
+                                               model::ingress_ports_of(*one.alloc),
+                                               model::is_internal(*model::cluster_network_of(*one.alloc)),
+                                               model::gives_up_metadata_service(*one.alloc->job)};
     for (auto& admission : model::admissions_of(*one.alloc)) {
       rules.audiences[admission.audience];
       group.admitted.push_back({std::move(admission.audience), std::move(admission.ports)});

@@ -33,6 +33,7 @@ Result<model::Job> branch_job(const std::string& keys, const std::string& rest,
     options.adapt = [&](compose::Project& project) { git::make_preview(project, "shop", *rules); };
   TRY(const auto project, compose::read_project(options, files));
   TRY(auto translation, compose::translate(project, {}));
+  git::make_preview(translation.job);
   model::canonicalize(translation.job, "global");
   return std::move(translation.job);
 }
