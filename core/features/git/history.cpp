@@ -18,7 +18,10 @@ bool is_git_source(const model::Record& record) { return source_in(&record) != n
 void say_git_runs(const git::Target* was, const git::Target& now, HistoryEntries& out) {
   using enum git::Outcome;
   for (auto run = now.runs.rbegin(); run != now.runs.rend(); ++run) {
-    if (was != nullptr && std::ranges::count(was->runs, *run) > 0) continue;
+    const auto is_said = [&](const git::Run& old) {
+      return old.number == run->number && old.attempt == run->attempt && old.outcome == run->outcome;
+    };
+    if (was != nullptr && std::ranges::any_of(was->runs, is_said)) continue;
     auto& one = out.emplace_back();
     one.kind = Kind::job;
     one.turn = run->outcome == running || run->outcome == deployed || run->outcome == superseded

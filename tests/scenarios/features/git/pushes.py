@@ -66,7 +66,7 @@ def bad_commits(results: Results, site: Site) -> None:
     results.check('no such package' in site.log(), f'the log of the build is {site.log()}')
     problem = host.until('the failure is a problem', lambda: [one for one in admin.get('/v1/problems') or [] if one['Name'] == 'shop.deploy'])[0]
     results.check(f'{unbuilt[:8]} Break the build' in problem['Remedy'] and 'nomad git logs shop' in problem['Remedy'], f'the problem is {problem}')
-    results.check(f'{bad[:8]} Break the page: deployment failed' in admin.ok('nomad history -namespace shop'), 'the history does not name the commit')
+    results.check(f'{bad[:8]} Break the page: deployment failed' in admin.ok('nomad history -namespace shop shop'), 'the history does not name the commit')
     code, said = admin.run('nomad git deploy shop')
     results.check(code == 1 and 'no such package' in said and said.endswith('build failed\n'), f'`git deploy` exits with {code}: {said}')
     site.git(f'push -q -f origin {bad}:main')

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include "core/features/git/jobs.h"
+#include "core/features/git/model/order.h"
 #include "core/features/git/server/commands.h"
+#include "core/model/network/modes.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/faults.h"
 #include "tests/sim/setup.h"
@@ -113,7 +115,7 @@ class PushHistory {
           .request = {{.url = "git@example.com:shop.git",
                        .previews = {.domain = "p.example.com", .most = kMostPreviews}}},
           .preview_login = "preview:$apr1$abcdefgh$0123456789012345678901",
-          .sealed_key = {.key_id = "key"}});
+          .sealed_key = {.key_id = "key", .bytes = "sealed"}});
     if (source() == nullptr) return;
     if (unfollowing_) return send(core::server::ChangeRepository{"shop", core::server::GitVerb::unfollow});
     core::git::BranchReport report{.revision = source()->revision};
