@@ -51,6 +51,7 @@ NOMAD_BIN=$ours python3 -B tests/bench/volume_standby.py
 NOMAD_BIN=$ours python3 -B tests/bench/network.py
 NOMAD_BIN=$ours python3 -B tests/bench/ingress.py
 NOMAD_BIN=$ours python3 -B tests/bench/releases.py
+NOMAD_BIN=$ours python3 -B tests/bench/git_push.py
 if [ "$mode" = bench-save ]; then
   cp "$table" "$baseline"
   echo "saved as the baseline"

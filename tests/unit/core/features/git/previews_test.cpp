@@ -159,6 +159,7 @@ TEST_CASE("a preview never takes over a namespace", "[git]") {
 
 TEST_CASE("a preview waits while its domain has had many certificates in the last week", "[git]") {
   PreviewScene scene;
+  scene.store(ingress::record_of(ingress::Settings{}));
   for (int i = 0; i < 25; ++i)
     scene.store(ingress::record_of(ingress::Certificate{.name = std::to_string(i) + ".p.example.com",
                                                         .ordered = {{scene.now + -160h}}}));
