@@ -41,6 +41,7 @@ Maintainer: $maintainer
 Installed-Size: $size
 Depends: libc6 (>= 2.34)
 Recommends: ca-certificates, nftables (>= 1.0.2), wireguard-go, restic (>= 0.14), btrfs-progs, git, libmimalloc2.0, crun | runc, golang-github-containers-common, apparmor, tini
+Suggests: buildah, openssh-client
 Replaces: nomad (<< 1.10.1)
 Section: admin
 Priority: optional
