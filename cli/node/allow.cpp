@@ -111,7 +111,8 @@ Commands node_allow_commands() {
         "runtime:NAME, pid:host, ipc:host, uts:host or userns:host. It holds for all jobs, and most let a "
         "job's author take over the node. The permission maintenance gives jobs nothing: it lets a "
         "management token "
-        "upgrade and reboot the machine, also a server without a client.\n\nThe permissions add to the "
+        "upgrade and reboot the machine, also a server without a client. The permission builds lets the node "
+        "build followed repositories.\n\nThe permissions add to the "
         "agent's configuration, which the "
         "agent reloads; its tasks go on. Without arguments, the command lists them.",
         {},

@@ -105,7 +105,7 @@ core::Result<int> follow_repository(Call& call) {
   const auto& settings = report.source.settings;
   call.say("Each push to " + settings.branch + " now deploys the project " + name + " in the namespace " +
            settings.ns + ".");
-  print_access(call, report.source);
+  print_access(call, report.source, true);
   if (!settings.previews.domain.empty()) call.out("\nPreviews are at BRANCH." + settings.previews.domain);
   if (!report.password.empty())
     call.out("Their login, which is shown only now:\n" +
@@ -131,7 +131,8 @@ core::Result<int> unfollow_repository(Call& call) {
     is_gone = !report.ok() && report.error().code == core::Errc::not_found;
     return is_gone || until < call.context.now();
   }));
-  call.say("The cluster no longer follows " + name + ". The project keeps running in the namespace " +
+  call.say("The cluster no longer follows " + name +
+           ", and has deleted its login. The project keeps running in the namespace " +
            before.source.settings.ns + "." + (is_gone ? "" : " Its previews are still being removed."));
   return 0;
 }

@@ -30,11 +30,11 @@ void print_source_warnings(const Call& call, const core::git::SourceReport& repo
     call.err("Warning: " + report.source.name + ": " + plain_word(warning));
 }
 
-void print_access(const Call& call, const core::git::Source& source) {
+void print_access(const Call& call, const core::git::Source& source, bool with_webhook) {
   if (const auto transport = core::git::transport_of(source.settings.url);
       transport.ok() && *transport == core::git::Transport::ssh)
     call.out("\nDeploy key, which needs only the right to read:\n" + source.public_key);
-  if (source.webhook_secret.empty()) return;
+  if (!with_webhook || source.webhook_secret.empty()) return;
   call.out("\nWebhook, if a push is not to wait for the next poll:");
   call.out(key_values(
       {{"URL", call.api.address() + "/v1/git/webhook/" + source.name}, {"Secret", source.webhook_secret}},

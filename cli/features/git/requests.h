@@ -20,6 +20,6 @@ std::string chosen_branch(const Call& call, const core::git::Source& source);
 
 void print_source_warnings(const Call& call, const core::git::SourceReport& report);
 // How the repository's host lets the cluster in, and tells it of pushes.
-void print_access(const Call& call, const core::git::Source& source);
+void print_access(const Call& call, const core::git::Source& source, bool with_webhook);
 
 }  // namespace cli::git

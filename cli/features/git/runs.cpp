@@ -78,13 +78,14 @@ core::Result<int> follow_run(const Call& call, const std::string& branch, std::u
     if (target == nullptr &&
         (report.source.head(branch) == nullptr || std::ranges::any_of(report.branches, waits)))
       return target_of(call, report, branch).error();
-    if (target == nullptr || target->runs.empty() || target->runs.front().number <= before) return false;
-    run = target->runs.front();
-    if (target->is_running() && std::ranges::any_of(report.branches, lacks_node)) {
-      if (report.can_build) return false;
+    if (!report.can_build &&
+        (target == nullptr || !target->is_running() || std::ranges::any_of(report.branches, lacks_node))) {
       print_source_warnings(call, report);
       return core::Error{core::Errc::unavailable, "The run waits for a node that builds."};
     }
+    if (target == nullptr || target->runs.empty() || target->runs.front().number <= before) return false;
+    run = target->runs.front();
+    if (std::ranges::any_of(report.branches, lacks_node)) return false;
     if (const auto job = job_of_run(api, name, *target); job.ok() && job->job_modify_index != printed) {
       printed = job->job_modify_index;
       if (const auto shown = print_run_log(call, api, *job, target->is_running()); !shown.ok())

@@ -56,7 +56,8 @@ void show_repository(const Call& call, const SourceReport& report) {
                       std::string(core::to_word(run.outcome)), describe(run.commit)});
     call.out("\nRuns of " + target->branch + "\n" + call.table(std::move(runs)));
   }
-  if (call.has("verbose") || !source.surveyed || !source.error.empty()) print_access(call, source);
+  if (call.has("verbose") || !source.surveyed || !source.error.empty())
+    print_access(call, source, call.has("verbose"));
   print_source_warnings(call, report);
 }
 

@@ -15,8 +15,8 @@ std::string git_remedy(const model::Job& job, const health::Cause& cause) {
   const auto order = git::decode_order(git::order_in(job));
   if (!order.ok()) return {};
   if (cause.kind == health::CauseKind::unplaced)
-    return "Free some memory, or let a node of the cluster network build. It needs git, ssh and buildah. Run "
-           "there as root: nomad node allow builds";
+    return "Let a node with free memory build. It needs the cluster network, git, ssh and buildah. Run there "
+           "as root: nomad node allow builds";
   if (order->run == 0)
     return "Pushes are not deployed while the repository cannot be read. This says why: nomad git status " +
            order->source;

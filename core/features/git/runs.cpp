@@ -77,6 +77,8 @@ Order order_for(const Source& source, const Target& target) {
           .ns = target.ns,
           .project = target.project,
           .files = source.settings.files,
+          .volumes = source.settings.volumes,
+          .began = run.began,
           .build_time = source.settings.build_time,
           .preview = target.is_preview() ? std::optional(rules_of(source, target)) : std::nullopt};
 }
@@ -88,6 +90,7 @@ void begin_if_due(const Source& source, Target& target, WallTime now) {
   Run next{.number = runs.empty() ? 1 : runs.front().number + 1, .commit = head->commit, .began = {now}};
   if (!target.again && retry_time(target) && runs.front().commit.id == next.commit.id) {
     next.number = runs.front().number;
+    next.began = runs.front().began;
     next.attempt = runs.front().attempt + 1;
     runs.erase(runs.begin());
   }

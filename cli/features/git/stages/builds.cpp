@@ -110,7 +110,14 @@ core::Status build_archives(Call& call, const std::vector<image::Build>& builds)
 StageResult plan_stage(Call& call, const core::git::Order& order) {
   TRY(const auto options, checkout_options(call, order));
   const auto project = read_within_checkout(options);
-  if (!project.ok()) return call.err(project.error().detail), Outcome::refused;
+  if (!project.ok()) {
+    call.err(
+        fmt::format("{}\nIf a value or an env_file is missing: a checkout has only .env, with the values of "
+                    "`nomad compose env -namespace {} -p {} set{}`.",
+                    project.error().detail, order.preview ? order.preview->production_ns : order.ns,
+                    order.source, order.preview ? " -previews" : ""));
+    return Outcome::refused;
+  }
   TRY(const auto builds, project::builds_of(call, *project));
   TRY(write_whole(plan_file(), builds.empty() ? "[]" : core::to_json(builds), 0600));
   return Outcome::deployed;
@@ -125,6 +132,7 @@ StageResult build_stage(Call& call, const core::git::Order& order) {
   const auto built = build_archives(call, builds);
   move_in_storage("in-use", "driver");
   if (built.ok()) return Outcome::deployed;
+  if (built.error().code != core::Errc::io) return call.err(built.error().detail), Outcome::build_failed;
   call.err(
       fmt::format("{}\nA step that was killed may need more than the {} MB of -build-memory. For syntax that "
                   "only Docker takes, see docs/reference/git.md#builds.",

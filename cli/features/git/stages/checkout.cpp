@@ -6,6 +6,7 @@
 
 #include "cli/features/compose/project/project.h"
 #include "cli/features/compose/project/stored_env.h"
+#include "cli/node/local_agent.h"
 #include "core/features/compose/stored_env.h"
 #include "core/features/git/model/names.h"
 #include "core/features/git/previews/project.h"
@@ -42,6 +43,38 @@ core::Status check_build_paths(const core::compose::Node& build) {
   if (context.starts_with('/')) TRY(check_in_checkout(fs::path(context) / build["dockerfile"].text));
   for (const auto& further : build["additional_contexts"].children)
     if (further.text.starts_with('/')) TRY(check_in_checkout(further.text));
+  return core::ok_status();
+}
+
+bool has_files(const fs::path& path) {
+  std::error_code ignored;
+  if (!fs::is_directory(path, ignored)) return fs::exists(path, ignored);
+  return std::ranges::any_of(entries_of_folder(path), [](const fs::path& one) {
+    return one.filename() != ".gitkeep" && one.filename() != ".keep" && one.filename() != ".gitignore";
+  });
+}
+
+// What git ignores is missing in the checkout, and the service would get an empty folder in place of its keys
+// or settings. A path that another mount writes to is a volume.
+core::Status check_read_only_mounts(const core::compose::Project& project) {
+  std::vector<const core::compose::Node*> read;
+  std::vector<std::string> written;
+  for (const auto& service : project.root["services"].children)
+    for (const auto& mount : service["volumes"].children)
+      if (mount["type"].text == "bind" && mount["source"].relative)
+        mount["read_only"].is_true() ? read.push_back(&mount) : written.push_back(mount["source"].text + "/");
+  for (const auto* mount : read) {
+    const auto& path = (*mount)["source"].text;
+    const auto overlaps = [&](const std::string& other) {
+      return other.starts_with(path + "/") || (path + "/").starts_with(other);
+    };
+    if (!has_files(path) && std::ranges::none_of(written, overlaps))
+      return core::compose::fault_at(
+          mount->place, "",
+          "the repository has no files at " +
+              fs::path(path).lexically_relative(core::git::kCheckoutPath).string() +
+              "; commit them, or store them as values and mount a secret with `environment`");
+  }
   return core::ok_status();
 }
 
@@ -89,6 +122,7 @@ core::Result<core::compose::Project> read_within_checkout(const core::compose::R
   for (const auto& secret : project.root["secrets"].children)
     if (!secret["file"].is_null()) TRY(check_in_checkout(secret["file"].text));
   for (const auto& service : project.root["services"].children) TRY(check_build_paths(service["build"]));
+  TRY(check_read_only_mounts(project));
   return project;
 }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // Does what `compose up` does, with the images that were built. A new preview first gets its copies of
 // production's volumes.
+#include <fmt/format.h>
+
+#include "cli/features/compose/follower.h"
 #include "cli/features/compose/release_check.h"
 #include "cli/features/compose/up.h"
 #include "cli/features/git/stages/builds.h"
@@ -9,6 +12,7 @@
 #include "cli/features/ingress/job_urls.h"
 #include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/trash.h"
+#include "core/features/compose/decisions/shared_routes.h"
 #include "core/features/git/model/names.h"
 #include "core/features/git/previews/project.h"
 
@@ -49,6 +53,57 @@ core::Status copy_production_volumes(Call& call, const Order& order, const core:
   return undelete_new_entries(call, entries, false);
 }
 
+// The servers would refuse this too, but name neither the volume nor the way out.
+core::Status check_volume_names(const Order& order, const core::model::Job& job) {
+  const auto patterns = fmt::format("{}_*,{}", order.project, fmt::join(order.volumes, ","));
+  for (const auto& group : job.groups)
+    for (const auto& [label, volume] : group.volumes)
+      if (!core::git::matches_patterns(patterns, volume.source))
+        return core::invalid(
+            fmt::format("The project may not mount the volume {0}. To allow it, repeat `nomad git follow` "
+                        "with -volume {0}",
+                        volume.source));
+  return core::ok_status();
+}
+
+// A project that was deployed by hand may have another name than its repository. A second one beside it would
+// take half of its visitors to an empty database.
+core::Status check_is_first(const Call& call, const Order& order, const core::model::Job& job) {
+  TRY(const auto listed, call.get("Error querying jobs", "/v1/jobs"));
+  const auto jobs = listed.body.root();
+  for (std::size_t i = 0; jobs.kind() == core::json::Kind::array && i < jobs.size(); ++i) {
+    const std::string id(jobs.element(i).find("ID").value.string());
+    TRY(const auto other, project::registered_job(call, id));
+    if (other && !core::compose::sharing_warnings(nullptr, job, *other).empty())
+      return core::invalid(
+          fmt::format("The project {0} serves the same domain. To deploy that one with its data, run `nomad "
+                      "git unfollow {1}`, "
+                      "and follow the repository with -name {0}",
+                      id, order.source));
+  }
+  return core::ok_status();
+}
+
+core::Status prepare_target(Call& call, const Order& order, bool is_new, const core::model::Job& job) {
+  TRY(check_volume_names(order, job));
+  if (order.preview)
+    return order.preview->copies_data ? copy_production_volumes(call, order, job) : core::ok_status();
+  return is_new ? check_is_first(call, order, job) : core::ok_status();
+}
+
+// A second `up` would run the migrations again, and so an attempt only follows what an earlier one has
+// registered.
+core::Result<compose::RolledOut> follow_registered(const Call& call, const core::model::Job& job,
+                                                   const compose::Rollout& how) {
+  call.out("==> The commit is registered already; following its deployment");
+  compose::RolledOut out{.project = job.id.text, .services = {}, .index = job.job_modify_index};
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks)
+      if (group.count.value_or(1) > 0) out.services.insert(task.name);
+  TRY(out.code, compose::follow_services(call, out.project, out.services, how, ""));
+  return out;
+}
+
 bool may_pass(const core::Error& error) {
   using enum core::Errc;
   return error.code == unavailable || error.code == busy || error.code == timeout || error.code == io;
@@ -64,11 +119,15 @@ core::Result<int> roll_out_commit(Call& call, const Order& order) {
     job.ui->description = describe(order.commit);
     if (order.preview) core::git::make_preview(job);
   };
-  if (order.preview && order.preview->copies_data)
-    how.provide_volumes = [&](const core::model::Job& job) {
-      return copy_production_volumes(call, order, job);
-    };
-  TRY(const auto done, compose::roll_out(call, options, project::LocalFiles(), how));
+  TRY(const auto before, project::registered_job(call, order.project));
+  how.provide_volumes = [&](const core::model::Job& job) {
+    return prepare_target(call, order, !before, job);
+  };
+  const bool is_registered = before && !before->stop && before->ui &&
+                             before->ui->description == describe(order.commit) &&
+                             order.began.at <= before->submit_time;
+  TRY(const auto done, is_registered ? follow_registered(call, *before, how)
+                                     : compose::roll_out(call, options, project::LocalFiles(), how));
   TRY(const int code, compose::conclude_release(call, done, how));
   if (const auto job = project::registered_job(call, order.project); code == 0 && job.ok() && *job)
     for (const auto& url : job_urls(call, **job)) call.out("URL: " + url);

@@ -74,16 +74,29 @@ void add_subjects(const Remote& remote, const Source& source, std::vector<Head>&
   (void)empty_folder(folder);
 }
 
+// ssh's own advice names a file of the sandbox.
+std::string with_advice(const std::string& output) {
+  if (output.find("Host key verification failed") != std::string::npos)
+    return "its host has another SSH key than before. If that is right, repeat `nomad git follow` with "
+           "-known-hosts";
+  if (output.find("could not read Username") != std::string::npos)
+    return "it needs a login; repeat `nomad git follow` with -token-file";
+  return output;
+}
+
 core::Result<BranchReport> look_at_repository(const Call& call, const Source& source) {
   const auto& url = source.settings.url;
   TRY(const auto remote, Remote::open(call.api, source.name, url, source.known_hosts, source.has_token));
   BranchReport out{.revision = source.revision};
   const auto listing = remote.git("/tmp", {"ls-remote", "--heads", url}, kGitPatience);
-  if (listing.ok()) {
-    choose_heads(source, *listing, out);
+  if (listing.ok()) choose_heads(source, *listing, out);
+  if (listing.ok() && std::ranges::count(out.heads, source.settings.branch, &Head::branch) == 0) {
+    out.error = "it has no branch " + source.settings.branch +
+                "; push that, or repeat `nomad git follow` with -branch";
+  } else if (listing.ok()) {
     add_subjects(remote, source, out.heads);
   } else {
-    out.error = core::git::one_line(listing.error().detail, core::limits::kGitErrorBytesMax);
+    out.error = core::git::one_line(with_advice(listing.error().detail), core::limits::kGitErrorBytesMax);
   }
   out.known_hosts = remote.known_hosts();
   while (::waitpid(-1, nullptr, WNOHANG) > 0)
@@ -112,34 +125,36 @@ core::Result<Source> await_next_poll(const Call& call, const Source& last, core:
   }
 }
 
+// Returns when the repository has long been unreadable, or with an error of the API.
+core::Status poll_until_outage(const Call& call, const std::string& name) {
+  TRY(auto source, await_next_poll(call, {.name = name}, {}));
+  for (auto poked = source.poked;;) {
+    TRY(const auto report, look_at_repository(call, source));
+    const bool is_outage = !report.error.empty() && source.failing_since.at.set() &&
+                           call.context.now() - source.failing_since.at > core::limits::kGitOutageMax;
+    if (is_news(report, source))
+      TRY(call.api.put(repository_path(name) + "/branches", core::to_json(report)));
+    if (is_outage) return call.err("Cannot read the repository: " + report.error), core::ok_status();
+    const bool was_poked = std::exchange(poked, source.poked) != source.poked;
+    TRY(source, await_next_poll(call, source,
+                                was_poked              ? kPollAfterPoke
+                                : report.error.empty() ? source.settings.poll
+                                                       : kPollAfterError));
+  }
+}
+
 }  // namespace
 
+// A task that keeps failing is a problem, of which the owner is told. So only an outage of the repository
+// fails it. A new agent has a new socket, which only a new sandbox gets.
 StageResult poll_stage(Call& call, const core::git::Order& order) {
-  TRY(auto source, await_next_poll(call, {.name = order.source}, {}));
-  core::Timestamp poked = source.poked;
-  for (;;) {
-    TRY(const auto report, look_at_repository(call, source));
-    if (!report.error.empty() && report.error != source.error)
-      call.err("Cannot read the repository: " + report.error);
-    // The leader refuses a report while it changes the record itself, or during an election.
-    const bool is_told = !is_news(report, source) ||
-                         call.api.put(repository_path(source.name) + "/branches", core::to_json(report)).ok();
-    // A task that keeps failing is a problem, of which the owner is told.
-    if (!report.error.empty() && source.failing_since.at.set() &&
-        call.context.now() - source.failing_since.at > core::limits::kGitOutageMax)
-      return core::Error{core::Errc::unavailable, "Cannot read the repository: " + report.error};
-    const bool was_poked = std::exchange(poked, source.poked) != source.poked;
-    const auto wait = !is_told || was_poked  ? kPollAfterPoke
-                      : report.error.empty() ? source.settings.poll
-                                             : kPollAfterError;
-    // Servers that are away for a moment are no failure of this task.
-    const auto until = call.context.now() + wait + std::chrono::seconds(20);
-    TRY(poll_progress(kPollAfterPoke, [&]() -> core::Result<bool> {
-      auto next = await_next_poll(call, source, wait);
-      if (next.ok()) source = std::move(*next);
-      return next.ok() || call.context.now() < until ? core::Result<bool>(next.ok()) : next.error();
-    }));
-  }
+  bool is_outage = false;
+  TRY(poll_progress(kPollAfterPoke, [&]() -> core::Result<bool> {
+    const auto ended = poll_until_outage(call, order.source);
+    is_outage = ended.ok();
+    return is_outage || ended.error().code == core::Errc::unavailable;
+  }));
+  return is_outage ? core::git::Outcome::interrupted : core::git::Outcome::deployed;
 }
 
 }  // namespace cli::git

@@ -10,7 +10,7 @@ namespace cli::git {
 // A stage that has done its work returns Outcome::deployed. An error stands for Outcome::interrupted.
 using StageResult = core::Result<core::git::Outcome>;
 
-// Returns only if the repository has long been unreadable.
+// Returns only if the repository has long been unreadable, or the agent has gone.
 StageResult poll_stage(Call& call, const core::git::Order& order);
 StageResult fetch_stage(Call& call, const core::git::Order& order);
 StageResult plan_stage(Call& call, const core::git::Order& order);

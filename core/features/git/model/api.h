@@ -10,7 +10,7 @@ namespace core::git {
 
 struct FollowRequest {
   Settings settings = {};
-  std::string username = {}, token = {};  // for HTTPS; empty: the stored ones stay, unless the URL changes
+  std::string username = {}, token = {};  // for HTTPS; empty: the stored ones stay, unless the host changes
   std::string known_hosts = {};           // likewise
   bool new_password = false;              // for previews
   template <class Visit>

@@ -101,6 +101,11 @@ Result<Transport> transport_of(std::string_view url) {
   return url.starts_with("git://") ? Result<Transport>(Transport::git) : unknown;
 }
 
+std::string_view host_of(std::string_view url) {
+  const auto scheme = url.find("://");
+  return url.substr(0, scheme == std::string_view::npos ? url.find(':') : url.find('/', scheme + 3));
+}
+
 std::string name_after_url(std::string_view url) {
   url = ascii::trim(url, "/");
   if (url.ends_with(".git")) url.remove_suffix(4);
@@ -144,14 +149,14 @@ std::vector<std::string> init_words(const Commit& commit) {
   return {"init", "-q", commit.id.size() == 64 ? "--object-format=sha256" : "--object-format=sha1"};
 }
 
-bool matches_branch(std::string_view patterns, std::string_view branch) {
+bool matches_patterns(std::string_view patterns, std::string_view name) {
   return std::ranges::any_of(ascii::fields(patterns, ","),
-                             [&](std::string_view pattern) { return matches_pattern(pattern, branch); });
+                             [&](std::string_view pattern) { return matches_pattern(pattern, name); });
 }
 
 bool may_get_preview(const Settings& settings, std::string_view branch) {
   return !settings.previews.domain.empty() && branch != settings.branch &&
-         matches_branch(settings.previews.branches, branch);
+         matches_patterns(settings.previews.branches, branch);
 }
 
 std::string one_line(std::string_view text, std::size_t bytes_max) {

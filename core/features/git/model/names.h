@@ -10,6 +10,8 @@ namespace core::git {
 enum class Transport : std::uint8_t { ssh, https, http, git };
 // Refuses local paths, git's remote helpers, and a password in the URL.
 Result<Transport> transport_of(std::string_view url);
+// All before the path: "https://example.com", or "git@example.com".
+std::string_view host_of(std::string_view url);
 // "shop" for git@example.com:ann/Shop.git
 std::string name_after_url(std::string_view url);
 
@@ -20,7 +22,7 @@ bool is_commit_id(std::string_view id);
 // The arguments of git that make a repository for this kind of commit.
 std::vector<std::string> init_words(const Commit& commit);
 // `*` stands for any characters. Commas separate several patterns.
-bool matches_branch(std::string_view patterns, std::string_view branch);
+bool matches_patterns(std::string_view patterns, std::string_view name);
 bool may_get_preview(const Settings& settings, std::string_view branch);
 // Cuts the text, and replaces control characters by spaces.
 std::string one_line(std::string_view text, std::size_t bytes_max);

@@ -41,7 +41,8 @@ struct Order {
   bool has_token = false;
   Commit commit = {};
   std::string ns = {}, project = {};
-  std::vector<std::string> files = {};
+  std::vector<std::string> files = {}, volumes = {};
+  Timestamp began = {};  // of the first attempt
   Duration build_time{};
   std::optional<PreviewRules> preview = {};
   template <class Visit>
@@ -59,6 +60,8 @@ struct Order {
     visit("Namespace", &Order::ns);
     visit("Project", &Order::project);
     visit("Files", &Order::files);
+    visit("Volumes", &Order::volumes);
+    visit("Began", &Order::began);
     visit("BuildTime", &Order::build_time);
     visit("Preview", &Order::preview);
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/git/previews/project.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -19,6 +21,7 @@ using compose::Node;
 constexpr std::string_view kNodeKeys[] = {
     "privileged",  "cap_add", "devices", "device_cgroup_rules", "gpus", "runtime", "pid", "ipc", "uts",
     "userns_mode", "cgroup",  "cpuset",  "storage_opt"};
+constexpr std::string_view kLeftOut = "is left out of previews";
 constexpr std::string_view kCopyKeys[] = {"x-backup", "x-standby", "x-snapshots"};
 
 template <class Visit>
@@ -53,7 +56,9 @@ class PreviewMaker {
 
   void make() {
     auto& root = project_.root;
-    erase_children(root, "services", [](const Node& service) { return !service["x-schedule"].is_null(); });
+    erase_children(root, "services", [&](const Node& service) {
+      return !service["x-schedule"].is_null() && left_out(service, "x-schedule", service["x-schedule"]);
+    });
     each_child(root, "volumes", [&](Node& volume) { own_volume(volume); });
     each_child(root, "services", [&](Node& service) {
       leave_node(service);
@@ -70,16 +75,18 @@ class PreviewMaker {
     project_.warnings.push_back(compose::fault_at(at.place, path, what).detail);
   }
   bool left_out(const Node& service, std::string_view key, const Node& what) {
-    warn(what, "services." + service.key + "." + std::string(key), "is left out of previews");
+    warn(what, "services." + service.key + "." + std::string(key), kLeftOut);
     return true;
   }
 
-  void own_volume(Node& volume) const {
+  void own_volume(Node& volume) {
     const auto name = volume["name"].text.empty() ? volume.key : volume["name"].text;
     if (!name.starts_with(project_.name + "_"))
       volume.set_text("name", preview_volume(name, source_, project_.name));
     for (const auto* key : {"external", "driver", "driver_opts"}) volume.take(key);
-    for (const auto key : kCopyKeys) volume.take(key);
+    for (const auto key : kCopyKeys)
+      if (const auto taken = volume.take(key); !taken.is_null())
+        warn(taken, fmt::format("volumes.{}.{}", volume.key, key), kLeftOut);
   }
 
   void leave_node(Node& service) {
@@ -98,13 +105,15 @@ class PreviewMaker {
       return mount["type"].text == "bind" && !path.relative &&
              !path.text.starts_with(project_.directory + "/") && left_out(service, "volumes", mount);
     });
-    each_child(service, "volumes", [](Node& mount) {
-      for (const auto key : kCopyKeys) mount.take(key);
+    each_child(service, "volumes", [&](Node& mount) {
+      for (const auto key : kCopyKeys)
+        if (const auto taken = mount.take(key); !taken.is_null()) left_out(service, key, taken);
     });
   }
 
   // The ports also say where the ingress sends requests.
-  static void leave_ports(Node& service) {
+  void leave_ports(Node& service) {
+    if (!service["ports"].is_null()) left_out(service, "ports", service["ports"]);
     for (const auto& port : service.take("ports").children)
       if (port["protocol"].text != "udp")
         list_in(service, "expose")

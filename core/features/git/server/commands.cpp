@@ -65,7 +65,7 @@ void take_settings(FollowRepository& command, git::Source& source) {
   request.settings.ns = source.production.ns;
   const auto before = std::exchange(source.settings, request.settings);
   const auto& now = source.settings;
-  if (now.url != before.url) {
+  if (git::host_of(now.url) != git::host_of(before.url)) {
     source.known_hosts.clear();
     source.has_token = false;
   }
@@ -82,7 +82,10 @@ void take_settings(FollowRepository& command, git::Source& source) {
                              (request.new_password || source.preview_login.empty());
   if (gets_password) source.preview_login = command.preview_login;
   source.production.branch = now.branch;
-  source.production.again |= source.revision > 0 && now.files != before.files;
+  const auto& runs = source.production.runs;
+  const bool was_refused = !runs.empty() && runs.front().outcome == git::Outcome::refused;
+  source.production.again |=
+      (source.revision > 0 && now.files != before.files) || (was_refused && now.volumes != before.volumes);
   // A preview that was public, or has another password, must not wait for a build that may fail.
   const bool closes = gets_password || (before.previews.is_public && !now.previews.is_public) ||
                       (before.previews.copies_data && !now.previews.copies_data);

@@ -82,6 +82,19 @@ GitEvents keep_git_jobs(const git::Source& source, Setting& s, const Logger& log
   return out;
 }
 
+// A node that no longer allows builds must not go on polling with the repository's login.
+GitEvents move_poller(const git::Source& source, Setting& s) {
+  GitEvents out;
+  for (const auto& alloc : s.view.pick_of(git::job_key(git::poll_job_id(source.name)), model::is_live)) {
+    const auto node = s.view.node(alloc->node_id);
+    if (!node || node->away() || alloc->desired_transition.migrate) continue;
+    if (const auto driver = node->drivers->find(git::kDriver);
+        driver == node->drivers->end() || !driver->second.detected)
+      add_prepared(prepare(StopAlloc{.alloc = alloc->id}, s), out);
+  }
+  return out;
+}
+
 GitEvents remove_ended(const git::Source& source, bool repeats_failed, Setting& s) {
   for (const auto& preview : source.previews) {
     if (!preview.ending) continue;
@@ -169,6 +182,7 @@ GitEvents GitDuty::next_events(const git::Source& source, Setting& s, const Logg
   auto out = store_decisions(source, s);
   if (out.empty()) out = keep_git_policies(source, s.view);
   if (out.empty()) out = keep_git_jobs(source, s, log);
+  if (out.empty()) out = move_poller(source, s);
   if (out.empty()) out = make_room(source, s, now);
   if (!out.empty()) return out;
   const bool repeats_failed = next_repetition_[source.name] <= now;

@@ -23,6 +23,9 @@ std::string state_of_target(const git::Source& source, const git::Target& target
   if (git::retry_time(target)) return "interrupted, and tried again soon";
   const auto outcome = target.runs.front().outcome;
   if (outcome == git::Outcome::deployed && (!project || project->stop)) return "deployed, and stopped since";
+  if (outcome == git::Outcome::deployed &&
+      (!project->ui || project->ui->description != describe(target.runs.front().commit)))
+    return "deployed, and replaced by hand since";
   return std::string(to_word(outcome));
 }
 

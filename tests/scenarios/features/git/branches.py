@@ -128,6 +128,20 @@ def paths_outside(results: Results, site: Site) -> None:
     site.git('push -q origin :outside')
 
 
+def owners_mistakes(results: Results, site: Site) -> None:
+    admin = site.admin
+    for compose, advice in ((COMPOSE.replace('data:/data', 'data:/data, ./certs:/certs:ro'), 'the repository has no files at certs'),
+                            (COMPOSE.replace('{data: }', '{data: {name: media}}'), 'with -volume media')):
+        outcome = site.outcome(site.commit('A mistake', {'compose.yaml': compose}))
+        results.check(outcome == 'refused' and advice in site.log(), f'instead of "{advice}", the run is {outcome}: {site.log()}')
+    site.deploy('Take that back', {'compose.yaml': COMPOSE})
+    admin.ok(f'nomad git follow {forge.HTTPS_URL} -name webshop -namespace shop -token-file token -branch master -volume "shop_*"')
+    host.until('the missing branch is named', lambda: 'it has no branch master' in admin.ok('nomad git status webshop'))
+    said = admin.run(f'nomad git follow {forge.HTTPS_URL} -name webshop -branch main; nomad git logs -f webshop')[1]
+    results.check('with -name shop' in said and admin.get('/v1/job/webshop?namespace=shop') is None, f'a second project for the domain: {said}')
+    admin.ok('nomad git unfollow webshop')
+
+
 def limits(results: Results, site: Site) -> None:
     admin, plain = site.admin, COMPOSE.replace('env_file: .env', '')
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -build-memory 300 -preview-branches "main,slow,late" -preview-max 1')
@@ -162,7 +176,10 @@ def branches(results: Results) -> None:
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -file live.yaml; nomad git deploy shop')
     results.equal('the folder by the other file', admin.ok('nomad compose -namespace shop -p shop exec -T web pwd'), '/www\n')
     admin.ok(f"nomad git follow {forge.HTTPS_URL} -file ''")
+    owners_mistakes(results, site)
     limits(results, site)
+    admin.ok('nomad node allow -revoke builds')
+    host.until('the node no longer polls', lambda: admin.run("pgrep -f '^nomad git stage'")[0] != 0)
 
 
 SCENARIOS = [Scenario('git-branches', forge.NEEDS, branches, seconds_max=1200)]

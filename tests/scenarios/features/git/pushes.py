@@ -97,6 +97,27 @@ def lost_builder(results: Results, site: Site) -> None:
     builder.boot()
 
 
+def restarted_agent(results: Results, site: Site) -> None:
+    admin = site.admin
+    migration = "CREATE TABLE IF NOT EXISTS runs (); INSERT INTO runs DEFAULT VALUES; SELECT pg_sleep(8);\n"
+    commit = site.commit('Migrate slowly', {'schema.sql': forge.SCHEMA + migration})
+
+    def migrations() -> str:
+        return admin.run("nomad compose -namespace shop -p shop exec -T db psql -U postgres -Atc 'SELECT count(*) FROM runs'")[1]
+    host.until('the migration runs', lambda: migrations() == '1\n', 200)
+    name = next(one['NodeName'] for one in admin.get('/v1/job/shop.deploy/allocations?namespace=nomad-git') if one['ClientStatus'] == 'running')
+    builder = next(one for one in site.machines if one.name == name)
+    builder.ok("pkill -KILL -f '^nomad agent'")
+    assert builder.agent
+    builder.agent.wait()
+    builder.start_agent()
+    results.equal('the commit whose builder has restarted', site.outcome(commit), 'deployed')
+    results.equal('the attempts', site.report()['Source']['Production']['Runs'][0]['Attempt'] > 1, True)
+    results.equal('the runs of its migration', migrations(), '1\n')
+    site.deploy('Migrate quickly', {'schema.sql': forge.SCHEMA})
+    results.equal('the problems of the job that polls', [one for one in admin.get('/v1/problems') if one['Name'] == 'shop.poll'], [])
+
+
 def leftovers(site: Site, cache: str) -> list[str]:
     admin = site.admin
     found = [f'{path}: {one}' for path in ('namespaces', 'jobs?namespace=*', 'vars?namespace=*', 'volumes?type=host&namespace=*', 'acl/policies',
@@ -150,6 +171,7 @@ def pushes(results: Results) -> None:
     good_commit(results, site)
     bad_commits(results, site)
     lost_builder(results, site)
+    restarted_agent(results, site)
     preview(results, site, password)
     revert(results, site)
     done.set()

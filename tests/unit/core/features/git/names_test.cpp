@@ -33,10 +33,10 @@ TEST_CASE("the names of a preview cannot be those of a repository or of another 
 }
 
 TEST_CASE("patterns choose branches", "[git]") {
-  CHECK(matches_branch("feature/*,fix-*-now", "feature/a/b"));
-  CHECK(matches_branch("feature/*,fix-*-now", "fix--now"));
-  CHECK_FALSE(matches_branch("feature/*,fix-*-now", "fix-now"));
-  CHECK_FALSE(matches_branch("fix", "fixed"));
+  CHECK(matches_patterns("feature/*,fix-*-now", "feature/a/b"));
+  CHECK(matches_patterns("feature/*,fix-*-now", "fix--now"));
+  CHECK_FALSE(matches_patterns("feature/*,fix-*-now", "fix-now"));
+  CHECK_FALSE(matches_patterns("fix", "fixed"));
 }
 
 TEST_CASE("a subject is cut between characters, and has no control characters", "[git]") {
