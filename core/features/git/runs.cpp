@@ -78,19 +78,23 @@ Order order_for(const Source& source, const Target& target) {
           .project = target.project,
           .files = source.settings.files,
           .volumes = source.settings.volumes,
-          .began = run.began,
+          .began = run.index,
           .build_time = source.settings.build_time,
           .preview = target.is_preview() ? std::optional(rules_of(source, target)) : std::nullopt};
 }
 
-void begin_if_due(const Source& source, Target& target, WallTime now) {
+void begin_if_due(const Source& source, Target& target, Index index, WallTime now) {
   const auto* head = source.head(target.branch);
   if (head == nullptr || !is_due(target, head->commit, now)) return;
   auto& runs = target.runs;
-  Run next{.number = runs.empty() ? 1 : runs.front().number + 1, .commit = head->commit, .began = {now}};
+  Run next{.number = runs.empty() ? 1 : runs.front().number + 1,
+           .commit = head->commit,
+           .began = {now},
+           .index = index};
   if (!target.again && retry_time(target) && runs.front().commit.id == next.commit.id) {
     next.number = runs.front().number;
     next.began = runs.front().began;
+    next.index = runs.front().index;
     next.attempt = runs.front().attempt + 1;
     runs.erase(runs.begin());
   }
@@ -128,14 +132,14 @@ void advance_runs(Source& source, const model::StateView& view, WallTime now) {
   settle(source.production);
   for (auto* preview : previews) settle(*preview);
   if (source.ending) return;
-  begin_if_due(source, source.production, now);
+  begin_if_due(source, source.production, view.index(), now);
   // The preview whose last run is the longest ago comes first, so that one busy branch holds up no other.
   std::ranges::stable_sort(previews, {}, [](const Target* one) {
     return one->runs.empty() ? Timestamp{} : one->runs.front().began;
   });
   for (auto* preview : previews)
     if (!source.production.is_running() && std::ranges::none_of(previews, &Target::is_running))
-      begin_if_due(source, *preview, now);
+      begin_if_due(source, *preview, view.index(), now);
 }
 
 }  // namespace core::git

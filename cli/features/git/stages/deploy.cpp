@@ -125,7 +125,7 @@ core::Result<int> roll_out_commit(Call& call, const Order& order) {
   };
   const bool is_registered = before && !before->stop && before->ui &&
                              before->ui->description == describe(order.commit) &&
-                             order.began.at <= before->submit_time;
+                             order.began < before->job_modify_index;
   TRY(const auto done, is_registered ? follow_registered(call, *before, how)
                                      : compose::roll_out(call, options, project::LocalFiles(), how));
   TRY(const int code, compose::conclude_release(call, done, how));

@@ -79,7 +79,7 @@ std::string with_advice(const std::string& output) {
   if (output.find("Host key verification failed") != std::string::npos)
     return "its host has another SSH key than before. If that is right, repeat `nomad git follow` with "
            "-known-hosts";
-  if (output.find("could not read Username") != std::string::npos)
+  if (output.find("terminal prompts disabled") != std::string::npos)
     return "it needs a login; repeat `nomad git follow` with -token-file";
   return output;
 }

@@ -42,7 +42,7 @@ struct Order {
   Commit commit = {};
   std::string ns = {}, project = {};
   std::vector<std::string> files = {}, volumes = {};
-  Timestamp began = {};  // of the first attempt
+  Index began = {};  // as in the Run
   Duration build_time{};
   std::optional<PreviewRules> preview = {};
   template <class Visit>

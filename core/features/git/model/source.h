@@ -107,6 +107,7 @@ struct Run {
   Commit commit = {};
   Outcome outcome = Outcome::running;
   Timestamp began = {}, ended = {};
+  Index index = {};         // of the state when its first attempt began
   bool registered = false;  // the project has had a version of its commit
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -116,6 +117,7 @@ struct Run {
     visit("Outcome", &Run::outcome);
     visit("Began", &Run::began);
     visit("Ended", &Run::ended);
+    visit("Index", &Run::index);
     visit("Registered", &Run::registered);
   }
   friend bool operator==(const Run&, const Run&) = default;
