@@ -30,8 +30,9 @@ template <class Then>
 core::Status with_reports(const Call& call, const std::string& name, Then then) {
   TRY(auto query, call.query(cs::GetRepositories{name, call.api().streams.loop.wall()}));
   call.gateway().query(std::move(query), [call, then](const core::Result<cs::QueryAnswer>& found) {
-    auto reports = found.ok() ? core::from_json<SourceReports>(*found->json, {.bytes = found->json->size()})
-                              : found.error();
+    if (!found.ok()) return call.fail(found.error());
+    if (!found->json) return then(SourceReports{}, *found);
+    auto reports = core::from_json<SourceReports>(*found->json, {.bytes = found->json->size()});
     reports.ok() ? then(std::move(*reports), *found) : call.fail(reports.error());
   });
   return core::ok_status();
@@ -166,10 +167,10 @@ core::Status copy_for_preview(const Call& asked) {
 }
 
 constexpr Route kGitRoutes[] = {
-    {"/v1/git/repositories", kGet, Right::own, list_sources, "", For::server},
-    {"/v1/git/repository/:repository/deploy", kWrite, Right::own, deploy_source, "branch", For::server},
-    {"/v1/git/repository/:repository/branches", kWrite, Right::own, report_branches, "", For::server},
-    {"/v1/git/repository/:repository", kGet, Right::own, read_source, "", For::server},
+    {"/v1/git/repositories", kGet, Right::token, list_sources, "", For::server},
+    {"/v1/git/repository/:repository/deploy", kWrite, Right::token, deploy_source, "branch", For::server},
+    {"/v1/git/repository/:repository/branches", kWrite, Right::token, report_branches, "", For::server},
+    {"/v1/git/repository/:repository", kGet, Right::token, read_source, "", For::server},
     {"/v1/git/repository/:repository", kWrite, Right::management, follow_source, "", For::server},
     {"/v1/git/repository/:repository", kDelete, Right::management, unfollow_source, "", For::server},
     {"/v1/git/webhook/:repository", kWrite, Right::none, take_webhook, "", For::server},
