@@ -98,7 +98,9 @@ export function deployment(view, {job, deployment: one, versions: list}) {
         action('Resume', 'The deployment goes on.', 'resume', {Pause: false}) :
         action('Pause', 'Nothing more is replaced until the deployment is resumed.', 'pause', {Pause: true}),
     action('Fail', 'The deployment ends. A group with auto_revert returns to its last good version.', 'fail'),
-    stable && revert(view, job, 'Revert', stable.Version),
+    // The job is fetched separately, and can be older than the deployment that is shown.
+    stable &&
+        revert(view, {...job, Version: Math.max(job.Version, one.JobVersion)}, 'Revert', stable.Version),
   ];
   return section(
       'Deployment in progress', m('.card', [
