@@ -49,6 +49,7 @@ void add_standby_status(JsonMembers& out, const model::DynamicHostVolume& volume
   if (standby->has_copy_of(volume.id) && view.node(standby->node)) status.add("HasCopy", true);
   if (usable && !standby->status.current) status.add("CopyTime", standby->status.time);
   if (standby->failover) status.add("LastFailover", *standby->failover);
+  if (!standby->waiver.empty()) status.add("NoLease", true);
 }
 
 }  // namespace

@@ -126,6 +126,7 @@ class Shop:
         host.until('there are three voters', lambda: (self.admin.get('/v1/operator/autopilot/health') or {}).get('FailureTolerance') == 1, 180)
         tunnels.await_nodes(self.admin, 3)
         host.until('the standby is current', lambda: self.volume().get('StandbyStatus', {}).get('State') == 'current', 180)
+        host.until('the database has a lease', lambda: not self.volume()['StandbyStatus'].get('NoLease'))  # it has none beside two voters
         self.takes_orders()
         name = self.ask(f'/v1/node/{self.volume()["NodeID"]}')['Name']
         return next(one for one in self.machines if one.name == name)
