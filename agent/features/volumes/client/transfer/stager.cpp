@@ -11,6 +11,7 @@
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
 #include "agent/features/volumes/client/pool/mount.h"
+#include "core/base/limits/volume_transfers.h"
 #include "core/features/volumes/client/transfers.h"
 
 namespace agent::client::transfer {
