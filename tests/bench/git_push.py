@@ -11,6 +11,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
 from features.git import forge  # noqa: E402
+from features.volumes import failover  # noqa: E402
 from harness import host, programs, runner  # noqa: E402
 
 ROUNDS = int(os.environ.get('BENCH_ROUNDS', '3'))
@@ -20,6 +21,7 @@ class Shop(forge.Site):
     """One machine, which also builds. Each push is followed by the webhook."""
 
     def __init__(self) -> None:
+        failover.Host.disk_gb = 16  # production, its snapshots and the previews
         super().__init__(['one'], with_database=True)
         admin = self.admin
         said = admin.ok(f"""nomad node allow builds; nomad git follow {forge.SSH_URL} -previews '*.{forge.PREVIEWS}' -data-from shop
@@ -35,7 +37,10 @@ class Shop(forge.Site):
         commit = self.commit(version, {**files, 'index.cgi': forge.page(version)}, branch)
         began = time.monotonic()
         self.admin.ok(f"curl -fsk -d '' -H 'X-Gitlab-Token: {self.secret}' https://{self.admin.ip}:4646/v1/git/webhook/shop")
-        host.until(f'{version} is served', lambda: self.visit(domain, self.password)[1].startswith(version), 300)
+        try:
+            host.until(f'{version} is served', lambda: self.visit(domain, self.password)[1].startswith(version), 120)
+        except TimeoutError as error:
+            raise TimeoutError(f'{error}: {self.visit(domain, self.password)}\n{self.admin.run("nomad git status shop; nomad why")[1]}{self.log(branch)}') from None
         took = time.monotonic() - began
         assert self.outcome(commit, branch) == 'deployed', self.log(branch)
         return took

@@ -29,10 +29,11 @@ QUICK_DEPLOYMENT = 'services:\n' + ''.join(f'  {name}: {{deploy: {{update_config
 
 class Host(rebooting.Computer):
     has_short_lease = False
+    disk_gb = 4
 
     def power_on(self) -> None:
         """A pool takes a share of the free space, and the scenario's files are in memory."""
-        host.shell(f'mountpoint -q {self.home}/lib || mount -t tmpfs -o size=4g,mode=755 tmpfs {self.home}/lib')
+        host.shell(f'mountpoint -q {self.home}/lib || mount -t tmpfs -o size={self.disk_gb}g,mode=755 tmpfs {self.home}/lib')
         super().power_on()
 
     def shorten_waits(self, short_lease: bool) -> None:
