@@ -135,9 +135,17 @@ std::shared_ptr<const model::Plan> without_metrics(model::Plan& plan) {
 bool is_premature(const model::DeploymentChange& change, const model::Plan& plan,
                   const model::StateView& view) {
   if (change.status != model::DeploymentStatus::successful) return false;
-  return std::ranges::any_of(view.allocs_of(plan.job), [&](const model::AllocPtr& alloc) {
+  const auto allocs = view.allocs_of(plan.job);
+  // One on a disconnected node is not waited for if another has taken its place.
+  const auto is_replaced = [&](const model::Allocation& alloc) {
+    return alloc.client_status == model::ClientStatus::unknown &&
+           std::ranges::any_of(allocs, [&](const model::AllocPtr& other) {
+             return other->name == alloc.name && !other->terminal() && other->is_healthy();
+           });
+  };
+  return std::ranges::any_of(allocs, [&](const model::AllocPtr& alloc) {
     if (*alloc->deployment_id != change.id || alloc->terminal() || alloc->is_healthy()) return false;
-    return alloc->client_status != model::ClientStatus::unknown &&
+    return !is_replaced(*alloc) &&
            std::ranges::find(plan.stops, alloc->id, &model::PlanStop::id) == plan.stops.end();
   });
 }

@@ -107,12 +107,10 @@ std::string check_pace(const core::model::Job& job, const core::model::StateView
   return "";
 }
 
-// A deployment is successful only if all that it had placed and that still runs is healthy. It does not
-// wait for an allocation on a disconnected node, whose replacement counts in its place.
+// A deployment is successful only if all that it had placed and that still runs is healthy.
 std::string check_success(const core::model::Job& job, const core::model::StateView& state) {
   for (const auto& alloc : state.allocs_of(core::model::key(job))) {
     if (alloc->terminal() || alloc->is_healthy()) continue;
-    if (alloc->client_status == core::model::ClientStatus::unknown) continue;
     const auto deployment = state.deployment(*alloc->deployment_id);
     if (deployment && deployment->status == core::model::DeploymentStatus::successful)
       return alloc->name + " is not healthy, but its deployment was successful";

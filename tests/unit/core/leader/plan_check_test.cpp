@@ -472,12 +472,22 @@ TEST_CASE("a deployment is not successful while it has an allocation that is not
   bool successful = true;
   SECTION("without a verdict") { successful = false; }
   SECTION("healthy") { alloc.health.healthy = true; }
-  SECTION("away with its node") { alloc.client_status = ClientStatus::unknown; }
+  MemoryState state;
+  SECTION("away with its node") {
+    alloc.client_status = ClientStatus::unknown;
+    successful = false;
+  }
+  SECTION("away with its node, and replaced") {
+    alloc.client_status = ClientStatus::unknown;
+    auto replacement = *of(job, node, 2);
+    replacement.name = alloc.name;
+    replacement.health.healthy = true;
+    state.put(std::make_shared<const Allocation>(replacement));
+  }
   SECTION("stopped by the plan") { stopped = {of(job, node, 1)}; }
   auto wanted = plan(job, {}, stopped);
   wanted.deployment_changes.push_back(
       {.id = deployment, .status = DeploymentStatus::successful, .description = ""});
-  MemoryState state;
   state.put(node).put(job).put(std::make_shared<const Allocation>(alloc));
   CHECK(PlanCheck().check(wanted, state).accepted.deployment_changes.empty() == !successful);
 }
