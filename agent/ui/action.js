@@ -5,6 +5,10 @@ import m from 'mithril';
 
 import {inShell, problem} from './parts.js';
 
+// An edit changes which fields are required only at the next frame. A password manager submits before that.
+const isValidNextFrame = (form) =>
+    new Promise((resolve) => requestAnimationFrame(() => resolve(form.reportValidity())));
+
 // The dialog keeps what it asked, even if the page has changed since: "Stop" never becomes "Start again"
 // under somebody's finger.
 function dialog(state) {
@@ -19,6 +23,7 @@ function dialog(state) {
   };
   const confirm = async (event) => {
     event.preventDefault();
+    if (!event.target.checkValidity() && !await isValidNextFrame(event.target)) return;
     Object.assign(state, {busy: true, error: null});
     try {
       await run(state.given, stopping.signal);
@@ -38,7 +43,7 @@ function dialog(state) {
   ];
   return m(
       'dialog', {oncreate: show, onbeforeremove: hide, onclose: close, 'aria-label': label},
-      m('form', {onsubmit: confirm}, [
+      m('form', {novalidate: true, onsubmit: confirm}, [
         m('h2', label),
         m('p', question),
         more && more(state.given),

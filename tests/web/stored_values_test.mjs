@@ -37,8 +37,13 @@ export default {
     // What somebody else has stored since the page was loaded stays.
     await agent.ask('PUT', `${kPath}/env`, {Items: {PASSWORD: kBold, OTHER: 'theirs'}});
     await pressIn(tab, 'stored values', 'PASSWORD', 'Change');
-    await fill(tab, 'Value', 'new');
-    await agree(tab);
+    // As a password manager does it, within one frame.
+    await tab.act('document.querySelector("dialog[open] [type=password]")', `one => {
+      one.value = "new";
+      one.dispatchEvent(new Event("input"));
+      one.form.requestSubmit();
+    }`);
+    await tab.until('!document.querySelector("dialog")');
     assert.deepEqual(await items('env'), {PASSWORD: 'new', OTHER: 'theirs'});
 
     for (const [table, name] of [
