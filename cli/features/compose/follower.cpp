@@ -58,6 +58,9 @@ class Follower {
     if (code != 0) monitored_ = false;
     if (!has_given_up()) TRY(await_verdict(!evaluation.empty()));
     if (has_given_up()) return std::max(code, give_up());
+    if (verdict_.kind == Verdict::Kind::succeeded)
+      if (const auto ended = await_surplus(call_, now_, services_); !ended.ok() && !may_pass(ended.error()))
+        return ended.error();
     return conclude();
   }
 

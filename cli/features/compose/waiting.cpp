@@ -1,9 +1,29 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/waiting.h"
 
+#include <functional>
+
 #include "cli/common/progress.h"
 
 namespace cli::compose {
+namespace {
+
+core::Status await_end_of(const Call& call, const std::string& project,
+                          const std::function<bool(const Container&)>& is_meant) {
+  core::compose::WaitReport report(call.context.now());
+  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
+    TRY(const auto containers, containers_of(call, project));
+    std::vector<core::compose::Wait> waits;
+    for (const auto& container : containers)
+      if (is_meant(container) && !container.alloc.client_terminal() &&
+          container.alloc.client_status != core::model::ClientStatus::unknown)
+        waits.push_back(core::compose::stop_wait(container.alloc, container.service));
+    if (report.is_due(call.context.now())) print_waits(call, report.review(waits, call.context.now()).lines);
+    return waits.empty();
+  });
+}
+
+}  // namespace
 
 void print_waits(const Call& call, const std::vector<std::string>& lines) {
   for (const auto& line : lines) call.say("==> " + line);
@@ -29,16 +49,14 @@ core::Status await_restart(const Call& call, const Container& container) {
 }
 
 core::Status await_end(const Call& call, const std::string& project, const Names& services) {
-  core::compose::WaitReport report(call.context.now());
-  return poll_progress(kPollInterval, [&]() -> core::Result<bool> {
-    TRY(const auto containers, containers_of(call, project));
-    std::vector<core::compose::Wait> waits;
-    for (const auto& container : containers)
-      if (services.contains(container.service) && !container.alloc.client_terminal() &&
-          container.alloc.client_status != core::model::ClientStatus::unknown)
-        waits.push_back(core::compose::stop_wait(container.alloc, container.service));
-    if (report.is_due(call.context.now())) print_waits(call, report.review(waits, call.context.now()).lines);
-    return waits.empty();
+  return await_end_of(call, project, [&](const Container& one) { return services.contains(one.service); });
+}
+
+core::Status await_surplus(const Call& call, const core::compose::Progress& now, const Names& services) {
+  const auto surplus = now.surplus(services);
+  if (surplus.empty()) return core::ok_status();
+  return await_end_of(call, now.job.id.text, [&](const Container& one) {
+    return one.alloc.server_terminal() && surplus.contains(one.alloc.id);
   });
 }
 

@@ -89,6 +89,18 @@ std::optional<std::uint64_t> Progress::surviving_version(const model::TaskGroup&
   return out;
 }
 
+std::set<AllocId> Progress::surplus(const std::set<std::string>& services) const {
+  std::set<AllocId> out;
+  for (const auto& alloc : allocs)
+    if (const auto* group = job.group(alloc.task_group);
+        group != nullptr && has_service(*group, services) && alloc.server_terminal() &&
+        !alloc.client_terminal() && std::ranges::none_of(allocs, [&](const model::Allocation& other) {
+          return other.name == alloc.name && !other.server_terminal();
+        }))
+      out.insert(alloc.id);
+  return out;
+}
+
 bool Progress::is_awaited_by(const model::TaskGroup& group, const std::set<std::string>& services) const {
   return !std::ranges::all_of(instances(group), has_exited) &&
          std::ranges::any_of(job.groups, [&](const model::TaskGroup& other) {

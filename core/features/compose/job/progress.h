@@ -33,6 +33,8 @@ struct Progress {
   const model::Allocation* failed_instance(const model::TaskGroup& group) const;
   // The oldest version that still runs in the group because the update has failed.
   std::optional<std::uint64_t> surviving_version(const model::TaskGroup& group) const;
+  // The allocations of the services that are still stopping, and that no other one replaces.
+  std::set<AllocId> surplus(const std::set<std::string>& services) const;
 
  private:
   bool holds_place(const model::Allocation& alloc, const model::TaskGroup& group) const;

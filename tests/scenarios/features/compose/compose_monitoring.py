@@ -75,6 +75,7 @@ def last_lines(results: Results, shop: Shop) -> None:
 
     shop.out('up', '--force-recreate', '--scale', 'web=3', 'web')
     shop.out('up', 'web')
+    results.equal('the containers after a lower scale', sorted(name for name in shop.ids() if 'web' in name), ['shop-web-1', 'shop-web-2'])
     host.until('all have written', lambda: counts(shop.out('logs', 'web').splitlines()) == [12, 12, 6])
     results.equal('the lines of each container', counts(shop.out('logs', '--tail', '2', 'web').splitlines()), [2, 2, 0])
     with following(shop, 'logs', 'logs', '-f', '--tail', '2', 'web') as stream:

@@ -54,6 +54,19 @@ TEST_CASE("a command waits for its own services, and for the deployment only if 
   CHECK(now.verdict({"web"}) == succeeded);
 }
 
+TEST_CASE("a container is surplus while it stops without a successor", "[compose]") {
+  Starting now;
+  for (const std::string id : {"replaced", "successor", "surplus", "ended"}) {
+    auto& alloc = now.run("web");
+    alloc.id.text = id;
+    alloc.name = id == "successor" ? "replaced" : id;
+    if (id != "successor") alloc.desired_status = model::DesiredStatus::stop;
+    if (id == "ended") alloc.client_status = model::ClientStatus::complete;
+  }
+  CHECK(now.surplus({"web"}) == std::set{AllocId{"surplus"}});
+  CHECK(now.surplus({"db"}).empty());
+}
+
 TEST_CASE("a failure counts only for the commands that name the service", "[compose]") {
   using enum compose::Verdict::Kind;
   Starting now;
