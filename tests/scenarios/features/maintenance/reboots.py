@@ -32,7 +32,7 @@ services:
         cat >cgi-bin/order <<'END'
         #!/bin/sh
         printf 'Content-Type: text/plain\\r\\n\\r\\n'
-        psql -h db -U postgres -qc "INSERT INTO orders VALUES ($$QUERY_STRING)" && echo stored
+        psql -h db -U postgres -qc "INSERT INTO orders VALUES ($$QUERY_STRING)" 2>&1 && echo stored
         END
         chmod +x cgi-bin/order; exec busybox httpd -f -p 8000
     environment: { PGPASSWORD: secret, PGCONNECT_TIMEOUT: 2 }
