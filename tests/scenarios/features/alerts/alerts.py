@@ -39,7 +39,8 @@ def calm(results: Results) -> None:
         index, until, checks = last_entry(), time.time() + 5, f'/v1/client/allocation/{running(api, "shop")[0]["ID"]}/checks'
         host.until('the check has run five times more', lambda: min(one['Timestamp'] for one in api.get(checks).values()) > until)
         return last_entry() == index
-    results.check(steady(), 'steady checks write to the log')
+    # The end of the drain may still write. A check that wrote would do so in each of these periods.
+    results.check(any(steady() for _ in range(4)), 'steady checks write to the log')
     results.equal('the alerts of a healthy cluster', hooks.taken, [])
 
     hooks.refuses = True
