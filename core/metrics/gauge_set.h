@@ -22,7 +22,12 @@ class GaugeSet {
   const Gauge& find(std::string_view name, const Labels& labels);
 
   Registry& registry_;
-  std::map<std::string, Gauge> set_, unset_;  // by name and labels
+  struct Known {
+    Gauge gauge;
+    bool is_set = false;  // since the last sweep
+  };
+  std::map<std::string, Known> known_;  // by labels and name
+  std::string key_;                     // keeps its buffer
 };
 
 }  // namespace core::metrics
